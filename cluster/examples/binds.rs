@@ -15,15 +15,23 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[tokio::main]
 async fn main() {
-    let folder = std::env::args().nth(1).unwrap_or_else(|| "/tmp/meerkat-binds".to_owned());
+    let folder = std::env::args()
+        .nth(1)
+        .unwrap_or_else(|| "/tmp/meerkat-binds".to_owned());
     let _ = std::fs::remove_dir_all(&folder);
-    let calm = Weather { delay: Duration::ZERO..Duration::ZERO, lost_per_mille: 0 };
+    let calm = Weather {
+        delay: Duration::ZERO..Duration::ZERO,
+        lost_per_mille: 0,
+    };
     let network = MemoryNetwork::new(1, calm);
     let mut members = Vec::new();
     for id in 1..=3u32 {
         let parts = MemberParts {
             id: NodeId(id),
-            peer: NodeAddress { name: format!("node-{id}"), address: String::new() },
+            peer: NodeAddress {
+                name: format!("node-{id}"),
+                address: String::new(),
+            },
             disk: Disk::Folder(format!("{folder}/{id}").into()),
             transport: Arc::new(network.transport(NodeId(id))),
             sender: Arc::new(network.message_sender(NodeId(id))),
@@ -60,12 +68,18 @@ async fn at_rest(name: &str, member: &Arc<Member>) {
     for number in 0..500 {
         let jid = Jid::parse(&format!("rest{number}@example.org/{name}")).expect("an address");
         let begun = Instant::now();
-        member.open(&jid, member.next_session()).await.expect("a bind");
+        member
+            .open(&jid, member.next_session())
+            .await
+            .expect("a bind");
         took.push(begun.elapsed());
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
     took.sort();
-    println!("one bind at rest on a {name}: p50 {:?}, p99 {:?}", took[250], took[495]);
+    println!(
+        "one bind at rest on a {name}: p50 {:?}, p99 {:?}",
+        took[250], took[495]
+    );
 }
 
 /// So many clients at once, on all nodes, each binding one session after the other.
@@ -77,10 +91,15 @@ async fn storm(members: &[Arc<Member>], at_once: usize) {
         tokio::spawn(async move {
             let mut longest = Duration::ZERO;
             for number in 0..BINDS / at_once {
-                let jid = Jid::parse(&format!("user{number}of{client}in{at_once}@example.org/phone"));
+                let jid = Jid::parse(&format!(
+                    "user{number}of{client}in{at_once}@example.org/phone"
+                ));
                 let jid = jid.expect("an address");
                 let begun = Instant::now();
-                member.open(&jid, member.next_session()).await.expect("a bind");
+                member
+                    .open(&jid, member.next_session())
+                    .await
+                    .expect("a bind");
                 longest = longest.max(begun.elapsed());
             }
             longest

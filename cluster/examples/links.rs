@@ -9,7 +9,9 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use cluster::links::{Bounds, Links, LinksParts, Proof};
 use cluster::transport::{Answers, Transport};
-use cluster::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId, SessionTable};
+use cluster::{
+    EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId, SessionTable,
+};
 use parking_lot::Mutex;
 use tokio::runtime::Runtime;
 
@@ -38,8 +40,13 @@ impl MessageReceiver for Clock {
     fn received(&self, _from: NodeId, message: EncodedMessage) {
         self.count.fetch_add(1, Ordering::Relaxed);
         if self.is_timed.load(Ordering::Relaxed) {
-            let sent = message.0.first_chunk::<8>().map_or(0, |bytes| u64::from_be_bytes(*bytes));
-            self.nanos.lock().push((self.begin.elapsed().as_nanos() as u64).saturating_sub(sent));
+            let sent = message
+                .0
+                .first_chunk::<8>()
+                .map_or(0, |bytes| u64::from_be_bytes(*bytes));
+            self.nanos
+                .lock()
+                .push((self.begin.elapsed().as_nanos() as u64).saturating_sub(sent));
         }
     }
 
@@ -54,7 +61,11 @@ struct Node {
 }
 
 fn runtime() -> Runtime {
-    tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime")
+    tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build()
+        .expect("a runtime")
 }
 
 fn node(number: u32) -> Node {
@@ -82,14 +93,20 @@ fn node(number: u32) -> Node {
         nanos: Mutex::default(),
     });
     links.attach(Arc::new(Echo), clock.clone());
-    Node { links, clock, _runtimes: (raft, messages) }
+    Node {
+        links,
+        clock,
+        _runtimes: (raft, messages),
+    }
 }
 
 fn main() {
     let (one, two) = (node(1), node(2));
     let know = |from: &Node, number: u32, to: &Node| {
-        let peer =
-            NodeAddress { name: format!("meerkat@node-{number}"), address: to.links.address().to_string() };
+        let peer = NodeAddress {
+            name: format!("meerkat@node-{number}"),
+            address: to.links.address().to_string(),
+        };
         from.links.know(NodeId(number), &peer);
     };
     know(&one, 2, &two);
@@ -116,11 +133,18 @@ fn at_rate(one: &Node, two: &Node, rate: u64) {
     const SECONDS: u64 = 4;
     two.clock.is_timed.store(true, Ordering::Relaxed);
     two.clock.nanos.lock().clear();
-    let (before, cpu, begin) = (two.clock.count.load(Ordering::Relaxed), cpu_seconds(), Instant::now());
+    let (before, cpu, begin) = (
+        two.clock.count.load(Ordering::Relaxed),
+        cpu_seconds(),
+        Instant::now(),
+    );
     let mut own = Duration::ZERO;
     for number in 0..rate * SECONDS {
         let due = Duration::from_nanos(number * 1_000_000_000 / rate);
-        while let Some(wait) = due.checked_sub(begin.elapsed()).filter(|wait| !wait.is_zero()) {
+        while let Some(wait) = due
+            .checked_sub(begin.elapsed())
+            .filter(|wait| !wait.is_zero())
+        {
             std::thread::sleep(wait);
         }
         let start = Instant::now();
@@ -153,12 +177,18 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
     let beats = {
         let (links, is_over) = (one.links.clone(), is_over.clone());
         std::thread::spawn(move || {
-            let runtime =
-                tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+            let runtime = tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .build()
+                .expect("a runtime");
             let mut delays = Vec::new();
             while !is_over.load(Ordering::Relaxed) {
                 let begin = Instant::now();
-                let beat = links.request(NodeId(2), Bytes::from_static(b"beat"), Duration::from_secs(5));
+                let beat = links.request(
+                    NodeId(2),
+                    Bytes::from_static(b"beat"),
+                    Duration::from_secs(5),
+                );
                 runtime.block_on(beat).expect("an answer");
                 delays.push(begin.elapsed().as_nanos() as u64);
                 std::thread::sleep(Duration::from_millis(10));
@@ -167,13 +197,23 @@ fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
         })
     };
     let message = Bytes::from(vec![7; MESSAGE_BYTES]);
-    let (before, cpu, begin) = (two.clock.count.load(Ordering::Relaxed), cpu_seconds(), Instant::now());
+    let (before, cpu, begin) = (
+        two.clock.count.load(Ordering::Relaxed),
+        cpu_seconds(),
+        Instant::now(),
+    );
     let mut sent = 0_u64;
     while begin.elapsed() < LASTS {
-        let allowed =
-            bytes_per_second.map_or(u64::MAX, |b| (begin.elapsed().as_secs_f64() * b as f64) as u64);
+        let allowed = bytes_per_second.map_or(u64::MAX, |b| {
+            (begin.elapsed().as_secs_f64() * b as f64) as u64
+        });
         let is_early = sent * MESSAGE_BYTES as u64 >= allowed;
-        if is_early || one.links.send(NodeId(2), EncodedMessage(message.clone())).is_err() {
+        if is_early
+            || one
+                .links
+                .send(NodeId(2), EncodedMessage(message.clone()))
+                .is_err()
+        {
             std::thread::sleep(Duration::from_micros(500));
         } else {
             sent += 1;
@@ -207,7 +247,17 @@ fn micros(sorted: &[u64], part: f64) -> String {
 /// What this process used: user and system, in hundredths.
 fn cpu_seconds() -> f64 {
     let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-    let fields: Vec<&str> = stat.rsplit(')').next().unwrap_or("").split_whitespace().collect();
-    let ticks = |at: usize| fields.get(at).and_then(|field| field.parse::<f64>().ok()).unwrap_or(0.0);
+    let fields: Vec<&str> = stat
+        .rsplit(')')
+        .next()
+        .unwrap_or("")
+        .split_whitespace()
+        .collect();
+    let ticks = |at: usize| {
+        fields
+            .get(at)
+            .and_then(|field| field.parse::<f64>().ok())
+            .unwrap_or(0.0)
+    };
     (ticks(11) + ticks(12)) / 100.0
 }

@@ -123,13 +123,20 @@ impl Batch {
     /// By which a node says which version it reads: without commands, and with that version in the place of the boot. A
     /// server of version 1 puts it into its log and passes over it, since it looks at the boot of no batch of number 0.
     pub fn telling(node: NodeId, reads: u8) -> Batch {
-        Batch { node, boot: Boot(u64::from(reads)), number: 0, commands: Vec::new() }
+        Batch {
+            node,
+            boot: Boot(u64::from(reads)),
+            number: 0,
+            commands: Vec::new(),
+        }
     }
 
     /// What a batch of that kind says.
     pub fn told_version(&self) -> Option<u8> {
         let is_telling = self.number == 0 && self.commands.is_empty();
-        u8::try_from(self.boot.0).ok().filter(|version| is_telling && *version > 0)
+        u8::try_from(self.boot.0)
+            .ok()
+            .filter(|version| is_telling && *version > 0)
     }
 
     /// In the cluster's version; a batch that raises it in the one that it raises it to.
@@ -155,9 +162,16 @@ impl Batch {
         if count > BATCH_MAX_COMMANDS {
             return Err(Malformed);
         }
-        let commands = (0..count).map(|_| read_command(&mut reader, node)).collect::<Result<_, _>>()?;
+        let commands = (0..count)
+            .map(|_| read_command(&mut reader, node))
+            .collect::<Result<_, _>>()?;
         reader.end()?;
-        Ok(Batch { node, boot, number, commands })
+        Ok(Batch {
+            node,
+            boot,
+            number,
+            commands,
+        })
     }
 }
 
@@ -170,9 +184,17 @@ fn put_command(out: &mut Vec<u8>, command: &Command) {
     };
     match command {
         Command::Open { jid, session } => put(b'O', session, None, jid),
-        Command::Presence { jid, session, presence } => put(b'P', session, Some(*presence), jid),
+        Command::Presence {
+            jid,
+            session,
+            presence,
+        } => put(b'P', session, Some(*presence), jid),
         Command::Close { jid, session } => put(b'C', session, None, jid),
-        Command::Reopen { jid, session, presence } => put(b'R', session, Some(*presence), jid),
+        Command::Reopen {
+            jid,
+            session,
+            presence,
+        } => put(b'R', session, Some(*presence), jid),
         Command::Move { jid, session, from } => {
             put(b'M', session, None, jid);
             put_number(out, u64::from(from.node.0));
@@ -199,23 +221,59 @@ fn put_command(out: &mut Vec<u8>, command: &Command) {
 fn read_command(reader: &mut Reader, node: NodeId) -> Result<Command, Malformed> {
     let tag = reader.byte()?;
     match tag {
-        b'U' => return Ok(Command::NodeUp { node, start: reader.number()? }),
-        b'D' => {
-            return Ok(Command::NodeDown { node: NodeId(reader.small()?), boot: Boot(reader.number()?) });
+        b'U' => {
+            return Ok(Command::NodeUp {
+                node,
+                start: reader.number()?,
+            });
         }
-        b'X' => return Ok(Command::Remove { node: NodeId(reader.small()?) }),
-        b'V' => return Ok(Command::Upgrade { version: reader.byte()? }),
+        b'D' => {
+            return Ok(Command::NodeDown {
+                node: NodeId(reader.small()?),
+                boot: Boot(reader.number()?),
+            });
+        }
+        b'X' => {
+            return Ok(Command::Remove {
+                node: NodeId(reader.small()?),
+            });
+        }
+        b'V' => {
+            return Ok(Command::Upgrade {
+                version: reader.byte()?,
+            });
+        }
         _ => {}
     }
-    let session = SessionId { node, number: reader.number()? };
+    let session = SessionId {
+        node,
+        number: reader.number()?,
+    };
     match tag {
-        b'O' => Ok(Command::Open { session, jid: reader.jid()? }),
-        b'C' => Ok(Command::Close { session, jid: reader.jid()? }),
-        b'P' => Ok(Command::Presence { session, presence: read_presence(reader)?, jid: reader.jid()? }),
-        b'R' => Ok(Command::Reopen { session, presence: read_presence(reader)?, jid: reader.jid()? }),
+        b'O' => Ok(Command::Open {
+            session,
+            jid: reader.jid()?,
+        }),
+        b'C' => Ok(Command::Close {
+            session,
+            jid: reader.jid()?,
+        }),
+        b'P' => Ok(Command::Presence {
+            session,
+            presence: read_presence(reader)?,
+            jid: reader.jid()?,
+        }),
+        b'R' => Ok(Command::Reopen {
+            session,
+            presence: read_presence(reader)?,
+            jid: reader.jid()?,
+        }),
         b'M' => {
             let jid = reader.jid()?;
-            let from = SessionId { node: NodeId(reader.small()?), number: reader.number()? };
+            let from = SessionId {
+                node: NodeId(reader.small()?),
+                number: reader.number()?,
+            };
             Ok(Command::Move { jid, session, from })
         }
         _ => Err(Malformed),
@@ -249,16 +307,45 @@ mod tests {
         let session = |number| SessionId { node, number };
         let jid = Jid::parse("romeo@montague.example/orchard").unwrap();
         let commands = vec![
-            Command::Open { jid: jid.clone(), session: session(1) },
-            Command::Presence { jid: jid.clone(), session: session(1), presence: Presence::Willing },
-            Command::Close { jid: jid.clone(), session: session(1) },
-            Command::Reopen { jid: jid.clone(), session: session(300), presence: Presence::Present },
-            Command::Move { jid, session: session(2), from: SessionId { node: NodeId(3), number: 70_000 } },
+            Command::Open {
+                jid: jid.clone(),
+                session: session(1),
+            },
+            Command::Presence {
+                jid: jid.clone(),
+                session: session(1),
+                presence: Presence::Willing,
+            },
+            Command::Close {
+                jid: jid.clone(),
+                session: session(1),
+            },
+            Command::Reopen {
+                jid: jid.clone(),
+                session: session(300),
+                presence: Presence::Present,
+            },
+            Command::Move {
+                jid,
+                session: session(2),
+                from: SessionId {
+                    node: NodeId(3),
+                    number: 70_000,
+                },
+            },
             Command::NodeUp { node, start: 12 },
-            Command::NodeDown { node: NodeId(9), boot: Boot(5) },
+            Command::NodeDown {
+                node: NodeId(9),
+                boot: Boot(5),
+            },
             Command::Remove { node: NodeId(300) },
         ];
-        let batch = Batch { node, boot, number: 3, commands };
+        let batch = Batch {
+            node,
+            boot,
+            number: 3,
+            commands,
+        };
         let bytes = batch.encode(1);
         // These bytes stay as they are for ever: they are in the logs of version 1.
         let stored = b"\x01\x07\x80\x80\xf9\xc0\xc1\xc4\x82\x03\x03\x08\
@@ -284,7 +371,12 @@ mod tests {
         assert_eq!(telling.encode(1), &b"\x01\x07\x02\x00\x00"[..]);
         assert_eq!(telling.told_version(), Some(2));
         let commands = vec![Command::Upgrade { version: 2 }];
-        let raising = Batch { node: NodeId(7), boot: Boot(0), number: 0, commands };
+        let raising = Batch {
+            node: NodeId(7),
+            boot: Boot(0),
+            number: 0,
+            commands,
+        };
         assert_eq!(raising.encode(2), &b"\x02\x07\x00\x00\x01V\x02"[..]);
         assert_eq!(raising.told_version(), None);
         for batch in [telling, raising] {

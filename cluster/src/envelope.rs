@@ -69,11 +69,23 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<Received, Malformed> {
         b'P' => LeaderRequest::Propose(reader.bytes()?),
         b'J' => {
             let node = NodeId(reader.small()?);
-            LeaderRequest::Join { node, peer: NodeAddress { name: reader.text()?, address: reader.text()? } }
+            LeaderRequest::Join {
+                node,
+                peer: NodeAddress {
+                    name: reader.text()?,
+                    address: reader.text()?,
+                },
+            }
         }
-        b'L' => LeaderRequest::Remove { node: NodeId(reader.small()?) },
-        b'T' => LeaderRequest::Lead { node: NodeId(reader.small()?) },
-        b'V' => LeaderRequest::Upgrade { version: reader.byte()? },
+        b'L' => LeaderRequest::Remove {
+            node: NodeId(reader.small()?),
+        },
+        b'T' => LeaderRequest::Lead {
+            node: NodeId(reader.small()?),
+        },
+        b'V' => LeaderRequest::Upgrade {
+            version: reader.byte()?,
+        },
         _ => return Err(Malformed),
     };
     reader.end()?;
@@ -83,7 +95,11 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<Received, Malformed> {
 impl LeaderRequest {
     /// In the cluster's version, or in the first that has this request.
     pub fn encode(&self, version: u8) -> Bytes {
-        let since = if matches!(self, LeaderRequest::Upgrade { .. }) { 2 } else { 1 };
+        let since = if matches!(self, LeaderRequest::Upgrade { .. }) {
+            2
+        } else {
+            1
+        };
         let mut out = vec![version.max(since)];
         match self {
             LeaderRequest::Propose(batch) => {
@@ -117,7 +133,9 @@ impl LeaderReply {
             LeaderReply::Done => out.push(b'Y'),
             LeaderReply::NotLeader(leader) => {
                 out.push(b'N');
-                put_option(&mut out, leader, |out, leader| put_number(out, u64::from(leader.0)));
+                put_option(&mut out, leader, |out, leader| {
+                    put_number(out, u64::from(leader.0))
+                });
             }
             LeaderReply::NotNow => out.push(b'T'),
             LeaderReply::Removed => out.push(b'X'),
@@ -147,16 +165,33 @@ mod tests {
     /// These bytes stay as they are for ever: nodes of version 1 send them.
     #[test]
     fn the_stored_bytes_of_version_1_are_read() {
-        let peer = NodeAddress { name: "meerkat@a".into(), address: "a:4369".into() };
+        let peer = NodeAddress {
+            name: "meerkat@a".into(),
+            address: "a:4369".into(),
+        };
         let asks: [(LeaderRequest, &[u8]); 4] = [
-            (LeaderRequest::Propose(Bytes::from_static(b"batch")), b"\x01P\x05batch"),
-            (LeaderRequest::Join { node: NodeId(4), peer }, b"\x01J\x04\x09meerkat@a\x06a:4369"),
-            (LeaderRequest::Remove { node: NodeId(300) }, b"\x01L\xac\x02"),
+            (
+                LeaderRequest::Propose(Bytes::from_static(b"batch")),
+                b"\x01P\x05batch",
+            ),
+            (
+                LeaderRequest::Join {
+                    node: NodeId(4),
+                    peer,
+                },
+                b"\x01J\x04\x09meerkat@a\x06a:4369",
+            ),
+            (
+                LeaderRequest::Remove { node: NodeId(300) },
+                b"\x01L\xac\x02",
+            ),
             (LeaderRequest::Lead { node: NodeId(2) }, b"\x01T\x02"),
         ];
         for (ask, stored) in asks {
             assert_eq!(ask.encode(1), stored);
-            let Ok(Received::Ask(read)) = read_request(Bytes::from_static(stored)) else { panic!("{ask:?}") };
+            let Ok(Received::Ask(read)) = read_request(Bytes::from_static(stored)) else {
+                panic!("{ask:?}")
+            };
             assert_eq!(read, ask);
         }
         let all_told: [(LeaderReply, &[u8]); 5] = [
@@ -172,14 +207,21 @@ mod tests {
         }
         assert_eq!(raft(1, |out| out.push(b'?')), &b"\x01R?"[..]);
         let to_come = [READS + 1, b'P', 0];
-        assert!(read_request(Bytes::copy_from_slice(&to_come)).is_err(), "a version to come");
+        assert!(
+            read_request(Bytes::copy_from_slice(&to_come)).is_err(),
+            "a version to come"
+        );
     }
 
     /// So do these, of version 2.
     #[test]
     fn the_stored_request_of_version_2_is_read() {
         let ask = LeaderRequest::Upgrade { version: 3 };
-        assert_eq!(ask.encode(1), &b"\x02V\x03"[..], "whatever the cluster's version is");
+        assert_eq!(
+            ask.encode(1),
+            &b"\x02V\x03"[..],
+            "whatever the cluster's version is"
+        );
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
         assert!(matches!(read, Ok(Received::Ask(read)) if read == ask));
     }

@@ -25,7 +25,9 @@ use bytes::Bytes;
 use xmpp_core::{BareJid, Jid};
 
 pub use command::{BATCH_MAX_COMMANDS, Batch, Command, LostSession, Reply};
-pub use member::{ClusterStatus, Events, Member, MemberParts, NoEvents, NodeStatus, Role, UpgradeError};
+pub use member::{
+    ClusterStatus, Events, Member, MemberParts, NoEvents, NodeStatus, Role, UpgradeError,
+};
 pub use messages::{MessageReceiver, MessageSender};
 pub use owner_node::{CANDIDATES, RESERVED_DOMAIN, is_claim, rendezvous};
 pub use raft::{LogError, MemoryDisk, NodeAddress, StartError, force_new_cluster, last_log};
@@ -97,7 +99,9 @@ impl Since {
     }
 
     pub fn place(self) -> u64 {
-        self.0.iter().fold(0, |place, byte| place << 8 | u64::from(*byte))
+        self.0
+            .iter()
+            .fold(0, |place, byte| place << 8 | u64::from(*byte))
     }
 }
 
@@ -146,7 +150,11 @@ pub trait Cluster: Send + Sync {
     /// A session id of this node that was never given before.
     fn next_session(&self) -> SessionId;
     /// Binds. Idempotent by session id.
-    fn open<'a>(&'a self, jid: &'a Jid, session: SessionId) -> Fut<'a, Result<Opened, ClusterError>>;
+    fn open<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+    ) -> Fut<'a, Result<Opened, ClusterError>>;
     /// Takes an address of [`RESERVED_DOMAIN`] unless somebody has it: false then. Idempotent by session id. After an error
     /// the claim may still come about, so that its caller asks again or closes it. The `willing_since` of a claim that is
     /// willing is its epoch: that of each later holder is greater.
@@ -211,9 +219,15 @@ pub trait Cluster: Send + Sync {
     /// The node that does what one node is to do for this account: one of the [`CANDIDATES`], or without any, one of those
     /// that are up. The same answer on every node whose table is as far.
     fn owner_node(&self, account: &BareJid) -> NodeId {
-        let candidates: Vec<NodeId> = self.find(&CANDIDATES).iter().map(|entry| entry.session.node).collect();
+        let candidates: Vec<NodeId> = self
+            .find(&CANDIDATES)
+            .iter()
+            .map(|entry| entry.session.node)
+            .collect();
         let owner = owner_node::owner_node(&candidates, account);
-        owner.or_else(|| owner_node::owner_node(&self.nodes(), account)).unwrap_or(self.this_node().0)
+        owner
+            .or_else(|| owner_node::owner_node(&self.nodes(), account))
+            .unwrap_or(self.this_node().0)
     }
 
     /// Gives the peer message back when the link's queue is full or the node is not known.

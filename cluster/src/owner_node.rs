@@ -12,15 +12,19 @@ use crate::NodeId;
 pub const RESERVED_DOMAIN: &str = "meerkat.invalid";
 
 /// A node is a candidate for owner node while it claims a resource of this address: from its start until it drains.
-pub static CANDIDATES: LazyLock<BareJid> =
-    LazyLock::new(|| BareJid::new(Some("candidates"), RESERVED_DOMAIN).expect("a constant address"));
+pub static CANDIDATES: LazyLock<BareJid> = LazyLock::new(|| {
+    BareJid::new(Some("candidates"), RESERVED_DOMAIN).expect("a constant address")
+});
 
 pub fn is_claim(jid: &Jid) -> bool {
     jid.domain() == RESERVED_DOMAIN
 }
 
 pub fn owner_node(nodes: &[NodeId], account: &BareJid) -> Option<NodeId> {
-    nodes.iter().copied().max_by_key(|node| (rendezvous(account.as_str(), node.0.into()), *node))
+    nodes
+        .iter()
+        .copied()
+        .max_by_key(|node| (rendezvous(account.as_str(), node.0.into()), *node))
 }
 
 /// The weight of a candidate for a key. The heaviest has the key.
@@ -30,9 +34,9 @@ pub fn rendezvous(key: &str, candidate: u64) -> u64 {
 
 /// FNV-1a: every node must come to the same number, now and with later versions.
 fn hash(bytes: &[u8]) -> u64 {
-    bytes
-        .iter()
-        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3))
+    bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
+        (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
+    })
 }
 
 /// The finish of SplitMix64.
@@ -58,7 +62,13 @@ mod tests {
             assert!(of_five == of_four || of_five == NodeId(5), "{account}");
             shares[of_five.0 as usize] += 1;
         }
-        assert!(shares[1..].iter().all(|share| (850..1150).contains(share)), "{shares:?}");
-        assert_eq!(owner_node(&[], &BareJid::parse("a@b").expect("an address")), None);
+        assert!(
+            shares[1..].iter().all(|share| (850..1150).contains(share)),
+            "{shares:?}"
+        );
+        assert_eq!(
+            owner_node(&[], &BareJid::parse("a@b").expect("an address")),
+            None
+        );
     }
 }

@@ -50,16 +50,31 @@ impl Settings {
                 (Duration::from_millis(20)..=Duration::from_secs(5)).contains(&self.heartbeat),
                 "heartbeat: 20 ms to 5 s",
             ),
-            (self.election_min >= self.heartbeat * 3, "election_min: at least 3 heartbeats"),
-            (self.election_max > self.election_min, "election_max: more than election_min"),
+            (
+                self.election_min >= self.heartbeat * 3,
+                "election_min: at least 3 heartbeats",
+            ),
+            (
+                self.election_max > self.election_min,
+                "election_max: more than election_min",
+            ),
             (self.election_max <= most, "election_max: at most 60 s"),
             (
                 (self.election_max..=most).contains(&self.node_timeout),
                 "node_timeout: from election_max to 60 s",
             ),
-            ((Duration::from_millis(100)..=most).contains(&self.quorum_wait), "quorum_wait: 100 ms to 60 s"),
-            (self.replace_voter_after >= self.node_timeout, "replace_voter_after: at least node_timeout"),
-            (self.voters.is_none_or(|v| [1, 3, 5].contains(&v)), "voters: 1, 3 or 5"),
+            (
+                (Duration::from_millis(100)..=most).contains(&self.quorum_wait),
+                "quorum_wait: 100 ms to 60 s",
+            ),
+            (
+                self.replace_voter_after >= self.node_timeout,
+                "replace_voter_after: at least node_timeout",
+            ),
+            (
+                self.voters.is_none_or(|v| [1, 3, 5].contains(&v)),
+                "voters: 1, 3 or 5",
+            ),
             (
                 (64 * 1024..=1024 * 1024 * 1024).contains(&self.snapshot_after_bytes),
                 "snapshot_after_bytes: 64 KiB to 1 GiB",

@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use xmpp_core::{BareJid, Jid};
 
 use crate::{
-    AccountSessions, Boot, Cluster, ClusterError, Command, EncodedMessage, Fut, NodeId, Opened, Presence,
-    Reply, SessionId, SessionTable, WillingChange,
+    AccountSessions, Boot, Cluster, ClusterError, Command, EncodedMessage, Fut, NodeId, Opened,
+    Presence, Reply, SessionId, SessionTable, WillingChange,
 };
 
 pub struct SingleNode {
@@ -24,16 +24,32 @@ impl SingleNode {
     pub fn new(boot: Boot) -> SingleNode {
         let table = SessionTable::default();
         // The first of all starts: its boot is the number that it gives.
-        let up = table.apply(Command::NodeUp { node: NodeId(1), start: boot.0 });
-        let boot = if let Reply::NodeUp { boot, .. } = up { boot } else { boot };
-        SingleNode { table, boot, numbers: AtomicU64::new(boot.0), nodes: Arc::from([NodeId(1)]) }
+        let up = table.apply(Command::NodeUp {
+            node: NodeId(1),
+            start: boot.0,
+        });
+        let boot = if let Reply::NodeUp { boot, .. } = up {
+            boot
+        } else {
+            boot
+        };
+        SingleNode {
+            table,
+            boot,
+            numbers: AtomicU64::new(boot.0),
+            nodes: Arc::from([NodeId(1)]),
+        }
     }
 
     pub fn table(&self) -> &SessionTable {
         &self.table
     }
 
-    fn apply<T>(&self, command: Command, expect: impl FnOnce(Reply) -> Option<T>) -> Result<T, ClusterError> {
+    fn apply<T>(
+        &self,
+        command: Command,
+        expect: impl FnOnce(Reply) -> Option<T>,
+    ) -> Result<T, ClusterError> {
         expect(self.table.apply(command)).ok_or(ClusterError::Unknown)
     }
 }
@@ -45,14 +61,27 @@ impl Cluster for SingleNode {
 
     fn next_session(&self) -> SessionId {
         let number = self.numbers.fetch_add(1, Ordering::Relaxed);
-        SessionId { node: NodeId(1), number }
+        SessionId {
+            node: NodeId(1),
+            number,
+        }
     }
 
-    fn open<'a>(&'a self, jid: &'a Jid, session: SessionId) -> Fut<'a, Result<Opened, ClusterError>> {
-        let opened = self.apply(Command::Open { jid: jid.clone(), session }, |reply| match reply {
-            Reply::Opened(opened) => Some(opened),
-            _ => None,
-        });
+    fn open<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+    ) -> Fut<'a, Result<Opened, ClusterError>> {
+        let opened = self.apply(
+            Command::Open {
+                jid: jid.clone(),
+                session,
+            },
+            |reply| match reply {
+                Reply::Opened(opened) => Some(opened),
+                _ => None,
+            },
+        );
         Box::pin(std::future::ready(opened))
     }
 
@@ -62,7 +91,11 @@ impl Cluster for SingleNode {
         session: SessionId,
         presence: Presence,
     ) -> Fut<'a, Result<bool, ClusterError>> {
-        let command = Command::Reopen { jid: jid.clone(), session, presence };
+        let command = Command::Reopen {
+            jid: jid.clone(),
+            session,
+            presence,
+        };
         Box::pin(std::future::ready(self.apply(command, Reply::claimed)))
     }
 
@@ -72,10 +105,17 @@ impl Cluster for SingleNode {
         session: SessionId,
         from: SessionId,
     ) -> Fut<'a, Result<(), ClusterError>> {
-        let moved = self.apply(Command::Move { jid: jid.clone(), session, from }, |reply| match reply {
-            Reply::Moved => Some(()),
-            _ => None,
-        });
+        let moved = self.apply(
+            Command::Move {
+                jid: jid.clone(),
+                session,
+                from,
+            },
+            |reply| match reply {
+                Reply::Moved => Some(()),
+                _ => None,
+            },
+        );
         Box::pin(std::future::ready(moved))
     }
 
@@ -85,11 +125,17 @@ impl Cluster for SingleNode {
         session: SessionId,
         presence: Presence,
     ) -> Fut<'a, Result<WillingChange, ClusterError>> {
-        let first =
-            self.apply(Command::Presence { jid: jid.clone(), session, presence }, |reply| match reply {
+        let first = self.apply(
+            Command::Presence {
+                jid: jid.clone(),
+                session,
+                presence,
+            },
+            |reply| match reply {
                 Reply::Presence(first) => Some(first),
                 _ => None,
-            });
+            },
+        );
         Box::pin(std::future::ready(first))
     }
 
@@ -98,10 +144,16 @@ impl Cluster for SingleNode {
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
-        let next = self.apply(Command::Close { jid: jid.clone(), session }, |reply| match reply {
-            Reply::Closed { next_willing } => Some(next_willing),
-            _ => None,
-        });
+        let next = self.apply(
+            Command::Close {
+                jid: jid.clone(),
+                session,
+            },
+            |reply| match reply {
+                Reply::Closed { next_willing } => Some(next_willing),
+                _ => None,
+            },
+        );
         Box::pin(std::future::ready(next))
     }
 

@@ -58,7 +58,10 @@ impl Stall {
 
     /// Polls what belongs to the process only while it goes on.
     pub(crate) fn gate<F: Future>(&self, future: F) -> Gated<F> {
-        Gated { stall: self.clone(), future: Box::pin(future) }
+        Gated {
+            stall: self.clone(),
+            future: Box::pin(future),
+        }
     }
 
     fn poll_passes(&self, context: &Context<'_>) -> bool {

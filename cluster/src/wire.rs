@@ -101,7 +101,11 @@ impl Reader {
     /// Of bytes that begin with their version.
     pub fn versioned(bytes: Bytes) -> Result<Reader, Malformed> {
         let mut reader = Reader::new(bytes);
-        if (FIRST..=READS).contains(&reader.byte()?) { Ok(reader) } else { Err(Malformed) }
+        if (FIRST..=READS).contains(&reader.byte()?) {
+            Ok(reader)
+        } else {
+            Err(Malformed)
+        }
     }
 
     fn rest(&self) -> &[u8] {
@@ -145,7 +149,11 @@ impl Reader {
     /// How many of something follow. Each takes a byte at least, so a lie cannot ask for memory.
     pub fn count(&mut self) -> Result<usize, Malformed> {
         let count = usize::try_from(self.number()?).map_err(|_| Malformed)?;
-        if count > self.rest().len() { Err(Malformed) } else { Ok(count) }
+        if count > self.rest().len() {
+            Err(Malformed)
+        } else {
+            Ok(count)
+        }
     }
 
     pub fn bytes(&mut self) -> Result<Bytes, Malformed> {
@@ -158,7 +166,11 @@ impl Reader {
         let length = *self.rest().first_chunk::<4>().ok_or(Malformed)?;
         let length = u32::from_be_bytes(length) as usize;
         self.at += 4;
-        if length > self.rest().len() { Err(Malformed) } else { Ok(self.slice(length)) }
+        if length > self.rest().len() {
+            Err(Malformed)
+        } else {
+            Ok(self.slice(length))
+        }
     }
 
     /// So many bytes are there.
@@ -189,7 +201,11 @@ impl Reader {
         &mut self,
         read: impl FnOnce(&mut Reader) -> Result<T, Malformed>,
     ) -> Result<Option<T>, Malformed> {
-        if self.flag()? { read(self).map(Some) } else { Ok(None) }
+        if self.flag()? {
+            read(self).map(Some)
+        } else {
+            Ok(None)
+        }
     }
 
     /// Whether something follows: a later server may have more to say than an earlier one reads.
@@ -199,7 +215,11 @@ impl Reader {
 
     /// Nothing may follow.
     pub fn end(self) -> Result<(), Malformed> {
-        if self.rest().is_empty() { Ok(()) } else { Err(Malformed) }
+        if self.rest().is_empty() {
+            Ok(())
+        } else {
+            Err(Malformed)
+        }
     }
 }
 
@@ -209,12 +229,24 @@ mod tests {
 
     #[test]
     fn numbers_come_back_and_their_prefixes_do_not() {
-        for number in [0, 1, 127, 128, 300, u64::from(u32::MAX), u64::MAX - 1, u64::MAX] {
+        for number in [
+            0,
+            1,
+            127,
+            128,
+            300,
+            u64::from(u32::MAX),
+            u64::MAX - 1,
+            u64::MAX,
+        ] {
             let mut out = Vec::new();
             put_number(&mut out, number);
             assert_eq!(Reader::new(out.clone().into()).number(), Ok(number));
             for cut in 0..out.len() {
-                assert_eq!(Reader::new(out[..cut].to_vec().into()).number(), Err(Malformed));
+                assert_eq!(
+                    Reader::new(out[..cut].to_vec().into()).number(),
+                    Err(Malformed)
+                );
             }
         }
         assert_eq!(Reader::new(vec![0xff; 11].into()).number(), Err(Malformed));

@@ -15,55 +15,112 @@ use crate::node::{Listening, Node};
 /// The lines, each with its line break.
 pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     let config = node.config();
-    let hosts: Vec<&str> = config.general.hosts.iter().map(|host| host.as_str()).collect();
-    let domain = hosts.iter().copied().find(|host| *host != "localhost").unwrap_or("localhost");
-    let mut text = format!("Meerkat {} serves {}\n", env!("CARGO_PKG_VERSION"), hosts.join(", "));
+    let hosts: Vec<&str> = config
+        .general
+        .hosts
+        .iter()
+        .map(|host| host.as_str())
+        .collect();
+    let domain = hosts
+        .iter()
+        .copied()
+        .find(|host| *host != "localhost")
+        .unwrap_or("localhost");
+    let mut text = format!(
+        "Meerkat {} serves {}\n",
+        env!("CARGO_PKG_VERSION"),
+        hosts.join(", ")
+    );
     for (address, mode) in &listening.c2s {
         let _ = writeln!(text, "  clients   {} ({})", place(address), how(*mode));
     }
     // No other server can find `localhost`.
     let is_local = hosts == ["localhost"];
     if !listening.s2s.is_empty() && !is_local {
-        let places: Vec<String> = listening.s2s.iter().map(|(address, _)| place(address)).collect();
+        let places: Vec<String> = listening
+            .s2s
+            .iter()
+            .map(|(address, _)| place(address))
+            .collect();
         let _ = writeln!(text, "  servers   {}", places.join(", "));
     }
     if !listening.http.is_empty() {
         // The certificate of a real domain is not valid for `localhost`.
-        let public = node.uploads.http_url(domain).filter(|_| !is_local || config.general.http_url.is_some());
+        let public = node
+            .uploads
+            .http_url(domain)
+            .filter(|_| !is_local || config.general.http_url.is_some());
         let (urls, places): (Vec<String>, String) = match public {
             Some(base) => {
-                let places: Vec<String> = listening.http.iter().map(|(address, _)| place(address)).collect();
-                (vec![format!("{base}/")], format!(" ({})", places.join(", ")))
+                let places: Vec<String> = listening
+                    .http
+                    .iter()
+                    .map(|(address, _)| place(address))
+                    .collect();
+                (
+                    vec![format!("{base}/")],
+                    format!(" ({})", places.join(", ")),
+                )
             }
-            None => (listening.http.iter().map(|(address, tls)| url(address, *tls)).collect(), String::new()),
+            None => (
+                listening
+                    .http
+                    .iter()
+                    .map(|(address, tls)| url(address, *tls))
+                    .collect(),
+                String::new(),
+            ),
         };
         let _ = writeln!(text, "  HTTP      {}{places}", urls.join(", "));
-        if let Some(url) =
-            urls.iter().max().filter(|_| meerkat_transport::http::web_client_folder(&config).is_some())
+        if let Some(url) = urls
+            .iter()
+            .max()
+            .filter(|_| meerkat_transport::http::web_client_folder(&config).is_some())
         {
             let _ = writeln!(text, "  browsers  {url}");
         }
     }
     for address in &listening.metrics {
-        let _ = writeln!(text, "  metrics   http://{}/metrics, /healthz, /readyz", reached(address));
+        let _ = writeln!(
+            text,
+            "  metrics   http://{}/metrics, /healthz, /readyz",
+            reached(address)
+        );
     }
-    if let Some(own) =
-        node.tls.certificates().into_iter().find(|certificate| certificate.source == Source::SelfSigned)
+    if let Some(own) = node
+        .tls
+        .certificates()
+        .into_iter()
+        .find(|certificate| certificate.source == Source::SelfSigned)
     {
-        let _ = writeln!(text, "  TLS       {}, signed by the server itself", absolute(&own.file).display());
+        let _ = writeln!(
+            text,
+            "  TLS       {}, signed by the server itself",
+            absolute(&own.file).display()
+        );
     }
     if config.tls.acme.enabled {
-        let _ = writeln!(text, "  ACME      {} (`meerkatctl certificate list`)", config.tls.acme.directory);
+        let _ = writeln!(
+            text,
+            "  ACME      {} (`meerkatctl certificate list`)",
+            config.tls.acme.directory
+        );
     }
     let _ = writeln!(text, "  data      {}", absolute(&node.data_dir).display());
-    let _ = writeln!(text, "  store     {}", config.storage.describe_main(&node.data_dir));
+    let _ = writeln!(
+        text,
+        "  store     {}",
+        config.storage.describe_main(&node.data_dir)
+    );
     if let Some(ignored) = config.storage.ignored_postgres_url(&node.data_dir) {
         let _ = writeln!(text, "  WARNING   {ignored}");
     }
     if cfg!(debug_assertions) {
         // Whoever measures it, or runs it for others, wants to know.
-        let _ =
-            writeln!(text, "  build     for trying it: `cargo build --profile dist` makes a much faster one");
+        let _ = writeln!(
+            text,
+            "  build     for trying it: `cargo build --profile dist` makes a much faster one"
+        );
     }
     let tool = Tool::find(
         std::env::current_exe().ok(),
@@ -72,12 +129,24 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     );
     let command = tool.command(socket, &meerkat_config::environment());
     let _ = writeln!(text, "Make an account; this asks for a password:");
-    let _ = writeln!(text, "  {command} account registerUser --domain {domain} --username juliet");
-    let stop = if std::io::stdout().is_terminal() { " Ctrl-C stops the server." } else { "" };
-    let _ = writeln!(text, "Then log in as juliet@{domain} with any XMPP client.{stop}");
+    let _ = writeln!(
+        text,
+        "  {command} account registerUser --domain {domain} --username juliet"
+    );
+    let stop = if std::io::stdout().is_terminal() {
+        " Ctrl-C stops the server."
+    } else {
+        ""
+    };
+    let _ = writeln!(
+        text,
+        "Then log in as juliet@{domain} with any XMPP client.{stop}"
+    );
     if is_local {
-        let _ =
-            writeln!(text, "To serve a real domain, run `meerkatctl setup DOMAIN` (docs/install/debian.md).");
+        let _ = writeln!(
+            text,
+            "To serve a real domain, run `meerkatctl setup DOMAIN` (docs/install/debian.md)."
+        );
     }
     text
 }
@@ -101,7 +170,11 @@ pub fn reached(address: &SocketAddr) -> String {
 
 /// The beginning of its URLs on this machine.
 pub fn url(address: &SocketAddr, tls: HttpTls) -> String {
-    let scheme = if tls == HttpTls::Direct { "https" } else { "http" };
+    let scheme = if tls == HttpTls::Direct {
+        "https"
+    } else {
+        "http"
+    };
     format!("{scheme}://{}/", reached(address))
 }
 
@@ -127,23 +200,52 @@ struct Tool {
 }
 
 impl Tool {
-    fn find(server: Option<PathBuf>, environment: &[(OsString, OsString)], here: Option<PathBuf>) -> Tool {
-        let folder = server.as_deref().and_then(Path::parent).map(Path::to_owned).unwrap_or_default();
-        let variable = |name: &str| environment.iter().find(|(key, _)| key == name).map(|(_, value)| value);
+    fn find(
+        server: Option<PathBuf>,
+        environment: &[(OsString, OsString)],
+        here: Option<PathBuf>,
+    ) -> Tool {
+        let folder = server
+            .as_deref()
+            .and_then(Path::parent)
+            .map(Path::to_owned)
+            .unwrap_or_default();
+        let variable = |name: &str| {
+            environment
+                .iter()
+                .find(|(key, _)| key == name)
+                .map(|(_, value)| value)
+        };
         // Under `cargo run` only the server was built; what else is there may be of yesterday.
         if variable("CARGO").is_some() && variable("CARGO_MANIFEST_DIR").is_some() {
-            let profile = if folder.ends_with("release") { "--release " } else { "" };
+            let profile = if folder.ends_with("release") {
+                "--release "
+            } else {
+                ""
+            };
             let program = format!("cargo run -q {profile}--bin meerkatctl --");
-            return Tool { program, only_here: true };
+            return Tool {
+                program,
+                only_here: true,
+            };
         }
         let path = variable("PATH").cloned().unwrap_or_default();
         let tool = folder.join("meerkatctl");
         if std::env::split_paths(&path).any(|place| place == folder) || !tool.exists() {
-            return Tool { program: "meerkatctl".to_owned(), only_here: false };
+            return Tool {
+                program: "meerkatctl".to_owned(),
+                only_here: false,
+            };
         }
         match here.and_then(|here| tool.strip_prefix(here).map(Path::to_owned).ok()) {
-            Some(relative) => Tool { program: quoted(&Path::new(".").join(relative)), only_here: true },
-            None => Tool { program: quoted(&tool), only_here: false },
+            Some(relative) => Tool {
+                program: quoted(&Path::new(".").join(relative)),
+                only_here: true,
+            },
+            None => Tool {
+                program: quoted(&tool),
+                only_here: false,
+            },
         }
     }
 
@@ -156,7 +258,8 @@ impl Tool {
             .cloned()
             .collect();
         let file = meerkat_config::config_file(None, None, &others);
-        let config = meerkat_config::load(file.as_deref(), &others).unwrap_or_else(|_| Config::default());
+        let config =
+            meerkat_config::load(file.as_deref(), &others).unwrap_or_else(|_| Config::default());
         let found = meerkat_config::data_dir(None, &others, &config).join(SOCKET_NAME);
         if found == socket && (self.only_here || socket.is_absolute()) {
             return self.program.clone();
@@ -180,7 +283,10 @@ mod tests {
     use super::*;
 
     fn environment(variables: &[(&str, &str)]) -> Vec<(OsString, OsString)> {
-        variables.iter().map(|(name, value)| (name.into(), value.into())).collect()
+        variables
+            .iter()
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect()
     }
 
     #[test]
@@ -191,29 +297,55 @@ mod tests {
         std::fs::write(bin.join("meerkatctl"), "").unwrap();
         let server = Some(bin.join("meerkat"));
         let program = |environment: &[(&str, &str)], here: &Path| {
-            Tool::find(server.clone(), &self::environment(environment), Some(here.to_owned())).program
+            Tool::find(
+                server.clone(),
+                &self::environment(environment),
+                Some(here.to_owned()),
+            )
+            .program
         };
         let path = bin.to_str().unwrap();
-        assert_eq!(program(&[("PATH", "/bin")], folder.path()), "./target/release/meerkatctl");
+        assert_eq!(
+            program(&[("PATH", "/bin")], folder.path()),
+            "./target/release/meerkatctl"
+        );
         assert_eq!(
             program(&[("PATH", "/bin")], Path::new("/")),
             "./".to_owned() + &path[1..] + "/meerkatctl"
         );
-        assert_eq!(program(&[("PATH", "/bin")], Path::new("/elsewhere")), format!("{path}/meerkatctl"));
+        assert_eq!(
+            program(&[("PATH", "/bin")], Path::new("/elsewhere")),
+            format!("{path}/meerkatctl")
+        );
         assert_eq!(program(&[("PATH", path)], Path::new("/")), "meerkatctl");
         let cargo = [("CARGO", "/usr/bin/cargo"), ("CARGO_MANIFEST_DIR", "/src")];
-        assert_eq!(program(&cargo, folder.path()), "cargo run -q --release --bin meerkatctl --");
+        assert_eq!(
+            program(&cargo, folder.path()),
+            "cargo run -q --release --bin meerkatctl --"
+        );
     }
 
     #[test]
     fn the_socket_is_named_where_it_would_not_be_found() {
-        let anywhere = Tool { program: "meerkatctl".to_owned(), only_here: false };
+        let anywhere = Tool {
+            program: "meerkatctl".to_owned(),
+            only_here: false,
+        };
         let named = "meerkatctl --socket '/srv/my data/ctl.sock'";
-        assert_eq!(anywhere.command(Path::new("/srv/my data/ctl.sock"), &[]), named);
+        assert_eq!(
+            anywhere.command(Path::new("/srv/my data/ctl.sock"), &[]),
+            named
+        );
         // Where the tool looks without being told, and that from any folder only if it is absolute.
         let usual = meerkat_config::data_dir(None, &[], &Config::default()).join(SOCKET_NAME);
-        assert_eq!(anywhere.command(&usual, &[]) == "meerkatctl", usual.is_absolute());
-        let here = Tool { program: "./meerkatctl".to_owned(), only_here: true };
+        assert_eq!(
+            anywhere.command(&usual, &[]) == "meerkatctl",
+            usual.is_absolute()
+        );
+        let here = Tool {
+            program: "./meerkatctl".to_owned(),
+            only_here: true,
+        };
         assert_eq!(here.command(&usual, &[]), "./meerkatctl");
         // What names it here may not be set in the other terminal.
         let data = environment(&[("MEERKAT_DATA", "/srv/data")]);

@@ -18,14 +18,20 @@ pub struct InUse(PathBuf);
 impl DataLock {
     /// Waits for an offline command to finish. The store and the ports keep a second server out, with better errors.
     pub fn for_server(data_dir: &Path) -> DataLock {
-        DataLock { _directory: File::open(data_dir).ok().filter(|directory| directory.lock_shared().is_ok()) }
+        DataLock {
+            _directory: File::open(data_dir)
+                .ok()
+                .filter(|directory| directory.lock_shared().is_ok()),
+        }
     }
 
     pub fn for_offline_command(data_dir: &Path) -> Result<DataLock, InUse> {
         let directory = File::open(data_dir).ok();
         match directory.as_ref().map(File::try_lock) {
             Some(Err(TryLockError::WouldBlock)) => Err(InUse(data_dir.to_owned())),
-            _ => Ok(DataLock { _directory: directory }),
+            _ => Ok(DataLock {
+                _directory: directory,
+            }),
         }
     }
 }

@@ -5,10 +5,19 @@ use std::process::Command;
 
 #[test]
 fn each_binary_says_its_version() {
-    for binary in [env!("CARGO_BIN_EXE_meerkat"), env!("CARGO_BIN_EXE_meerkatctl")] {
-        let output = Command::new(binary).arg("--version").output().expect("it starts");
+    for binary in [
+        env!("CARGO_BIN_EXE_meerkat"),
+        env!("CARGO_BIN_EXE_meerkatctl"),
+    ] {
+        let output = Command::new(binary)
+            .arg("--version")
+            .output()
+            .expect("it starts");
         let said = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success(), "{binary}: {}", output.status);
-        assert!(said.contains(env!("CARGO_PKG_VERSION")), "{binary} says {said:?}");
+        assert!(
+            said.contains(env!("CARGO_PKG_VERSION")),
+            "{binary} says {said:?}"
+        );
     }
 }

@@ -39,8 +39,13 @@ const MONTHS: u64 = 12;
 #[tokio::main(worker_threads = 2)]
 async fn main() {
     let mut arguments = std::env::args().skip(1);
-    let messages: u64 = arguments.next().and_then(|number| number.parse().ok()).unwrap_or(1_000_000);
-    let folder = arguments.next().unwrap_or_else(|| std::env::temp_dir().display().to_string());
+    let messages: u64 = arguments
+        .next()
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(1_000_000);
+    let folder = arguments
+        .next()
+        .unwrap_or_else(|| std::env::temp_dir().display().to_string());
     if folder.starts_with("postgres") {
         return in_postgres(&folder, messages).await;
     }
@@ -52,26 +57,39 @@ async fn main() {
     }
     let folder = TempDir::new_in(folder).expect("a folder");
     let path = folder.path().join("meerkat.db");
-    let store = Sqlite::open(Options::new(path.clone())).await.expect("opens");
+    let store = Sqlite::open(Options::new(path.clone()))
+        .await
+        .expect("opens");
     accounts(&store).await;
     let ids = fill(&store, messages, None).await;
-    println!("the file has {} MiB", path.metadata().map_or(0, |metadata| metadata.len() >> 20));
+    println!(
+        "the file has {} MiB",
+        path.metadata().map_or(0, |metadata| metadata.len() >> 20)
+    );
     pages(&store, messages, ids).await;
     store.close().await;
 }
 
 async fn in_postgres(url: &str, messages: u64) {
-    let store = Postgres::open(postgres::Options::new(url).expect("a URL")).await.expect("opens");
+    let store = Postgres::open(postgres::Options::new(url).expect("a URL"))
+        .await
+        .expect("opens");
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    let made = sqlx::query_as("SELECT min(id), max(id) FROM message").fetch_one(&mut connection).await;
+    let made = sqlx::query_as("SELECT min(id), max(id) FROM message")
+        .fetch_one(&mut connection)
+        .await;
     let ids = match made.expect("reads") {
-        (Some(first), Some(last)) => {
-            (MessageId(i64::cast_unsigned(first)), MessageId(i64::cast_unsigned(last)))
-        }
+        (Some(first), Some(last)) => (
+            MessageId(i64::cast_unsigned(first)),
+            MessageId(i64::cast_unsigned(last)),
+        ),
         (None, _) | (_, None) => {
             accounts(&store).await;
             let ids = fill(&store, messages, Some(&mut connection)).await;
-            sqlx::raw_sql("VACUUM ANALYZE").execute(&mut connection).await.expect("tidies up");
+            sqlx::raw_sql("VACUUM ANALYZE")
+                .execute(&mut connection)
+                .await
+                .expect("tidies up");
             ids
         }
     };
@@ -85,7 +103,12 @@ async fn in_postgres(url: &str, messages: u64) {
 async fn accounts(store: &dyn Store) {
     for roster_epoch in 0..OWNERS {
         let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("an address");
-        let write = Write::CreateAccount { jid, secrets: vec![], time: 0, roster_epoch };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 0,
+            roster_epoch,
+        };
         assert!(matches!(store.write(write).await, Ok(Written::Account(_))));
     }
 }
@@ -105,10 +128,17 @@ async fn fill(
             && first.is_multiple_of(month)
         {
             let next = "SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
-            sqlx::raw_sql(next).execute(connection).await.expect("valid SQL");
-            let lease =
-                store.lease(Job::Partitions, "measuring", Duration::from_secs(60)).await.expect("asks");
-            let tended = store.tend_archives(&lease.expect("it is free"), &Keep::default()).await;
+            sqlx::raw_sql(next)
+                .execute(connection)
+                .await
+                .expect("valid SQL");
+            let lease = store
+                .lease(Job::Partitions, "measuring", Duration::from_secs(60))
+                .await
+                .expect("asks");
+            let tended = store
+                .tend_archives(&lease.expect("it is free"), &Keep::default())
+                .await;
             tended.expect("makes a month");
         }
         let drafts = (first..first + BATCH).map(draft).collect();
@@ -118,24 +148,51 @@ async fn fill(
     }
     let (time, cpu) = (start.elapsed().as_secs_f64(), (cpu() - used).as_secs_f64());
     let rate = messages as f64 / time;
-    println!("filled: {:.1} us of CPU a message, {rate:.0} messages/s", cpu * 1e6 / messages as f64);
+    println!(
+        "filled: {:.1} us of CPU a message, {rate:.0} messages/s",
+        cpu * 1e6 / messages as f64
+    );
     (oldest.unwrap_or_default(), last)
 }
 
 /// Two owners for each message, as between two accounts.
 fn draft(number: u64) -> Draft {
     let random = number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 20;
-    let sender = if number.is_multiple_of(50) { HEAVY } else { AccountNumber(random % (OWNERS - 1) + 2) };
+    let sender = if number.is_multiple_of(50) {
+        HEAVY
+    } else {
+        AccountNumber(random % (OWNERS - 1) + 2)
+    };
     let recipient = AccountNumber((random >> 12) % (OWNERS - 1) + 2);
-    let archived = |sent| Role { waits: false, archived: true, sent };
+    let archived = |sent| Role {
+        waits: false,
+        archived: true,
+        sent,
+    };
     // Of one peer the heavy owner has only a message in a thousand.
-    let peer = if number.is_multiple_of(50_000) { RARE } else { RemoteJidHash(recipient.0 % 20) };
+    let peer = if number.is_multiple_of(50_000) {
+        RARE
+    } else {
+        RemoteJidHash(recipient.0 % 20)
+    };
     let owners = smallvec![
-        Owner { account: sender, role: archived(true), peer },
-        Owner { account: recipient, role: archived(false), peer: RemoteJidHash(sender.0 % 20) },
+        Owner {
+            account: sender,
+            role: archived(true),
+            peer
+        },
+        Owner {
+            account: recipient,
+            role: archived(false),
+            peer: RemoteJidHash(sender.0 % 20)
+        },
     ];
     let stanza = Bytes::from(format!("{:a<400}", format!("<message id='{number}'>")));
-    Draft { time: START + number * 100, owners, stanza }
+    Draft {
+        time: START + number * 100,
+        owners,
+        stanza,
+    }
 }
 
 /// What the page of a number asks for.
@@ -143,34 +200,90 @@ type Question<'a> = Box<dyn Fn(u64) -> (Filter, End) + 'a>;
 
 async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, MessageId)) {
     let at = |n: u64| n.wrapping_mul(0x9e37_79b9_7f4a_7c15) % messages;
-    let place =
-        |n: u64| MessageId(first.0 + ((last.0 - first.0) as f64 * (at(n) as f64 / messages as f64)) as u64);
+    let place = |n: u64| {
+        MessageId(first.0 + ((last.0 - first.0) as f64 * (at(n) as f64 / messages as f64)) as u64)
+    };
     let all = Filter::default();
     let kinds: [(&str, Question<'_>); 7] = [
-        ("the last page", Box::new(|_| (Filter::default(), End::Newest))),
-        ("behind an id", Box::new(|n| (Filter { after: Some(place(n)), ..all.clone() }, End::Oldest))),
-        ("before an id", Box::new(|n| (Filter { before: Some(place(n)), ..all.clone() }, End::Newest))),
+        (
+            "the last page",
+            Box::new(|_| (Filter::default(), End::Newest)),
+        ),
+        (
+            "behind an id",
+            Box::new(|n| {
+                (
+                    Filter {
+                        after: Some(place(n)),
+                        ..all.clone()
+                    },
+                    End::Oldest,
+                )
+            }),
+        ),
+        (
+            "before an id",
+            Box::new(|n| {
+                (
+                    Filter {
+                        before: Some(place(n)),
+                        ..all.clone()
+                    },
+                    End::Newest,
+                )
+            }),
+        ),
         (
             "behind an id, with one peer",
             Box::new(|n| {
                 let after = Some(place(n));
-                (Filter { after, with: Some(RemoteJidHash(n % 20)), ..all.clone() }, End::Oldest)
+                (
+                    Filter {
+                        after,
+                        with: Some(RemoteJidHash(n % 20)),
+                        ..all.clone()
+                    },
+                    End::Oldest,
+                )
             }),
         ),
         (
             "with a peer of few messages",
             Box::new(|n| {
                 let before = Some(place(n));
-                (Filter { before, with: Some(RARE), ..all.clone() }, End::Newest)
+                (
+                    Filter {
+                        before,
+                        with: Some(RARE),
+                        ..all.clone()
+                    },
+                    End::Newest,
+                )
             }),
         ),
         (
             "the last before a time",
-            Box::new(|n| (Filter { end: Some(START + at(n) * 100), ..all.clone() }, End::Newest)),
+            Box::new(|n| {
+                (
+                    Filter {
+                        end: Some(START + at(n) * 100),
+                        ..all.clone()
+                    },
+                    End::Newest,
+                )
+            }),
         ),
         (
             "from a time on",
-            Box::new(|n| (Filter { start: Some(START + at(n) * 100), ..all.clone() }, End::Oldest)),
+            Box::new(|n| {
+                (
+                    Filter {
+                        start: Some(START + at(n) * 100),
+                        ..all.clone()
+                    },
+                    End::Oldest,
+                )
+            }),
         ),
     ];
     for (name, filter) in kinds {
@@ -178,19 +291,36 @@ async fn pages(store: &dyn Store, messages: u64, (first, last): (MessageId, Mess
         for n in 0..PAGES {
             let (filter, end) = filter(n);
             let start = Instant::now();
-            store.archived(HEAVY, &filter, end, PAGE).await.expect("reads");
+            store
+                .archived(HEAVY, &filter, end, PAGE)
+                .await
+                .expect("reads");
             times.push(start.elapsed());
         }
         times.sort_unstable();
         let quantile = |of: usize| times[times.len() * of / 100].as_secs_f64() * 1e3;
-        println!("{name}: p50 {:.2} ms, p99 {:.2} ms", quantile(50), quantile(99));
+        println!(
+            "{name}: p50 {:.2} ms, p99 {:.2} ms",
+            quantile(50),
+            quantile(99)
+        );
     }
 }
 
 /// What this process used so far, all threads (proc_pid_stat(5): utime and stime, in hundredths).
 fn cpu() -> Duration {
     let stat = std::fs::read_to_string("/proc/self/stat").expect("Linux");
-    let fields: Vec<&str> = stat.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
-    let ticks = |field: usize| fields.get(field).and_then(|ticks| ticks.parse().ok()).unwrap_or(0u64);
+    let fields: Vec<&str> = stat
+        .rsplit(')')
+        .next()
+        .unwrap_or_default()
+        .split_whitespace()
+        .collect();
+    let ticks = |field: usize| {
+        fields
+            .get(field)
+            .and_then(|ticks| ticks.parse().ok())
+            .unwrap_or(0u64)
+    };
     Duration::from_millis((ticks(11) + ticks(12)) * 10)
 }

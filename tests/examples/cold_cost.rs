@@ -27,31 +27,62 @@ const WORDS: u64 = 4_000;
 
 #[tokio::main(worker_threads = 2)]
 async fn main() {
-    let messages: u64 = std::env::args().nth(1).and_then(|number| number.parse().ok()).unwrap_or(200_000);
+    let messages: u64 = std::env::args()
+        .nth(1)
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(200_000);
     let folder = TempDir::new().expect("a folder");
     let path = folder.path().join("meerkat.db");
-    let store: Arc<dyn Store> = Arc::new(Sqlite::open(Options::new(path.clone())).await.expect("opens"));
+    let store: Arc<dyn Store> = Arc::new(
+        Sqlite::open(Options::new(path.clone()))
+            .await
+            .expect("opens"),
+    );
     for roster_epoch in 0..OWNERS {
         let jid = BareJid::parse(&format!("user{roster_epoch}@example.com")).expect("an address");
-        let write = Write::CreateAccount { jid, secrets: vec![], time: 0, roster_epoch };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 0,
+            roster_epoch,
+        };
         assert!(matches!(store.write(write).await, Ok(Written::Account(_))));
     }
     let mut stanzas = 0;
     for first in (0..messages).step_by(BATCH as usize) {
         let drafts: Vec<Draft> = (first..first + BATCH).map(draft).collect();
-        stanzas += drafts.iter().map(|draft| draft.stanza.len() as u64).sum::<u64>();
+        stanzas += drafts
+            .iter()
+            .map(|draft| draft.stanza.len() as u64)
+            .sum::<u64>();
         store.save(drafts).await.expect("saves");
     }
     let places: Vec<Arc<dyn Blobs>> = vec![Arc::new(Disk::new(folder.path().join("cold")))];
-    let cold = || Cold::new(store.clone(), places.clone(), Arc::new(Unwatched), Bounds::default());
+    let cold = || {
+        Cold::new(
+            store.clone(),
+            places.clone(),
+            Arc::new(Unwatched),
+            Bounds::default(),
+        )
+    };
     let mover = cold().expect("it has a catalogue");
     let before = START * 2;
-    store.catalogue().expect("it has one").cold_border(before).await.expect("indexes");
+    store
+        .catalogue()
+        .expect("it has one")
+        .cold_border(before)
+        .await
+        .expect("indexes");
     let size = || path.metadata().map_or(0, |metadata| metadata.len());
     let full = size();
     let begun = Instant::now();
     let mut turn = JobLease::new(store.clone(), Job::Cold, "measuring".into());
-    let moved = mover.move_before(&mut turn, before, before).await.expect("moves").expect("our turn");
+    let moved = mover
+        .move_before(&mut turn, before, before)
+        .await
+        .expect("moves")
+        .expect("our turn");
     let took = begun.elapsed();
     let each = |bytes: u64| bytes / messages;
     println!(
@@ -63,25 +94,37 @@ async fn main() {
         took.as_secs_f64(),
         messages as f64 / took.as_secs_f64()
     );
-    for (name, remembers) in
-        [("a page of 50, nothing remembered", false), ("a page of 50, the next of the same", true)]
-    {
+    for (name, remembers) in [
+        ("a page of 50, nothing remembered", false),
+        ("a page of 50, the next of the same", true),
+    ] {
         let mut times = Vec::new();
         for n in 0..PAGES {
             let owner = AccountNumber(1 + n % OWNERS);
             let reader = cold().expect("it has a catalogue");
             let mut filter = Filter::default();
             if remembers {
-                let page = reader.archived(owner, &filter, End::Newest, 50).await.expect("reads");
+                let page = reader
+                    .archived(owner, &filter, End::Newest, 50)
+                    .await
+                    .expect("reads");
                 filter.before = page.first().map(|message| message.id);
             }
             let begun = Instant::now();
-            let page = reader.archived(owner, &filter, End::Newest, 50).await.expect("reads");
+            let page = reader
+                .archived(owner, &filter, End::Newest, 50)
+                .await
+                .expect("reads");
             times.push(begun.elapsed());
             assert_eq!(page.len(), 50);
         }
         times.sort_unstable();
-        let at = |share: usize| times.get(times.len() * share / 100).copied().unwrap_or(Duration::ZERO);
+        let at = |share: usize| {
+            times
+                .get(times.len() * share / 100)
+                .copied()
+                .unwrap_or(Duration::ZERO)
+        };
         println!("{name}: median {:.1?}, p99 {:.1?}", at(50), at(99));
     }
     store.close().await;
@@ -97,7 +140,12 @@ fn draft(number: u64) -> Draft {
     };
     let (sender, recipient) = (random(1) % OWNERS, random(2) % OWNERS);
     let words: Vec<String> = (0..4 + random(3) % 12)
-        .map(|n| format!("w{:x}", (random(4 + n) % WORDS) * (random(30 + n) % WORDS) / WORDS))
+        .map(|n| {
+            format!(
+                "w{:x}",
+                (random(4 + n) % WORDS) * (random(30 + n) % WORDS) / WORDS
+            )
+        })
         .collect();
     let stanza = format!(
         "<message from='user{sender}@example.com/phone.{:x}' to='user{recipient}@example.com' type='chat' id='{:016x}'>\
@@ -108,9 +156,21 @@ fn draft(number: u64) -> Draft {
         random(60)
     );
     let own = |account: u64, sent, peer: u64| {
-        let role = Role { waits: false, archived: true, sent };
-        Owner { account: AccountNumber(account + 1), role, peer: RemoteJidHash(peer * 0x9e37_79b9) }
+        let role = Role {
+            waits: false,
+            archived: true,
+            sent,
+        };
+        Owner {
+            account: AccountNumber(account + 1),
+            role,
+            peer: RemoteJidHash(peer * 0x9e37_79b9),
+        }
     };
     let owners = smallvec![own(sender, true, recipient), own(recipient, false, sender)];
-    Draft { time: START + number * 1_000, owners, stanza: stanza.into() }
+    Draft {
+        time: START + number * 1_000,
+        owners,
+        stanza: stanza.into(),
+    }
 }

@@ -29,13 +29,20 @@ const PREFERENCES: &str = "<prefs xmlns='urn:xmpp:mam:2' default='roster'><alway
 
 #[tokio::main(worker_threads = 2)]
 async fn main() {
-    let reads: u64 = std::env::args().nth(1).and_then(|number| number.parse().ok()).unwrap_or(2_000);
+    let reads: u64 = std::env::args()
+        .nth(1)
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(2_000);
     let database = PostgresServer::start("");
     let url = database.database().await;
     let folder = TempDir::new().expect("a folder");
     let small = sqlite::Options::new(folder.path().join("meerkat.db"));
     let stores: [(&str, Arc<dyn Store>, u32); 2] = [
-        ("SQLite", Arc::new(Sqlite::open(small).await.expect("opens")), std::process::id()),
+        (
+            "SQLite",
+            Arc::new(Sqlite::open(small).await.expect("opens")),
+            std::process::id(),
+        ),
         (
             "PostgreSQL",
             Arc::new(
@@ -46,7 +53,10 @@ async fn main() {
             database.pid(),
         ),
     ];
-    println!("{:<44}{:>10}{:>10}{:>14}", "", "median us", "p99 us", "service's us");
+    println!(
+        "{:<44}{:>10}{:>10}{:>14}",
+        "", "median us", "p99 us", "service's us"
+    );
     for contacts in [20, 100] {
         for (name, store, service) in &stores {
             let numbers = fill(&**store, contacts).await;
@@ -64,19 +74,51 @@ async fn fill(store: &dyn Store, contacts: u64) -> Vec<AccountNumber> {
     let mut numbers = Vec::new();
     for account in 0..ACCOUNTS {
         let jid = jid(account, contacts);
-        let write = Write::CreateAccount { jid, secrets: vec![], time: 0, roster_epoch: account };
-        let Ok(Written::Account(owner)) = store.write(write).await else { panic!("no account") };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 0,
+            roster_epoch: account,
+        };
+        let Ok(Written::Account(owner)) = store.write(write).await else {
+            panic!("no account")
+        };
         numbers.push(owner);
-        let jids = (0..BLOCKED).map(|number| Jid::parse(&format!("enemy{number}@example.net")).expect("one"));
-        store.write(Write::Block { owner, jids: jids.collect(), limit: 100 }).await.expect("writes");
+        let jids = (0..BLOCKED)
+            .map(|number| Jid::parse(&format!("enemy{number}@example.net")).expect("one"));
+        store
+            .write(Write::Block {
+                owner,
+                jids: jids.collect(),
+                limit: 100,
+            })
+            .await
+            .expect("writes");
         let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
         let value = Bytes::from_static(PREFERENCES.as_bytes());
-        let write = Write::SetItem { owner, collection, key, value, limit_bytes: 10_000 };
+        let write = Write::SetItem {
+            owner,
+            collection,
+            key,
+            value,
+            limit_bytes: 10_000,
+        };
         store.write(write).await.expect("writes");
         for contact in 0..contacts {
-            let contact = BareJid::parse(&format!("contact{contact}@localhost")).expect("an address");
-            let item = RosterItem { subscription: Subscription::Both, ..RosterItem::new(contact) };
-            store.write(Write::PutRosterItem { owner, item, limit: 1_000 }).await.expect("writes");
+            let contact =
+                BareJid::parse(&format!("contact{contact}@localhost")).expect("an address");
+            let item = RosterItem {
+                subscription: Subscription::Both,
+                ..RosterItem::new(contact)
+            };
+            store
+                .write(Write::PutRosterItem {
+                    owner,
+                    item,
+                    limit: 1_000,
+                })
+                .await
+                .expect("writes");
         }
     }
     numbers
@@ -93,19 +135,41 @@ async fn one_by_one(
     let pick = |read: u64| (read % ACCOUNTS) as usize;
     let line = |what: &str| format!("{name}: {what}, {contacts} contacts");
     measure(&line("existence"), service, reads, async |read| {
-        store.account(&jid(read % ACCOUNTS, contacts)).await.expect("reads").expect("there");
+        store
+            .account(&jid(read % ACCOUNTS, contacts))
+            .await
+            .expect("reads")
+            .expect("there");
     })
     .await;
     measure(&line("block list"), service, reads, async |read| {
-        assert!(!store.blocked(numbers[pick(read)]).await.expect("reads").is_empty());
+        assert!(
+            !store
+                .blocked(numbers[pick(read)])
+                .await
+                .expect("reads")
+                .is_empty()
+        );
     })
     .await;
     measure(&line("preferences"), service, reads, async |read| {
-        store.item(numbers[pick(read)], COLLECTION, KEY).await.expect("reads").expect("there");
+        store
+            .item(numbers[pick(read)], COLLECTION, KEY)
+            .await
+            .expect("reads")
+            .expect("there");
     })
     .await;
     measure(&line("roster"), service, reads, async |read| {
-        assert_eq!(store.roster(numbers[pick(read)]).await.expect("reads").items.len() as u64, contacts);
+        assert_eq!(
+            store
+                .roster(numbers[pick(read)])
+                .await
+                .expect("reads")
+                .items
+                .len() as u64,
+            contacts
+        );
     })
     .await;
 }
@@ -124,7 +188,14 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     });
     let lifetime = Duration::from_secs(3_600);
     let open = || {
-        SharedAccounts::new(store.clone(), cache.clone(), b"key", lifetime, Duration::from_secs(10), 1 << 20)
+        SharedAccounts::new(
+            store.clone(),
+            cache.clone(),
+            b"key",
+            lifetime,
+            Duration::from_secs(10),
+            1 << 20,
+        )
     };
     let (remembering, forgetful) = (open(), open());
     while !(remembering.is_used() && forgetful.is_used()) {
@@ -135,23 +206,56 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
     let alone = Accounts::new(store.clone(), 1, None);
     let line = |what: &str| format!("{what}, {contacts} contacts");
     let find = async |accounts: &Accounts, read: u64| {
-        accounts.find(&jid(read % ACCOUNTS, contacts)).get().await.expect("reads").expect("there");
+        accounts
+            .find(&jid(read % ACCOUNTS, contacts))
+            .get()
+            .await
+            .expect("reads")
+            .expect("there");
     };
     let service = redis.pid();
-    measure(&line("all, database alone"), service, reads, async |read| find(&alone, read).await).await;
-    measure(&line("all, database, then put"), service, ACCOUNTS, async |read| find(&remembering, read).await)
-        .await;
-    measure(&line("all, Redis"), service, reads, async |read| find(&forgetful, read).await).await;
-    measure(&line("all, remembered, looked up"), service, reads, async |read| find(&remembering, read).await)
-        .await;
+    measure(&line("all, database alone"), service, reads, async |read| {
+        find(&alone, read).await
+    })
+    .await;
+    measure(
+        &line("all, database, then put"),
+        service,
+        ACCOUNTS,
+        async |read| find(&remembering, read).await,
+    )
+    .await;
+    measure(&line("all, Redis"), service, reads, async |read| {
+        find(&forgetful, read).await
+    })
+    .await;
+    measure(
+        &line("all, remembered, looked up"),
+        service,
+        reads,
+        async |read| find(&remembering, read).await,
+    )
+    .await;
     let nobody = async |accounts: &Accounts, read: u64| {
-        let jid = BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("an address");
+        let jid =
+            BareJid::parse(&format!("nobody{}@localhost", read % ACCOUNTS)).expect("an address");
         assert!(accounts.find(&jid).get().await.expect("reads").is_none());
     };
-    measure("nobody, database alone", service, reads, async |read| nobody(&alone, read).await).await;
-    measure("nobody, database, then put", service, ACCOUNTS, async |read| nobody(&forgetful, read).await)
-        .await;
-    measure("nobody, Redis", service, reads, async |read| nobody(&forgetful, read).await).await;
+    measure("nobody, database alone", service, reads, async |read| {
+        nobody(&alone, read).await
+    })
+    .await;
+    measure(
+        "nobody, database, then put",
+        service,
+        ACCOUNTS,
+        async |read| nobody(&forgetful, read).await,
+    )
+    .await;
+    measure("nobody, Redis", service, reads, async |read| {
+        nobody(&forgetful, read).await
+    })
+    .await;
 }
 
 async fn measure(what: &str, service: u32, reads: u64, ask: impl AsyncFn(u64)) {
@@ -173,10 +277,15 @@ fn cpu(process: u32) -> Duration {
     let mut ticks = 0;
     for entry in std::fs::read_dir("/proc").expect("/proc").flatten() {
         let stat = std::fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
-        let Some((_, fields)) = stat.rsplit_once(") ") else { continue };
+        let Some((_, fields)) = stat.rsplit_once(") ") else {
+            continue;
+        };
         let fields: Vec<&str> = fields.split(' ').collect();
         if entry.file_name() == *process || fields[1] == process {
-            ticks += fields[11..13].iter().filter_map(|ticks| ticks.parse::<u64>().ok()).sum::<u64>();
+            ticks += fields[11..13]
+                .iter()
+                .filter_map(|ticks| ticks.parse::<u64>().ok())
+                .sum::<u64>();
         }
     }
     Duration::from_millis(ticks * 10)

@@ -34,12 +34,27 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
 
     let (jid, password) = (Jid::new(jid)?, password.clone());
-    let (server, timeouts) = (DnsConfig::Addr { addr: address.clone() }, Timeouts::tight());
+    let (server, timeouts) = (
+        DnsConfig::Addr {
+            addr: address.clone(),
+        },
+        Timeouts::tight(),
+    );
     let mut stream = match tls.as_str() {
-        "direct" => {
-            StanzaStream::new_c2s(DirectTlsServerConnector::from(server), jid, password, timeouts, QUEUE)
-        }
-        _ => StanzaStream::new_c2s(StartTlsServerConnector::from(server), jid, password, timeouts, QUEUE),
+        "direct" => StanzaStream::new_c2s(
+            DirectTlsServerConnector::from(server),
+            jid,
+            password,
+            timeouts,
+            QUEUE,
+        ),
+        _ => StanzaStream::new_c2s(
+            StartTlsServerConnector::from(server),
+            jid,
+            password,
+            timeouts,
+            QUEUE,
+        ),
     };
     let mut commands = BufReader::new(tokio::io::stdin()).lines();
     loop {
@@ -95,7 +110,10 @@ impl log::Log for Log {
 
     fn log(&self, record: &log::Record) {
         if self.enabled(record.metadata()) {
-            println!("{}", json!({"event": "log", "text": record.args().to_string()}));
+            println!(
+                "{}",
+                json!({"event": "log", "text": record.args().to_string()})
+            );
         }
     }
 

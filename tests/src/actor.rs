@@ -30,7 +30,12 @@ pub struct Managed {
 
 impl Connection {
     pub fn new(pipe: MemorySocket) -> Connection {
-        Connection { pipe, reader: StreamReader::default(), heard: VecDeque::new(), ended: false }
+        Connection {
+            pipe,
+            reader: StreamReader::default(),
+            heard: VecDeque::new(),
+            ended: false,
+        }
     }
 
     /// A new stream begins on it.
@@ -43,8 +48,11 @@ impl Connection {
             match self.pipe.try_write(bytes) {
                 Ok(taken) => bytes = &bytes[taken..],
                 Err(e) if e.kind() == ErrorKind::WouldBlock => {
-                    let ready = tokio::time::timeout(Duration::from_secs(60), self.pipe.writable()).await;
-                    ready.map_err(|_| "the server reads no more")?.map_err(|e| e.to_string())?;
+                    let ready =
+                        tokio::time::timeout(Duration::from_secs(60), self.pipe.writable()).await;
+                    ready
+                        .map_err(|_| "the server reads no more")?
+                        .map_err(|e| e.to_string())?;
                 }
                 Err(e) => return Err(format!("the connection is gone: {e}")),
             }
@@ -69,7 +77,10 @@ impl Connection {
 
     async fn read(&mut self) -> Result<Heard, String> {
         loop {
-            let heard = self.reader.poll().map_err(|error| format!("the server wrote bad XML: {error}"))?;
+            let heard = self
+                .reader
+                .poll()
+                .map_err(|error| format!("the server wrote bad XML: {error}"))?;
             if let Some(heard) = heard {
                 return Ok(heard);
             }

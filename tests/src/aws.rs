@@ -23,8 +23,14 @@ pub type Variables = Vec<(&'static str, String)>;
 /// The variables with which every test of the credential chain starts, so that it never reaches the real AWS or reads this
 /// user's profiles.
 pub fn offline() -> Vec<(&'static str, &'static str)> {
-    for name in ["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI"] {
-        assert!(std::env::var_os(name).is_none(), "unset {name}: the server under test would inherit it");
+    for name in [
+        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+        "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+    ] {
+        assert!(
+            std::env::var_os(name).is_none(),
+            "unset {name}: the server under test would inherit it"
+        );
     }
     vec![
         ("AWS_EC2_METADATA_DISABLED", "true"),
@@ -72,11 +78,20 @@ impl CredentialServices {
     }
 
     pub fn ecs(&self) -> Variables {
-        vec![self.container(), ("AWS_CONTAINER_AUTHORIZATION_TOKEN", WORKLOAD_TOKEN.to_owned())]
+        vec![
+            self.container(),
+            (
+                "AWS_CONTAINER_AUTHORIZATION_TOKEN",
+                WORKLOAD_TOKEN.to_owned(),
+            ),
+        ]
     }
 
     pub fn pod_identity(&self, folder: &Path) -> Variables {
-        vec![self.container(), ("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", token_file(folder))]
+        vec![
+            self.container(),
+            ("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", token_file(folder)),
+        ]
     }
 
     pub fn instance(&self) -> Variables {
@@ -87,7 +102,10 @@ impl CredentialServices {
     }
 
     fn container(&self) -> (&'static str, String) {
-        ("AWS_CONTAINER_CREDENTIALS_FULL_URI", format!("{}/v1/credentials", self.url))
+        (
+            "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+            format!("{}/v1/credentials", self.url),
+        )
     }
 }
 
@@ -100,25 +118,43 @@ fn token_file(folder: &Path) -> String {
 fn answer(request: &Request, session: Option<&Session>) -> Response {
     let denied = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized to perform \
                   sts:AssumeRoleWithWebIdentity</Message></Error></ErrorResponse>";
-    let Some(Session { access_key, secret_key, token, seconds }) = session else {
+    let Some(Session {
+        access_key,
+        secret_key,
+        token,
+        seconds,
+    }) = session
+    else {
         return Response::new(403, denied);
     };
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs();
+    let now = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .expect("after 1970")
+        .as_secs();
     let expiration = format_utc((now + seconds) * 1000);
     let as_json = json!({ "Code": "Success", "AccessKeyId": access_key, "SecretAccessKey": secret_key, "Token": token,
         "Expiration": expiration });
     let has_session = request.header("x-aws-ec2-metadata-token") == Some(WORKLOAD_TOKEN);
     let is_assumed = request.body.contains("Action=AssumeRoleWithWebIdentity")
-        && request.body.contains(&format!("WebIdentityToken={WORKLOAD_TOKEN}"));
-    match (request.method.as_str(), request.target.as_str(), request.header(TTL)) {
-        ("PUT", "/latest/api/token", Some(ttl)) => {
-            Response { headers: vec![(TTL, ttl.to_owned())], ..Response::new(200, WORKLOAD_TOKEN) }
-        }
+        && request
+            .body
+            .contains(&format!("WebIdentityToken={WORKLOAD_TOKEN}"));
+    match (
+        request.method.as_str(),
+        request.target.as_str(),
+        request.header(TTL),
+    ) {
+        ("PUT", "/latest/api/token", Some(ttl)) => Response {
+            headers: vec![(TTL, ttl.to_owned())],
+            ..Response::new(200, WORKLOAD_TOKEN)
+        },
         ("GET", ROLES, _) if has_session => Response::new(200, "meerkat"),
         ("GET", target, _) if has_session && target.strip_prefix(ROLES) == Some("meerkat") => {
             Response::new(200, as_json.to_string())
         }
-        ("GET", "/v1/credentials", _) if request.header("authorization") == Some(WORKLOAD_TOKEN) => {
+        ("GET", "/v1/credentials", _)
+            if request.header("authorization") == Some(WORKLOAD_TOKEN) =>
+        {
             Response::new(200, as_json.to_string())
         }
         ("POST", "/", _) if is_assumed => Response::new(
@@ -138,27 +174,52 @@ fn answer(request: &Request, session: Option<&Session>) -> Response {
 /// A parameter of a URL's query, still percent-encoded.
 pub fn parameter<'a>(url: &'a str, name: &str) -> Option<&'a str> {
     let (_, query) = url.split_once('?')?;
-    query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+    query
+        .split('&')
+        .find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }
 
 /// Whether a URL is presigned with this secret (Signature Version 4). `headers`: the signed ones, sorted, as
 /// "name:value\n". `payload`: the body, or `None` if it is unsigned.
-pub fn is_presigned(method: &str, url: &str, headers: &str, payload: Option<&str>, secret_key: &str) -> bool {
+pub fn is_presigned(
+    method: &str,
+    url: &str,
+    headers: &str,
+    payload: Option<&str>,
+    secret_key: &str,
+) -> bool {
     let sha256 = |text: &str| hex::encode(digest::digest(&digest::SHA256, text.as_bytes()));
     let sign = |key: Vec<u8>, text: &str| {
-        hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), text.as_bytes()).as_ref().to_vec()
+        hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), text.as_bytes())
+            .as_ref()
+            .to_vec()
     };
     let value = |name: &str| parameter(url, name).unwrap_or_else(|| panic!("no {name} in {url}"));
     let (place, query) = url.split_once('?').expect("a query");
     let path = place.splitn(4, '/').nth(3).expect("a path");
-    let mut pairs: Vec<&str> =
-        query.split('&').filter(|pair| !pair.starts_with("X-Amz-Signature=")).collect();
+    let mut pairs: Vec<&str> = query
+        .split('&')
+        .filter(|pair| !pair.starts_with("X-Amz-Signature="))
+        .collect();
     pairs.sort_unstable();
-    let (query, names) = (pairs.join("&"), value("X-Amz-SignedHeaders").replace("%3B", ";"));
+    let (query, names) = (
+        pairs.join("&"),
+        value("X-Amz-SignedHeaders").replace("%3B", ";"),
+    );
     let payload = payload.map_or_else(|| "UNSIGNED-PAYLOAD".to_owned(), sha256);
-    let request = sha256(&format!("{method}\n/{path}\n{query}\n{headers}\n{names}\n{payload}"));
+    let request = sha256(&format!(
+        "{method}\n/{path}\n{query}\n{headers}\n{names}\n{payload}"
+    ));
     let scope: Vec<&str> = value("X-Amz-Credential").split("%2F").skip(1).collect();
-    let key = scope.iter().fold(format!("AWS4{secret_key}").into_bytes(), |key, part| sign(key, part));
-    let signed = format!("AWS4-HMAC-SHA256\n{}\n{}\n{request}", value("X-Amz-Date"), scope.join("/"));
+    let key = scope
+        .iter()
+        .fold(format!("AWS4{secret_key}").into_bytes(), |key, part| {
+            sign(key, part)
+        });
+    let signed = format!(
+        "AWS4-HMAC-SHA256\n{}\n{}\n{request}",
+        value("X-Amz-Date"),
+        scope.join("/")
+    );
     hex::encode(sign(key, &signed)) == value("X-Amz-Signature")
 }

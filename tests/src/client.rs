@@ -37,12 +37,23 @@ impl Client {
         let stream = TcpStream::connect(address).await.ok()?;
         stream.set_nodelay(true).ok()?;
         let (read, write) = stream.into_split();
-        let mut client = Client { read, write, scanner: Scanner::new(Limits::default()) };
+        let mut client = Client {
+            read,
+            write,
+            scanner: Scanner::new(Limits::default()),
+        };
         let plain = BASE64.encode(format!("\0{name}\0{PASSWORD}"));
-        client.send(&format!("{HEADER}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>", ns::SASL)).await;
+        client
+            .send(&format!(
+                "{HEADER}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>",
+                ns::SASL
+            ))
+            .await;
         let mut is_in = false;
         let decided = |frame: &Frame| {
-            let Frame::Element(element) = frame else { return false };
+            let Frame::Element(element) = frame else {
+                return false;
+            };
             is_in = element.is("success", ns::SASL);
             is_in || element.is("failure", ns::SASL)
         };
@@ -72,7 +83,8 @@ impl Client {
 
     /// Enables stream management; `attributes` as `resume='true'`. Gives the id to resume by, or nothing.
     pub async fn enable(&mut self, attributes: &str) -> Option<String> {
-        self.send(&format!("<enable xmlns='{}' {attributes}/>", ns::SM)).await;
+        self.send(&format!("<enable xmlns='{}' {attributes}/>", ns::SM))
+            .await;
         let mut id = String::new();
         self.until(|frame| match frame {
             Frame::Element(element) if element.is("enabled", ns::SM) => {
@@ -88,7 +100,11 @@ impl Client {
     /// Resumes a session. What its server had handled of what it was sent; `Some(None)`: it was refused, and
     /// another session may be bound.
     pub async fn resume(&mut self, id: &str, h: u64) -> Option<Option<u64>> {
-        self.send(&format!("<resume xmlns='{}' previd='{id}' h='{h}'/>", ns::SM)).await;
+        self.send(&format!(
+            "<resume xmlns='{}' previd='{id}' h='{h}'/>",
+            ns::SM
+        ))
+        .await;
         let mut answer = None;
         self.until(|frame| match frame {
             Frame::Element(element) if element.is("resumed", ns::SM) => {

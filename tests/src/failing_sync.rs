@@ -19,16 +19,30 @@ impl FailingSync {
         compiler
             .args(["-shared", "-fPIC", "-x", "c", "-", "-ldl", "-o"])
             .arg(folder.path().join("library.so"));
-        let mut compiling = compiler.stdin(Stdio::piped()).spawn().expect("a C compiler");
-        let written = compiling.stdin.take().expect("piped").write_all(SOURCE.as_bytes());
-        assert!(written.is_ok() && compiling.wait().is_ok_and(|status| status.success()), "it compiles");
+        let mut compiling = compiler
+            .stdin(Stdio::piped())
+            .spawn()
+            .expect("a C compiler");
+        let written = compiling
+            .stdin
+            .take()
+            .expect("piped")
+            .write_all(SOURCE.as_bytes());
+        assert!(
+            written.is_ok() && compiling.wait().is_ok_and(|status| status.success()),
+            "it compiles"
+        );
         FailingSync { folder }
     }
 
     /// The environment of a process in which it concerns files whose names end so.
     pub fn environment(&self, name: &str) -> [(&'static str, String); 3] {
         let path = |name| self.folder.path().join(name).display().to_string();
-        [("LD_PRELOAD", path("library.so")), ("FAILS_ONCE", path("fail")), ("FAILS_AT", name.to_owned())]
+        [
+            ("LD_PRELOAD", path("library.so")),
+            ("FAILS_ONCE", path("fail")),
+            ("FAILS_AT", name.to_owned()),
+        ]
     }
 
     /// The next sync of such a file fails.

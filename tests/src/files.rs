@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// All files below a folder, but for folders that `is_left_out` names.
 pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+    let entries =
+        fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     let mut files = Vec::new();
     for entry in entries {
         let path = entry.expect("an entry").path();
@@ -21,5 +22,7 @@ pub fn files_below(folder: &Path, is_left_out: &dyn Fn(&Path) -> bool) -> Vec<Pa
 /// Where a test writes a file of the repository anew: `tests/run` works on a copy, and says where the checkout is.
 pub fn in_checkout(file: &str) -> PathBuf {
     let checkout = std::env::var_os("MEERKAT_CHECKOUT").map(PathBuf::from);
-    checkout.unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("..")).join(file)
+    checkout
+        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
+        .join(file)
 }

@@ -52,7 +52,9 @@ pub struct Consumed {
 impl KafkaServer {
     /// One for all tests, seen by one of them, which has topics of its own there and never stops it.
     pub fn shared() -> KafkaServer {
-        let Some(ports) = shared::service("KAFKA") else { return KafkaServer::start() };
+        let Some(ports) = shared::service("KAFKA") else {
+            return KafkaServer::start();
+        };
         let (port, secure_port) = ports.split_once(' ').expect("two ports");
         KafkaServer {
             port: port.parse().expect("a port"),
@@ -81,14 +83,23 @@ impl KafkaServer {
         let authority = tempfile::TempDir::new().expect("a folder");
         let certificate = certificate(authority.path(), ADDRESS);
         let mut command = Command::new("bash");
-        command.args(["-c", KEEPER, "keeper"]).arg(installed("kafka"));
+        command
+            .args(["-c", KEEPER, "keeper"])
+            .arg(installed("kafka"));
         command.args([settings, &certificate, USER.0, USER.1]);
         command.args([port, secure_port, controller_port].map(|port| port.to_string()));
         // A test that is interrupted is not to take the keeper with it, which has still to clean up.
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("bash starts");
+        let child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("bash starts");
         let mut keeper = Keeper::new(child);
-        assert!(Path::new(&keeper.hear()).is_absolute(), "Kafka's folder is not made");
+        assert!(
+            Path::new(&keeper.hear()).is_absolute(),
+            "Kafka's folder is not made"
+        );
         KafkaServer {
             port,
             secure_port,
@@ -112,7 +123,10 @@ impl KafkaServer {
     }
 
     fn keeper(&self) -> MutexGuard<'_, Keeper> {
-        let keeper = self.keeper.as_ref().expect("a server that all tests share is not this one's to stop");
+        let keeper = self
+            .keeper
+            .as_ref()
+            .expect("a server that all tests share is not this one's to stop");
         keeper.lock().expect("nobody panicked with it")
     }
 
@@ -130,8 +144,11 @@ impl KafkaServer {
     /// certificate for 127.0.0.1 (`client.pem`).
     pub fn authority_alone() -> tempfile::TempDir {
         let folder = tempfile::TempDir::new().expect("a folder");
-        std::fs::write(folder.path().join("client.pem"), certificate(folder.path(), ADDRESS))
-            .expect("writes");
+        std::fs::write(
+            folder.path().join("client.pem"),
+            certificate(folder.path(), ADDRESS),
+        )
+        .expect("writes");
         folder
     }
 
@@ -146,13 +163,21 @@ impl KafkaServer {
 
     /// Makes topics; a broker that has just started may take a moment.
     pub async fn create_topics(&self, names: &[&str]) {
-        let admin: AdminClient<DefaultClientContext> =
-            ClientConfig::new().set("bootstrap.servers", self.broker()).create().expect("a client");
+        let admin: AdminClient<DefaultClientContext> = ClientConfig::new()
+            .set("bootstrap.servers", self.broker())
+            .create()
+            .expect("a client");
         let names: Vec<String> = names.iter().map(|name| self.topic(name)).collect();
-        let topics: Vec<NewTopic> =
-            names.iter().map(|name| NewTopic::new(name, PARTITIONS, TopicReplication::Fixed(1))).collect();
+        let topics: Vec<NewTopic> = names
+            .iter()
+            .map(|name| NewTopic::new(name, PARTITIONS, TopicReplication::Fixed(1)))
+            .collect();
         let options = AdminOptions::new().operation_timeout(Some(Duration::from_secs(30)));
-        for made in admin.create_topics(&topics, &options).await.expect("Kafka answers") {
+        for made in admin
+            .create_topics(&topics, &options)
+            .await
+            .expect("Kafka answers")
+        {
             made.expect("the topic is made");
         }
     }
@@ -173,20 +198,33 @@ impl KafkaServer {
             let (_, end) = ask().or_else(|_| ask()).expect("the partition's end");
             if end > 0 {
                 ends.insert(partition, end);
-                places.add_partition_offset(topic, partition, Offset::Beginning).expect("a place");
+                places
+                    .add_partition_offset(topic, partition, Offset::Beginning)
+                    .expect("a place");
             }
         }
         consumer.assign(&places).expect("assigned");
         let mut found: BTreeMap<i32, Vec<Consumed>> = BTreeMap::new();
         let until = Instant::now() + Duration::from_secs(60);
         while !ends.is_empty() {
-            assert!(Instant::now() < until, "the consumer came no further: {ends:?} of {topic}");
-            let Some(Ok(message)) = consumer.poll(Duration::from_millis(500)) else { continue };
+            assert!(
+                Instant::now() < until,
+                "the consumer came no further: {ends:?} of {topic}"
+            );
+            let Some(Ok(message)) = consumer.poll(Duration::from_millis(500)) else {
+                continue;
+            };
             let text = |bytes: Option<&[u8]>| String::from_utf8(bytes.unwrap_or_default().to_vec());
             let key = text(message.key()).expect("a key is text");
             let payload = message.payload().unwrap_or_default().to_vec();
-            found.entry(message.partition()).or_default().push(Consumed { key, payload });
-            if ends.get(&message.partition()).is_some_and(|end| message.offset() + 1 >= *end) {
+            found
+                .entry(message.partition())
+                .or_default()
+                .push(Consumed { key, payload });
+            if ends
+                .get(&message.partition())
+                .is_some_and(|end| message.offset() + 1 >= *end)
+            {
                 ends.remove(&message.partition());
             }
         }
@@ -202,10 +240,13 @@ fn certificate(folder: &Path, address: &str) -> String {
     };
     let mut authority = CertificateParams::default();
     // OpenSSL would complete a client's chain with any trusted CA of the same name.
-    named(&format!("Test CA {:08x}", rand::random::<u32>()), &mut authority);
+    named(
+        &format!("Test CA {:08x}", rand::random::<u32>()),
+        &mut authority,
+    );
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority =
-        CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key")).expect("signs");
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
+        .expect("signs");
     std::fs::write(folder.join("authority.pem"), authority.pem()).expect("writes");
     let key = KeyPair::generate().expect("a key");
     let mut leaf = CertificateParams::new(vec![address.to_owned()]).expect("a name");

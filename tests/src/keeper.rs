@@ -15,12 +15,18 @@ impl Keeper {
     pub fn new(mut child: Child) -> Keeper {
         let stdin = child.stdin.take();
         let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
-        Keeper { child, stdin, lines }
+        Keeper {
+            child,
+            stdin,
+            lines,
+        }
     }
 
     pub fn ask(&mut self, word: &str) -> String {
         let stdin = self.stdin.as_mut().expect("piped");
-        stdin.write_all(format!("{word}\n").as_bytes()).expect("it listens");
+        stdin
+            .write_all(format!("{word}\n").as_bytes())
+            .expect("it listens");
         self.hear()
     }
 

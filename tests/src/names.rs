@@ -19,14 +19,18 @@ impl NameServer {
     /// It knows the zone `test.`, and of it these records, as in a zone's file.
     pub fn start(records: &[String]) -> NameServer {
         // `free_port` probes only TCP, and a program outside the tests may have the UDP port.
-        (0..10).find_map(|_| NameServer::try_start(records)).expect("unbound starts")
+        (0..10)
+            .find_map(|_| NameServer::try_start(records))
+            .expect("unbound starts")
     }
 
     fn try_start(records: &[String]) -> Option<NameServer> {
         let folder = TempDir::new().expect("a folder");
         let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
-        let lines: Vec<String> =
-            records.iter().map(|record| format!("  local-data: \"{record}\"\n")).collect();
+        let lines: Vec<String> = records
+            .iter()
+            .map(|record| format!("  local-data: \"{record}\"\n"))
+            .collect();
         // It talks to nobody else: a name that it does not know is not there.
         let text = format!(
             "server:\n  interface: 127.0.0.1@{port}\n  username: \"\"\n  chroot: \"\"\n  pidfile: \"\"\n  \
@@ -38,10 +42,18 @@ impl NameServer {
         );
         let file = folder.path().join("unbound.conf");
         std::fs::write(&file, text).expect("a configuration");
-        let program = ["/usr/sbin/unbound", "unbound"].into_iter().find(|program| {
-            Command::new(program).arg("-V").stdout(Stdio::null()).stderr(Stdio::null()).status().is_ok()
-        });
-        let program = program.expect("unbound is there: apt-get install unbound (tests/run does it)");
+        let program = ["/usr/sbin/unbound", "unbound"]
+            .into_iter()
+            .find(|program| {
+                Command::new(program)
+                    .arg("-V")
+                    .stdout(Stdio::null())
+                    .stderr(Stdio::null())
+                    .status()
+                    .is_ok()
+            });
+        let program =
+            program.expect("unbound is there: apt-get install unbound (tests/run does it)");
         let mut command = Command::new(program);
         command
             .args(["-d", "-c"])
@@ -49,7 +61,11 @@ impl NameServer {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(Stdio::null());
-        let mut server = NameServer { child: command.spawn().expect("it starts"), address, _folder: folder };
+        let mut server = NameServer {
+            child: command.spawn().expect("it starts"),
+            address,
+            _folder: folder,
+        };
         server.answers().then_some(server)
     }
 
@@ -60,9 +76,12 @@ impl NameServer {
     /// Waits until it does. False: it has ended.
     fn answers(&mut self) -> bool {
         let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
-        socket.set_read_timeout(Some(Duration::from_millis(100))).expect("a limit");
+        socket
+            .set_read_timeout(Some(Duration::from_millis(100)))
+            .expect("a limit");
         // Does `test.` have an address? It need not; it is asked only whether it answers.
-        let question = b"\x12\x34\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04test\x00\x00\x01\x00\x01";
+        let question =
+            b"\x12\x34\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x04test\x00\x00\x01\x00\x01";
         let begun = Instant::now();
         loop {
             let sent = socket.send_to(question, self.address);
@@ -72,7 +91,10 @@ impl NameServer {
             if self.child.try_wait().is_ok_and(|ended| ended.is_some()) {
                 return false;
             }
-            assert!(begun.elapsed() < Duration::from_secs(30), "unbound does not answer");
+            assert!(
+                begun.elapsed() < Duration::from_secs(30),
+                "unbound does not answer"
+            );
             std::thread::sleep(Duration::from_millis(20));
         }
     }

@@ -29,16 +29,32 @@ impl PgBouncer {
         let port = free_port();
         // It refuses to run as root, as PostgreSQL does.
         let mut command = keeper();
-        command.args(["-c", KEEPER, "keeper", PROGRAM, &port.to_string(), &server.port().to_string()]);
-        let child =
-            command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("bash starts as a user");
+        command.args([
+            "-c",
+            KEEPER,
+            "keeper",
+            PROGRAM,
+            &port.to_string(),
+            &server.port().to_string(),
+        ]);
+        let child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("bash starts as a user");
         let mut keeper = Keeper::new(child);
         assert!(keeper.hear().starts_with('/'), "PgBouncer is not prepared");
-        PgBouncer { port, keeper: Mutex::new(keeper) }
+        PgBouncer {
+            port,
+            keeper: Mutex::new(keeper),
+        }
     }
 
     pub fn url(&self, database: &str) -> String {
-        format!("postgres://meerkat:secret@127.0.0.1:{}/{database}?sslmode=disable", self.port)
+        format!(
+            "postgres://meerkat:secret@127.0.0.1:{}/{database}?sslmode=disable",
+            self.port
+        )
     }
 
     pub fn log(&self) -> String {

@@ -24,7 +24,9 @@ const ALL_PORTS: RangeInclusive<u16> = 20_000..=65_535;
 pub fn free_port() -> u16 {
     let range = std::env::var("MEERKAT_PORTS").map_or(ALL_PORTS, |text| parse_range(&text));
     let ephemeral = ephemeral_range();
-    let port = range.clone().find(|port| !ephemeral.contains(port) && reserve(*port) && is_unused(*port));
+    let port = range
+        .clone()
+        .find(|port| !ephemeral.contains(port) && reserve(*port) && is_unused(*port));
     port.unwrap_or_else(|| {
         panic!("no free port in {range:?} outside net.ipv4.ip_local_port_range ({ephemeral:?})")
     })
@@ -45,7 +47,8 @@ fn parse_range(text: &str) -> RangeInclusive<u16> {
 /// The reservation is an abstract Unix socket. Like the port, its name is unique in the network namespace, for all users.
 /// The kernel releases it however the process ends.
 fn reserve(port: u16) -> bool {
-    let name = SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}")).expect("a short name");
+    let name =
+        SocketAddr::from_abstract_name(format!("meerkat-tests/port/{port}")).expect("a short name");
     match UnixDatagram::bind_addr(&name) {
         Ok(reservation) => {
             let _open_until_exit = reservation.into_raw_fd();
@@ -64,7 +67,8 @@ fn is_unused(port: u16) -> bool {
         (TcpSocket::new_v6(), (Ipv6Addr::UNSPECIFIED, port).into()),
     ];
     probes.into_iter().all(|(probe, address)| {
-        let bound = probe.and_then(|probe| probe.set_reuseaddr(true).and_then(|()| probe.bind(address)));
+        let bound =
+            probe.and_then(|probe| probe.set_reuseaddr(true).and_then(|()| probe.bind(address)));
         // A machine without IPv6 fails with another error.
         !bound.is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
     })

@@ -36,15 +36,16 @@ impl PostgresServer {
     /// One for all tests, which make databases of their own in it, and never stop it. Its disk is not waited for: what is
     /// durable is tested on another one.
     pub fn shared() -> &'static PostgresServer {
-        static SHARED: LazyLock<PostgresServer> = LazyLock::new(|| match shared::service("POSTGRES") {
-            Some(port) => PostgresServer {
-                port: port.parse().expect("a port"),
-                keeper: None,
-                authority: shared::authority(),
-                _folder: None,
-            },
-            None => PostgresServer::start("fsync = off\nfull_page_writes = off"),
-        });
+        static SHARED: LazyLock<PostgresServer> =
+            LazyLock::new(|| match shared::service("POSTGRES") {
+                Some(port) => PostgresServer {
+                    port: port.parse().expect("a port"),
+                    keeper: None,
+                    authority: shared::authority(),
+                    _folder: None,
+                },
+                None => PostgresServer::start("fsync = off\nfull_page_writes = off"),
+            });
         &SHARED
     }
 
@@ -71,7 +72,8 @@ impl PostgresServer {
     /// that is left, `free` gives it back.
     pub fn on_small_disk(folder: &Path, megabytes: u32, settings: &str) -> Option<PostgresServer> {
         let there = format!("export TMPDIR={}", folder.display());
-        let server = PostgresServer::kept_by(on_small_disk(folder, megabytes, &there), settings, "")?;
+        let server =
+            PostgresServer::kept_by(on_small_disk(folder, megabytes, &there), settings, "")?;
         server.tell("start");
         Some(server)
     }
@@ -86,7 +88,8 @@ impl PostgresServer {
 
     /// A writable copy from a base backup. It was not promoted, and so has this server's timeline.
     pub fn copy(&self) -> PostgresServer {
-        let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres")).expect("a backup is taken");
+        let server = PostgresServer::kept_by(keeper(), "", &self.url("postgres"))
+            .expect("a backup is taken");
         server.tell("detach");
         server.tell("start");
         server
@@ -94,7 +97,11 @@ impl PostgresServer {
 
     /// A URL with this server first, and the other one second.
     pub fn url_with(&self, other: &PostgresServer) -> String {
-        self.url("postgres").replacen("/postgres?", &format!(",127.0.0.1:{}/postgres?", other.port), 1)
+        self.url("postgres").replacen(
+            "/postgres?",
+            &format!(",127.0.0.1:{}/postgres?", other.port),
+            1,
+        )
     }
 
     /// `primary`: the URL of the server that it is to follow, or nothing.
@@ -117,8 +124,11 @@ impl PostgresServer {
             &key,
             primary,
         ]);
-        let child =
-            command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("bash starts as a user");
+        let child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("bash starts as a user");
         let mut keeper = Keeper::new(child);
         let folder = keeper.hear();
         let is_made = PathBuf::from(&folder).is_absolute();
@@ -135,7 +145,10 @@ impl PostgresServer {
         let first = self.pid();
         let others = children(first);
         let pids = others.into_iter().chain([first]).map(|pid| pid.to_string());
-        let sent = Command::new("kill").arg(format!("-{name}")).args(pids).status();
+        let sent = Command::new("kill")
+            .arg(format!("-{name}"))
+            .args(pids)
+            .status();
         assert!(sent.is_ok(), "kill starts");
     }
 
@@ -166,7 +179,10 @@ impl PostgresServer {
     }
 
     fn keeper(&self) -> MutexGuard<'_, Keeper> {
-        let keeper = self.keeper.as_ref().expect("a server that all tests share is not this one's to stop");
+        let keeper = self
+            .keeper
+            .as_ref()
+            .expect("a server that all tests share is not this one's to stop");
         keeper.lock().expect("nobody panicked with it")
     }
 
@@ -175,7 +191,10 @@ impl PostgresServer {
     }
 
     pub fn url(&self, database: &str) -> String {
-        format!("postgres://meerkat:secret@127.0.0.1:{}/{database}?sslmode=disable", self.port)
+        format!(
+            "postgres://meerkat:secret@127.0.0.1:{}/{database}?sslmode=disable",
+            self.port
+        )
     }
 
     pub fn url_over_tls(&self, database: &str) -> String {
@@ -214,20 +233,33 @@ impl PostgresServer {
             server.execute("postgres", &end).await;
             name
         });
-        server.url(&server.create(&format!("TEMPLATE \"{}\"", model.await)).await)
+        server.url(
+            &server
+                .create(&format!("TEMPLATE \"{}\"", model.await))
+                .await,
+        )
     }
 
     async fn create(&self, options: &str) -> String {
         let name = shared::own_name("test");
-        self.execute("postgres", &format!("CREATE DATABASE \"{name}\" {options}")).await;
+        self.execute("postgres", &format!("CREATE DATABASE \"{name}\" {options}"))
+            .await;
         name
     }
 
     /// What `pg_dump` wrote, into an empty database.
     pub fn restore(url: &str, dump: &Path) {
         let mut psql = Command::new(Path::new(PROGRAMS).join("psql"));
-        psql.args(["--quiet", "--no-psqlrc", "--set", "ON_ERROR_STOP=1", "--output", "/dev/null", "--file"])
-            .arg(dump);
+        psql.args([
+            "--quiet",
+            "--no-psqlrc",
+            "--set",
+            "ON_ERROR_STOP=1",
+            "--output",
+            "/dev/null",
+            "--file",
+        ])
+        .arg(dump);
         let status = psql.arg(url).status().expect("psql starts");
         assert!(status.success(), "{} cannot be restored", dump.display());
     }
@@ -236,7 +268,11 @@ impl PostgresServer {
     pub fn shell(commands: &str, folder: &Path, url: &str) -> String {
         let mut shell = keeper();
         let path = format!("{PROGRAMS}:{}", std::env::var("PATH").unwrap_or_default());
-        shell.args(["-ec", commands]).current_dir(folder).env("PATH", path).env("URL", url);
+        shell
+            .args(["-ec", commands])
+            .current_dir(folder)
+            .env("PATH", path)
+            .env("URL", url);
         let output = shell.output().expect("bash starts");
         let [out, error] =
             [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
@@ -246,9 +282,14 @@ impl PostgresServer {
 
     /// As the administrator.
     pub async fn execute(&self, database: &str, sql: &str) {
-        let mut connection = PgConnection::connect(&self.url(database)).await.expect("it is there");
+        let mut connection = PgConnection::connect(&self.url(database))
+            .await
+            .expect("it is there");
         let sql = AssertSqlSafe(sql.to_owned());
-        sqlx::raw_sql(sql).execute(&mut connection).await.expect("valid SQL");
+        sqlx::raw_sql(sql)
+            .execute(&mut connection)
+            .await
+            .expect("valid SQL");
         connection.close().await.expect("closes");
     }
 }
@@ -262,7 +303,10 @@ pub struct ReplicatedPair {
 impl ReplicatedPair {
     pub async fn start() -> ReplicatedPair {
         let primary = PostgresServer::start("fsync = off");
-        let pair = ReplicatedPair { standby: primary.standby(), primary };
+        let pair = ReplicatedPair {
+            standby: primary.standby(),
+            primary,
+        };
         pair.until_standby("state = 'streaming'").await;
         pair
     }
@@ -273,14 +317,22 @@ impl ReplicatedPair {
     }
 
     pub async fn make_synchronous(&self) {
-        self.primary.execute("postgres", "ALTER SYSTEM SET synchronous_standby_names = '*'").await;
-        self.primary.execute("postgres", "SELECT pg_reload_conf()").await;
+        self.primary
+            .execute(
+                "postgres",
+                "ALTER SYSTEM SET synchronous_standby_names = '*'",
+            )
+            .await;
+        self.primary
+            .execute("postgres", "SELECT pg_reload_conf()")
+            .await;
         self.until_standby("sync_state = 'sync'").await;
     }
 
     /// The standby has every commit so far, and gets no later one.
     pub async fn stop_replication(&self) {
-        self.until_standby("flush_lsn >= pg_current_wal_flush_lsn()").await;
+        self.until_standby("flush_lsn >= pg_current_wal_flush_lsn()")
+            .await;
         self.standby.tell("stop");
     }
 
@@ -292,14 +344,24 @@ impl ReplicatedPair {
     }
 
     async fn until_standby(&self, condition: &str) {
-        let mut connection = PgConnection::connect(&self.primary.url("postgres")).await.expect("connects");
+        let mut connection = PgConnection::connect(&self.primary.url("postgres"))
+            .await
+            .expect("connects");
         let began = std::time::Instant::now();
         loop {
             let query = AssertSqlSafe(format!("SELECT FROM pg_stat_replication WHERE {condition}"));
-            if sqlx::query(query).fetch_optional(&mut connection).await.expect("valid SQL").is_some() {
+            if sqlx::query(query)
+                .fetch_optional(&mut connection)
+                .await
+                .expect("valid SQL")
+                .is_some()
+            {
                 return;
             }
-            assert!(began.elapsed().as_secs() < 30, "the standby does not reach {condition}");
+            assert!(
+                began.elapsed().as_secs() < 30,
+                "the standby does not reach {condition}"
+            );
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     }
@@ -313,7 +375,10 @@ fn on_small_disk(folder: &Path, megabytes: u32, first: &str) -> Command {
     );
     let inner = keeper();
     let mut outer = Command::new("unshare");
-    outer.args(["-m", "bash", "-c", &mount, "mount"]).arg(inner.get_program()).args(inner.get_args());
+    outer
+        .args(["-m", "bash", "-c", &mount, "mount"])
+        .arg(inner.get_program())
+        .args(inner.get_args());
     std::os::unix::process::CommandExt::process_group(&mut outer, 0);
     outer.current_dir("/");
     outer
@@ -326,7 +391,12 @@ fn children(of: u32) -> Vec<u32> {
     let parent = |pid: u32| -> Option<u32> {
         let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
         // Behind the name, which may have anything in it: state, parent.
-        stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()
+        stat.rsplit_once(')')?
+            .1
+            .split_whitespace()
+            .nth(1)?
+            .parse()
+            .ok()
     };
     pids.filter(|pid| parent(*pid) == Some(of)).collect()
 }
@@ -334,8 +404,8 @@ fn children(of: u32) -> Vec<u32> {
 /// PostgreSQL refuses to run as root.
 pub(crate) fn keeper() -> Command {
     use std::os::unix::process::CommandExt;
-    let is_root =
-        std::fs::metadata("/proc/self").is_ok_and(|this| std::os::unix::fs::MetadataExt::uid(&this) == 0);
+    let is_root = std::fs::metadata("/proc/self")
+        .is_ok_and(|this| std::os::unix::fs::MetadataExt::uid(&this) == 0);
     let mut command = Command::new(if is_root { "runuser" } else { "bash" });
     if is_root {
         command.args(["-u", "postgres", "--", "bash"]);
@@ -349,8 +419,8 @@ pub(crate) fn keeper() -> Command {
 pub(crate) fn certificate(folder: &Path, address: &str) -> (String, String) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority =
-        CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key")).expect("signs");
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
+        .expect("signs");
     std::fs::write(folder.join("authority.pem"), authority.pem()).expect("writes");
     let key = KeyPair::generate().expect("a key");
     let names = vec![address.to_owned(), "localhost".to_owned()];

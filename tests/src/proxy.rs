@@ -12,8 +12,13 @@ use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 
 /// Proxies have a runtime of their own, so that blocking tests can use them too.
-static RUNTIME: LazyLock<Runtime> =
-    LazyLock::new(|| Builder::new_multi_thread().worker_threads(1).enable_all().build().expect("a runtime"));
+static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| {
+    Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build()
+        .expect("a runtime")
+});
 
 pub struct Proxy {
     port: u16,
@@ -71,14 +76,22 @@ impl Proxy {
         let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
         listener.set_nonblocking(true).expect("a socket");
         let port = listener.local_addr().expect("it is bound").port();
-        let shared =
-            Arc::new(Shared { route: watch::Sender::new(Route::To(target)), armed: Mutex::default() });
-        Proxy { port, task: RUNTIME.spawn(accept(listener, shared.clone())), shared }
+        let shared = Arc::new(Shared {
+            route: watch::Sender::new(Route::To(target)),
+            armed: Mutex::default(),
+        });
+        Proxy {
+            port,
+            task: RUNTIME.spawn(accept(listener, shared.clone())),
+            shared,
+        }
     }
 
     /// `url` with the proxy in the place of its target.
     pub fn url(&self, url: &str) -> String {
-        let Route::To(target) = *self.shared.route.borrow() else { panic!("the proxy has no target") };
+        let Route::To(target) = *self.shared.route.borrow() else {
+            panic!("the proxy has no target")
+        };
         url.replacen(&format!(":{target}"), &format!(":{}", self.port), 1)
     }
 
@@ -92,10 +105,21 @@ impl Proxy {
     }
 
     /// As `arm`, but on a connection that has carried the text `earlier` before.
-    pub fn arm_after(&self, earlier: &str, marker: &str, fault: Fault, then: Option<Route>) -> Trap {
+    pub fn arm_after(
+        &self,
+        earlier: &str,
+        marker: &str,
+        fault: Fault,
+        then: Option<Route>,
+    ) -> Trap {
         let stage = watch::Sender::new(Stage::Armed);
-        let armed =
-            Armed { earlier: earlier.into(), marker: marker.into(), fault, then, stage: stage.clone() };
+        let armed = Armed {
+            earlier: earlier.into(),
+            marker: marker.into(),
+            fault,
+            then,
+            stage: stage.clone(),
+        };
         *self.shared.armed.lock().expect("not poisoned") = Some(armed);
         Trap(stage)
     }
@@ -124,13 +148,22 @@ impl Trap {
 
     async fn until(&self, wanted: Stage) {
         let mut stage = self.0.subscribe();
-        let reached = tokio::time::timeout(Duration::from_secs(30), stage.wait_for(|stage| *stage >= wanted));
-        assert!(reached.await.is_ok(), "the proxy did not see the request or its reply");
+        let reached = tokio::time::timeout(
+            Duration::from_secs(30),
+            stage.wait_for(|stage| *stage >= wanted),
+        );
+        assert!(
+            reached.await.is_ok(),
+            "the proxy did not see the request or its reply"
+        );
     }
 }
 
 async fn accept(listener: std::net::TcpListener, shared: Arc<Shared>) {
-    let (listener, mut connections) = (TcpListener::from_std(listener).expect("a socket"), JoinSet::new());
+    let (listener, mut connections) = (
+        TcpListener::from_std(listener).expect("a socket"),
+        JoinSet::new(),
+    );
     while let Ok((client, _)) = listener.accept().await {
         connections.spawn(serve(client, shared.clone()));
     }
@@ -191,13 +224,26 @@ fn contains(request: &[u8], text: &[u8]) -> bool {
 }
 
 fn received(buffer: &[u8], length: usize) -> io::Result<&[u8]> {
-    if length == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(&buffer[..length]) }
+    if length == 0 {
+        Err(io::ErrorKind::UnexpectedEof.into())
+    } else {
+        Ok(&buffer[..length])
+    }
 }
 
-async fn apply(armed: Armed, request: &[u8], server: &mut TcpStream, shared: &Shared) -> io::Result<()> {
+async fn apply(
+    armed: Armed,
+    request: &[u8],
+    server: &mut TcpStream,
+    shared: &Shared,
+) -> io::Result<()> {
     match armed.fault {
         Fault::SwallowReply => exchange(request, server).await,
-        Fault::Truncate(missing) => server.write_all(&request[..request.len() - missing]).await?,
+        Fault::Truncate(missing) => {
+            server
+                .write_all(&request[..request.len() - missing])
+                .await?
+        }
         Fault::Delay => {}
     }
     if let Some(route) = armed.then {
@@ -205,7 +251,11 @@ async fn apply(armed: Armed, request: &[u8], server: &mut TcpStream, shared: &Sh
     }
     armed.stage.send_replace(Stage::Triggered);
     if armed.fault == Fault::Delay {
-        let _ = armed.stage.subscribe().wait_for(|stage| *stage == Stage::Released).await;
+        let _ = armed
+            .stage
+            .subscribe()
+            .wait_for(|stage| *stage == Stage::Released)
+            .await;
         exchange(request, server).await;
         armed.stage.send_replace(Stage::Answered);
     }

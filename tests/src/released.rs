@@ -25,7 +25,11 @@ pub fn sqlite() -> String {
 
 /// They are never changed (`server/backends/src/sql/migrations.rs` has a test for it).
 fn migrations(plugin: &str) -> String {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src").join(plugin);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../server/backends/src")
+        .join(plugin);
     let file = |number: u32| folder.join(format!("migrations/{number:04}.sql"));
-    (1..=9).map(|number| std::fs::read_to_string(file(number)).expect("a migration")).collect()
+    (1..=9)
+        .map(|number| std::fs::read_to_string(file(number)).expect("a migration"))
+        .collect()
 }

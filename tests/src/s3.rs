@@ -65,29 +65,62 @@ impl S3Server {
         let port = free_port();
         let path = |name: &str| folder.join(name).display().to_string();
         let mut keeper = Command::new("bash");
-        keeper.args(["-c", KEEPER, "keeper", &folder.display().to_string(), &port.to_string()]);
-        keeper.arg(installed("s3")).args(["--port", &format!("127.0.0.1:{port}"), "--quiet"]);
+        keeper.args([
+            "-c",
+            KEEPER,
+            "keeper",
+            &folder.display().to_string(),
+            &port.to_string(),
+        ]);
+        keeper
+            .arg(installed("s3"))
+            .args(["--port", &format!("127.0.0.1:{port}"), "--quiet"]);
         keeper.args(["--virtual-domain", "localhost", "--iam-dir", &path("iam")]);
         if over_tls {
             certify(&folder);
-            keeper.args(["--cert", &path("certificate.pem"), "--key", &path("key.pem")]);
+            keeper.args([
+                "--cert",
+                &path("certificate.pem"),
+                "--key",
+                &path("key.pem"),
+            ]);
         }
         keeper.args(["posix", &path("data")]);
-        keeper.env("ROOT_ACCESS_KEY", ACCESS_KEY).env("ROOT_SECRET_KEY", SECRET_KEY);
+        keeper
+            .env("ROOT_ACCESS_KEY", ACCESS_KEY)
+            .env("ROOT_SECRET_KEY", SECRET_KEY);
         // A test that is interrupted is not to take the keeper with it, which has still to clean up.
-        keeper.process_group(0).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let keeper = Some(Mutex::new(Keeper::new(keeper.spawn().expect("bash starts"))));
-        let server = S3Server { port, over_tls, folder, keeper, buckets: AtomicU64::new(0) };
+        keeper
+            .process_group(0)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped());
+        let keeper = Some(Mutex::new(Keeper::new(
+            keeper.spawn().expect("bash starts"),
+        )));
+        let server = S3Server {
+            port,
+            over_tls,
+            folder,
+            keeper,
+            buckets: AtomicU64::new(0),
+        };
         server.tell("start");
         server
     }
 
     /// `start`, `kill`, `pause` or `resume`.
     pub fn tell(&self, word: &str) {
-        let keeper = self.keeper.as_ref().expect("a server that all tests share is not this one's to stop");
+        let keeper = self
+            .keeper
+            .as_ref()
+            .expect("a server that all tests share is not this one's to stop");
         let answer = keeper.lock().expect("nobody panicked with it").ask(word);
         let log = std::fs::read_to_string(self.folder.join("log")).unwrap_or_default();
-        assert_eq!(answer, if word == "kill" { "down" } else { "up" }, "versitygw: {word}: {log}");
+        assert_eq!(
+            answer,
+            if word == "kill" { "down" } else { "up" },
+            "versitygw: {word}: {log}"
+        );
     }
 
     pub fn port(&self) -> u16 {
@@ -123,7 +156,11 @@ impl S3Server {
     pub fn virtual_settings(&self, bucket: &str) -> S3 {
         let scheme = if self.over_tls { "https" } else { "http" };
         let endpoint = format!("{scheme}://localhost:{}", self.port).parse().ok();
-        S3 { endpoint, path_style: false, ..self.settings(bucket) }
+        S3 {
+            endpoint,
+            path_style: false,
+            ..self.settings(bucket)
+        }
     }
 
     pub fn authority(&self) -> PathBuf {
@@ -157,16 +194,40 @@ impl S3Server {
         let policy = format!(
             r#"{{"Version":"2012-10-17","Statement":[{{"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{bucket}/*"}}]}}"#
         );
-        let url = format!("{}/{bucket}?policy=", self.settings(bucket).endpoint.expect("a URL"));
+        let url = format!(
+            "{}/{bucket}?policy=",
+            self.settings(bucket).endpoint.expect("a URL")
+        );
         let mut curl = Command::new("curl");
-        curl.args(["-sS", "--fail-with-body", "-X", "PUT", "--data-binary", &policy, "--aws-sigv4"]);
-        curl.args(["aws:amz:us-east-1:s3", "--user", &format!("{ACCESS_KEY}:{SECRET_KEY}")]);
-        curl.args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-H", "Content-Type: application/json"]);
+        curl.args([
+            "-sS",
+            "--fail-with-body",
+            "-X",
+            "PUT",
+            "--data-binary",
+            &policy,
+            "--aws-sigv4",
+        ]);
+        curl.args([
+            "aws:amz:us-east-1:s3",
+            "--user",
+            &format!("{ACCESS_KEY}:{SECRET_KEY}"),
+        ]);
+        curl.args([
+            "-H",
+            "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+            "-H",
+            "Content-Type: application/json",
+        ]);
         if self.over_tls {
             curl.arg("--cacert").arg(self.authority());
         }
         let output = curl.arg(url).output().expect("curl runs");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+        assert!(
+            output.status.success(),
+            "{}",
+            String::from_utf8_lossy(&output.stdout)
+        );
     }
 }
 
@@ -174,14 +235,19 @@ fn certify(folder: &Path) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     // With the name of the leaf, it would look as if the leaf had signed itself.
-    authority.distinguished_name.push(DnType::CommonName, "The tests' authority");
-    let authority =
-        CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key")).expect("signs");
+    authority
+        .distinguished_name
+        .push(DnType::CommonName, "The tests' authority");
+    let authority = CertifiedIssuer::self_signed(authority, KeyPair::generate().expect("a key"))
+        .expect("signs");
     let key = KeyPair::generate().expect("a key");
     // No client accepts a wildcard of which so little is known.
     let mut names = vec!["127.0.0.1".to_owned(), "localhost".to_owned()];
     names.extend((0..20).map(|number| format!("bucket{number}.localhost")));
-    let leaf = CertificateParams::new(names).expect("names").signed_by(&key, &authority).expect("signs");
+    let leaf = CertificateParams::new(names)
+        .expect("names")
+        .signed_by(&key, &authority)
+        .expect("signs");
     let write = |name: &str, text: String| std::fs::write(folder.join(name), text).expect("writes");
     write("authority.pem", authority.pem());
     write("certificate.pem", leaf.pem());

@@ -12,7 +12,9 @@ pub(crate) fn service(name: &str) -> Option<String> {
 
 /// The authority that their certificates are from.
 pub(crate) fn authority() -> PathBuf {
-    service("AUTHORITY").expect("tests/run names it with the services").into()
+    service("AUTHORITY")
+        .expect("tests/run names it with the services")
+        .into()
 }
 
 /// Where a program or a library is that `tests/install` installs, and does now where it is not there.
@@ -22,13 +24,27 @@ pub(crate) fn installed(name: &str) -> PathBuf {
         return place.into();
     }
     let install = Path::new(env!("CARGO_MANIFEST_DIR")).join("install");
-    let output = Command::new(install).arg(name).stderr(Stdio::inherit()).output().expect("it starts");
-    assert!(output.status.success(), "tests/install {name} fails (see above)");
-    String::from_utf8(output.stdout).expect("UTF-8").trim_end().into()
+    let output = Command::new(install)
+        .arg(name)
+        .stderr(Stdio::inherit())
+        .output()
+        .expect("it starts");
+    assert!(
+        output.status.success(),
+        "tests/install {name} fails (see above)"
+    );
+    String::from_utf8(output.stdout)
+        .expect("UTF-8")
+        .trim_end()
+        .into()
 }
 
 /// For a database, a bucket, a prefix: no other program and no other test has it.
 pub(crate) fn own_name(kind: &str) -> String {
     static NAMES: AtomicU64 = AtomicU64::new(0);
-    format!("{kind}{}-{}", std::process::id(), NAMES.fetch_add(1, Ordering::Relaxed))
+    format!(
+        "{kind}{}-{}",
+        std::process::id(),
+        NAMES.fetch_add(1, Ordering::Relaxed)
+    )
 }

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use cluster::transport::{MemoryNetwork, Weather};
 use cluster::{
-    Cluster, Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable,
-    Settings,
+    Cluster, Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId,
+    SessionTable, Settings,
 };
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
 use server::node::ClusterParts;
@@ -38,7 +38,10 @@ impl TestCluster {
         let arrivals = Arc::new(PeerReceiver::default());
         let parts = MemberParts {
             id,
-            peer: NodeAddress { name: format!("meerkat@meerkat-{}", id.0), address: String::new() },
+            peer: NodeAddress {
+                name: format!("meerkat@meerkat-{}", id.0),
+                address: String::new(),
+            },
             disk: Disk::Memory(MemoryDisk::default()),
             transport: Arc::new(self.network.transport(id)),
             sender: Arc::new(self.network.message_sender(id)),
@@ -48,7 +51,11 @@ impl TestCluster {
             table: Arc::new(SessionTable::seeded(1)),
             events: on_server_runtime(arrivals.clone()),
         };
-        let member = Arc::new(Member::start(parts).await.map_err(|error| error.to_string())?);
+        let member = Arc::new(
+            Member::start(parts)
+                .await
+                .map_err(|error| error.to_string())?,
+        );
         self.network.attach(id, &member.answers());
         let receives: Arc<dyn MessageReceiver> = arrivals.clone();
         self.network.receive(id, &receives);
@@ -66,12 +73,18 @@ impl TestCluster {
 
     /// Until each knows of all.
     pub async fn settle(&self) -> Result<(), String> {
-        let all_know = || self.members.iter().all(|member| member.nodes().len() == self.members.len());
+        let all_know = || {
+            self.members
+                .iter()
+                .all(|member| member.nodes().len() == self.members.len())
+        };
         let known = async {
             while !all_know() {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, known).await.map_err(|_| "the nodes do not know each other".to_owned())
+        tokio::time::timeout(PATIENCE, known)
+            .await
+            .map_err(|_| "the nodes do not know each other".to_owned())
     }
 }

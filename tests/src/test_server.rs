@@ -82,9 +82,15 @@ impl TestServer {
     async fn build(&self, among: ClusterParts) -> Result<Arc<Node>, String> {
         let store: Arc<dyn Store> = self.store.clone();
         let metrics = Arc::new(Metrics::default());
-        let node =
-            Node::build(Config::clone(&self.config), self.folder.path(), store, self.clock, metrics, among)
-                .await;
+        let node = Node::build(
+            Config::clone(&self.config),
+            self.folder.path(),
+            store,
+            self.clock,
+            metrics,
+            among,
+        )
+        .await;
         node.map_err(|error| format!("the server does not start: {error}"))
     }
 
@@ -105,12 +111,19 @@ impl TestServer {
                 }
             }
         }
-        series.iter().map(|(name, value)| format!("{name} {value}\n")).collect()
+        series
+            .iter()
+            .map(|(name, value)| format!("{name} {value}\n"))
+            .collect()
     }
 
     /// Time in which what was said has reached its end: it stands still until nobody has anything left to do.
     pub fn step(&self) -> Duration {
-        if self.nodes.len() > 1 { Duration::from_millis(100) } else { Duration::from_millis(1) }
+        if self.nodes.len() > 1 {
+            Duration::from_millis(100)
+        } else {
+            Duration::from_millis(1)
+        }
     }
 
     pub async fn create_account(&self, jid: &BareJid) -> Result<(), String> {
@@ -118,8 +131,17 @@ impl TestServer {
         let secrets = [ScramHash::Sha1, ScramHash::Sha256, ScramHash::Sha512].map(secret);
         let secrets: Result<Vec<ScramSecret>, _> = secrets.into_iter().collect();
         let secrets = secrets.map_err(|e| format!("{e:?}"))?;
-        let write = Write::CreateAccount { jid: jid.clone(), secrets, time: 1, roster_epoch: 7 };
-        self.store.write(write).await.map(drop).map_err(|e| e.to_string())
+        let write = Write::CreateAccount {
+            jid: jid.clone(),
+            secrets,
+            time: 1,
+            roster_epoch: 7,
+        };
+        self.store
+            .write(write)
+            .await
+            .map(drop)
+            .map_err(|e| e.to_string())
     }
 
     /// Puts an item into a roster, before anybody is there to see it.
@@ -131,10 +153,19 @@ impl TestServer {
     ) -> Result<(), String> {
         let account = self.store.account(owner).await.map_err(|e| e.to_string())?;
         let account = account.ok_or_else(|| format!("{owner} has no account"))?;
-        let item = RosterItem { subscription, ..RosterItem::new(contact.clone()) };
-        let write = Write::PutRosterItem { owner: account.number, item, limit: u32::MAX };
+        let item = RosterItem {
+            subscription,
+            ..RosterItem::new(contact.clone())
+        };
+        let write = Write::PutRosterItem {
+            owner: account.number,
+            item,
+            limit: u32::MAX,
+        };
         let written: Written = self.store.write(write).await.map_err(|e| e.to_string())?;
-        self.nodes.iter().for_each(|node| node.router.accounts.forget(owner));
+        self.nodes
+            .iter()
+            .for_each(|node| node.router.accounts.forget(owner));
         drop(written);
         Ok(())
     }
@@ -148,7 +179,12 @@ impl TestServer {
     /// The same, to this node.
     pub fn connect_to(&self, node: usize, peer: SocketAddr, mode: TlsMode) -> Connection {
         let (server, client) = pair(peer);
-        tokio::spawn(self.nodes[node].c2s.clone().serve_memory_socket(server, mode));
+        tokio::spawn(
+            self.nodes[node]
+                .c2s
+                .clone()
+                .serve_memory_socket(server, mode),
+        );
         Connection::new(client)
     }
 }

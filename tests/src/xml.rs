@@ -53,7 +53,10 @@ impl Node {
     }
 
     pub fn attribute(&self, name: &str) -> Option<&str> {
-        let found = self.attributes.iter().find(|a| a.ns.is_empty() && a.name == name);
+        let found = self
+            .attributes
+            .iter()
+            .find(|a| a.ns.is_empty() && a.name == name);
         found.map(|a| a.value.as_str())
     }
 
@@ -89,7 +92,12 @@ impl Node {
                 rxml::XMLNS_XML => "xml:".to_owned(),
                 other => format!("{{{other}}}"),
             };
-            write!(out, " {prefix}{}='{}'", attribute.name, escaped(&attribute.value))?;
+            write!(
+                out,
+                " {prefix}{}='{}'",
+                attribute.name,
+                escaped(&attribute.value)
+            )?;
         }
         if self.children.is_empty() {
             return out.write_str("/>");
@@ -107,7 +115,9 @@ impl Node {
 }
 
 fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('\'', "&apos;")
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('\'', "&apos;")
 }
 
 /// As it would stand in a client's stream.
@@ -139,8 +149,15 @@ pub struct StreamReader {
 
 impl Default for StreamReader {
     fn default() -> StreamReader {
-        let options = Options { max_token_length: 16 << 20, ..Options::default() };
-        StreamReader { parser: Parser::with_options(options), bytes: Vec::new(), open: Vec::new() }
+        let options = Options {
+            max_token_length: 16 << 20,
+            ..Options::default()
+        };
+        StreamReader {
+            parser: Parser::with_options(options),
+            bytes: Vec::new(),
+            open: Vec::new(),
+        }
     }
 }
 
@@ -179,8 +196,12 @@ impl StreamReader {
                 });
                 let mut attributes: Vec<Attribute> = attributes.collect();
                 attributes.sort_by(|a, b| (&a.ns, &a.name).cmp(&(&b.ns, &b.name)));
-                let node =
-                    Node { name: name.to_string(), ns: ns.to_string(), attributes, children: Vec::new() };
+                let node = Node {
+                    name: name.to_string(),
+                    ns: ns.to_string(),
+                    attributes,
+                    children: Vec::new(),
+                };
                 let header = self.open.is_empty().then(|| Heard::Header(node.clone()));
                 self.open.push(node);
                 header
@@ -242,8 +263,11 @@ mod tests {
                 heard.push(next.to_string());
             }
         }
-        let expected =
-            ["<stream:stream id='1'/>", "<message><body>a &amp; b</body></message>", "</stream:stream>"];
+        let expected = [
+            "<stream:stream id='1'/>",
+            "<message><body>a &amp; b</body></message>",
+            "</stream:stream>",
+        ];
         assert_eq!(heard, expected);
     }
 

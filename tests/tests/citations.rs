@@ -11,10 +11,16 @@ const CITATION: &str = "delivery: ";
 
 #[test]
 fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited() {
-    let page =
-        fs::read_to_string(root().join("docs/reference/delivery.md")).expect("docs/reference/delivery.md");
-    let promises: BTreeSet<&str> = page.lines().filter_map(|line| line.strip_prefix("### ")).collect();
-    assert!(promises.len() > 20, "a promise is a heading of the third level: {promises:?}");
+    let page = fs::read_to_string(root().join("docs/reference/delivery.md"))
+        .expect("docs/reference/delivery.md");
+    let promises: BTreeSet<&str> = page
+        .lines()
+        .filter_map(|line| line.strip_prefix("### "))
+        .collect();
+    assert!(
+        promises.len() > 20,
+        "a promise is a heading of the third level: {promises:?}"
+    );
     let mut cited = BTreeSet::new();
     let mut unknown = Vec::new();
     for (file, text) in texts(&["rs", "scenario"]) {
@@ -27,9 +33,19 @@ fn each_promise_that_is_cited_stands_in_the_page_and_each_of_the_page_is_cited()
             }
         }
     }
-    assert!(unknown.is_empty(), "docs/reference/delivery.md has no such promise:\n{}", unknown.join("\n"));
-    let idle: Vec<&&str> = promises.iter().filter(|promise| !cited.contains(**promise)).collect();
-    assert!(idle.is_empty(), "nothing keeps or tests these promises: {idle:?}");
+    assert!(
+        unknown.is_empty(),
+        "docs/reference/delivery.md has no such promise:\n{}",
+        unknown.join("\n")
+    );
+    let idle: Vec<&&str> = promises
+        .iter()
+        .filter(|promise| !cited.contains(**promise))
+        .collect();
+    assert!(
+        idle.is_empty(),
+        "nothing keeps or tests these promises: {idle:?}"
+    );
 }
 
 #[test]
@@ -45,7 +61,8 @@ fn pages_and_files_that_are_referred_to_are_there() {
         for word in text.split(|c| !is_word(c)) {
             let name = word.trim_start_matches("../").trim_end_matches('.');
             // A link into the web is no page of ours.
-            if name.ends_with(".md") && name.len() > 3 && !name.starts_with('/') && !is_there(name) {
+            if name.ends_with(".md") && name.len() > 3 && !name.starts_with('/') && !is_there(name)
+            {
                 missing.push(format!("{file}: {name}"));
             }
         }
@@ -64,10 +81,18 @@ fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
     let page = fs::read_to_string(root().join("docs/operate/troubleshooting.md"))
         .expect("docs/operate/troubleshooting.md");
     // Long texts go on over line ends.
-    let code = texts(&["rs"]).into_iter().filter(|(file, _)| !file.contains("test"));
-    let code: Vec<String> = code.map(|(_, text)| text.replace("\\ ", "").replace("\\\"", "\"")).collect();
-    let first_cells = page.lines().filter_map(|line| line.strip_prefix("| ")?.split(" | ").next());
-    let quoted: Vec<&str> = first_cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
+    let code = texts(&["rs"])
+        .into_iter()
+        .filter(|(file, _)| !file.contains("test"));
+    let code: Vec<String> = code
+        .map(|(_, text)| text.replace("\\ ", "").replace("\\\"", "\""))
+        .collect();
+    let first_cells = page
+        .lines()
+        .filter_map(|line| line.strip_prefix("| ")?.split(" | ").next());
+    let quoted: Vec<&str> = first_cells
+        .flat_map(|cell| cell.split('`').skip(1).step_by(2))
+        .collect();
     assert!(quoted.len() > 50, "{quoted:?}");
     // Conditions of /readyz stand before their reasons.
     let parts = |quote: &str| -> Vec<String> {
@@ -75,26 +100,40 @@ fn what_the_troubleshooting_page_quotes_is_what_the_code_says() {
             .iter()
             .fold(quote, |quote, name| quote.trim_start_matches(name));
         let is_said = |part: &str| part.chars().filter(|c| c.is_alphabetic()).count() > 1;
-        quote.split("...").map(|part| part.trim().to_owned()).filter(|part| is_said(part)).collect()
+        quote
+            .split("...")
+            .map(|part| part.trim().to_owned())
+            .filter(|part| is_said(part))
+            .collect()
     };
     let is_said = |quote: &&str| {
         let parts = parts(quote);
-        !parts.is_empty() && code.iter().any(|text| parts.iter().all(|part| text.contains(part.as_str())))
+        !parts.is_empty()
+            && code
+                .iter()
+                .any(|text| parts.iter().all(|part| text.contains(part.as_str())))
     };
     let gone: Vec<&&str> = quoted.iter().filter(|quote| !is_said(quote)).collect();
-    assert!(gone.is_empty(), "docs/operate/troubleshooting.md quotes what the code does not say: {gone:#?}");
+    assert!(
+        gone.is_empty(),
+        "docs/operate/troubleshooting.md quotes what the code does not say: {gone:#?}"
+    );
 }
 
 /// The names at the beginning of a text. Each has a hyphen.
 fn names(citation: &str) -> Vec<String> {
     let is_of_names = |c: &char| c.is_ascii_lowercase() || "-, ".contains(*c);
     let list: String = citation.chars().take_while(is_of_names).collect();
-    let first_words = list.split(", ").map(|name| name.split(' ').next().unwrap_or_default().to_owned());
+    let first_words = list
+        .split(", ")
+        .map(|name| name.split(' ').next().unwrap_or_default().to_owned());
     first_words.take_while(|name| name.contains('-')).collect()
 }
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .parent()
+        .expect("the workspace")
 }
 
 /// Files with one of these endings, by their names. A comment's lines are joined.
@@ -102,15 +141,25 @@ fn texts(endings: &[&str]) -> Vec<(String, String)> {
     let own = "tests/tests/citations.rs";
     let mut texts = Vec::new();
     for file in files() {
-        let name = file.strip_prefix(root()).expect("below").display().to_string();
-        if name == own || !file.extension().is_some_and(|ending| endings.iter().any(|e| ending == *e)) {
+        let name = file
+            .strip_prefix(root())
+            .expect("below")
+            .display()
+            .to_string();
+        if name == own
+            || !file
+                .extension()
+                .is_some_and(|ending| endings.iter().any(|e| ending == *e))
+        {
             continue;
         }
         let text = fs::read_to_string(&file).expect("a text");
-        let lines = text.lines().map(|line| match line.trim_start().strip_prefix("//") {
-            Some(comment) => comment.trim_start_matches(['/', '!']),
-            None => line,
-        });
+        let lines = text
+            .lines()
+            .map(|line| match line.trim_start().strip_prefix("//") {
+                Some(comment) => comment.trim_start_matches(['/', '!']),
+                None => line,
+            });
         texts.push((name, lines.map(str::trim).collect::<Vec<_>>().join(" ")));
     }
     texts
@@ -119,5 +168,7 @@ fn texts(endings: &[&str]) -> Vec<(String, String)> {
 /// All files but those that are built or fetched, and those that another version wrote.
 fn files() -> Vec<PathBuf> {
     let left_out = ["target", ".git", "node_modules", "tests/compat"];
-    files_below(root(), &|folder| left_out.iter().any(|name| folder.ends_with(name)))
+    files_below(root(), &|folder| {
+        left_out.iter().any(|name| folder.ends_with(name))
+    })
 }

@@ -16,23 +16,47 @@ async fn the_architecture_shows_the_order_of_modules() {
     let host = server.node().router.modules();
     let mut table = String::from("| hook | modules, in their order |\n|---|---|\n");
     let mut hook = |name: &str, modules: Vec<&str>| {
-        let modules = if modules.is_empty() { "(none yet)".to_owned() } else { modules.join(", ") };
+        let modules = if modules.is_empty() {
+            "(none yet)".to_owned()
+        } else {
+            modules.join(", ")
+        };
         writeln!(table, "| {name} | {modules} |").expect("a line");
     };
-    hook("sent", host.sent.iter().map(|(module, _)| *module).collect());
-    hook("received", host.received.iter().map(|(module, _)| *module).collect());
-    hook("delivered", host.delivered.iter().map(|(module, _)| *module).collect());
-    hook("offline", host.offline.iter().map(|(module, _)| *module).collect());
-    hook("session", host.session.iter().map(|(module, _)| *module).collect());
+    hook(
+        "sent",
+        host.sent.iter().map(|(module, _)| *module).collect(),
+    );
+    hook(
+        "received",
+        host.received.iter().map(|(module, _)| *module).collect(),
+    );
+    hook(
+        "delivered",
+        host.delivered.iter().map(|(module, _)| *module).collect(),
+    );
+    hook(
+        "offline",
+        host.offline.iter().map(|(module, _)| *module).collect(),
+    );
+    hook(
+        "session",
+        host.session.iter().map(|(module, _)| *module).collect(),
+    );
 
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ARCHITECTURE.md");
     let text = std::fs::read_to_string(&file).expect("ARCHITECTURE.md");
     let (begin, end) = ("<!-- hooks:begin -->\n", "<!-- hooks:end -->");
-    let (before, rest) = text.split_once(begin).expect("the mark of the table's begin");
+    let (before, rest) = text
+        .split_once(begin)
+        .expect("the mark of the table's begin");
     let (shown, after) = rest.split_once(end).expect("the mark of its end");
     if std::env::var_os("MEERKAT_WRITE_HOOK_ORDER").is_some() {
-        std::fs::write(in_checkout("ARCHITECTURE.md"), format!("{before}{begin}{table}{end}{after}"))
-            .expect("written");
+        std::fs::write(
+            in_checkout("ARCHITECTURE.md"),
+            format!("{before}{begin}{table}{end}{after}"),
+        )
+        .expect("written");
         return;
     }
     assert_eq!(shown, table, "ARCHITECTURE.md shows another order");

@@ -33,7 +33,13 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "cluster/src",
         except: &[],
-        never: &["use server::", "Stanza", "sqlx", "xmpp_core::xml", "xmpp_core::stanza"],
+        never: &[
+            "use server::",
+            "Stanza",
+            "sqlx",
+            "xmpp_core::xml",
+            "xmpp_core::stanza",
+        ],
         why: "cluster knows addresses and sessions, never what a peer message holds",
     },
     Rule {
@@ -45,7 +51,11 @@ const RULES: &[Rule] = &[
     Rule {
         layer: "server/modules/src",
         except: &[],
-        never: &["meerkat_net::socket", "meerkat_net::xml_stream", "tokio::net"],
+        never: &[
+            "meerkat_net::socket",
+            "meerkat_net::xml_stream",
+            "tokio::net",
+        ],
         why: "modules use no sockets",
     },
     Rule {
@@ -80,7 +90,12 @@ const RULES: &[Rule] = &[
             "server/src/ctl/db/force_new_cluster.rs",
             "server/src/ctl/kubernetes/api.rs",
         ],
-        never: &["crate::node", "meerkat_router", "meerkat_storage", "tokio::"],
+        never: &[
+            "crate::node",
+            "meerkat_router",
+            "meerkat_storage",
+            "tokio::",
+        ],
         why: "meerkatctl reaches a running server only through the control socket",
     },
     Rule {
@@ -106,9 +121,34 @@ const CRATES: &[(&str, &[&str])] = &[
     ("telemetry", &["base", "config", "storage", "net"]),
     ("backends", &["base", "config", "storage", "net"]),
     ("router", &["base", "config", "storage", "net", "telemetry"]),
-    ("services", &["base", "config", "storage", "net", "telemetry", "router"]),
-    ("transport", &["base", "config", "storage", "net", "telemetry", "router", "services"]),
-    ("modules", &["base", "config", "storage", "net", "telemetry", "router", "services"]),
+    (
+        "services",
+        &["base", "config", "storage", "net", "telemetry", "router"],
+    ),
+    (
+        "transport",
+        &[
+            "base",
+            "config",
+            "storage",
+            "net",
+            "telemetry",
+            "router",
+            "services",
+        ],
+    ),
+    (
+        "modules",
+        &[
+            "base",
+            "config",
+            "storage",
+            "net",
+            "telemetry",
+            "router",
+            "services",
+        ],
+    ),
 ];
 
 /// Prefixes of the libraries that only `backends` may depend on.
@@ -119,17 +159,27 @@ const SHARED_MODULES: &[&str] = &["muc", "pubsub", "push", "caps::cache", "xmpp_
 
 #[test]
 fn crates_depend_only_on_lower_layers() {
-    let manifests = files_below(&root().join("server"), &|directory| directory.ends_with("src"));
-    let count = manifests.iter().filter(|file| file.ends_with("Cargo.toml")).count();
+    let manifests = files_below(&root().join("server"), &|directory| {
+        directory.ends_with("src")
+    });
+    let count = manifests
+        .iter()
+        .filter(|file| file.ends_with("Cargo.toml"))
+        .count();
     assert_eq!(count, CRATES.len() + 1, "add each new crate to CRATES");
     for (name, lower) in CRATES {
         let manifest = root().join("server").join(name).join("Cargo.toml");
         let manifest = fs::read_to_string(manifest).expect("a manifest");
-        for line in manifest.lines().filter(|line| line.contains("workspace = true")) {
+        for line in manifest
+            .lines()
+            .filter(|line| line.contains("workspace = true"))
+        {
             let dependency = line.split(['.', ' ']).next().unwrap_or_default();
             let is_allowed = match dependency.strip_prefix("meerkat-") {
                 Some(other) => lower.contains(&other),
-                None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => *name == "backends",
+                None if DRIVERS.iter().any(|driver| dependency.starts_with(driver)) => {
+                    *name == "backends"
+                }
                 None => dependency != "server",
             };
             assert!(is_allowed, "{name} must not depend on {dependency}");
@@ -142,9 +192,17 @@ fn directories_use_nothing_that_their_rule_forbids() {
     let mut broken = Vec::new();
     for rule in RULES {
         let files = source_files(&root().join(rule.layer));
-        assert!(!files.is_empty(), "{} has no files: the rule is out of date", rule.layer);
+        assert!(
+            !files.is_empty(),
+            "{} has no files: the rule is out of date",
+            rule.layer
+        );
         for file in files {
-            let name = file.strip_prefix(root()).expect("a file of the workspace").display().to_string();
+            let name = file
+                .strip_prefix(root())
+                .expect("a file of the workspace")
+                .display()
+                .to_string();
             if rule.except.iter().any(|except| name.starts_with(except)) {
                 continue;
             }
@@ -164,13 +222,27 @@ fn directories_use_nothing_that_their_rule_forbids() {
 fn modules_do_not_use_each_other() {
     let modules = root().join("server/modules/src");
     let mut broken = Vec::new();
-    for file in source_files(&modules).iter().filter(|file| !file.ends_with("lib.rs")) {
+    for file in source_files(&modules)
+        .iter()
+        .filter(|file| !file.ends_with("lib.rs"))
+    {
         let inside = file.strip_prefix(&modules).expect("a file of the crate");
-        let own = inside.iter().next().expect("a name").to_string_lossy().replace(".rs", "");
+        let own = inside
+            .iter()
+            .next()
+            .expect("a name")
+            .to_string_lossy()
+            .replace(".rs", "");
         let text = fs::read_to_string(file).expect("a source file");
         for (number, line) in code(&text) {
-            let Some((_, used)) = line.split_once("crate::") else { continue };
-            if !SHARED_MODULES.iter().chain([&own.as_str()]).any(|module| used.starts_with(module)) {
+            let Some((_, used)) = line.split_once("crate::") else {
+                continue;
+            };
+            if !SHARED_MODULES
+                .iter()
+                .chain([&own.as_str()])
+                .any(|module| used.starts_with(module))
+            {
                 broken.push(format!("{}:{number}: {}", inside.display(), line.trim()));
             }
         }
@@ -194,14 +266,20 @@ impl A {
     }
     fn b() {}
 }";
-    let lines: Vec<&str> = code(text).into_iter().map(|(_, line)| line.trim()).collect();
+    let lines: Vec<&str> = code(text)
+        .into_iter()
+        .map(|(_, line)| line.trim())
+        .collect();
     assert_eq!(lines, ["use a;", "impl A {", "fn b() {}", "}"]);
 }
 
 /// Returns the numbered lines that are neither comments nor part of a `#[cfg(test)]` item.
 fn code(text: &str) -> Vec<(usize, &str)> {
     let indent = |line: &str| line.len() - line.trim_start().len();
-    let mut lines = text.lines().zip(1..).filter(|(line, _)| !line.trim_start().starts_with("//"));
+    let mut lines = text
+        .lines()
+        .zip(1..)
+        .filter(|(line, _)| !line.trim_start().starts_with("//"));
     let mut code = Vec::new();
     while let Some((line, number)) = lines.next() {
         if line.trim() == "#[cfg(test)]" {
@@ -216,12 +294,17 @@ fn code(text: &str) -> Vec<(usize, &str)> {
 
 /// Returns the Rust files below a directory, without tests and their helpers.
 fn source_files(directory: &Path) -> Vec<PathBuf> {
-    let is_test = |path: &Path| path.file_stem().is_some_and(|name| name == "tests" || name == "testing");
+    let is_test = |path: &Path| {
+        path.file_stem()
+            .is_some_and(|name| name == "tests" || name == "testing")
+    };
     let mut files = files_below(directory, &is_test);
     files.retain(|file| file.extension().is_some_and(|ending| ending == "rs") && !is_test(file));
     files
 }
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .parent()
+        .expect("the workspace")
 }

@@ -49,9 +49,14 @@ fn main() -> ExitCode {
     let arguments = arguments(std::env::args().skip(1));
     let all = cases();
     let found = all.len();
-    let cases: Vec<Case> = all.into_iter().filter(|case| arguments.wants(&case.name)).collect();
+    let cases: Vec<Case> = all
+        .into_iter()
+        .filter(|case| arguments.wants(&case.name))
+        .collect();
     if arguments.list {
-        cases.iter().for_each(|case| println!("{}: test", case.name));
+        cases
+            .iter()
+            .for_each(|case| println!("{}: test", case.name));
         return ExitCode::SUCCESS;
     }
     log_if_wanted();
@@ -61,7 +66,9 @@ fn main() -> ExitCode {
     let failures = run(&cases, arguments.threads);
     if !failures.is_empty() {
         println!("\nfailures:\n");
-        failures.iter().for_each(|(name, report)| println!("---- {name} ----\n{report}"));
+        failures
+            .iter()
+            .for_each(|(name, report)| println!("---- {name} ----\n{report}"));
         println!("failures:");
         failures.iter().for_each(|(name, _)| println!("    {name}"));
     }
@@ -73,7 +80,11 @@ fn main() -> ExitCode {
         found - cases.len(),
         began.elapsed().as_secs_f64()
     );
-    if failures.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(101) }
+    if failures.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::from(101)
+    }
 }
 
 /// Runs the cases on as many threads as there are processors; gives the failures in order of name.
@@ -89,9 +100,16 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
                     let report = run_case(case);
                     let result = if report.is_some() { "FAILED" } else { "ok" };
                     // As Rust's own says it, where it is asked for times.
-                    println!("test {} ... {result} <{:.3}s>", case.name, began.elapsed().as_secs_f64());
+                    println!(
+                        "test {} ... {result} <{:.3}s>",
+                        case.name,
+                        began.elapsed().as_secs_f64()
+                    );
                     if let Some(report) = report {
-                        failures.lock().expect("no panic").push((case.name.clone(), report));
+                        failures
+                            .lock()
+                            .expect("no panic")
+                            .push((case.name.clone(), report));
                     }
                 }
             });
@@ -113,7 +131,13 @@ fn run_case(case: &Case) -> Option<String> {
 
 impl Arguments {
     fn wants(&self, name: &str) -> bool {
-        let is = |filter: &String| if self.exact { name == filter } else { name.contains(filter.as_str()) };
+        let is = |filter: &String| {
+            if self.exact {
+                name == filter
+            } else {
+                name.contains(filter.as_str())
+            }
+        };
         let wanted = self.filters.is_empty() || self.filters.iter().any(is);
         wanted && !self.ignored && !self.skip.iter().any(is)
     }
@@ -123,7 +147,9 @@ fn arguments(mut given: impl Iterator<Item = String>) -> Arguments {
     let mut arguments = Arguments::default();
     while let Some(word) = given.next() {
         let (option, value) = match word.split_once('=') {
-            Some((option, value)) if option.starts_with("--") => (option.to_owned(), Some(value.to_owned())),
+            Some((option, value)) if option.starts_with("--") => {
+                (option.to_owned(), Some(value.to_owned()))
+            }
             _ => (word, None),
         };
         match option.as_str() {
@@ -132,7 +158,9 @@ fn arguments(mut given: impl Iterator<Item = String>) -> Arguments {
             "--ignored" => arguments.ignored = true,
             "--skip" => arguments.skip.extend(value.or_else(|| given.next())),
             "--test-threads" => {
-                arguments.threads = value.or_else(|| given.next()).and_then(|threads| threads.parse().ok());
+                arguments.threads = value
+                    .or_else(|| given.next())
+                    .and_then(|threads| threads.parse().ok());
             }
             // Those of the standard runner that take a value and mean nothing here.
             "--color" | "--format" | "--logfile" | "-Z" => drop(value.or_else(|| given.next())),
@@ -147,14 +175,28 @@ fn cases() -> Vec<Case> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
     let mut cases = Vec::new();
     for topic in folder(&root) {
-        for path in
-            folder(&topic).into_iter().filter(|path| path.extension().is_some_and(|e| e == "scenario"))
+        for path in folder(&topic)
+            .into_iter()
+            .filter(|path| path.extension().is_some_and(|e| e == "scenario"))
         {
-            let name = path.strip_prefix(&root).expect("below the folder").with_extension("");
+            let name = path
+                .strip_prefix(&root)
+                .expect("below the folder")
+                .with_extension("");
             let name = name.display().to_string();
-            cases.push(Case { file: name.clone(), name: name.clone(), path: path.clone(), nodes: 1 });
+            cases.push(Case {
+                file: name.clone(),
+                name: name.clone(),
+                path: path.clone(),
+                nodes: 1,
+            });
             if !ALONE.iter().any(|alone| name.starts_with(alone)) {
-                cases.push(Case { file: name.clone(), name: format!("{name} on two nodes"), path, nodes: 2 });
+                cases.push(Case {
+                    file: name.clone(),
+                    name: format!("{name} on two nodes"),
+                    path,
+                    nodes: 2,
+                });
             }
         }
     }
@@ -163,13 +205,20 @@ fn cases() -> Vec<Case> {
 }
 
 fn folder(path: &Path) -> Vec<PathBuf> {
-    let Ok(entries) = std::fs::read_dir(path) else { return Vec::new() };
-    entries.filter_map(|entry| Some(entry.ok()?.path())).collect()
+    let Ok(entries) = std::fs::read_dir(path) else {
+        return Vec::new();
+    };
+    entries
+        .filter_map(|entry| Some(entry.ok()?.path()))
+        .collect()
 }
 
 fn log_if_wanted() {
     if let Ok(filter) = std::env::var("SCENARIO_LOG") {
         let filter = tracing_subscriber::EnvFilter::new(filter);
-        tracing_subscriber::fmt().with_env_filter(filter).without_time().init();
+        tracing_subscriber::fmt()
+            .with_env_filter(filter)
+            .without_time()
+            .init();
     }
 }

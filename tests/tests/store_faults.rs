@@ -40,19 +40,35 @@ async fn a_kill_loses_nothing_that_was_acknowledged() {
             hear(&mut said, line, newest);
         }
         let repeated = check(&path, &said).await;
-        println!("round {round}: {} lines, {repeated} taken messages come again", lines.len());
+        println!(
+            "round {round}: {} lines, {repeated} taken messages come again",
+            lines.len()
+        );
     }
     check_rows(&path).await;
-    assert!(said.saved.len() > 4096, "only {} messages: too few for a bulk", said.saved.len());
+    assert!(
+        said.saved.len() > 4096,
+        "only {} messages: too few for a bulk",
+        said.saved.len()
+    );
     assert!(said.taking.len() > 1000 && said.accounts.len() > 10 && said.roster > 10);
 }
 
 /// Its lines, up to about this many: what it still said before the kill arrived was acknowledged, too.
 fn run_and_kill(path: &Path, count: usize) -> Vec<String> {
-    let mut child = Command::new(CHILD).arg(path).arg("run").stdout(Stdio::piped()).spawn().expect("starts");
+    let mut child = Command::new(CHILD)
+        .arg(path)
+        .arg("run")
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("starts");
     let stdout = child.stdout.take().expect("piped");
     let mut lines = BufReader::new(stdout).lines();
-    let mut heard: Vec<String> = lines.by_ref().take(count).map(|line| line.expect("text")).collect();
+    let mut heard: Vec<String> = lines
+        .by_ref()
+        .take(count)
+        .map(|line| line.expect("text"))
+        .collect();
     child.kill().expect("kills");
     heard.extend(lines.map_while(Result::ok));
     child.wait().expect("ends");
@@ -67,7 +83,10 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
     match (kind, words.next()) {
         (Some("saved"), _) => {
             for id in ids {
-                assert!(id > newest && said.saved.insert(id), "{id} was given before");
+                assert!(
+                    id > newest && said.saved.insert(id),
+                    "{id} was given before"
+                );
             }
         }
         (Some("taking"), _) => said.taking.extend(ids),
@@ -82,21 +101,39 @@ fn hear(said: &mut Said, line: &str, newest: u64) {
 /// Opens the store, which checks its whole file, and compares. Gives how many messages wait again that
 /// were taken, and takes them.
 async fn check(path: &Path, said: &Said) -> usize {
-    let store = Sqlite::open(Options::new(path)).await.expect("the store opens");
+    let store = Sqlite::open(Options::new(path))
+        .await
+        .expect("the store opens");
     let romeo = BareJid::parse("romeo@example.com").expect("an address");
-    let romeo =
-        store.account(&romeo).await.expect("reads").map_or(AccountNumber(0), |account| account.number);
-    let waiting = store.waiting(romeo, MessageId(0), 1_000_000).await.expect("reads");
-    assert!(waiting.iter().all(|message| message.stanza.starts_with(b"message ")));
+    let romeo = store
+        .account(&romeo)
+        .await
+        .expect("reads")
+        .map_or(AccountNumber(0), |account| account.number);
+    let waiting = store
+        .waiting(romeo, MessageId(0), 1_000_000)
+        .await
+        .expect("reads");
+    assert!(
+        waiting
+            .iter()
+            .all(|message| message.stanza.starts_with(b"message "))
+    );
     assert!(waiting.is_sorted_by(|one, next| one.id < next.id));
     assert_eq!(store.count_waiting(romeo).await, Ok(waiting.len() as u64));
     let waiting: BTreeSet<u64> = waiting.iter().map(|message| message.id.0).collect();
-    let lost: Vec<&u64> =
-        said.saved.iter().filter(|id| !said.taking.contains(id) && !waiting.contains(id)).collect();
+    let lost: Vec<&u64> = said
+        .saved
+        .iter()
+        .filter(|id| !said.taking.contains(id) && !waiting.contains(id))
+        .collect();
     assert!(lost.is_empty(), "{lost:?} were acknowledged, and are lost");
     for jid in &said.accounts {
         let jid = BareJid::parse(jid).expect("an address");
-        assert!(store.account(&jid).await.expect("reads").is_some(), "{jid} was acknowledged, and is lost");
+        assert!(
+            store.account(&jid).await.expect("reads").is_some(),
+            "{jid} was acknowledged, and is lost"
+        );
     }
     assert!(store.roster(romeo).await.expect("reads").version.counter >= said.roster);
     let again: Vec<u64> = waiting.intersection(&said.taking).copied().collect();
@@ -109,13 +146,19 @@ async fn check(path: &Path, said: &Said) -> usize {
 
 /// No crash has left a message without an entry behind, nor an entry without its message.
 async fn check_rows(path: &Path) {
-    let store = Sqlite::open(Options::new(path)).await.expect("the store opens");
+    let store = Sqlite::open(Options::new(path))
+        .await
+        .expect("the store opens");
     // Each is a commit, with a slice of the maintenance after it.
     for _ in 0..100 {
         store.health().await.expect("writes");
     }
     store.close().await;
-    let mut connection = SqliteConnectOptions::new().filename(path).connect().await.expect("connects");
+    let mut connection = SqliteConnectOptions::new()
+        .filename(path)
+        .connect()
+        .await
+        .expect("connects");
     for (what, sql) in [
         ("ranges to delete", "SELECT length(dead) FROM progress"),
         (
@@ -128,7 +171,10 @@ async fn check_rows(path: &Path) {
             "SELECT count(*) FROM waiting WHERE id NOT IN (SELECT id FROM message)",
         ),
     ] {
-        let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await.expect("valid SQL");
+        let count: i64 = sqlx::query_scalar(sql)
+            .fetch_one(&mut connection)
+            .await
+            .expect("valid SQL");
         assert_eq!(count, 0, "{what}");
     }
 }
@@ -138,7 +184,9 @@ async fn check_rows(path: &Path) {
 fn a_full_disk_refuses_and_a_freed_one_takes_again() {
     let folder = TempDir::new().expect("a folder");
     let Some(mut child) = Talk::on_small_disk(folder.path()) else {
-        eprintln!("This machine lets nobody mount a disk; the test of a bounded file stands for this one.");
+        eprintln!(
+            "This machine lets nobody mount a disk; the test of a bounded file stands for this one."
+        );
         return;
     };
     assert_eq!(child.ask("create romeo@example.com"), "account 1");
@@ -153,9 +201,16 @@ fn a_full_disk_refuses_and_a_freed_one_takes_again() {
         }
         saved += 10;
     };
-    assert!(refused.starts_with("error full") && refused.contains("meerkat.db"), "{refused}");
+    assert!(
+        refused.starts_with("error full") && refused.contains("meerkat.db"),
+        "{refused}"
+    );
     assert_eq!(child.ask("count 1"), format!("count {saved}"));
-    assert!(child.ask("create juliet@example.com").starts_with("error full"));
+    assert!(
+        child
+            .ask("create juliet@example.com")
+            .starts_with("error full")
+    );
 
     assert_eq!(child.ask(&format!("remove {ballast}")), "done Ok(())");
     assert!(child.ask("save 1 10 1000").starts_with("saved"));
@@ -171,7 +226,10 @@ fn after_a_failed_sync_the_log_goes_into_the_file_before_anything_is_acknowledge
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
     let mut command = Command::new(CHILD);
-    command.arg(&path).arg("talk").envs(disk.environment("-wal"));
+    command
+        .arg(&path)
+        .arg("talk")
+        .envs(disk.environment("-wal"));
     let mut child = Talk::to(&mut command).expect("opens");
     assert_eq!(child.ask("create romeo@example.com"), "account 1");
     assert_eq!(child.ask("save 1 10 1000"), "saved Some(1) Some(10)");
@@ -193,7 +251,10 @@ fn a_checkpoint_that_fails_takes_nothing_that_was_acknowledged() {
     let disk = FailingSync::new();
     let path = folder.path().join("meerkat.db");
     let mut command = Command::new(CHILD);
-    command.arg(&path).arg("talk").envs(disk.environment("meerkat.db"));
+    command
+        .arg(&path)
+        .arg("talk")
+        .envs(disk.environment("meerkat.db"));
     let mut child = Talk::to(&mut command).expect("opens");
     assert_eq!(child.ask("create romeo@example.com"), "account 1");
     disk.fail();
@@ -235,11 +296,16 @@ fn a_file_that_cannot_be_written_is_refused_with_its_name() {
     std::fs::copy(CHILD, &copy).expect("copies");
     let mut command = Command::new(&copy);
     command.arg(&path).arg("talk");
-    if std::fs::metadata("/proc/self").is_ok_and(|this| std::os::unix::fs::MetadataExt::uid(&this) == 0) {
+    if std::fs::metadata("/proc/self")
+        .is_ok_and(|this| std::os::unix::fs::MetadataExt::uid(&this) == 0)
+    {
         command.uid(65_534).gid(65_534);
     }
     let refused = Talk::to(&mut command).err().expect("it does not open");
-    assert!(refused.starts_with("error unavailable") && refused.contains("meerkat.db"), "{refused}");
+    assert!(
+        refused.starts_with("error unavailable") && refused.contains("meerkat.db"),
+        "{refused}"
+    );
 }
 
 /// A child that does what is said.
@@ -252,9 +318,17 @@ struct Talk {
 impl Talk {
     /// The child, or what it said instead of opening its store.
     fn to(command: &mut Command) -> Result<Talk, String> {
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("starts");
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("starts");
         let (stdin, stdout) = (child.stdin.take(), child.stdout.take().expect("piped"));
-        let mut talk = Talk { child, stdin, lines: BufReader::new(stdout).lines() };
+        let mut talk = Talk {
+            child,
+            stdin,
+            lines: BufReader::new(stdout).lines(),
+        };
         match talk.hear() {
             line if line == "open" => Ok(talk),
             other => Err(other),
@@ -267,15 +341,25 @@ impl Talk {
             "mount -t tmpfs -o size=2m tmpfs {0} && exec {CHILD} {0}/meerkat.db talk",
             folder.display()
         );
-        [&["-m"][..], &["-r", "-m"]].into_iter().find_map(|namespaces| {
-            let mut unshare = Command::new("unshare");
-            Talk::to(unshare.args(namespaces).args(["sh", "-c", &script]).stderr(Stdio::null())).ok()
-        })
+        [&["-m"][..], &["-r", "-m"]]
+            .into_iter()
+            .find_map(|namespaces| {
+                let mut unshare = Command::new("unshare");
+                Talk::to(
+                    unshare
+                        .args(namespaces)
+                        .args(["sh", "-c", &script])
+                        .stderr(Stdio::null()),
+                )
+                .ok()
+            })
     }
 
     fn ask(&mut self, line: &str) -> String {
         let stdin = self.stdin.as_mut().expect("piped");
-        stdin.write_all(format!("{line}\n").as_bytes()).expect("it listens");
+        stdin
+            .write_all(format!("{line}\n").as_bytes())
+            .expect("it listens");
         self.hear()
     }
 

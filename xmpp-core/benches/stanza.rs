@@ -87,26 +87,41 @@ fn write(bencher: Bencher) {
 #[divan::bench]
 fn address_anew(bencher: Bencher) {
     let stanza = message();
-    let to: Jid = "juliet@capulet.example/balcony".parse().expect("an address");
-    bencher.bench_local(|| Stanza { to: Some(to.clone()), ..black_box(&stanza).clone() });
+    let to: Jid = "juliet@capulet.example/balcony"
+        .parse()
+        .expect("an address");
+    bencher.bench_local(|| Stanza {
+        to: Some(to.clone()),
+        ..black_box(&stanza).clone()
+    });
 }
 
 #[divan::bench]
 fn find_child(bencher: Bencher) {
     let stanza = message();
-    bencher.bench_local(|| black_box(&stanza).payload.has("origin-id", "urn:xmpp:sid:0"));
+    bencher.bench_local(|| {
+        black_box(&stanza)
+            .payload
+            .has("origin-id", "urn:xmpp:sid:0")
+    });
 }
 
 #[divan::bench]
 fn parse_child(bencher: Bencher) {
     let stanza = message();
-    bencher.bench_local(|| black_box(&stanza).payload.get("origin-id", "urn:xmpp:sid:0"));
+    bencher.bench_local(|| {
+        black_box(&stanza)
+            .payload
+            .get("origin-id", "urn:xmpp:sid:0")
+    });
 }
 
 #[divan::bench]
 fn add_child(bencher: Bencher) {
     let stanza = message();
-    let id = Element::new("stanza-id", "urn:xmpp:sid:0").attr("by", "romeo@montague.example").attr("id", "1");
+    let id = Element::new("stanza-id", "urn:xmpp:sid:0")
+        .attr("by", "romeo@montague.example")
+        .attr("id", "1");
     bencher.bench_local(|| black_box(&stanza).payload.with(&id));
 }
 

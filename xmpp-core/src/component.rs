@@ -15,7 +15,8 @@ pub fn write_header(name: Option<&str>, id: &str, out: &mut Vec<u8>) {
         b"<?xml version='1.0'?><stream:stream xmlns='jabber:component:accept' \
           xmlns:stream='http://etherx.jabber.org/streams'",
     );
-    name.into_iter().for_each(|name| escape::attribute("from", name, out));
+    name.into_iter()
+        .for_each(|name| escape::attribute("from", name, out));
     escape::attribute("id", id, out);
     out.push(b'>');
 }
@@ -24,5 +25,6 @@ pub fn write_header(name: Option<&str>, id: &str, out: &mut Vec<u8>) {
 pub fn is_handshake(element: &Element, id: &str, secret: &str) -> bool {
     let expected = hex(&Sha1::new().chain_update(id).chain_update(secret).finalize());
     let given = element.content().trim().to_ascii_lowercase();
-    element.is("handshake", ns::COMPONENT) && bool::from(expected.as_bytes().ct_eq(given.as_bytes()))
+    element.is("handshake", ns::COMPONENT)
+        && bool::from(expected.as_bytes().ct_eq(given.as_bytes()))
 }

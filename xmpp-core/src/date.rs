@@ -15,8 +15,14 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
     let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     let mut text = String::with_capacity(24);
     // By hand: each saved message and each event has a time, and `format!` takes ten times as long.
-    let parts =
-        [(year, 4, '-'), (month, 2, '-'), (day, 2, 'T'), (hour, 2, ':'), (minute, 2, ':'), (second, 2, '.')];
+    let parts = [
+        (year, 4, '-'),
+        (month, 2, '-'),
+        (day, 2, 'T'),
+        (hour, 2, ':'),
+        (minute, 2, ':'),
+        (second, 2, '.'),
+    ];
     for (number, digits, behind) in parts {
         push_digits(&mut text, number, digits);
         text.push(behind);
@@ -28,8 +34,15 @@ pub fn format_utc(millis_since_epoch: u64) -> String {
 
 /// So many digits of a number, from thousands on.
 fn push_digits(text: &mut String, number: u64, digits: usize) {
-    let all = [number / 1000 % 10, number / 100 % 10, number / 10 % 10, number % 10];
-    all.iter().skip(4 - digits).for_each(|digit| text.push(char::from(b'0' + *digit as u8)));
+    let all = [
+        number / 1000 % 10,
+        number / 100 % 10,
+        number / 10 % 10,
+        number % 10,
+    ];
+    all.iter()
+        .skip(4 - digits)
+        .for_each(|digit| text.push(char::from(b'0' + *digit as u8)));
 }
 
 /// A DateTime of XEP-0082 section 3.2: fraction optional and of any length (cut to milliseconds), `Z` or an
@@ -38,11 +51,17 @@ pub fn parse_utc(text: &str) -> Option<u64> {
     let bytes = text.as_bytes();
     let fixed = bytes.get(..19)?;
     let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-    if separators.iter().any(|&(at, byte)| fixed.get(at) != Some(&byte)) {
+    if separators
+        .iter()
+        .any(|&(at, byte)| fixed.get(at) != Some(&byte))
+    {
         return None;
     }
-    let (year, month, day) =
-        (digits(bytes.get(..4)?)?, digits(bytes.get(5..7)?)?, digits(bytes.get(8..10)?)?);
+    let (year, month, day) = (
+        digits(bytes.get(..4)?)?,
+        digits(bytes.get(5..7)?)?,
+        digits(bytes.get(8..10)?)?,
+    );
     let (hour, minute) = (digits(bytes.get(11..13)?)?, digits(bytes.get(14..16)?)?);
     let second = digits(bytes.get(17..19)?)?;
     // A leap second is written as 60; it counts as the first second of the next minute.
@@ -57,14 +76,20 @@ pub fn parse_utc(text: &str) -> Option<u64> {
 
 /// Splits `.123456Z` into milliseconds and the zone.
 fn fraction(bytes: &[u8]) -> Option<(u64, &[u8])> {
-    let Some(behind_dot) = bytes.strip_prefix(b".") else { return Some((0, bytes)) };
-    let length = behind_dot.iter().take_while(|byte| byte.is_ascii_digit()).count();
+    let Some(behind_dot) = bytes.strip_prefix(b".") else {
+        return Some((0, bytes));
+    };
+    let length = behind_dot
+        .iter()
+        .take_while(|byte| byte.is_ascii_digit())
+        .count();
     if length == 0 {
         return None;
     }
     let (written, zone) = behind_dot.split_at(length);
-    let millis =
-        (0..3).fold(0, |sum, at| sum * 10 + written.get(at).map_or(0, |digit| u64::from(digit - b'0')));
+    let millis = (0..3).fold(0, |sum, at| {
+        sum * 10 + written.get(at).map_or(0, |digit| u64::from(digit - b'0'))
+    });
     Some((millis, zone))
 }
 
@@ -84,7 +109,10 @@ fn offset_millis(zone: &[u8]) -> Option<i64> {
 }
 
 fn digits(bytes: &[u8]) -> Option<u64> {
-    bytes.iter().try_fold(0, |sum, byte| byte.is_ascii_digit().then(|| sum * 10 + u64::from(byte - b'0')))
+    bytes.iter().try_fold(0, |sum, byte| {
+        byte.is_ascii_digit()
+            .then(|| sum * 10 + u64::from(byte - b'0'))
+    })
 }
 
 /// Days from 1970-01-01 to a date of the proleptic Gregorian calendar. Years begin in March, so that the
@@ -101,21 +129,33 @@ fn days_until(year: u64, month: u64, day: u64) -> Option<i64> {
         return None;
     }
     let (year, month) = (year as i64, month as i64);
-    let (year, month) = if month <= 2 { (year - 1, month + 9) } else { (year, month - 3) };
+    let (year, month) = if month <= 2 {
+        (year - 1, month + 9)
+    } else {
+        (year, month - 3)
+    };
     let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
     let day_of_year = (153 * month + 2) / 5 + day as i64 - 1;
-    Some(era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - 719_468)
+    Some(
+        era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year
+            - 719_468,
+    )
 }
 
 /// The date that lies so many days behind 1970-01-01.
 fn date_of(days: u64) -> (u64, u64, u64) {
     let days = days + 719_468;
     let (era, day_of_era) = (days / 146_097, days % 146_097);
-    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+    let year_of_era =
+        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let month = (5 * day_of_year + 2) / 153;
     let day = day_of_year - (153 * month + 2) / 5 + 1;
-    let (month, next) = if month < 10 { (month + 3, 0) } else { (month - 9, 1) };
+    let (month, next) = if month < 10 {
+        (month + 3, 0)
+    } else {
+        (month - 9, 1)
+    };
     (era * 400 + year_of_era + next, month, day)
 }
 
@@ -149,10 +189,16 @@ mod tests {
     fn zones_and_fractions() {
         // The example of XEP-0082 section 3.2.
         assert_eq!(parse_utc("1969-07-21T02:56:15Z"), None);
-        assert_eq!(parse_utc("2002-09-10T23:08:25Z"), parse_utc("2002-09-10T17:08:25-06:00"));
+        assert_eq!(
+            parse_utc("2002-09-10T23:08:25Z"),
+            parse_utc("2002-09-10T17:08:25-06:00")
+        );
         assert_eq!(parse_utc("1970-01-01T01:00:00.5+01:00"), Some(500));
         assert_eq!(parse_utc("1970-01-01T00:00:00.0019999Z"), Some(1));
-        assert_eq!(parse_utc("2016-12-31T23:59:60Z"), parse_utc("2017-01-01T00:00:00Z"));
+        assert_eq!(
+            parse_utc("2016-12-31T23:59:60Z"),
+            parse_utc("2017-01-01T00:00:00Z")
+        );
     }
 
     #[test]

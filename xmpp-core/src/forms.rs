@@ -15,7 +15,10 @@ pub fn form(type_: &str, form_type: &str) -> Element {
 /// An empty label is left out.
 pub fn field(type_: &str, var: &str, label: &str) -> Element {
     let label = Some(label).filter(|label| !label.is_empty());
-    Element::new("field", ns::DATA_FORMS).attr("var", var).attr("type", type_).attr_opt("label", label)
+    Element::new("field", ns::DATA_FORMS)
+        .attr("var", var)
+        .attr("type", type_)
+        .attr_opt("label", label)
 }
 
 pub fn text_field(var: &str, label: &str, text: impl ToString) -> Element {
@@ -31,7 +34,9 @@ pub fn value(text: impl ToString) -> Element {
 }
 
 pub fn option(text: impl ToString) -> Element {
-    Element::new("option", ns::DATA_FORMS).attr("label", text.to_string()).child(value(text))
+    Element::new("option", ns::DATA_FORMS)
+        .attr("label", text.to_string())
+        .child(value(text))
 }
 
 pub fn required() -> Element {
@@ -56,9 +61,13 @@ pub struct Submitted<'a>(pub &'a Element);
 impl<'a> Submitted<'a> {
     pub fn within(parent: &'a Element) -> Option<Submitted<'a>> {
         let is_form = |x: &&Element| {
-            x.name() == "x" && (["", parent.ns()].contains(&x.ns()) || x.attribute("type") == Some("submit"))
+            x.name() == "x"
+                && (["", parent.ns()].contains(&x.ns()) || x.attribute("type") == Some("submit"))
         };
-        parent.find("x", ns::DATA_FORMS).or_else(|| parent.elements().find(is_form)).map(Submitted)
+        parent
+            .find("x", ns::DATA_FORMS)
+            .or_else(|| parent.elements().find(is_form))
+            .map(Submitted)
     }
 
     /// Returns the form with each field once and all elements in the data forms namespace.
@@ -80,7 +89,9 @@ impl<'a> Submitted<'a> {
                 Some(earlier) if earlier != values => return Err(unreadable(var)),
                 Some(_) => {}
                 None => form.push(
-                    Element::new("field", ns::DATA_FORMS).attr("var", var).children(values.iter().map(value)),
+                    Element::new("field", ns::DATA_FORMS)
+                        .attr("var", var)
+                        .children(values.iter().map(value)),
                 ),
             }
         }
@@ -103,7 +114,8 @@ impl<'a> Submitted<'a> {
 
     pub fn boolean(self, var: &str) -> Result<Option<bool>, StanzaError> {
         let text = self.checked_values(var)?.map(|values| values.join("\n"));
-        text.map(|text| parse_boolean(&text).ok_or_else(|| unreadable(var))).transpose()
+        text.map(|text| parse_boolean(&text).ok_or_else(|| unreadable(var)))
+            .transpose()
     }
 
     pub fn parse<T: FromStr>(self, var: &str) -> Result<Option<T>, StanzaError> {
@@ -111,21 +123,37 @@ impl<'a> Submitted<'a> {
     }
 
     /// An empty field counts as absent.
-    pub fn read<T>(self, var: &str, read: impl FnOnce(&str) -> Option<T>) -> Result<Option<T>, StanzaError> {
+    pub fn read<T>(
+        self,
+        var: &str,
+        read: impl FnOnce(&str) -> Option<T>,
+    ) -> Result<Option<T>, StanzaError> {
         let text = self.checked_values(var)?.map(|values| values.join("\n"));
         let text = text.filter(|text| !text.trim().is_empty());
-        text.map(|text| read(text.trim()).ok_or_else(|| unreadable(var))).transpose()
+        text.map(|text| read(text.trim()).ok_or_else(|| unreadable(var)))
+            .transpose()
     }
 
-    pub fn require<T>(self, var: &str, read: impl FnOnce(&str) -> Option<T>) -> Result<T, StanzaError> {
-        self.read(var, read)?.ok_or_else(|| StanzaError::bad_request().with_text(format!("{var} is missing")))
+    pub fn require<T>(
+        self,
+        var: &str,
+        read: impl FnOnce(&str) -> Option<T>,
+    ) -> Result<T, StanzaError> {
+        self.read(var, read)?
+            .ok_or_else(|| StanzaError::bad_request().with_text(format!("{var} is missing")))
     }
 
     fn checked_values(self, var: &str) -> Result<Option<Vec<String>>, StanzaError> {
-        let mut fields = self.0.elements().filter(|field| field.attribute("var") == Some(var)).map(values_of);
+        let mut fields = self
+            .0
+            .elements()
+            .filter(|field| field.attribute("var") == Some(var))
+            .map(values_of);
         match fields.next() {
             None => Ok(None),
-            Some(Some(first)) if fields.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
+            Some(Some(first)) if fields.all(|other| other.as_ref() == Some(&first)) => {
+                Ok(Some(first))
+            }
             Some(_) => Err(unreadable(var)),
         }
     }
@@ -133,7 +161,10 @@ impl<'a> Submitted<'a> {
 
 /// `None`: the field has content that cannot be read as values.
 fn values_of(field: &Element) -> Option<Vec<String>> {
-    let values: Vec<_> = field.elements().filter(|child| child.name() == "value").collect();
+    let values: Vec<_> = field
+        .elements()
+        .filter(|child| child.name() == "value")
+        .collect();
     if !values.is_empty() {
         let text = |value: &Element| value.elements().next().is_none().then(|| value.content());
         return values.into_iter().map(text).collect();

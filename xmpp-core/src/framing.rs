@@ -31,7 +31,9 @@ pub fn pieces(mut bytes: &[u8]) -> impl Iterator<Item = Piece<'_>> {
             bytes = &[];
             return Some(Piece::End);
         }
-        bytes.split_off(..element_length(bytes)?).map(Piece::Element)
+        bytes
+            .split_off(..element_length(bytes)?)
+            .map(Piece::Element)
     })
 }
 
@@ -43,12 +45,18 @@ impl<'a> Piece<'a> {
             Piece::End => return [CLOSE, b"", b""],
             Piece::Element(element) => element,
         };
-        let (name, rest) =
-            element.split_at(element.iter().take_while(|byte| !matches!(byte, b' ' | b'/' | b'>')).count());
+        let (name, rest) = element.split_at(
+            element
+                .iter()
+                .take_while(|byte| !matches!(byte, b' ' | b'/' | b'>'))
+                .count(),
+        );
         match name {
-            _ if name.starts_with(b"<stream:") => {
-                [name, b" xmlns:stream='http://etherx.jabber.org/streams'", rest]
-            }
+            _ if name.starts_with(b"<stream:") => [
+                name,
+                b" xmlns:stream='http://etherx.jabber.org/streams'",
+                rest,
+            ],
             _ if rest.starts_with(b" xmlns=") => [element, b"", b""],
             _ => [name, b" xmlns='jabber:client'", rest],
         }
@@ -60,7 +68,11 @@ fn element_length(bytes: &[u8]) -> Option<usize> {
     loop {
         let start = at + memchr(b'<', &bytes[at..])?;
         at = tag_end(bytes, start)? + 1;
-        depth += if bytes[start + 1] == b'/' { -1 } else { i32::from(bytes[at - 2] != b'/') };
+        depth += if bytes[start + 1] == b'/' {
+            -1
+        } else {
+            i32::from(bytes[at - 2] != b'/')
+        };
         if depth <= 0 {
             return Some(at);
         }
@@ -85,14 +97,22 @@ mod tests {
 
     #[test]
     fn each_element_stands_alone_whatever_its_values_look_like() {
-        let stanza =
-            r#"<message id="'/>"><x xmlns='urn:x' a='/>"' b="'>">it's /> <y/><![CDATA[</x>]]></x></message>"#;
+        let stanza = r#"<message id="'/>"><x xmlns='urn:x' a='/>"' b="'>">it's /> <y/><![CDATA[</x>]]></x></message>"#;
         let mut written = Vec::new();
         Stanza::read(stanza.as_bytes()).unwrap().write(&mut written);
-        written.extend(b"<presence/><r xmlns='urn:xmpp:sm:3'/><stream:error></stream:error></stream:stream>");
-        let read = pieces(&written)
-            .map(|piece| Element::parse(&piece.standing_alone().concat()).unwrap().ns().to_owned());
-        assert_eq!(read.collect::<Vec<_>>(), [ns::CLIENT, ns::CLIENT, ns::SM, ns::STREAM, ns::FRAMING]);
+        written.extend(
+            b"<presence/><r xmlns='urn:xmpp:sm:3'/><stream:error></stream:error></stream:stream>",
+        );
+        let read = pieces(&written).map(|piece| {
+            Element::parse(&piece.standing_alone().concat())
+                .unwrap()
+                .ns()
+                .to_owned()
+        });
+        assert_eq!(
+            read.collect::<Vec<_>>(),
+            [ns::CLIENT, ns::CLIENT, ns::SM, ns::STREAM, ns::FRAMING]
+        );
     }
 
     fn behind_open(message: &[u8]) -> Result<Option<Frame>, StreamCondition> {
@@ -112,7 +132,10 @@ mod tests {
             Ok(Some(Frame::Stanza(_)))
         ));
         assert!(matches!(behind_open(CLOSE), Ok(Some(Frame::Close))));
-        assert_eq!(behind_open(b"<message><body>").err(), Some(StreamCondition::NotWellFormed));
+        assert_eq!(
+            behind_open(b"<message><body>").err(),
+            Some(StreamCondition::NotWellFormed)
+        );
         assert_eq!(behind_open(b"{}").err(), Some(StreamCondition::BadFormat));
     }
 }

@@ -139,15 +139,21 @@ impl Condition {
     }
 
     pub fn from_name(name: &str) -> Option<Condition> {
-        Condition::ALL.into_iter().find(|condition| condition.as_str() == name)
+        Condition::ALL
+            .into_iter()
+            .find(|condition| condition.as_str() == name)
     }
 
     /// The type that the RFC names for this condition, the first where it names several.
     pub fn default_type(self) -> ErrorType {
         use Condition::*;
         match self {
-            Forbidden | NotAuthorized | RegistrationRequired | SubscriptionRequired => ErrorType::Auth,
-            BadRequest | JidMalformed | NotAcceptable | PolicyViolation | Redirect => ErrorType::Modify,
+            Forbidden | NotAuthorized | RegistrationRequired | SubscriptionRequired => {
+                ErrorType::Auth
+            }
+            BadRequest | JidMalformed | NotAcceptable | PolicyViolation | Redirect => {
+                ErrorType::Modify
+            }
             RecipientUnavailable | RemoteServerTimeout | ResourceConstraint | UnexpectedRequest => {
                 ErrorType::Wait
             }
@@ -177,7 +183,9 @@ impl ErrorType {
 
     pub fn from_name(name: &str) -> Option<ErrorType> {
         use ErrorType::*;
-        [Auth, Cancel, Continue, Modify, Wait].into_iter().find(|type_| type_.as_str() == name)
+        [Auth, Cancel, Continue, Modify, Wait]
+            .into_iter()
+            .find(|type_| type_.as_str() == name)
     }
 }
 
@@ -185,7 +193,15 @@ impl StanzaError {
     /// With the condition's own type.
     pub fn new(condition: Condition) -> StanzaError {
         let type_ = condition.default_type();
-        StanzaError { type_, condition, address: None, text: None, extra: None, by: None, legacy_code: None }
+        StanzaError {
+            type_,
+            condition,
+            address: None,
+            text: None,
+            extra: None,
+            by: None,
+            legacy_code: None,
+        }
     }
 
     pub fn with_type(mut self, type_: ErrorType) -> StanzaError {
@@ -299,7 +315,11 @@ impl StanzaError {
             .attr_opt("code", self.legacy_code.map(|code| code.to_string()))
             .child(condition);
         if let Some(text) = &self.text {
-            error.push(Element::new("text", ns::STANZAS).attr("xml:lang", "en").text(text));
+            error.push(
+                Element::new("text", ns::STANZAS)
+                    .attr("xml:lang", "en")
+                    .text(text),
+            );
         }
         if let Some(extra) = &self.extra {
             error.push(extra.as_ref().clone());
@@ -351,7 +371,10 @@ mod tests {
             .with_text("moved & gone")
             .with_extra(Element::new("x", "urn:x"))
             .with_by("b".parse().unwrap());
-        assert_eq!(StanzaError::from_element(&error.to_element()), Some(error.clone()));
+        assert_eq!(
+            StanzaError::from_element(&error.to_element()),
+            Some(error.clone())
+        );
         assert_eq!(
             error.to_element().to_xml(),
             "<error xmlns='jabber:client' type='modify' by='b'>\
@@ -364,9 +387,13 @@ mod tests {
     fn read_tolerantly() {
         let read = |xml: &str| StanzaError::from_element(&Element::parse(xml.as_bytes()).unwrap());
         let nothing = read("<error/>").unwrap();
-        assert_eq!((nothing.condition, nothing.type_), (Condition::UndefinedCondition, ErrorType::Cancel));
-        let unknown =
-            read("<error type='strange' by='@'><new xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error>");
+        assert_eq!(
+            (nothing.condition, nothing.type_),
+            (Condition::UndefinedCondition, ErrorType::Cancel)
+        );
+        let unknown = read(
+            "<error type='strange' by='@'><new xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error>",
+        );
         assert_eq!(unknown, read("<error/>"));
         assert_eq!(read("<problem/>"), None);
     }

@@ -156,7 +156,13 @@ pub enum Exceeded {
 
 impl StreamError {
     pub fn new(condition: StreamCondition) -> StreamError {
-        StreamError { condition, host: None, text: None, extra: None, exceeded: None }
+        StreamError {
+            condition,
+            host: None,
+            text: None,
+            extra: None,
+            exceeded: None,
+        }
     }
 
     /// Reads a peer's `<stream:error/>`. A condition that is not known counts as undefined.
@@ -164,10 +170,18 @@ impl StreamError {
         if !element.is("error", ns::STREAM) {
             return None;
         }
-        let is_named = |condition: &StreamCondition| element.find(condition.as_str(), ns::STREAMS).is_some();
+        let is_named =
+            |condition: &StreamCondition| element.find(condition.as_str(), ns::STREAMS).is_some();
         let condition = StreamCondition::ALL.into_iter().find(is_named);
-        let text = element.find("text", ns::STREAMS).map(|text| printable(&text.content()).into());
-        Some(StreamError { text, ..condition.unwrap_or(StreamCondition::UndefinedCondition).into() })
+        let text = element
+            .find("text", ns::STREAMS)
+            .map(|text| printable(&text.content()).into());
+        Some(StreamError {
+            text,
+            ..condition
+                .unwrap_or(StreamCondition::UndefinedCondition)
+                .into()
+        })
     }
 
     pub fn with_text(mut self, text: impl Into<Cow<'static, str>>) -> StreamError {
@@ -187,16 +201,21 @@ impl StreamError {
             Exceeded::Elements => StreamError::stanza_too_big("too many elements"),
             Exceeded::Depth => StreamError::stanza_too_big("elements are nested too deep"),
             Exceeded::Attributes => StreamError::stanza_too_big("too many attributes"),
-            Exceeded::Logins => {
-                StreamError::new(StreamCondition::PolicyViolation).with_text("too many failed logins")
-            }
+            Exceeded::Logins => StreamError::new(StreamCondition::PolicyViolation)
+                .with_text("too many failed logins"),
         };
-        StreamError { exceeded: Some(bound), ..error }
+        StreamError {
+            exceeded: Some(bound),
+            ..error
+        }
     }
 
     /// RFC 6120 section 4.9.3.19; `address` is a host name or IP address, with or without port.
     pub fn see_other_host(address: &str) -> StreamError {
-        StreamError { host: Some(address.into()), ..StreamError::new(StreamCondition::SeeOtherHost) }
+        StreamError {
+            host: Some(address.into()),
+            ..StreamError::new(StreamCondition::SeeOtherHost)
+        }
     }
 
     /// XEP-0205 section 3, RFC 6120 section 4.9.3.14: over a limit of bytes, elements, depth or attributes.
@@ -223,7 +242,10 @@ impl StreamError {
         let mut out = b"<stream:error>".to_vec();
         condition.write(ns::CLIENT, &mut out);
         if let Some(text) = &self.text {
-            Element::new("text", ns::STREAMS).attr("xml:lang", "en").text(text).write(ns::CLIENT, &mut out);
+            Element::new("text", ns::STREAMS)
+                .attr("xml:lang", "en")
+                .text(text)
+                .write(ns::CLIENT, &mut out);
         }
         if let Some(extra) = &self.extra {
             extra.write(ns::CLIENT, &mut out);
@@ -235,7 +257,11 @@ impl StreamError {
 
 /// A peer's words, fit for one line of a log.
 pub fn printable(text: &str) -> String {
-    text.trim().chars().take(200).map(|c| if c.is_control() { ' ' } else { c }).collect()
+    text.trim()
+        .chars()
+        .take(200)
+        .map(|c| if c.is_control() { ' ' } else { c })
+        .collect()
 }
 
 impl From<StreamCondition> for StreamError {
@@ -288,7 +314,8 @@ mod tests {
 
     #[test]
     fn every_condition_has_its_own_name() {
-        let names: std::collections::HashSet<_> = StreamCondition::ALL.iter().map(|it| it.as_str()).collect();
+        let names: std::collections::HashSet<_> =
+            StreamCondition::ALL.iter().map(|it| it.as_str()).collect();
         assert_eq!(names.len(), StreamCondition::ALL.len());
         assert!(!names.contains(StreamCondition::XmlNotWellFormed.as_str()));
     }

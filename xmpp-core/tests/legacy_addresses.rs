@@ -5,7 +5,11 @@ use xmpp_core::{Jid, Stanza};
 
 #[test]
 fn during_an_upgrade_new_addresses_are_read_from_storage_but_not_accepted() {
-    let texts = ["anna♥@example.net", "room@example.net/🦊", "\u{2b820}@example.net"];
+    let texts = [
+        "anna♥@example.net",
+        "room@example.net/🦊",
+        "\u{2b820}@example.net",
+    ];
     let legacy = LegacyAddresses::enforce();
     for text in texts {
         assert!(Jid::parse(text).is_err(), "{text}");

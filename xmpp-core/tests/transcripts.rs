@@ -30,10 +30,20 @@ fn run(file: &str) {
         let whole = pull(&transcript, &[&transcript.input]);
         assert_eq!(whole, transcript.expected, "{}", transcript.title);
         let bytes: Vec<&[u8]> = transcript.input.chunks(1).collect();
-        assert_eq!(pull(&transcript, &bytes), whole, "{}, byte by byte", transcript.title);
+        assert_eq!(
+            pull(&transcript, &bytes),
+            whole,
+            "{}, byte by byte",
+            transcript.title
+        );
         for at in 0..=transcript.input.len() {
             let (before, behind) = transcript.input.split_at(at);
-            assert_eq!(pull(&transcript, &[before, behind]), whole, "{}, cut at {at}", transcript.title);
+            assert_eq!(
+                pull(&transcript, &[before, behind]),
+                whole,
+                "{}, cut at {at}",
+                transcript.title
+            );
         }
     }
 }
@@ -48,9 +58,15 @@ struct Transcript {
 
 fn parse(file: &str) -> Vec<Transcript> {
     let mut all: Vec<Transcript> = Vec::new();
-    for line in file.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
+    for line in file
+        .lines()
+        .filter(|line| !line.starts_with('#') && !line.is_empty())
+    {
         if let Some(title) = line.strip_prefix("== ") {
-            all.push(Transcript { title: title.to_owned(), ..Transcript::default() });
+            all.push(Transcript {
+                title: title.to_owned(),
+                ..Transcript::default()
+            });
             continue;
         }
         let transcript = all.last_mut().expect("a title comes first");
@@ -58,12 +74,18 @@ fn parse(file: &str) -> Vec<Transcript> {
             let frame = String::from_utf8(unescape(frame)).expect("UTF-8");
             transcript.expected.push(frame);
         } else if let Some(limits) = line.strip_prefix("limits ") {
-            limits.split(' ').for_each(|limit| set_limit(&mut transcript.limits, limit));
+            limits
+                .split(' ')
+                .for_each(|limit| set_limit(&mut transcript.limits, limit));
         } else {
             if line.contains("$H") {
-                transcript.expected.push("header to=localhost version=1.0".to_owned());
+                transcript
+                    .expected
+                    .push("header to=localhost version=1.0".to_owned());
             }
-            transcript.input.extend(unescape(&line.replace("$H", HEADER)));
+            transcript
+                .input
+                .extend(unescape(&line.replace("$H", HEADER)));
         }
     }
     all
@@ -113,7 +135,11 @@ fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
                 Ok(Some(frame)) => described.push(describe(frame)),
                 Ok(None) => break,
                 Err(error) => {
-                    let place = if scanner.header_seen() { "" } else { " before the header" };
+                    let place = if scanner.header_seen() {
+                        ""
+                    } else {
+                        " before the header"
+                    };
                     described.push(format!("error {}{place}", error.condition));
                     assert_eq!(scanner.next().err(), Some(error), "an error stays");
                     assert!(scanner.is_idle(), "an error keeps no memory");
@@ -124,7 +150,11 @@ fn pull(transcript: &Transcript, pieces: &[&[u8]]) -> Vec<String> {
     }
     let idle = scanner.is_idle();
     let rest = scanner.take_rest();
-    assert_eq!(idle, rest.is_empty(), "memory is given back when nothing is kept");
+    assert_eq!(
+        idle,
+        rest.is_empty(),
+        "memory is given back when nothing is kept"
+    );
     if !rest.is_empty() {
         described.push(format!("kept {}", rest.len()));
     }
@@ -152,7 +182,10 @@ fn attributes(header: &StreamHeader) -> String {
         ("version", &header.version),
         ("lang", &header.lang),
     ];
-    attributes.iter().filter_map(|(name, value)| Some(format!(" {name}={}", value.as_ref()?))).collect()
+    attributes
+        .iter()
+        .filter_map(|(name, value)| Some(format!(" {name}={}", value.as_ref()?)))
+        .collect()
 }
 
 /// Canonical bytes read again are the same canonical bytes, whatever they are written in.
@@ -162,12 +195,22 @@ fn written(stanza: &Stanza) -> String {
     assert_eq!(self::xml(&again), xml, "canonical bytes are stable");
     let mut stored = Vec::new();
     stanza.write_in("jabber:client", &mut stored);
-    assert_eq!(self::xml(&Stanza::read(&stored).expect("what was stored is read")), xml);
-    let children: Vec<_> = stanza.payload.children().map(|child| child.element()).collect();
+    assert_eq!(
+        self::xml(&Stanza::read(&stored).expect("what was stored is read")),
+        xml
+    );
+    let children: Vec<_> = stanza
+        .payload
+        .children()
+        .map(|child| child.element())
+        .collect();
     for (child, element) in stanza.payload.children().zip(&children) {
         let mut namespace = Vec::new();
         escape::value(element.ns(), &mut namespace);
-        assert_eq!((child.name, child.ns.as_bytes()), (element.name(), &*namespace));
+        assert_eq!(
+            (child.name, child.ns.as_bytes()),
+            (element.name(), &*namespace)
+        );
         let mut out = Vec::new();
         element.write("jabber:client", &mut out);
         assert_eq!(out, child.raw(), "a tree is written as canonical bytes");

@@ -19,9 +19,11 @@ fn characters_after_unicode_6_3_are_valid() {
         assert_eq!(prepare_resource(resource).as_deref(), Ok(resource));
     }
     // Adlam, Georgian capitals, and CJK extension E.
-    for (local, prepared) in
-        [("\u{1e900}\u{1e923}", "\u{1e922}\u{1e923}"), ("\u{1c90}", "\u{10d0}"), ("\u{2b820}", "\u{2b820}")]
-    {
+    for (local, prepared) in [
+        ("\u{1e900}\u{1e923}", "\u{1e922}\u{1e923}"),
+        ("\u{1c90}", "\u{10d0}"),
+        ("\u{2b820}", "\u{2b820}"),
+    ] {
         assert_eq!(prepare_local(local).as_deref(), Ok(prepared));
     }
     // A symbol, a letter with a compatibility form, an invisible mark, a format character, an unassigned code point.
@@ -29,7 +31,11 @@ fn characters_after_unicode_6_3_are_valid() {
         assert_eq!(prepare_local(local), Err(JidError::BadLocal), "{local:?}");
     }
     for resource in [HEART, "a\u{180f}", "a\u{8e2}", "\u{50000}"] {
-        assert_eq!(prepare_resource(resource), Err(JidError::BadResource), "{resource:?}");
+        assert_eq!(
+            prepare_resource(resource),
+            Err(JidError::BadResource),
+            "{resource:?}"
+        );
     }
 }
 
@@ -39,14 +45,21 @@ fn everything_that_unicode_6_3_allowed_is_prepared_as_before() {
     let settled = |text: &str, enforce: fn(&str) -> Option<String>| {
         enforce(text).filter(|once| enforce(once).as_ref() == Some(once))
     };
-    for text in ('\u{80}'..='\u{2ffff}').chain('\u{e0000}'..='\u{e0fff}').map(String::from) {
-        let username = settled(&text, |text| UsernameCaseMapped::enforce(text).ok().map(String::from));
+    for text in ('\u{80}'..='\u{2ffff}')
+        .chain('\u{e0000}'..='\u{e0fff}')
+        .map(String::from)
+    {
+        let username = settled(&text, |text| {
+            UsernameCaseMapped::enforce(text).ok().map(String::from)
+        });
         if let Some(before) =
             username.filter(|before| !before.contains(['"', '&', '\'', '/', ':', '<', '>', '@']))
         {
             assert_eq!(prepare_local(&text), Ok(before), "{text:?}");
         }
-        if let Some(before) = settled(&text, |text| OpaqueString::enforce(text).ok().map(String::from)) {
+        if let Some(before) = settled(&text, |text| {
+            OpaqueString::enforce(text).ok().map(String::from)
+        }) {
             assert_eq!(prepare_password(&text).as_ref(), Ok(&before), "{text:?}");
             assert_eq!(prepare_resource(&text), Ok(before), "{text:?}");
         }
@@ -55,11 +68,17 @@ fn everything_that_unicode_6_3_allowed_is_prepared_as_before() {
 
 #[test]
 fn a_password_may_contain_any_emoji() {
-    for (password, saslprep) in
-        [("pass 🙂", None), ("👍🏽", None), (HEART, Some("\u{2764}")), (FAMILY, Some("👩👧"))]
-    {
+    for (password, saslprep) in [
+        ("pass 🙂", None),
+        ("👍🏽", None),
+        (HEART, Some("\u{2764}")),
+        (FAMILY, Some("👩👧")),
+    ] {
         let prepared = PreparedPassword::new(password).unwrap();
-        assert_eq!((prepared.opaque(), prepared.saslprep()), (password, saslprep));
+        assert_eq!(
+            (prepared.opaque(), prepared.saslprep()),
+            (password, saslprep)
+        );
     }
     for password in ["\u{fe0f}", "🙂\u{7}", "a\u{200b}"] {
         assert!(PreparedPassword::new(password).is_err(), "{password:?}");
@@ -68,15 +87,25 @@ fn a_password_may_contain_any_emoji() {
 
 #[test]
 fn parts_that_precis_rejects_are_kept_and_can_be_read_again() {
-    let nicks =
-        ["Anna · work", "\u{110f}\u{110f}", "Tom・Lee", "ـعليـ", HEART, FAMILY, "e\u{301}\u{a0}\u{200e}"];
+    let nicks = [
+        "Anna · work",
+        "\u{110f}\u{110f}",
+        "Tom・Lee",
+        "ـعليـ",
+        HEART,
+        FAMILY,
+        "e\u{301}\u{a0}\u{200e}",
+    ];
     let nicks = nicks.map(|nick| format!("room@example.net/{nick}"));
-    let accounts =
-        ["anna♥", "Anna♥", "🦊", "henry\u{2163}", "99علي"].map(|local| format!("{local}@example.net"));
+    let accounts = ["anna♥", "Anna♥", "🦊", "henry\u{2163}", "99علي"]
+        .map(|local| format!("{local}@example.net"));
     for text in nicks.iter().chain(&accounts) {
         let from = jid(text);
         assert_eq!(from.as_str(), text);
-        assert!(Jid::new(from.local(), from.domain(), from.resource()).is_err(), "{text}");
+        assert!(
+            Jid::new(from.local(), from.domain(), from.resource()).is_err(),
+            "{text}"
+        );
         assert_eq!(from.bare().is_strict(), from.is_full());
 
         let stanza = Stanza::read(format!("<message from='{text}'/>").as_bytes()).unwrap();
@@ -84,19 +113,41 @@ fn parts_that_precis_rejects_are_kept_and_can_be_read_again() {
         stanza.write(&mut xml);
         stanza.encode_internal(&mut internal);
         assert_eq!(Stanza::read(&xml).unwrap().from.as_ref(), Some(&from));
-        assert_eq!(Stanza::decode_internal(internal.into()).unwrap().from, Some(from));
+        assert_eq!(
+            Stanza::decode_internal(internal.into()).unwrap().from,
+            Some(from)
+        );
     }
     // Each part by itself: the valid ones are normalised.
-    assert_eq!(jid("Anna♥@EXAMPLE.net/e\u{301}").as_str(), "Anna♥@example.net/\u{e9}");
-    assert_eq!(jid("ÉVE@example.net/a · b").as_str(), "éve@example.net/a · b");
+    assert_eq!(
+        jid("Anna♥@EXAMPLE.net/e\u{301}").as_str(),
+        "Anna♥@example.net/\u{e9}"
+    );
+    assert_eq!(
+        jid("ÉVE@example.net/a · b").as_str(),
+        "éve@example.net/a · b"
+    );
 }
 
 #[test]
 fn control_and_separating_characters_are_never_kept() {
-    for local in
-        ["♥ a", "♥\u{a0}a", "♥'", "♥<", "a＠b♥", "a／b", "♥\u{85}", "♥\u{202e}", "♥\u{ffff}", "\u{200b}"]
-    {
-        assert_eq!(BareJid::parse(&format!("{local}@example.net")), Err(JidError::BadLocal), "{local:?}");
+    for local in [
+        "♥ a",
+        "♥\u{a0}a",
+        "♥'",
+        "♥<",
+        "a＠b♥",
+        "a／b",
+        "♥\u{85}",
+        "♥\u{202e}",
+        "♥\u{ffff}",
+        "\u{200b}",
+    ] {
+        assert_eq!(
+            BareJid::parse(&format!("{local}@example.net")),
+            Err(JidError::BadLocal),
+            "{local:?}"
+        );
     }
     for resource in ["♥\t", "♥\n", "\u{85}", "a\u{2028}", "a\u{fffe}"] {
         assert_eq!(
@@ -105,8 +156,14 @@ fn control_and_separating_characters_are_never_kept() {
             "{resource:?}"
         );
     }
-    assert_eq!(Jid::parse(&format!("{}@example.net", "♥".repeat(342))), Err(JidError::TooLong));
-    assert_eq!(Jid::parse(&format!("example.net/{}", "·".repeat(512))), Err(JidError::TooLong));
+    assert_eq!(
+        Jid::parse(&format!("{}@example.net", "♥".repeat(342))),
+        Err(JidError::TooLong)
+    );
+    assert_eq!(
+        Jid::parse(&format!("example.net/{}", "·".repeat(512))),
+        Err(JidError::TooLong)
+    );
 }
 
 #[test]
@@ -148,7 +205,13 @@ fn a_resource_is_made_to_conform() {
 fn a_domain_can_be_written_in_a_labels() {
     let written = jid("jürgen@bücher.test/Küche").with_a_labels();
     assert_eq!(written.as_str(), "jürgen@xn--bcher-kva.test/Küche");
-    assert_eq!((written.domain(), written.resource()), ("xn--bcher-kva.test", Some("Küche")));
-    assert_eq!(jid("a@bücher.test/b").to_bare().with_a_labels().as_str(), "a@xn--bcher-kva.test");
+    assert_eq!(
+        (written.domain(), written.resource()),
+        ("xn--bcher-kva.test", Some("Küche"))
+    );
+    assert_eq!(
+        jid("a@bücher.test/b").to_bare().with_a_labels().as_str(),
+        "a@xn--bcher-kva.test"
+    );
     assert_eq!(jid("a@[::1]").with_a_labels().as_str(), "a@[::1]");
 }

@@ -39,7 +39,11 @@ impl UnprovenConnections {
     }
 
     pub fn count(&self) -> usize {
-        self.waiting.lock().iter().filter(|one| !one.is_finished()).count()
+        self.waiting
+            .lock()
+            .iter()
+            .filter(|one| !one.is_finished())
+            .count()
     }
 }
 
@@ -49,7 +53,9 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
             Ok((stream, from)) => {
                 let meeting = meet(inner.clone(), stream, from);
                 let unproven = inner.messages.spawn(meeting).abort_handle();
-                inner.unproven.add(unproven, inner.bounds.unproven_connections);
+                inner
+                    .unproven
+                    .add(unproven, inner.bounds.unproven_connections);
             }
             Err(error) => {
                 if inner.log_limiter.allows("accept") {
@@ -64,7 +70,9 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
 async fn meet(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
     let is_welcome = !inner.only_private_peers || is_private(from.ip());
     let limit = inner.bounds.handshake;
-    let Ok(heard) = timeout(limit, handshake::hear(&inner, stream, is_welcome)).await else { return };
+    let Ok(heard) = timeout(limit, handshake::hear(&inner, stream, is_welcome)).await else {
+        return;
+    };
     match heard {
         Ok(called) => {
             let introducing = timeout(limit, introduce(&inner, called, from));
@@ -100,7 +108,10 @@ async fn introduce(
     peer_link.met(&called.hello.speaker, wire_version);
     let (connection, last) = match kind {
         Kind::Messages => {
-            let (connection, last) = peer_link.arrivals.lock().begin(called.hello.speaker.incarnation);
+            let (connection, last) = peer_link
+                .arrivals
+                .lock()
+                .begin(called.hello.speaker.incarnation);
             (connection, Some(last))
         }
         _ => (peer_link.arrivals.lock().begin_requests(), None),
@@ -110,7 +121,13 @@ async fn introduce(
 }
 
 /// The peer's earlier connection of this kind ends, and this one is served.
-fn begin(inner: &Arc<Inner>, peer_link: Arc<PeerLink>, mut made: Made, kind: Kind, connection: u64) {
+fn begin(
+    inner: &Arc<Inner>,
+    peer_link: Arc<PeerLink>,
+    mut made: Made,
+    kind: Kind,
+    connection: u64,
+) {
     let (runtime, present) = match kind {
         Kind::Raft => (&inner.raft, peer_link.raft_in.clone()),
         _ => (&inner.messages, peer_link.messages_in.clone()),

@@ -20,7 +20,9 @@ impl Inner {
         if hello.kind == Kind::Probe {
             return Ok(version);
         }
-        let Some(here) = self.id() else { return Err(Reason::NotReady) };
+        let Some(here) = self.id() else {
+            return Err(Reason::NotReady);
+        };
         match hello.speaker.id {
             None => Err(Reason::Malformed),
             Some(id) if id == here => Err(Reason::TakenId),
@@ -38,11 +40,20 @@ impl Inner {
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
         let version = self.check(speaker, certificate)?;
-        if hello.to.is_some() && hello.to != speaker.id { Err(Reason::OtherNode) } else { Ok(version) }
+        if hello.to.is_some() && hello.to != speaker.id {
+            Err(Reason::OtherNode)
+        } else {
+            Ok(version)
+        }
     }
 
-    fn check(&self, speaker: &NodeInfo, certificate: Option<&CertificateDer<'_>>) -> Result<u8, Reason> {
-        let version = common_version(self.versions(), speaker.versions).ok_or(Reason::NoCommonVersion)?;
+    fn check(
+        &self,
+        speaker: &NodeInfo,
+        certificate: Option<&CertificateDer<'_>>,
+    ) -> Result<u8, Reason> {
+        let version =
+            common_version(self.versions(), speaker.versions).ok_or(Reason::NoCommonVersion)?;
         let is_named = certificate.is_some_and(|certificate| is_for(certificate, &speaker.name));
         if matches!(self.prover, Prover::Certificates) && !is_named {
             return Err(Reason::OtherName);
@@ -63,7 +74,9 @@ impl Inner {
         if here == Some(id) {
             return name != self.name;
         }
-        let known = self.known(id).and_then(|peer_link| peer_link.name(&self.bounds));
+        let known = self
+            .known(id)
+            .and_then(|peer_link| peer_link.name(&self.bounds));
         known.is_some_and(|known| known != name)
     }
 }

@@ -27,7 +27,9 @@ pub async fn call(
     limit: Duration,
 ) -> Result<Made, ConnectError> {
     let late = || Err(ConnectError::Unreachable("no answer in time".into()));
-    timeout(limit, call_each(inner, address, kind, to)).await.unwrap_or_else(|_| late())
+    timeout(limit, call_each(inner, address, kind, to))
+        .await
+        .unwrap_or_else(|_| late())
 }
 
 async fn call_each(
@@ -49,13 +51,19 @@ async fn call_each(
 }
 
 /// The addresses of `HOST:PORT`: those that are known here, or else the system's.
-pub async fn lookup(address: &str, known_addresses: fn(&str) -> Vec<IpAddr>) -> io::Result<Vec<SocketAddr>> {
+pub async fn lookup(
+    address: &str,
+    known_addresses: fn(&str) -> Vec<IpAddr>,
+) -> io::Result<Vec<SocketAddr>> {
     if let Some((host, port)) = address.rsplit_once(':')
         && let Ok(port) = port.parse()
     {
         let known = known_addresses(host);
         if !known.is_empty() {
-            return Ok(known.into_iter().map(|known| SocketAddr::new(known, port)).collect());
+            return Ok(known
+                .into_iter()
+                .map(|known| SocketAddr::new(known, port))
+                .collect());
         }
     }
     Ok(tokio::net::lookup_host(address).await?.collect())
@@ -72,22 +80,45 @@ async fn call_one(
         return Err(ConnectError::Refused(Reason::NotPrivate));
     }
     let connecting = timeout(inner.bounds.connect, TcpStream::connect(address)).await;
-    let stream = connecting.map_err(|_| ConnectError::Unreachable("no connection in time".into()))??;
-    handshake::call(inner, stream, &Hello { kind, speaker: inner.speaker(), to }).await
+    let stream =
+        connecting.map_err(|_| ConnectError::Unreachable("no connection in time".into()))??;
+    handshake::call(
+        inner,
+        stream,
+        &Hello {
+            kind,
+            speaker: inner.speaker(),
+            to,
+        },
+    )
+    .await
 }
 
 /// Keeps a connection to the peer, until it is forgotten.
 pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round: u64) {
     let mut place = peer_link.place.subscribe();
-    let mut pause = Pause::new(inner.bounds.pause, inner.incarnation ^ u64::from(peer_link.node.0));
+    let mut pause = Pause::new(
+        inner.bounds.pause,
+        inner.incarnation ^ u64::from(peer_link.node.0),
+    );
     inner.until_attached().await;
     loop {
-        let Some(peer) = place.borrow_and_update().clone() else { return };
+        let Some(peer) = place.borrow_and_update().clone() else {
+            return;
+        };
         if peer_link.round.load(Ordering::Acquire) != round {
             return;
         }
         peer_link.dials.fetch_add(1, Ordering::Relaxed);
-        match call(&inner, &peer.address, kind, Some(peer_link.node), inner.bounds.handshake).await {
+        match call(
+            &inner,
+            &peer.address,
+            kind,
+            Some(peer_link.node),
+            inner.bounds.handshake,
+        )
+        .await
+        {
             Ok(made) => {
                 peer_link.set_refused(None);
                 peer_link.met(&made.speaker, made.wire_version);
@@ -176,7 +207,11 @@ struct Pause {
 
 impl Pause {
     fn new(bounds: (Duration, Duration), seed: u64) -> Pause {
-        Pause { bounds, next: bounds.0, chance: seed }
+        Pause {
+            bounds,
+            next: bounds.0,
+            chance: seed,
+        }
     }
 
     fn reset(&mut self) {
@@ -190,8 +225,10 @@ impl Pause {
     /// From half of it to the whole.
     fn next(&mut self) -> Duration {
         // The step of Knuth's MMIX generator; its high bits are the good ones.
-        self.chance =
-            self.chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        self.chance = self
+            .chance
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
         let part = (self.chance >> 40) as u32 % 1000;
         let pause = self.next / 2 + self.next / 2 * part / 1000;
         self.next = (self.next * 2).min(self.bounds.1);

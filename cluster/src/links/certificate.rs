@@ -35,12 +35,17 @@ const BACKDATED: Duration = Duration::from_secs(86_400);
 /// An authority of the cluster's own. `now` since 1970, as everywhere here.
 pub fn make_authority(now: Duration, valid: Duration) -> Result<Pair, MakeError> {
     let mut parameters = CertificateParams::default();
-    parameters.distinguished_name.push(DnType::CommonName, "Meerkat cluster authority");
+    parameters
+        .distinguished_name
+        .push(DnType::CommonName, "Meerkat cluster authority");
     parameters.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     set_validity(&mut parameters, now, valid);
     let key = KeyPair::generate()?;
-    Ok(Pair { certificate: parameters.self_signed(&key)?.pem(), key: key.serialize_pem() })
+    Ok(Pair {
+        certificate: parameters.self_signed(&key)?.pem(),
+        key: key.serialize_pem(),
+    })
 }
 
 /// A certificate for the node `name@host`.
@@ -63,18 +68,28 @@ pub fn make_certificate(
     parameters.subject_alt_names = vec![name];
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     // A node calls and is called.
-    parameters.extended_key_usages =
-        vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    parameters.extended_key_usages = vec![
+        ExtendedKeyUsagePurpose::ServerAuth,
+        ExtendedKeyUsagePurpose::ClientAuth,
+    ];
     set_validity(&mut parameters, now, valid);
-    let issuer = Issuer::from_ca_cert_pem(&authority.certificate, KeyPair::from_pem(&authority.key)?)?;
+    let issuer =
+        Issuer::from_ca_cert_pem(&authority.certificate, KeyPair::from_pem(&authority.key)?)?;
     let key = KeyPair::generate()?;
-    Ok(Pair { certificate: parameters.signed_by(&key, &issuer)?.pem(), key: key.serialize_pem() })
+    Ok(Pair {
+        certificate: parameters.signed_by(&key, &issuer)?.pem(),
+        key: key.serialize_pem(),
+    })
 }
 
 /// Whether the certificate is for this node.
 pub fn is_for(certificate: &CertificateDer<'_>, node: &str) -> bool {
-    let Ok(certificate) = ParsedCertificate::try_from(certificate) else { return false };
-    let Ok(name) = ServerName::try_from(host(node)) else { return false };
+    let Ok(certificate) = ParsedCertificate::try_from(certificate) else {
+        return false;
+    };
+    let Ok(name) = ServerName::try_from(host(node)) else {
+        return false;
+    };
     rustls::client::verify_server_name(&certificate, &name).is_ok()
 }
 
@@ -92,7 +107,9 @@ fn set_validity(parameters: &mut CertificateParams, now: Duration, valid: Durati
 impl std::fmt::Display for MakeError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            MakeError::Name => f.write_str("the node's name has no host that a certificate could name"),
+            MakeError::Name => {
+                f.write_str("the node's name has no host that a certificate could name")
+            }
             MakeError::Authority(why) => write!(f, "the authority cannot sign: {why}"),
         }
     }
@@ -114,7 +131,10 @@ mod tests {
 
     #[test]
     fn a_certificate_names_the_host_of_its_node_alone() {
-        let (now, day) = (Duration::from_secs(1_800_000_000), Duration::from_secs(86_400));
+        let (now, day) = (
+            Duration::from_secs(1_800_000_000),
+            Duration::from_secs(86_400),
+        );
         let authority = make_authority(now, day * 365).unwrap();
         let check = |node: &str, other: &str| {
             let pair = make_certificate(&authority, node, now, day).unwrap();
@@ -122,9 +142,15 @@ mod tests {
             assert!(is_for(&der, node));
             assert!(!is_for(&der, other));
         };
-        check("meerkat@meerkat-0.meerkat.default.svc", "meerkat@meerkat-1.meerkat.default.svc");
+        check(
+            "meerkat@meerkat-0.meerkat.default.svc",
+            "meerkat@meerkat-1.meerkat.default.svc",
+        );
         check("meerkat@meerkat-0", "meerkat-0@meerkat");
         check("meerkat@10.0.0.1", "meerkat@10.0.0.2");
-        assert!(matches!(make_certificate(&authority, "meerkat@", now, day), Err(MakeError::Name)));
+        assert!(matches!(
+            make_certificate(&authority, "meerkat@", now, day),
+            Err(MakeError::Name)
+        ));
     }
 }

@@ -50,7 +50,10 @@ pub struct BadFrame;
 
 impl From<BadFrame> for std::io::Error {
     fn from(BadFrame: BadFrame) -> std::io::Error {
-        std::io::Error::new(std::io::ErrorKind::InvalidData, "a frame that cannot be read")
+        std::io::Error::new(
+            std::io::ErrorKind::InvalidData,
+            "a frame that cannot be read",
+        )
     }
 }
 
@@ -103,12 +106,16 @@ pub struct Frames {
 
 impl Frames {
     pub fn new() -> Frames {
-        Frames { buffer: BytesMut::new() }
+        Frames {
+            buffer: BytesMut::new(),
+        }
     }
 
     #[cfg(test)]
     pub fn of(bytes: &[u8]) -> Frames {
-        Frames { buffer: bytes.into() }
+        Frames {
+            buffer: bytes.into(),
+        }
     }
 
     /// Reads once. Safe to be dropped while it waits.
@@ -126,15 +133,21 @@ impl Frames {
 
     /// The next frame that is whole.
     pub fn next(&mut self) -> Result<Option<Frame>, BadFrame> {
-        let Some((length, rest)) = self.buffer.split_first_chunk::<4>() else { return Ok(None) };
+        let Some((length, rest)) = self.buffer.split_first_chunk::<4>() else {
+            return Ok(None);
+        };
         let length = u32::from_be_bytes(*length) as usize;
         if !(HEADER_BYTES - 4..=FRAME_MAX_BYTES - 4).contains(&length) {
             return Err(BadFrame);
         }
-        let Some((kind, number)) = rest.split_first() else { return Ok(None) };
+        let Some((kind, number)) = rest.split_first() else {
+            return Ok(None);
+        };
         // A kind that is none is noticed before a large frame is awaited.
         let what = FrameKind::of_byte(*kind)?;
-        let Some((number, _)) = number.split_first_chunk::<8>() else { return Ok(None) };
+        let Some((number, _)) = number.split_first_chunk::<8>() else {
+            return Ok(None);
+        };
         let number = u64::from_be_bytes(*number);
         let body_bytes = length + 4 - HEADER_BYTES;
         if rest.len() < length {
@@ -142,7 +155,11 @@ impl Frames {
         }
         self.buffer.advance(HEADER_BYTES);
         let body = if body_bytes < SHARED_MIN_BYTES {
-            let body = self.buffer.get(..body_bytes).map(Bytes::copy_from_slice).unwrap_or_default();
+            let body = self
+                .buffer
+                .get(..body_bytes)
+                .map(Bytes::copy_from_slice)
+                .unwrap_or_default();
             self.buffer.advance(body_bytes);
             body
         } else {
@@ -165,11 +182,36 @@ mod tests {
     #[test]
     fn the_stored_bytes_of_version_1_are_read() {
         let stored: [(FrameKind, u64, &[u8], &[u8]); 7] = [
-            (FrameKind::Request, 258, b"ask", b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask"),
-            (FrameKind::Answer, 258, b"told", b"\0\0\0\x0dA\0\0\0\0\0\0\x01\x02told"),
-            (FrameKind::Failed, 258, b"", b"\0\0\0\x09F\0\0\0\0\0\0\x01\x02"),
-            (FrameKind::Message, 1, b"parcel", b"\0\0\0\x0fP\0\0\0\0\0\0\0\x01parcel"),
-            (FrameKind::Confirmed, 1, b"", b"\0\0\0\x09C\0\0\0\0\0\0\0\x01"),
+            (
+                FrameKind::Request,
+                258,
+                b"ask",
+                b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask",
+            ),
+            (
+                FrameKind::Answer,
+                258,
+                b"told",
+                b"\0\0\0\x0dA\0\0\0\0\0\0\x01\x02told",
+            ),
+            (
+                FrameKind::Failed,
+                258,
+                b"",
+                b"\0\0\0\x09F\0\0\0\0\0\0\x01\x02",
+            ),
+            (
+                FrameKind::Message,
+                1,
+                b"parcel",
+                b"\0\0\0\x0fP\0\0\0\0\0\0\0\x01parcel",
+            ),
+            (
+                FrameKind::Confirmed,
+                1,
+                b"",
+                b"\0\0\0\x09C\0\0\0\0\0\0\0\x01",
+            ),
             (FrameKind::Ping, 9, b"", b"\0\0\0\x09I\0\0\0\0\0\0\0\x09"),
             (FrameKind::Pong, 9, b"", b"\0\0\0\x09O\0\0\0\0\0\0\0\x09"),
         ];
@@ -178,7 +220,11 @@ mod tests {
             let mut out = Vec::new();
             put(&mut out, what, number, body);
             assert_eq!(out, bytes);
-            let frame = Frame { what, number, body: Bytes::copy_from_slice(body) };
+            let frame = Frame {
+                what,
+                number,
+                body: Bytes::copy_from_slice(body),
+            };
             assert_eq!(frames(bytes), Ok(vec![frame]));
             all.extend_from_slice(bytes);
         }
@@ -192,8 +238,15 @@ mod tests {
         for cut in [0, 1, 4, 5, 12, 13, 14, whole.len() - 1] {
             assert_eq!(frames(&whole[..cut]), Ok(vec![]), "{cut}");
         }
-        assert_eq!(frames(&whole).map(|frames| frames[0].body.len()), Ok(100_000));
-        assert_eq!(frames(b"\0\0\0\x08P"), Err(BadFrame), "shorter than its header");
+        assert_eq!(
+            frames(&whole).map(|frames| frames[0].body.len()),
+            Ok(100_000)
+        );
+        assert_eq!(
+            frames(b"\0\0\0\x08P"),
+            Err(BadFrame),
+            "shorter than its header"
+        );
         assert_eq!(frames(b"\xff\0\0\0P"), Err(BadFrame), "longer than allowed");
         assert_eq!(frames(b"\0\0\0\x20Z"), Err(BadFrame), "of no kind");
     }
@@ -218,7 +271,12 @@ mod tests {
         let mut whole = Vec::new();
         put(&mut whole, FrameKind::Request, 1, &vec![0; BODY_MAX_BYTES]);
         assert_eq!(frames(&whole).map(|frames| frames.len()), Ok(1));
-        put(&mut whole, FrameKind::Request, 1, &vec![0; BODY_MAX_BYTES + 1]);
+        put(
+            &mut whole,
+            FrameKind::Request,
+            1,
+            &vec![0; BODY_MAX_BYTES + 1],
+        );
         assert_eq!(frames(&whole), Err(BadFrame));
     }
 }

@@ -54,7 +54,10 @@ fn unreadable() -> ConnectError {
 
 /// The calling side.
 pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Made, ConnectError> {
-    let connect = inner.tls.connector.connect(tls::nobody(), Socket::new(stream)?);
+    let connect = inner
+        .tls
+        .connector
+        .connect(tls::nobody(), Socket::new(stream)?);
     let mut stream = connect.await?;
     let session = &mut stream.get_mut().1;
     tls::set_buffer(session);
@@ -66,15 +69,25 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
     let answer = read(&mut stream).await?;
     sent?;
     let (answer_body, proof) = read_message(answer).map_err(|_| unreadable())?;
-    let is_proved = inner.prover.is_proved(Side::Called, &material, &[&body, &answer_body], &proof);
+    let is_proved = inner
+        .prover
+        .is_proved(Side::Called, &material, &[&body, &answer_body], &proof);
     match Answer::decode(answer_body).map_err(|_| unreadable())? {
-        Answer::Refused(reason) if is_proved || reason.needs_no_proof() => Err(ConnectError::Refused(reason)),
+        Answer::Refused(reason) if is_proved || reason.needs_no_proof() => {
+            Err(ConnectError::Refused(reason))
+        }
         _ if !is_proved => Err(ConnectError::Refused(Reason::OtherCookie)),
         Answer::Refused(reason) => Err(ConnectError::Refused(reason)),
         Answer::Welcome { speaker, last } => {
-            let wire_version =
-                inner.check_called(&speaker, hello, certificate.as_ref()).map_err(ConnectError::Refused)?;
-            Ok(Made { channel: stream.into(), speaker, wire_version, last })
+            let wire_version = inner
+                .check_called(&speaker, hello, certificate.as_ref())
+                .map_err(ConnectError::Refused)?;
+            Ok(Made {
+                channel: stream.into(),
+                speaker,
+                wire_version,
+                last,
+            })
         }
     }
 }
@@ -100,22 +113,46 @@ pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<
     let Ok((body, proof)) = read_message(read) else {
         return Err(anonymous(refuse_unproven(stream, Reason::Malformed).await));
     };
-    let is_proved = inner.prover.is_proved(Side::Caller, &material, &[&body], &proof);
+    let is_proved = inner
+        .prover
+        .is_proved(Side::Caller, &material, &[&body], &proof);
     let Ok(hello) = Hello::decode(body.clone()) else {
         return Err(anonymous(refuse_unproven(stream, Reason::Malformed).await));
     };
     if !is_proved {
         let error = refuse_unproven(stream, Reason::OtherCookie).await;
-        return Err(Failed { name: Some(hello.speaker.name), error });
+        return Err(Failed {
+            name: Some(hello.speaker.name),
+            error,
+        });
     }
-    Ok(Called { hello, certificate, stream, material, body })
+    Ok(Called {
+        hello,
+        certificate,
+        stream,
+        material,
+        body,
+    })
 }
 
 impl Called {
-    pub async fn welcome(self, inner: &Inner, wire_version: u8, last: Option<u64>) -> io::Result<Made> {
-        let answer = Answer::Welcome { speaker: inner.speaker(), last };
+    pub async fn welcome(
+        self,
+        inner: &Inner,
+        wire_version: u8,
+        last: Option<u64>,
+    ) -> io::Result<Made> {
+        let answer = Answer::Welcome {
+            speaker: inner.speaker(),
+            last,
+        };
         let (stream, hello) = self.answer(inner, &answer).await?;
-        Ok(Made { channel: stream.into(), speaker: hello.speaker, wire_version, last })
+        Ok(Made {
+            channel: stream.into(),
+            speaker: hello.speaker,
+            wire_version,
+            last,
+        })
     }
 
     /// A refusal that the caller can believe.
@@ -131,7 +168,9 @@ impl Called {
         answer: &Answer,
     ) -> io::Result<(server::TlsStream<Socket>, Hello)> {
         let body = answer.encode();
-        let proof = inner.prover.prove(Side::Called, &self.material, &[&self.body, &body]);
+        let proof = inner
+            .prover
+            .prove(Side::Called, &self.material, &[&self.body, &body]);
         write(&mut self.stream, &message(&body, &proof)).await?;
         Ok((self.stream, self.hello))
     }
@@ -142,7 +181,13 @@ impl Called {
 }
 
 async fn refuse_unproven(mut stream: server::TlsStream<Socket>, reason: Reason) -> ConnectError {
-    if write(&mut stream, &message(&Answer::Refused(reason).encode(), &[])).await.is_ok() {
+    if write(
+        &mut stream,
+        &message(&Answer::Refused(reason).encode(), &[]),
+    )
+    .await
+    .is_ok()
+    {
         linger(stream).await;
     }
     ConnectError::Refused(reason)
@@ -169,7 +214,10 @@ fn channel_facts<Data>(
 ) -> Result<(Material, Option<CertificateDer<'static>>), ConnectError> {
     let material = material(session).ok_or_else(unreadable)?;
     let certificate = session.peer_certificates().and_then(|chain| chain.first());
-    Ok((material, certificate.map(|certificate| certificate.clone().into_owned())))
+    Ok((
+        material,
+        certificate.map(|certificate| certificate.clone().into_owned()),
+    ))
 }
 
 async fn write(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Result<()> {

@@ -106,7 +106,11 @@ impl Hello {
             _ => return Err(Malformed),
         };
         let speaker = read_speaker(&mut reader, versions)?;
-        Ok(Hello { kind, speaker, to: reader.option(read_id)? })
+        Ok(Hello {
+            kind,
+            speaker,
+            to: reader.option(read_id)?,
+        })
     }
 }
 
@@ -129,7 +133,10 @@ impl Answer {
             b'W' => {
                 let versions = (reader.byte()?, reader.byte()?);
                 let speaker = read_speaker(&mut reader, versions)?;
-                Ok(Answer::Welcome { speaker, last: reader.option(Reader::number)? })
+                Ok(Answer::Welcome {
+                    speaker,
+                    last: reader.option(Reader::number)?,
+                })
             }
             b'X' => Ok(Answer::Refused(Reason::of_byte(reader.byte()?))),
             _ => Err(Malformed),
@@ -158,18 +165,29 @@ fn put_speaker(out: &mut Vec<u8>, speaker: &NodeInfo) {
     put_number(out, speaker.incarnation);
     put_text(out, &speaker.software);
     put_option(out, speaker.id, put_id);
-    put_option(out, speaker.cluster.as_ref(), |out, identity| put_bytes(out, identity));
+    put_option(out, speaker.cluster.as_ref(), |out, identity| {
+        put_bytes(out, identity)
+    });
 }
 
 fn read_speaker(reader: &mut Reader, versions: (u8, u8)) -> Result<NodeInfo, Malformed> {
     let (name, incarnation, software) = (reader.text()?, reader.number()?, reader.text()?);
     let id = reader.option(read_id)?;
     let cluster = reader.option(Reader::bytes)?;
-    let is_short = cluster.as_ref().is_none_or(|identity| identity.len() <= IDENTITY_MAX_BYTES);
+    let is_short = cluster
+        .as_ref()
+        .is_none_or(|identity| identity.len() <= IDENTITY_MAX_BYTES);
     if !is_name(&name) || !(software.is_empty() || is_name(&software)) || !is_short {
         return Err(Malformed);
     }
-    Ok(NodeInfo { versions, name, incarnation, software, id, cluster })
+    Ok(NodeInfo {
+        versions,
+        name,
+        incarnation,
+        software,
+        id,
+        cluster,
+    })
 }
 
 fn put_id(out: &mut Vec<u8>, id: NodeId) {
@@ -198,17 +216,29 @@ mod tests {
     /// These bytes stay as they are for ever: nodes of version 1 send them.
     #[test]
     fn the_stored_bytes_of_version_1_are_read() {
-        let stored_hello = b"MRKT\x01\x01P\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
+        let stored_hello =
+            b"MRKT\x01\x01P\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\x03";
-        let hello = Hello { kind: Kind::Messages, speaker: speaker(), to: Some(NodeId(3)) };
+        let hello = Hello {
+            kind: Kind::Messages,
+            speaker: speaker(),
+            to: Some(NodeId(3)),
+        };
         assert_eq!(hello.encode(), stored_hello);
         assert_eq!(Hello::decode(Bytes::from_static(stored_hello)), Ok(hello));
 
-        let stored_welcome = b"W\x01\x01\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
+        let stored_welcome =
+            b"W\x01\x01\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\xac\x02";
-        let welcome = Answer::Welcome { speaker: speaker(), last: Some(300) };
+        let welcome = Answer::Welcome {
+            speaker: speaker(),
+            last: Some(300),
+        };
         assert_eq!(welcome.encode(), stored_welcome);
-        assert_eq!(Answer::decode(Bytes::from_static(stored_welcome)), Ok(welcome));
+        assert_eq!(
+            Answer::decode(Bytes::from_static(stored_welcome)),
+            Ok(welcome)
+        );
 
         let refused = Answer::Refused(Reason::Removed);
         assert_eq!(refused.encode(), b"X\x05");
@@ -218,10 +248,18 @@ mod tests {
 
     #[test]
     fn a_later_version_may_say_more_and_no_prefix_is_enough() {
-        let hello = Hello { kind: Kind::Raft, speaker: speaker(), to: None };
+        let hello = Hello {
+            kind: Kind::Raft,
+            speaker: speaker(),
+            to: None,
+        };
         let mut bytes = hello.encode();
         for cut in 0..bytes.len() {
-            assert_eq!(Hello::decode(Bytes::copy_from_slice(&bytes[..cut])), Err(Malformed), "{cut}");
+            assert_eq!(
+                Hello::decode(Bytes::copy_from_slice(&bytes[..cut])),
+                Err(Malformed),
+                "{cut}"
+            );
         }
         bytes.extend(b"more");
         assert_eq!(Hello::decode(bytes.into()), Ok(hello));
@@ -229,7 +267,12 @@ mod tests {
 
     #[test]
     fn any_byte_may_be_wrong_and_nothing_panics() {
-        let bytes = Hello { kind: Kind::Messages, speaker: speaker(), to: Some(NodeId(3)) }.encode();
+        let bytes = Hello {
+            kind: Kind::Messages,
+            speaker: speaker(),
+            to: Some(NodeId(3)),
+        }
+        .encode();
         for place in 0..bytes.len() {
             for value in 0..=u8::MAX {
                 let mut wrong = bytes.clone();
@@ -245,7 +288,10 @@ mod tests {
     fn names_for_logs_only() {
         assert!(is_name("meerkat@meerkat-0"));
         assert!(
-            !is_name("") && !is_name("two words") && !is_name("line\nbreak") && !is_name(&"x".repeat(256))
+            !is_name("")
+                && !is_name("two words")
+                && !is_name("line\nbreak")
+                && !is_name(&"x".repeat(256))
         );
     }
 
@@ -256,8 +302,15 @@ mod tests {
         for pair in stages.windows(2) {
             assert!(common_version(pair[0], pair[1]).is_some(), "{pair:?}");
         }
-        assert_eq!(common_version(stages[0], stages[2]), None, "what one writes the other cannot read");
-        assert!(common_version((2, 3), (1, 3)).is_some(), "one that joins has no version yet");
+        assert_eq!(
+            common_version(stages[0], stages[2]),
+            None,
+            "what one writes the other cannot read"
+        );
+        assert!(
+            common_version((2, 3), (1, 3)).is_some(),
+            "one that joins has no version yet"
+        );
     }
 
     #[test]

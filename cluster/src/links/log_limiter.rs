@@ -25,8 +25,14 @@ impl LogLimiter {
         if said.len() >= CAUSES_MAX {
             said.retain(|_, at| now.duration_since(*at) < WHILE);
         }
-        let cause = if said.len() < CAUSES_MAX || said.contains_key(cause) { cause } else { "" };
-        let is_due = said.get(cause).is_none_or(|at| now.duration_since(*at) >= WHILE);
+        let cause = if said.len() < CAUSES_MAX || said.contains_key(cause) {
+            cause
+        } else {
+            ""
+        };
+        let is_due = said
+            .get(cause)
+            .is_none_or(|at| now.duration_since(*at) >= WHILE);
         if is_due {
             said.insert(cause.to_owned(), now);
         }
@@ -65,15 +71,21 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn many_causes_ask_for_no_memory_and_are_not_all_said() {
         let limiter = LogLimiter::default();
-        let said = (0..10 * CAUSES_MAX).filter(|cause| limiter.allows(&cause.to_string())).count();
+        let said = (0..10 * CAUSES_MAX)
+            .filter(|cause| limiter.allows(&cause.to_string()))
+            .count();
         assert!((CAUSES_MAX..=CAUSES_MAX + 1).contains(&said));
         assert!(limiter.said.lock().len() <= CAUSES_MAX + 1);
     }
 
     #[test]
     fn public_and_private() {
-        let all =
-            |addresses: &[&str]| addresses.iter().map(|a| is_private(a.parse().unwrap())).collect::<Vec<_>>();
+        let all = |addresses: &[&str]| {
+            addresses
+                .iter()
+                .map(|a| is_private(a.parse().unwrap()))
+                .collect::<Vec<_>>()
+        };
         let private = [
             "127.0.0.1",
             "10.1.2.3",
@@ -88,7 +100,13 @@ mod tests {
         ];
         assert_eq!(all(&private), [true; 10]);
         assert_eq!(
-            all(&["8.8.8.8", "172.32.0.1", "100.128.0.1", "2001:db8::1", "::ffff:8.8.8.8"]),
+            all(&[
+                "8.8.8.8",
+                "172.32.0.1",
+                "100.128.0.1",
+                "2001:db8::1",
+                "::ffff:8.8.8.8"
+            ]),
             [false; 5]
         );
     }

@@ -75,7 +75,10 @@ pub struct Bounds {
 impl Default for Bounds {
     fn default() -> Bounds {
         Bounds {
-            outbox: ResendBounds { messages: 64 * 1024, bytes: 32 * 1024 * 1024 },
+            outbox: ResendBounds {
+                messages: 64 * 1024,
+                bytes: 32 * 1024 * 1024,
+            },
             silence: Duration::from_millis(4500),
             handshake: Duration::from_secs(5),
             connect: Duration::from_secs(2),
@@ -202,7 +205,9 @@ impl Links {
 
     /// From now on requests are answered and peer messages are taken.
     pub fn attach(&self, answers: Arc<dyn Answers>, receives: Arc<dyn MessageReceiver>) {
-        self.inner.handlers.send_replace(Some(Handlers { answers, receives }));
+        self.inner
+            .handlers
+            .send_replace(Some(Handlers { answers, receives }));
     }
 
     pub fn set_id(&self, id: NodeId) {
@@ -216,12 +221,29 @@ impl Links {
     /// Asks who answers at `HOST:PORT`.
     pub async fn probe(&self, address: &str, limit: Duration) -> Result<ProbeReply, ConnectError> {
         let (inner, address) = (self.inner.clone(), address.to_owned());
-        let probing =
-            async move { calling::call(&inner, &address, Kind::Probe, None, limit).await.map(|m| m.speaker) };
+        let probing = async move {
+            calling::call(&inner, &address, Kind::Probe, None, limit)
+                .await
+                .map(|m| m.speaker)
+        };
         let speaker = self.inner.messages.spawn(probing).await;
-        let speaker = speaker.map_err(|_| ConnectError::Unreachable("the links are stopped".into()))??;
-        let NodeInfo { id, name, cluster: identity, incarnation, software, .. } = speaker;
-        Ok(ProbeReply { id, name, identity, incarnation, software })
+        let speaker =
+            speaker.map_err(|_| ConnectError::Unreachable("the links are stopped".into()))??;
+        let NodeInfo {
+            id,
+            name,
+            cluster: identity,
+            incarnation,
+            software,
+            ..
+        } = speaker;
+        Ok(ProbeReply {
+            id,
+            name,
+            identity,
+            incarnation,
+            software,
+        })
     }
 
     /// The node is called no more, and everything that waited for it comes back.
@@ -246,7 +268,10 @@ impl Links {
 
     pub fn status(&self) -> Vec<LinkStatus> {
         let peer_links: Vec<_> = self.inner.peers.read().values().cloned().collect();
-        let mut all: Vec<_> = peer_links.iter().map(|peer_link| peer_link.status()).collect();
+        let mut all: Vec<_> = peer_links
+            .iter()
+            .map(|peer_link| peer_link.status())
+            .collect();
         all.sort_by_key(|status| status.node);
         all
     }
@@ -276,7 +301,11 @@ impl Transport for Links {
         request: Bytes,
         limit: Duration,
     ) -> Fut<'static, Result<Bytes, TransportError>> {
-        match self.inner.known(to).filter(|peer_link| peer_link.place.borrow().is_some()) {
+        match self
+            .inner
+            .known(to)
+            .filter(|peer_link| peer_link.place.borrow().is_some())
+        {
             Some(peer_link) => Box::pin(request_client::ask(peer_link, request, limit)),
             None => Box::pin(std::future::ready(Err(TransportError::Unreachable))),
         }
@@ -311,20 +340,26 @@ impl MessageSender for Links {
     fn send(&self, to: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
         let peer_links = self.inner.peers.read();
         match peer_links.get(&to) {
-            Some(peer_link) if peer_link.is_called.load(Ordering::Acquire) => peer_link.outbox.push(message),
+            Some(peer_link) if peer_link.is_called.load(Ordering::Acquire) => {
+                peer_link.outbox.push(message)
+            }
             _ => Err(message),
         }
     }
 
     fn node_down(&self, node: NodeId) {
-        let Some(peer_link) = self.inner.known(node) else { return };
+        let Some(peer_link) = self.inner.known(node) else {
+            return;
+        };
         let messages = peer_link.outbox.take_back();
         if !peer_link.is_message_link_up.load(Ordering::Relaxed) {
             peer_link.outbox.forget_receiver();
         }
         if let (false, Some(ears)) = (messages.is_empty(), self.inner.handlers()) {
             // Not here: the log is being applied.
-            self.inner.messages.spawn(async move { ears.receives.returned(node, messages) });
+            self.inner
+                .messages
+                .spawn(async move { ears.receives.returned(node, messages) });
         }
     }
 }
@@ -354,7 +389,12 @@ impl Inner {
     /// Ends a conversation with a node that reads no later version than this one, when the cluster's becomes one.
     async fn until_later_than(&self, reads: u8) -> std::io::Error {
         // What `wait_for` returns locks the value: it is dropped here.
-        let has_risen = self.version.clone().wait_for(|version| *version > reads).await.is_ok();
+        let has_risen = self
+            .version
+            .clone()
+            .wait_for(|version| *version > reads)
+            .await
+            .is_ok();
         match has_risen {
             true => std::io::Error::other("it does not read the version that the cluster has now"),
             // Nobody is there any more who could raise it.
@@ -371,7 +411,10 @@ impl Inner {
             return peer_link;
         }
         let mut peer_links = self.peers.write();
-        peer_links.entry(node).or_insert_with(|| Arc::new(PeerLink::new(node, &self.bounds))).clone()
+        peer_links
+            .entry(node)
+            .or_insert_with(|| Arc::new(PeerLink::new(node, &self.bounds)))
+            .clone()
     }
 
     fn handlers(&self) -> Option<Handlers> {

@@ -77,7 +77,9 @@ impl ReceiveWindow {
         if incarnation != self.incarnation {
             self.earlier.push_back((self.incarnation, self.last));
             let known = self.earlier.iter().position(|(of, _)| *of == incarnation);
-            self.last = known.and_then(|place| self.earlier.remove(place)).map_or(0, |(_, last)| last);
+            self.last = known
+                .and_then(|place| self.earlier.remove(place))
+                .map_or(0, |(_, last)| last);
             self.incarnation = incarnation;
             if self.earlier.len() > STARTS_MAX {
                 self.earlier.pop_front();
@@ -130,7 +132,11 @@ impl PeerLink {
     }
 
     pub fn is_up(&self, kind: Kind) -> &AtomicBool {
-        if kind == Kind::Raft { &self.is_raft_up } else { &self.is_message_link_up }
+        if kind == Kind::Raft {
+            &self.is_raft_up
+        } else {
+            &self.is_message_link_up
+        }
     }
 
     /// The name it has by the members' list; else the one it was heard under not long ago.
@@ -165,7 +171,9 @@ impl PeerLink {
         let facts = self.facts.lock();
         LinkStatus {
             node: self.node,
-            name: place.as_ref().map_or_else(|| facts.name.clone(), |peer| peer.name.clone()),
+            name: place
+                .as_ref()
+                .map_or_else(|| facts.name.clone(), |peer| peer.name.clone()),
             address: place.map(|peer| peer.address),
             is_raft_connected: self.is_raft_up.load(Ordering::Relaxed),
             is_message_link_connected: self.is_message_link_up.load(Ordering::Relaxed),
@@ -196,7 +204,11 @@ pub struct Liveness<'a> {
 impl Liveness<'_> {
     pub fn new(peer_link: &PeerLink) -> Liveness<'_> {
         let now = Instant::now();
-        Liveness { peer_link, last: Mutex::new(now), signed: Mutex::new(now) }
+        Liveness {
+            peer_link,
+            last: Mutex::new(now),
+            signed: Mutex::new(now),
+        }
     }
 
     pub fn beat(&self) {
@@ -289,6 +301,10 @@ mod tests {
             })
             .await;
         assert_eq!(asked.into_inner(), 3);
-        assert!((limit..limit + limit / 10).contains(&begin.elapsed()), "{:?}", begin.elapsed());
+        assert!(
+            (limit..limit + limit / 10).contains(&begin.elapsed()),
+            "{:?}",
+            begin.elapsed()
+        );
     }
 }

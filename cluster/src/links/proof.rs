@@ -15,7 +15,11 @@ pub enum Proof {
     /// cookies on its call as fast as it computes: it is to be long and random.
     Cookie(String),
     /// Certificates of a private authority, in PEM, each for its node's host (`certificate.rs`).
-    Certificates { ca: Vec<u8>, certificate: Vec<u8>, key: Vec<u8> },
+    Certificates {
+        ca: Vec<u8>,
+        certificate: Vec<u8>,
+        key: Vec<u8>,
+    },
 }
 
 /// Never shows what it holds.
@@ -52,9 +56,10 @@ pub enum Prover {
 impl Prover {
     pub fn new(proof: &Proof) -> Prover {
         match proof {
-            Proof::Cookie(cookie) => {
-                Prover::Cookie(Box::new(hmac::Key::new(hmac::HMAC_SHA256, cookie.as_bytes())))
-            }
+            Proof::Cookie(cookie) => Prover::Cookie(Box::new(hmac::Key::new(
+                hmac::HMAC_SHA256,
+                cookie.as_bytes(),
+            ))),
             Proof::Certificates { .. } => Prover::Certificates,
         }
     }
@@ -62,13 +67,21 @@ impl Prover {
     /// `bodies`: the call alone, or the call and the answer.
     pub fn prove(&self, side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
         match self {
-            Prover::Cookie(key) => hmac::sign(key, &told(side, material, bodies)).as_ref().to_vec(),
+            Prover::Cookie(key) => hmac::sign(key, &told(side, material, bodies))
+                .as_ref()
+                .to_vec(),
             Prover::Certificates => Vec::new(),
         }
     }
 
     /// In a time that does not depend on what is wrong.
-    pub fn is_proved(&self, side: Side, material: &Material, bodies: &[&[u8]], proof: &[u8]) -> bool {
+    pub fn is_proved(
+        &self,
+        side: Side,
+        material: &Material,
+        bodies: &[&[u8]],
+        proof: &[u8],
+    ) -> bool {
         match self {
             Prover::Cookie(key) => hmac::verify(key, &told(side, material, bodies), proof).is_ok(),
             Prover::Certificates => proof.is_empty(),
@@ -111,6 +124,9 @@ mod tests {
 
     #[test]
     fn a_secret_is_not_shown() {
-        assert_eq!(format!("{:?}", Proof::Cookie("secret".into())), "Cookie(***)");
+        assert_eq!(
+            format!("{:?}", Proof::Cookie("secret".into())),
+            "Cookie(***)"
+        );
     }
 }

@@ -45,17 +45,26 @@ const BYTES: [(Reason, u8); 11] = [
 
 impl Reason {
     pub(super) fn byte(self) -> u8 {
-        BYTES.iter().find(|(reason, _)| *reason == self).map_or(0, |(_, byte)| *byte)
+        BYTES
+            .iter()
+            .find(|(reason, _)| *reason == self)
+            .map_or(0, |(_, byte)| *byte)
     }
 
     /// A reason that a later version has is read as the vaguest of ours.
     pub(super) fn of_byte(byte: u8) -> Reason {
-        BYTES.iter().find(|(_, of)| *of == byte).map_or(Reason::NotReady, |(reason, _)| *reason)
+        BYTES
+            .iter()
+            .find(|(_, of)| *of == byte)
+            .map_or(Reason::NotReady, |(reason, _)| *reason)
     }
 
     /// Said before the peer could know who speaks: it is believed as far as it goes.
     pub(super) fn needs_no_proof(self) -> bool {
-        matches!(self, Reason::OtherCookie | Reason::NotPrivate | Reason::Malformed)
+        matches!(
+            self,
+            Reason::OtherCookie | Reason::NotPrivate | Reason::Malformed
+        )
     }
 
     /// What the operator is to look at.
@@ -119,8 +128,12 @@ impl fmt::Display for LinksError {
         match self {
             LinksError::Listen(error) => write!(f, "the cluster port cannot be opened: {error}"),
             LinksError::NoCookie => f.write_str("the cluster's cookie is empty"),
-            LinksError::Certificate(why) => write!(f, "the cluster's certificate cannot be used: {why}"),
-            LinksError::Name => f.write_str("the node's name must have 1 to 255 printable characters"),
+            LinksError::Certificate(why) => {
+                write!(f, "the cluster's certificate cannot be used: {why}")
+            }
+            LinksError::Name => {
+                f.write_str("the node's name must have 1 to 255 printable characters")
+            }
         }
     }
 }

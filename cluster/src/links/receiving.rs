@@ -24,12 +24,24 @@ const CONFIRM_BYTES: usize = 64 * 1024;
 const CONFIRM_AFTER: Duration = Duration::from_millis(10);
 
 /// Until the connection breaks, or another one took its place.
-pub async fn run_receiver(inner: &Inner, peer_link: &PeerLink, made: Made, connection: u64) -> io::Error {
-    let Some(ears) = inner.handlers() else { return io::ErrorKind::NotConnected.into() };
+pub async fn run_receiver(
+    inner: &Inner,
+    peer_link: &PeerLink,
+    made: Made,
+    connection: u64,
+) -> io::Error {
+    let Some(ears) = inner.handlers() else {
+        return io::ErrorKind::NotConnected.into();
+    };
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);
     let write_queue = WriteQueue::default();
-    let intake = Intake { peer_link, receives: ears.receives, write_queue: &write_queue, connection };
+    let intake = Intake {
+        peer_link,
+        receives: ears.receives,
+        write_queue: &write_queue,
+        connection,
+    };
     let limit = inner.bounds.silence * 2;
     tokio::select! {
         error = hear(intake, &pulse, &mut reader) => error,
@@ -52,7 +64,11 @@ struct Due {
     last: u64,
 }
 
-async fn hear(intake: Intake<'_>, pulse: &Liveness<'_>, reader: &mut (impl AsyncRead + Unpin)) -> io::Error {
+async fn hear(
+    intake: Intake<'_>,
+    pulse: &Liveness<'_>,
+    reader: &mut (impl AsyncRead + Unpin),
+) -> io::Error {
     let mut frames = Frames::new();
     let mut due = Due::default();
     let mut later: Pin<&mut Sleep> = pin!(sleep(Duration::ZERO));
@@ -99,7 +115,8 @@ impl Intake<'_> {
                     due.bytes += frame.body.len() + super::frame::HEADER_BYTES;
                     if arrivals.take(frame.number) {
                         self.peer_link.received.fetch_add(1, Ordering::Relaxed);
-                        self.receives.received(self.peer_link.node, EncodedMessage(frame.body));
+                        self.receives
+                            .received(self.peer_link.node, EncodedMessage(frame.body));
                     }
                     due.last = arrivals.last;
                 }

@@ -36,7 +36,10 @@ struct Waiting {
 
 impl RequestClient {
     pub fn new() -> RequestClient {
-        RequestClient { waiting: Mutex::default(), write_queue: WriteQueue::default() }
+        RequestClient {
+            waiting: Mutex::default(),
+            write_queue: WriteQueue::default(),
+        }
     }
 
     /// The link broke: what was asked may have been carried out or not.
@@ -103,11 +106,20 @@ struct Place {
 
 impl Drop for Place {
     fn drop(&mut self) {
-        self.peer_link.asking.waiting.lock().replies.remove(&self.number);
+        self.peer_link
+            .asking
+            .waiting
+            .lock()
+            .replies
+            .remove(&self.number);
     }
 }
 
-pub async fn ask(peer_link: Arc<PeerLink>, request: Bytes, limit: Duration) -> Result<Bytes, TransportError> {
+pub async fn ask(
+    peer_link: Arc<PeerLink>,
+    request: Bytes,
+    limit: Duration,
+) -> Result<Bytes, TransportError> {
     let (number, reply) = peer_link.asking.begin(&request)?;
     drop(request);
     let _place = Place { peer_link, number };

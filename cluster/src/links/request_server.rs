@@ -20,11 +20,17 @@ const REQUEST_KIB_MIN: usize = 64;
 
 /// Until the connection breaks.
 pub async fn run_answers(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
-    let Some(ears) = inner.handlers() else { return io::ErrorKind::NotConnected.into() };
+    let Some(ears) = inner.handlers() else {
+        return io::ErrorKind::NotConnected.into();
+    };
     let (mut reader, mut writer) = tokio::io::split(made.channel);
     let pulse = Liveness::new(peer_link);
     let write_queue = Arc::new(WriteQueue::default());
-    let office = Office { node: peer_link.node, answers: ears.answers, write_queue: write_queue.clone() };
+    let office = Office {
+        node: peer_link.node,
+        answers: ears.answers,
+        write_queue: write_queue.clone(),
+    };
     // Only who calls asks for signs: twice its time, and it is gone.
     let limit = inner.bounds.silence * 2;
     tokio::select! {
@@ -40,7 +46,11 @@ struct Office {
     write_queue: Arc<WriteQueue>,
 }
 
-async fn hear(office: Office, pulse: &Liveness<'_>, reader: &mut (impl AsyncRead + Unpin)) -> io::Error {
+async fn hear(
+    office: Office,
+    pulse: &Liveness<'_>,
+    reader: &mut (impl AsyncRead + Unpin),
+) -> io::Error {
     let mut frames = Frames::new();
     let room = Arc::new(Semaphore::new(ROOM_KIB));
     loop {
@@ -52,7 +62,9 @@ async fn hear(office: Office, pulse: &Liveness<'_>, reader: &mut (impl AsyncRead
         }
         loop {
             match frames.next() {
-                Ok(Some(frame)) if frame.what == FrameKind::Request => answer(&office, &room, frame).await,
+                Ok(Some(frame)) if frame.what == FrameKind::Request => {
+                    answer(&office, &room, frame).await
+                }
                 Ok(Some(frame)) if frame.what == FrameKind::Ping => {
                     office.write_queue.put(FrameKind::Pong, frame.number, &[]);
                 }
@@ -67,8 +79,14 @@ async fn hear(office: Office, pulse: &Liveness<'_>, reader: &mut (impl AsyncRead
 /// Begins to work on it, when there is room.
 async fn answer(office: &Office, room: &Arc<Semaphore>, frame: Frame) {
     let cost = (frame.body.len() / 1024).max(REQUEST_KIB_MIN) as u32;
-    let Ok(permit) = room.clone().acquire_many_owned(cost).await else { return };
-    let (answers, write_queue, node) = (office.answers.clone(), office.write_queue.clone(), office.node);
+    let Ok(permit) = room.clone().acquire_many_owned(cost).await else {
+        return;
+    };
+    let (answers, write_queue, node) = (
+        office.answers.clone(),
+        office.write_queue.clone(),
+        office.node,
+    );
     tokio::spawn(async move {
         let answer = answers.answer(node, frame.body).await;
         if !write_queue.put(FrameKind::Answer, frame.number, &answer) {

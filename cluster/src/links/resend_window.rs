@@ -71,7 +71,11 @@ impl ResendWindow {
             is_idle: false,
             tally: Tally::default(),
         };
-        ResendWindow { bounds, state: Mutex::new(state), wake: Notify::new() }
+        ResendWindow {
+            bounds,
+            state: Mutex::new(state),
+            wake: Notify::new(),
+        }
     }
 
     pub fn push(&self, message: EncodedMessage) -> Result<(), EncodedMessage> {
@@ -191,8 +195,10 @@ impl State {
     }
 
     fn take_confirmed(&mut self, last: u64) -> Vec<Bytes> {
-        let count =
-            last.saturating_add(1).saturating_sub(self.first).min(self.messages.len() as u64) as usize;
+        let count = last
+            .saturating_add(1)
+            .saturating_sub(self.first)
+            .min(self.messages.len() as u64) as usize;
         let confirmed: Vec<Bytes> = self.messages.drain(..count).collect();
         self.bytes -= confirmed.iter().map(Bytes::len).sum::<usize>();
         self.first += count as u64;
@@ -229,7 +235,9 @@ mod tests {
     }
 
     fn push(outbox: &ResendWindow, text: &'static str) {
-        outbox.push(EncodedMessage(Bytes::from_static(text.as_bytes()))).unwrap();
+        outbox
+            .push(EncodedMessage(Bytes::from_static(text.as_bytes())))
+            .unwrap();
     }
 
     fn push_all(outbox: &ResendWindow, texts: &[&'static str]) {
@@ -243,13 +251,19 @@ mod tests {
         let mut frames = Frames::of(&bytes);
         let mut all = Vec::new();
         while let Some(frame) = frames.next().unwrap() {
-            all.push((frame.number, String::from_utf8(frame.body.to_vec()).unwrap()));
+            all.push((
+                frame.number,
+                String::from_utf8(frame.body.to_vec()).unwrap(),
+            ));
         }
         all
     }
 
     fn texts(messages: Vec<EncodedMessage>) -> Vec<String> {
-        messages.iter().map(|message| String::from_utf8(message.0.to_vec()).unwrap()).collect()
+        messages
+            .iter()
+            .map(|message| String::from_utf8(message.0.to_vec()).unwrap())
+            .collect()
     }
 
     #[test]
@@ -263,7 +277,12 @@ mod tests {
         assert!(outbox.connected(5, 2).is_empty());
         assert_eq!(out(&outbox), [(3, "c".into()), (4, "d".into())]);
         outbox.confirmed(4);
-        let tally = Tally { sent: 4, confirmed: 4, resent: 1, came_back: 0 };
+        let tally = Tally {
+            sent: 4,
+            confirmed: 4,
+            resent: 1,
+            came_back: 0,
+        };
         assert_eq!(outbox.status(), (0, 0, tally));
     }
 
@@ -316,10 +335,21 @@ mod tests {
 
         let small = outbox(10, 10);
         push(&small, "12345678");
-        assert!(small.push(EncodedMessage(Bytes::from_static(b"123"))).is_err());
+        assert!(
+            small
+                .push(EncodedMessage(Bytes::from_static(b"123")))
+                .is_err()
+        );
         push(&small, "12");
         let large = outbox(10, usize::MAX);
-        assert!(large.push(EncodedMessage(Bytes::from(vec![0; frame::BODY_MAX_BYTES + 1]))).is_err());
+        assert!(
+            large
+                .push(EncodedMessage(Bytes::from(vec![
+                    0;
+                    frame::BODY_MAX_BYTES + 1
+                ])))
+                .is_err()
+        );
     }
 
     #[test]
@@ -334,7 +364,11 @@ mod tests {
         assert_eq!(outbox.status().0, 0);
         outbox.connected(5, 100);
         push(&outbox, "b");
-        assert_eq!(out(&outbox), [(101, "b".into())], "numbers that the receiver knows are passed over");
+        assert_eq!(
+            out(&outbox),
+            [(101, "b".into())],
+            "numbers that the receiver knows are passed over"
+        );
     }
 
     #[test]

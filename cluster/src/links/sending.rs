@@ -16,8 +16,12 @@ const WRITE_MAX_BYTES: usize = 256 * 1024;
 
 /// Until the connection breaks.
 pub async fn run_sender(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
-    let Some(ears) = inner.handlers() else { return io::ErrorKind::NotConnected.into() };
-    let came_back = peer_link.outbox.connected(made.speaker.incarnation, made.last.unwrap_or(0));
+    let Some(ears) = inner.handlers() else {
+        return io::ErrorKind::NotConnected.into();
+    };
+    let came_back = peer_link
+        .outbox
+        .connected(made.speaker.incarnation, made.last.unwrap_or(0));
     if !came_back.is_empty() {
         ears.receives.returned(peer_link.node, came_back);
     }

@@ -30,7 +30,9 @@ impl Socket {
     }
 
     fn stream(&mut self) -> io::Result<Pin<&mut TcpStream>> {
-        Ok(Pin::new(self.0.as_mut().ok_or(io::ErrorKind::NotConnected)?))
+        Ok(Pin::new(
+            self.0.as_mut().ok_or(io::ErrorKind::NotConnected)?,
+        ))
     }
 }
 
@@ -52,7 +54,11 @@ impl AsyncRead for Socket {
 }
 
 impl AsyncWrite for Socket {
-    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
         self.stream()?.poll_write(cx, bytes)
     }
 

@@ -14,8 +14,8 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
 use rustls::{
-    AlertDescription, CipherSuite, ClientConfig, DigitallySignedStruct, Error, RootCertStore, ServerConfig,
-    SignatureScheme,
+    AlertDescription, CipherSuite, ClientConfig, DigitallySignedStruct, Error, RootCertStore,
+    ServerConfig, SignatureScheme,
 };
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
@@ -45,11 +45,19 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
         Proof::Certificates { ca, .. } => Some(Arc::new(roots(ca)?)),
     };
     let algorithms = provider.signature_verification_algorithms;
-    let verifier = Arc::new(FromAuthority { roots: roots.clone(), algorithms });
-    let client = client.dangerous().with_custom_certificate_verifier(verifier);
+    let verifier = Arc::new(FromAuthority {
+        roots: roots.clone(),
+        algorithms,
+    });
+    let client = client
+        .dangerous()
+        .with_custom_certificate_verifier(verifier);
     let (mut server, mut client) = match roots {
         None => {
-            let server = server.with_no_client_auth().with_single_cert(chain, key).map_err(bad)?;
+            let server = server
+                .with_no_client_auth()
+                .with_single_cert(chain, key)
+                .map_err(bad)?;
             (server, client.with_no_client_auth())
         }
         Some(roots) => {
@@ -60,14 +68,20 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
                 .with_client_cert_verifier(verifier)
                 .with_single_cert(chain.clone(), key.clone_key())
                 .map_err(bad)?;
-            (server, client.with_client_auth_cert(chain, key).map_err(bad)?)
+            (
+                server,
+                client.with_client_auth_cert(chain, key).map_err(bad)?,
+            )
         }
     };
     // Links last: nothing is resumed.
     server.send_tls13_tickets = 0;
     client.resumption = Resumption::disabled();
     client.enable_sni = false;
-    Ok(Tls { connector: Arc::new(client).into(), acceptor: Arc::new(server).into() })
+    Ok(Tls {
+        connector: Arc::new(client).into(),
+        acceptor: Arc::new(server).into(),
+    })
 }
 
 /// A name must be given, and means nothing: nodes are told apart by what they say inside.
@@ -82,7 +96,9 @@ pub fn set_buffer<Data>(session: &mut rustls::ConnectionCommon<Data>) {
 /// What an error of the channel says about certificates: ours was not taken, or we did not take theirs.
 pub fn refusal(error: &io::Error) -> Option<Reason> {
     match error.get_ref()?.downcast_ref::<Error>()? {
-        Error::InvalidCertificate(_) | Error::NoCertificatesPresented => Some(Reason::OtherAuthority),
+        Error::InvalidCertificate(_) | Error::NoCertificatesPresented => {
+            Some(Reason::OtherAuthority)
+        }
         Error::AlertReceived(
             AlertDescription::BadCertificate
             | AlertDescription::UnsupportedCertificate
@@ -100,11 +116,15 @@ pub fn refusal(error: &io::Error) -> Option<Reason> {
 /// AES of 128 bits first: between servers that is the fastest.
 fn provider() -> CryptoProvider {
     let mut provider = aws_lc_rs::default_provider();
-    provider.cipher_suites.sort_by_key(|suite| suite.suite() != CipherSuite::TLS13_AES_128_GCM_SHA256);
+    provider
+        .cipher_suites
+        .sort_by_key(|suite| suite.suite() != CipherSuite::TLS13_AES_128_GCM_SHA256);
     provider
 }
 
-fn own(proof: &Proof) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), LinksError> {
+fn own(
+    proof: &Proof,
+) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), LinksError> {
     match proof {
         Proof::Cookie(_) => {
             let made = rcgen::generate_simple_self_signed(["meerkat".to_owned()])
@@ -112,9 +132,14 @@ fn own(proof: &Proof) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'st
             let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
             Ok((vec![made.cert.der().clone()], key.into()))
         }
-        Proof::Certificates { certificate, key, .. } => {
-            let bad = |error: rustls::pki_types::pem::Error| LinksError::Certificate(error.to_string());
-            let chain = CertificateDer::pem_slice_iter(certificate).collect::<Result<_, _>>().map_err(bad)?;
+        Proof::Certificates {
+            certificate, key, ..
+        } => {
+            let bad =
+                |error: rustls::pki_types::pem::Error| LinksError::Certificate(error.to_string());
+            let chain = CertificateDer::pem_slice_iter(certificate)
+                .collect::<Result<_, _>>()
+                .map_err(bad)?;
             Ok((chain, PrivateKeyDer::from_pem_slice(key).map_err(bad)?))
         }
     }
@@ -123,11 +148,16 @@ fn own(proof: &Proof) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'st
 fn roots(ca: &[u8]) -> Result<RootCertStore, LinksError> {
     let mut roots = RootCertStore::empty();
     for certificate in CertificateDer::pem_slice_iter(ca) {
-        let certificate = certificate.map_err(|error| LinksError::Certificate(error.to_string()))?;
-        roots.add(certificate).map_err(|error| LinksError::Certificate(error.to_string()))?;
+        let certificate =
+            certificate.map_err(|error| LinksError::Certificate(error.to_string()))?;
+        roots
+            .add(certificate)
+            .map_err(|error| LinksError::Certificate(error.to_string()))?;
     }
     if roots.is_empty() {
-        return Err(LinksError::Certificate("the authority's file holds no certificate".into()));
+        return Err(LinksError::Certificate(
+            "the authority's file holds no certificate".into(),
+        ));
     }
     Ok(roots)
 }
@@ -151,7 +181,13 @@ impl ServerCertVerifier for FromAuthority {
         if let Some(roots) = &self.roots {
             let certificate = ParsedCertificate::try_from(end_entity)?;
             let algorithms = self.algorithms.all;
-            verify_server_cert_signed_by_trust_anchor(&certificate, roots, intermediates, now, algorithms)?;
+            verify_server_cert_signed_by_trust_anchor(
+                &certificate,
+                roots,
+                intermediates,
+                now,
+                algorithms,
+            )?;
         }
         Ok(ServerCertVerified::assertion())
     }

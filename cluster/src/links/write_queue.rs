@@ -24,7 +24,9 @@ impl WriteQueue {
     /// Whether there was room.
     pub fn put(&self, what: FrameKind, number: u64, body: &[u8]) -> bool {
         let mut buffer = self.buffer.lock();
-        if buffer.len().saturating_add(body.len()) > PIPE_MAX_BYTES || body.len() > frame::BODY_MAX_BYTES {
+        if buffer.len().saturating_add(body.len()) > PIPE_MAX_BYTES
+            || body.len() > frame::BODY_MAX_BYTES
+        {
             return false;
         }
         let was_empty = buffer.is_empty();

@@ -14,13 +14,17 @@ impl Answers for Inner {
         Box::pin(async move {
             let answer = match envelope::read_request(request) {
                 Ok(Received::Raft(reader)) => self.raft.serve(from, reader).await,
-                Ok(Received::Ask(ask)) => {
-                    Ok(self.answer_request(from, ask).await.encode(self.table.version()))
-                }
+                Ok(Received::Ask(ask)) => Ok(self
+                    .answer_request(from, ask)
+                    .await
+                    .encode(self.table.version())),
                 Err(malformed) => Err(malformed),
             };
             answer.unwrap_or_else(|_| {
-                tracing::warn!(node = from.0, "a request from another node that cannot be read");
+                tracing::warn!(
+                    node = from.0,
+                    "a request from another node that cannot be read"
+                );
                 LeaderReply::NotNow.encode(self.table.version())
             })
         })
@@ -40,8 +44,14 @@ impl Inner {
         }
         match ask {
             LeaderRequest::Propose(batch) => {
-                let Some(number) = number_of_own(from, &batch) else { return LeaderReply::NotNow };
-                let _coming = if number == 0 { Some(self.coming.read().await) } else { None };
+                let Some(number) = number_of_own(from, &batch) else {
+                    return LeaderReply::NotNow;
+                };
+                let _coming = if number == 0 {
+                    Some(self.coming.read().await)
+                } else {
+                    None
+                };
                 self.propose_here(batch).await
             }
             LeaderRequest::Join { node, peer } => self.add_node(node, peer).await,
@@ -58,9 +68,16 @@ impl Inner {
             return LeaderReply::Done;
         }
         // Its disk was lost, and with it the id that it had.
-        let before = members.iter().find(|(other, known)| **other != node && known.name == peer.name);
+        let before = members
+            .iter()
+            .find(|(other, known)| **other != node && known.name == peer.name);
         if let Some((before, _)) = before {
-            tracing::info!(name = peer.name, old = before.0, new = node.0, "a node comes with a new id");
+            tracing::info!(
+                name = peer.name,
+                old = before.0,
+                new = node.0,
+                "a node comes with a new id"
+            );
             if leader_duties::remove(self, *before).await != LeaderReply::Done {
                 return LeaderReply::NotNow;
             }
@@ -91,7 +108,10 @@ impl Inner {
 /// declares others down, takes them out, or raises the version. Its number, if all that is so.
 fn number_of_own(from: NodeId, batch: &Bytes) -> Option<u64> {
     let is_leaders = |command: &Command| {
-        matches!(command, Command::NodeDown { .. } | Command::Remove { .. } | Command::Upgrade { .. })
+        matches!(
+            command,
+            Command::NodeDown { .. } | Command::Remove { .. } | Command::Upgrade { .. }
+        )
     };
     let batch = Batch::decode(batch.clone()).ok()?;
     let is_allowed = batch.node == from && !batch.commands.iter().any(is_leaders);

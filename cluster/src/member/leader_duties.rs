@@ -57,11 +57,20 @@ struct Watch {
 impl Watch {
     fn look(&mut self, inner: &Inner, status: &RaftStatus, now: Instant) {
         if self.term != status.term {
-            *self = Watch { term: status.term, ..Watch::default() };
+            *self = Watch {
+                term: status.term,
+                ..Watch::default()
+            };
         }
-        self.half_changed = status.is_membership_half_changed.then(|| self.half_changed.unwrap_or(now));
+        self.half_changed = status
+            .is_membership_half_changed
+            .then(|| self.half_changed.unwrap_or(now));
         let known = inner.table.nodes();
-        let nodes = status.members.keys().copied().chain(known.iter().map(|(node, _)| *node));
+        let nodes = status
+            .members
+            .keys()
+            .copied()
+            .chain(known.iter().map(|(node, _)| *node));
         for node in nodes {
             // One that was never heard of is given its time from the first look.
             let heard = self.heard.entry(node).or_insert(now);
@@ -73,32 +82,51 @@ impl Watch {
     }
 
     fn silent_for(&self, node: NodeId, now: Instant) -> Duration {
-        self.heard.get(&node).map_or(Duration::ZERO, |heard| now.duration_since(*heard))
+        self.heard
+            .get(&node)
+            .map_or(Duration::ZERO, |heard| now.duration_since(*heard))
     }
 }
 
 async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
     let is_silent = |node| watch.silent_for(node, now) >= inner.settings.node_timeout;
-    let silent = inner.table.nodes().into_iter().filter(|(node, seen)| seen.is_up && is_silent(*node));
-    let silent: Vec<(NodeId, Boot)> =
-        silent.map(|(node, seen)| (node, seen.boot)).take(crate::BATCH_MAX_COMMANDS).collect();
+    let silent = inner
+        .table
+        .nodes()
+        .into_iter()
+        .filter(|(node, seen)| seen.is_up && is_silent(*node));
+    let silent: Vec<(NodeId, Boot)> = silent
+        .map(|(node, seen)| (node, seen.boot))
+        .take(crate::BATCH_MAX_COMMANDS)
+        .collect();
     // A leader without a majority says it again and again, and nobody hears.
-    watch.named.retain(|node| silent.iter().any(|(silent, _)| silent == node));
+    watch
+        .named
+        .retain(|node| silent.iter().any(|(silent, _)| silent == node));
     for (node, _) in &silent {
         if watch.named.insert(*node) {
             tracing::warn!(node = node.0, "not heard from, declared down");
         }
     }
-    let commands: Vec<Command> =
-        silent.into_iter().map(|(node, boot)| Command::NodeDown { node, boot }).collect();
+    let commands: Vec<Command> = silent
+        .into_iter()
+        .map(|(node, boot)| Command::NodeDown { node, boot })
+        .collect();
     if !commands.is_empty() {
         // Not heard, or not leading any more: the next look says the same again, or another leader does.
-        let _ = inner.propose_here(of_leader(inner, commands).encode(inner.table.version())).await;
+        let _ = inner
+            .propose_here(of_leader(inner, commands).encode(inner.table.version()))
+            .await;
     }
 }
 
 pub(super) fn of_leader(inner: &Inner, commands: Vec<Command>) -> Batch {
-    Batch { node: inner.id, boot: Boot(0), number: 0, commands }
+    Batch {
+        node: inner.id,
+        boot: Boot(0),
+        number: 0,
+        commands,
+    }
 }
 
 async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Instant) {
@@ -106,16 +134,25 @@ async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Inst
         return;
     }
     // Whoever was changing them does the rest, unless he died over it.
-    if watch.half_changed.is_some_and(|since| now.duration_since(since) < inner.settings.quorum_wait) {
+    if watch
+        .half_changed
+        .is_some_and(|since| now.duration_since(since) < inner.settings.quorum_wait)
+    {
         return;
     }
     let up = inner.table.nodes_up();
     let health = |node: NodeId| match watch.silent_for(node, now) {
         silence if silence >= inner.settings.replace_voter_after => Health::Lost,
-        silence if silence >= inner.settings.heartbeat * 10 || !up.contains(&node) => Health::Missed,
+        silence if silence >= inner.settings.heartbeat * 10 || !up.contains(&node) => {
+            Health::Missed
+        }
         _ => Health::Up,
     };
-    let nodes = status.members.keys().map(|node| (*node, health(*node))).collect();
+    let nodes = status
+        .members
+        .keys()
+        .map(|node| (*node, health(*node)))
+        .collect();
     let voters = choose_voters(&nodes, &status.voters, inner.id, inner.settings.voters);
     if voters != status.voters || status.is_membership_half_changed {
         tracing::info!(?voters, "other nodes have votes");
@@ -137,7 +174,11 @@ pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
     }
     if !inner.table.node(node).is_some_and(|seen| seen.is_removed) {
         let remove = of_leader(inner, vec![Command::Remove { node }]);
-        if inner.propose_here(remove.encode(inner.table.version())).await != LeaderReply::Done {
+        if inner
+            .propose_here(remove.encode(inner.table.version()))
+            .await
+            != LeaderReply::Done
+        {
             return LeaderReply::NotNow;
         }
     }
@@ -160,8 +201,17 @@ pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
 /// A leader cannot take itself out: another is to lead, and to do it.
 async fn leave_to_another(inner: &Inner, status: &RaftStatus) -> LeaderReply {
     let is_up = |node: &NodeId| inner.table.node(*node).is_some_and(|seen| seen.is_up);
-    let others = || status.members.keys().copied().filter(|node| *node != inner.id && is_up(node));
-    let Some(other) = others().find(|node| status.voters.contains(node)).or_else(|| others().next()) else {
+    let others = || {
+        status
+            .members
+            .keys()
+            .copied()
+            .filter(|node| *node != inner.id && is_up(node))
+    };
+    let Some(other) = others()
+        .find(|node| status.voters.contains(node))
+        .or_else(|| others().next())
+    else {
         return LeaderReply::NotNow;
     };
     LeaderReply::NotLeader(transfer_leadership(inner, other).await)

@@ -13,8 +13,8 @@ use super::Events;
 use crate::raft::Applied;
 use crate::transport::Transport;
 use crate::{
-    Batch, BatchReply, Boot, Command, Entry, Frozen, LostSession, MessageSender, NodeAddress, NodeId,
-    Presence, Reply, SessionTable,
+    Batch, BatchReply, Boot, Command, Entry, Frozen, LostSession, MessageSender, NodeAddress,
+    NodeId, Presence, Reply, SessionTable,
 };
 
 pub struct LogObserver {
@@ -123,7 +123,11 @@ impl LogObserver {
     pub fn expect(&self, boot: Boot, from: u64) -> Replies {
         // Each number is answered once, and the proposer has few of them under way.
         let (replies, receiver) = mpsc::channel(64);
-        self.state.lock().waits = Some(Waits { boot, from, replies });
+        self.state.lock().waits = Some(Waits {
+            boot,
+            from,
+            replies,
+        });
         receiver
     }
 
@@ -140,7 +144,10 @@ impl LogObserver {
     }
 
     pub fn are_votes_left(&self, now: Instant) -> bool {
-        self.state.lock().votes_left_until.is_some_and(|until| now < until)
+        self.state
+            .lock()
+            .votes_left_until
+            .is_some_and(|until| now < until)
     }
 
     pub fn bytes_since_snapshot(&self) -> u64 {
@@ -161,7 +168,14 @@ impl LogObserver {
                     }
                 }
             }
-            (Command::Presence { jid, presence: Presence::None, .. }, Reply::Presence(_))
+            (
+                Command::Presence {
+                    jid,
+                    presence: Presence::None,
+                    ..
+                },
+                Reply::Presence(_),
+            )
             | (Command::Close { jid, .. }, Reply::Closed { .. }) => self.events.unavailable(jid),
             (Command::Move { jid, session, from }, Reply::Moved) => {
                 self.events.moved(jid, *session);
@@ -176,7 +190,10 @@ impl LogObserver {
                     self.up.send_replace(Some(*boot));
                 }
             }
-            (Command::NodeDown { node, .. } | Command::Remove { node }, Reply::NodeDown { gone }) => {
+            (
+                Command::NodeDown { node, .. } | Command::Remove { node },
+                Reply::NodeDown { gone },
+            ) => {
                 self.went(*node, gone);
                 if *node == self.id {
                     self.down();
@@ -191,7 +208,10 @@ impl LogObserver {
         if node == self.id {
             // A node's sessions are all of its last boot: those of an earlier process are nobody's.
             let is_ours = self.boot() != Boot(0);
-            self.state.lock().away.extend(gone.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
+            self.state
+                .lock()
+                .away
+                .extend(gone.iter().filter(|_| is_ours).map(|g| g.entry.clone()));
         } else {
             self.message_sender.node_down(node);
         }
@@ -213,7 +233,10 @@ impl Applied for LogObserver {
                 self.transport.know(*node, peer);
             }
         }
-        for node in known.keys().filter(|node| others(node) && !members.contains_key(node)) {
+        for node in known
+            .keys()
+            .filter(|node| others(node) && !members.contains_key(node))
+        {
             self.transport.forget(*node);
         }
         *known = members;
@@ -222,7 +245,11 @@ impl Applied for LogObserver {
     fn batch(&self, batch: &Batch, reply: &BatchReply, bytes: usize) {
         self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
         if let BatchReply::Applied(replies) = reply {
-            batch.commands.iter().zip(replies).for_each(|(command, reply)| self.applied(command, reply));
+            batch
+                .commands
+                .iter()
+                .zip(replies)
+                .for_each(|(command, reply)| self.applied(command, reply));
             self.tell_appeared();
         }
         if batch.node != self.id || batch.number == 0 {
@@ -231,8 +258,10 @@ impl Applied for LogObserver {
         let state = self.state.lock();
         let is_awaited = |w: &&Waits| w.boot == batch.boot && w.from <= batch.number;
         // A repeated batch was answered when it was applied.
-        if let (Some(waits), true) = (state.waits.as_ref().filter(is_awaited), *reply != BatchReply::Repeated)
-        {
+        if let (Some(waits), true) = (
+            state.waits.as_ref().filter(is_awaited),
+            *reply != BatchReply::Repeated,
+        ) {
             let _ = waits.replies.try_send((batch.number, reply.clone()));
         }
     }
@@ -260,30 +289,52 @@ impl Applied for LogObserver {
 
 impl LogObserver {
     fn tell_appeared(&self) {
-        self.table.take_appeared().iter().for_each(|entry| self.events.became_willing(entry));
+        self.table
+            .take_appeared()
+            .iter()
+            .for_each(|entry| self.events.became_willing(entry));
     }
 
     /// The news that the log would have brought, had it been read: nodes that went, sessions of ours that were
     /// replaced.
     fn tell_difference(&self, before: &Frozen) {
-        let is_there = |e: &Entry| self.table.find(&e.jid.bare()).iter().any(|s| s.session == e.session);
+        let is_there = |e: &Entry| {
+            self.table
+                .find(&e.jid.bare())
+                .iter()
+                .any(|s| s.session == e.session)
+        };
         let seen = self.table.node(self.id);
-        let is_up = |node: NodeId, boot| self.table.node(node).is_some_and(|n| n.is_up && n.boot == boot);
+        let is_up = |node: NodeId, boot| {
+            self.table
+                .node(node)
+                .is_some_and(|n| n.is_up && n.boot == boot)
+        };
         for (node, was) in before.nodes().iter().filter(|(_, was)| was.is_up) {
             if is_up(*node, was.boot) {
                 continue;
             }
             let gone = |(entry, was_first): (Entry, bool)| {
-                let next_willing = self.table.first_willing(&entry.jid.bare()).filter(|_| was_first);
-                LostSession { entry, next_willing }
+                let next_willing = self
+                    .table
+                    .first_willing(&entry.jid.bare())
+                    .filter(|_| was_first);
+                LostSession {
+                    entry,
+                    next_willing,
+                }
             };
             let gone: Vec<LostSession> = before.sessions_of(*node).into_iter().map(gone).collect();
             self.went(*node, &gone);
         }
         match self.up() {
             Some(boot) if is_up(self.id, boot) => {
-                let ours = before.sessions_of(self.id).into_iter().map(|(entry, _)| entry);
-                ours.filter(|e| !is_there(e)).for_each(|e| self.events.replaced(e.session));
+                let ours = before
+                    .sessions_of(self.id)
+                    .into_iter()
+                    .map(|(entry, _)| entry);
+                ours.filter(|e| !is_there(e))
+                    .for_each(|e| self.events.replaced(e.session));
             }
             Some(_) => self.down(),
             None => self.handle_restore_while_down(seen),

@@ -26,9 +26,9 @@ use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::{Parts, RaftNode};
 use crate::transport::{Answers, Transport};
 use crate::{
-    AccountSessions, Boot, Cluster, ClusterError, Command, Disk, EncodedMessage, Entry, Fut, LostSession,
-    MessageSender, NodeAddress, NodeId, Opened, Presence, Reply, SessionId, SessionTable, Settings,
-    StartError, WillingChange, stall,
+    AccountSessions, Boot, Cluster, ClusterError, Command, Disk, EncodedMessage, Entry, Fut,
+    LostSession, MessageSender, NodeAddress, NodeId, Opened, Presence, Reply, SessionId,
+    SessionTable, Settings, StartError, WillingChange, stall,
 };
 use log_observer::LogObserver;
 use proposer::{Overflow, PendingCommand, Proposer};
@@ -178,7 +178,10 @@ impl Member {
         let duties = stall::spawn(leader_duties::run(inner.clone()));
         let rejoin = stall::spawn(rejoin::run(inner.clone()));
         let telling = stall::spawn(upgrade::tell(inner.clone()));
-        Ok(Member { inner, tasks: Mutex::new(vec![proposer, duties, rejoin, telling]) })
+        Ok(Member {
+            inner,
+            tasks: Mutex::new(vec![proposer, duties, rejoin, telling]),
+        })
     }
 
     /// What answers the other nodes: to be attached to the transport.
@@ -210,20 +213,27 @@ impl Member {
     /// which is this node before its disk was lost, is taken out first. `false`: not in this time, or never,
     /// because this id was taken out of the cluster (`ClusterStatus::is_removed`).
     pub async fn join(&self, by: NodeId, limit: Duration) -> bool {
-        let ask = LeaderRequest::Join { node: self.inner.id, peer: self.inner.peer.clone() };
+        let ask = LeaderRequest::Join {
+            node: self.inner.id,
+            peer: self.inner.peer.clone(),
+        };
         self.inner.ask_leader(by, &ask, limit).await
     }
 
     /// Takes a node out of the cluster, this one or another. Its id never comes again. `false`: not in
     /// this time.
     pub async fn remove(&self, node: NodeId, limit: Duration) -> bool {
-        self.inner.ask_leader(self.inner.id, &LeaderRequest::Remove { node }, limit).await
+        self.inner
+            .ask_leader(self.inner.id, &LeaderRequest::Remove { node }, limit)
+            .await
     }
 
     /// Asks the leader to let that node lead, which must be there: it is given a vote where it has none. `false`: not in
     /// this time.
     pub async fn transfer_leader(&self, to: NodeId, limit: Duration) -> bool {
-        self.inner.ask_leader(self.inner.id, &LeaderRequest::Lead { node: to }, limit).await
+        self.inner
+            .ask_leader(self.inner.id, &LeaderRequest::Lead { node: to }, limit)
+            .await
     }
 
     /// Before this node goes while it leads: has that one lead, or whomever the others choose, and waits until they can
@@ -242,7 +252,9 @@ impl Member {
                 tokio::time::sleep(inner.settings.heartbeat).await;
             }
         };
-        tokio::time::timeout(4 * inner.settings.election_max, given_up).await.is_ok()
+        tokio::time::timeout(4 * inner.settings.election_max, given_up)
+            .await
+            .is_ok()
     }
 
     pub fn snapshot(&self) -> Fut<'_, ()> {
@@ -256,7 +268,9 @@ impl Member {
 
     /// Whether this node takes part, waiting for it so long.
     pub async fn is_up_within(&self, limit: Duration) -> bool {
-        tokio::time::timeout(limit, self.inner.log_observer.until_up()).await.is_ok()
+        tokio::time::timeout(limit, self.inner.log_observer.until_up())
+            .await
+            .is_ok()
     }
 
     pub fn status(&self) -> ClusterStatus {
@@ -305,11 +319,21 @@ impl Cluster for Member {
     }
 
     fn next_session(&self) -> SessionId {
-        SessionId { node: self.inner.id, number: self.inner.numbers.fetch_add(1, Ordering::Relaxed) }
+        SessionId {
+            node: self.inner.id,
+            number: self.inner.numbers.fetch_add(1, Ordering::Relaxed),
+        }
     }
 
-    fn open<'a>(&'a self, jid: &'a Jid, session: SessionId) -> Fut<'a, Result<Opened, ClusterError>> {
-        let command = Command::Open { jid: jid.clone(), session };
+    fn open<'a>(
+        &'a self,
+        jid: &'a Jid,
+        session: SessionId,
+    ) -> Fut<'a, Result<Opened, ClusterError>> {
+        let command = Command::Open {
+            jid: jid.clone(),
+            session,
+        };
         Box::pin(self.ask(command, |reply| match reply {
             Reply::Opened(opened) => Some(opened),
             _ => None,
@@ -322,7 +346,11 @@ impl Cluster for Member {
         session: SessionId,
         presence: Presence,
     ) -> Fut<'a, Result<bool, ClusterError>> {
-        let command = Command::Reopen { jid: jid.clone(), session, presence };
+        let command = Command::Reopen {
+            jid: jid.clone(),
+            session,
+            presence,
+        };
         Box::pin(self.ask(command, Reply::claimed))
     }
 
@@ -332,7 +360,11 @@ impl Cluster for Member {
         session: SessionId,
         from: SessionId,
     ) -> Fut<'a, Result<(), ClusterError>> {
-        let command = Command::Move { jid: jid.clone(), session, from };
+        let command = Command::Move {
+            jid: jid.clone(),
+            session,
+            from,
+        };
         Box::pin(self.ask(command, |reply| match reply {
             Reply::Moved => Some(()),
             _ => None,
@@ -345,7 +377,11 @@ impl Cluster for Member {
         session: SessionId,
         presence: Presence,
     ) -> Fut<'a, Result<WillingChange, ClusterError>> {
-        let command = Command::Presence { jid: jid.clone(), session, presence };
+        let command = Command::Presence {
+            jid: jid.clone(),
+            session,
+            presence,
+        };
         Box::pin(self.ask(command, |reply| match reply {
             Reply::Presence(first) => Some(first),
             _ => None,
@@ -357,7 +393,10 @@ impl Cluster for Member {
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
-        let command = Command::Close { jid: jid.clone(), session };
+        let command = Command::Close {
+            jid: jid.clone(),
+            session,
+        };
         Box::pin(self.ask(command, |reply| match reply {
             Reply::Closed { next_willing } => Some(next_willing),
             _ => None,
@@ -391,7 +430,12 @@ impl Cluster for Member {
     fn until_version(&self, version: u8) -> Fut<'_, ()> {
         Box::pin(async move {
             // The sender is in the table, which is here.
-            let _ = self.inner.table.watch_version().wait_for(|now| *now >= version).await;
+            let _ = self
+                .inner
+                .table
+                .watch_version()
+                .wait_for(|now| *now >= version)
+                .await;
         })
     }
 
@@ -437,9 +481,15 @@ impl Inner {
     async fn ask_one(&self, node: NodeId, ask: &LeaderRequest) -> Option<LeaderReply> {
         const LIMIT: Duration = Duration::from_secs(5);
         if node == self.id {
-            return tokio::time::timeout(LIMIT, self.answer_request(self.id, ask.clone())).await.ok();
+            return tokio::time::timeout(LIMIT, self.answer_request(self.id, ask.clone()))
+                .await
+                .ok();
         }
-        let answer = self.transport.request(node, ask.encode(self.table.version()), LIMIT).await.ok()?;
+        let answer = self
+            .transport
+            .request(node, ask.encode(self.table.version()), LIMIT)
+            .await
+            .ok()?;
         LeaderReply::decode(answer).ok()
     }
 }

@@ -21,8 +21,8 @@ use super::log_observer::Replies;
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::ProposeError;
 use crate::{
-    BATCH_MAX_COMMANDS, Batch, BatchReply, Boot, ClusterError, Command, Entry, Opened, Presence, Reply,
-    SessionId, WillingChange,
+    BATCH_MAX_COMMANDS, Batch, BatchReply, Boot, ClusterError, Command, Entry, Opened, Presence,
+    Reply, SessionId, WillingChange,
 };
 
 /// Between two attempts, unless another leader is heard of before.
@@ -59,7 +59,10 @@ enum Caller {
 
 impl PendingCommand {
     fn for_nobody(command: Command) -> PendingCommand {
-        PendingCommand { command, caller: Caller::Nobody }
+        PendingCommand {
+            command,
+            caller: Caller::Nobody,
+        }
     }
 }
 
@@ -68,9 +71,16 @@ pub type Overflow = Mutex<BTreeMap<SessionId, (Jid, Option<Presence>)>>;
 
 impl Inner {
     /// Puts it into the queue. A command that must not be lost and finds it full waits in the overflow.
-    pub(super) fn ask(&self, command: Command) -> Result<oneshot::Receiver<Option<Reply>>, ClusterError> {
+    pub(super) fn ask(
+        &self,
+        command: Command,
+    ) -> Result<oneshot::Receiver<Option<Reply>>, ClusterError> {
         let due = match &command {
-            Command::Presence { jid, session, presence } => Some((*session, jid.clone(), Some(*presence))),
+            Command::Presence {
+                jid,
+                session,
+                presence,
+            } => Some((*session, jid.clone(), Some(*presence))),
             Command::Close { jid, session } => Some((*session, jid.clone(), None)),
             _ => None,
         };
@@ -78,17 +88,24 @@ impl Inner {
             return Err(ClusterError::Stopped);
         }
         let mut overflow = self.overflow.lock();
-        let is_behind = due.as_ref().is_some_and(|(session, ..)| overflow.contains_key(session));
+        let is_behind = due
+            .as_ref()
+            .is_some_and(|(session, ..)| overflow.contains_key(session));
         let (reply, receiver) = oneshot::channel();
         if !is_behind {
-            match self.queue.try_send(PendingCommand { command, caller: Caller::Waiting(reply) }) {
+            match self.queue.try_send(PendingCommand {
+                command,
+                caller: Caller::Waiting(reply),
+            }) {
                 Ok(()) => return Ok(receiver),
                 Err(mpsc::error::TrySendError::Closed(_)) => return Err(ClusterError::Stopped),
                 Err(mpsc::error::TrySendError::Full(_)) => {}
             }
         }
         if let Some((session, jid, presence)) = due {
-            let is_closed = overflow.get(&session).is_some_and(|(_, presence)| presence.is_none());
+            let is_closed = overflow
+                .get(&session)
+                .is_some_and(|(_, presence)| presence.is_none());
             if !is_closed {
                 overflow.insert(session, (jid, presence));
             }
@@ -111,14 +128,24 @@ pub struct Proposer {
 
 impl Proposer {
     pub fn new(inner: Arc<Inner>, asked: mpsc::Receiver<PendingCommand>, start: u64) -> Proposer {
-        Proposer { inner, asked, start, boot: Boot(0), number: 0, batch: Vec::new(), later: Vec::new() }
+        Proposer {
+            inner,
+            asked,
+            start,
+            boot: Boot(0),
+            number: 0,
+            batch: Vec::new(),
+            later: Vec::new(),
+        }
     }
 
     pub async fn run(mut self) {
         loop {
             match self.inner.log_observer.up() {
                 // It never comes up again: who asked is not answered, and nobody asks any more.
-                None if self.inner.log_observer.is_removed() => return std::future::pending().await,
+                None if self.inner.log_observer.is_removed() => {
+                    return std::future::pending().await;
+                }
                 None => self.come_up().await,
                 Some(boot) if boot != self.boot => {
                     let is_first = self.boot == Boot(0);
@@ -141,12 +168,20 @@ impl Proposer {
         let (node, start) = (self.inner.id, self.start);
         self.inner.log_observer.expect_start(start);
         let commands = vec![Command::NodeUp { node, start }];
-        let batch = Batch { node, boot: Boot(0), number: 0, commands }.encode(self.inner.table.version());
+        let batch = Batch {
+            node,
+            boot: Boot(0),
+            number: 0,
+            commands,
+        }
+        .encode(self.inner.table.version());
         loop {
             let said = self.inner.propose(batch.clone()).await;
             // Applied here a moment after the leader's word.
             let wait = if said { ATTEMPT } else { Duration::ZERO };
-            if timeout(wait, self.inner.log_observer.until_up()).await.is_ok()
+            if timeout(wait, self.inner.log_observer.until_up())
+                .await
+                .is_ok()
                 || self.inner.log_observer.up().is_some()
             {
                 break;
@@ -161,7 +196,8 @@ impl Proposer {
             self.inner.raft.leader_change(PAUSE).await;
         }
         let known = self.inner.table.node(node).map_or(0, |seen| seen.start);
-        let is_behind = self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
+        let is_behind =
+            self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
         // Behind the numbers of the sessions of an earlier process, too.
         self.start = self.start.max(known) + if is_behind { CLOCK_WENT_BACK } else { 1 };
     }
@@ -169,8 +205,11 @@ impl Proposer {
     /// Brings the sessions back that went when this node was declared down.
     async fn reopen(&mut self) {
         let mut away = self.inner.log_observer.take_away();
-        let again =
-            |e: &Entry| Command::Reopen { jid: e.jid.clone(), session: e.session, presence: e.presence };
+        let again = |e: &Entry| Command::Reopen {
+            jid: e.jid.clone(),
+            session: e.session,
+            presence: e.presence,
+        };
         let mut kept = Vec::with_capacity(away.len());
         while !away.is_empty() {
             let rest = away.split_off(away.len().min(BATCH_MAX_COMMANDS));
@@ -224,7 +263,11 @@ impl Proposer {
             && let Some((session, (jid, presence))) = overflow.pop_first()
         {
             let command = match presence {
-                Some(presence) => Command::Presence { jid, session, presence },
+                Some(presence) => Command::Presence {
+                    jid,
+                    session,
+                    presence,
+                },
                 None => Command::Close { jid, session },
             };
             self.batch.push(PendingCommand::for_nobody(command));
@@ -240,14 +283,21 @@ impl Proposer {
             if self.batch.is_empty() {
                 return;
             }
-            let commands = self.batch.iter().map(|asked| asked.command.clone()).collect();
+            let commands = self
+                .batch
+                .iter()
+                .map(|asked| asked.command.clone())
+                .collect();
             match self.attempt(commands, &mut replies).await {
                 Some((number, BatchReply::Applied(replies))) => {
                     self.answer_applied(number, replies.into_iter().map(Some).collect());
                 }
                 Some((number, BatchReply::Repeated)) => {
-                    let outcomes =
-                        self.batch.iter().map(|asked| Some(self.outcome(&asked.command))).collect();
+                    let outcomes = self
+                        .batch
+                        .iter()
+                        .map(|asked| Some(self.outcome(&asked.command)))
+                        .collect();
                     self.answer_applied(number, outcomes);
                 }
                 Some((_, BatchReply::Stale)) => {
@@ -278,10 +328,18 @@ impl Proposer {
         for (asked, reply) in self.batch.iter_mut().zip(replies) {
             if matches!(asked.caller, Caller::Waiting(_) | Caller::Nobody) {
                 let caller = std::mem::replace(&mut asked.caller, Caller::Answered);
-                settled.push((PendingCommand { command: asked.command.clone(), caller }, reply));
+                settled.push((
+                    PendingCommand {
+                        command: asked.command.clone(),
+                        caller,
+                    },
+                    reply,
+                ));
             }
         }
-        settled.into_iter().for_each(|(asked, reply)| self.answer(asked, reply));
+        settled
+            .into_iter()
+            .for_each(|(asked, reply)| self.answer(asked, reply));
     }
 
     fn answer(&mut self, asked: PendingCommand, reply: Option<Reply>) {
@@ -293,7 +351,8 @@ impl Proposer {
             (Some(Reply::Opened(_)), Command::Open { jid, session })
             | (Some(Reply::Moved), Command::Move { jid, session, .. }) => {
                 // Nobody will ever close it but us.
-                self.later.push(PendingCommand::for_nobody(Command::Close { jid, session }));
+                self.later
+                    .push(PendingCommand::for_nobody(Command::Close { jid, session }));
             }
             (Some(Reply::Presence(first)), Command::Presence { session, .. }) => {
                 self.inner.events.applied_late(session, first);
@@ -301,7 +360,13 @@ impl Proposer {
             (Some(Reply::Closed { next_willing }), Command::Close { session, .. })
                 if next_willing.is_some() =>
             {
-                self.inner.events.applied_late(session, WillingChange { first_willing: false, next_willing });
+                self.inner.events.applied_late(
+                    session,
+                    WillingChange {
+                        first_willing: false,
+                        next_willing,
+                    },
+                );
             }
             _ => {}
         }
@@ -315,8 +380,14 @@ impl Proposer {
             if let (true, Command::Open { jid, session } | Command::Move { jid, session, .. }) =
                 (has_left, &asked.command)
             {
-                let command = Command::Close { jid: jid.clone(), session: *session };
-                *asked = PendingCommand { command, caller: Caller::Abandoned };
+                let command = Command::Close {
+                    jid: jid.clone(),
+                    session: *session,
+                };
+                *asked = PendingCommand {
+                    command,
+                    caller: Caller::Abandoned,
+                };
                 gave_up = true;
             }
         }
@@ -337,7 +408,11 @@ impl Proposer {
     }
 
     /// Asks the leader once, and looks whether it was applied here. `None`: try again.
-    async fn attempt(&mut self, commands: Vec<Command>, replies: &mut Replies) -> Option<(u64, BatchReply)> {
+    async fn attempt(
+        &mut self,
+        commands: Vec<Command>,
+        replies: &mut Replies,
+    ) -> Option<(u64, BatchReply)> {
         // Before all else: what was applied before this node was declared down is so, and comes back with it.
         if let Ok(reply) = replies.try_recv() {
             return Some(reply);
@@ -347,7 +422,13 @@ impl Proposer {
         if self.inner.log_observer.up() != Some(boot) {
             return stale;
         }
-        let batch = Batch { node, boot, number, commands }.encode(self.inner.table.version());
+        let batch = Batch {
+            node,
+            boot,
+            number,
+            commands,
+        }
+        .encode(self.inner.table.version());
         let begun = Instant::now();
         let said = tokio::select! {
             biased;
@@ -355,7 +436,11 @@ impl Proposer {
             () = self.inner.log_observer.until_down() => return stale,
             said = self.inner.propose(batch) => said,
         };
-        let wait = if said { ATTEMPT } else { Duration::from_millis(1) };
+        let wait = if said {
+            ATTEMPT
+        } else {
+            Duration::from_millis(1)
+        };
         if let Ok(reply) = timeout(wait, replies.recv()).await {
             return reply;
         }
@@ -370,7 +455,11 @@ impl Proposer {
     /// been told: who looks twice for what waits finds nothing new.
     fn outcome(&self, command: &Command) -> Reply {
         let is_there = |jid: &Jid, session: &SessionId| {
-            self.inner.table.find(&jid.bare()).iter().any(|entry| entry.session == *session)
+            self.inner
+                .table
+                .find(&jid.bare())
+                .iter()
+                .any(|entry| entry.session == *session)
         };
         let first = |jid: &Jid, session: &SessionId| {
             let first = self.inner.table.first_willing(&jid.bare());
@@ -390,20 +479,25 @@ impl Proposer {
             Command::Reopen { jid, session, .. } if is_there(jid, session) => {
                 Reply::Reopened(first(jid, session))
             }
-            Command::Close { jid, session } if !is_there(jid, session) => {
-                Reply::Closed { next_willing: first(jid, session).next_willing }
-            }
+            Command::Close { jid, session } if !is_there(jid, session) => Reply::Closed {
+                next_willing: first(jid, session).next_willing,
+            },
             _ => Reply::Unknown,
         }
     }
 
     /// The node was declared down under the batch: binds come again, the rest goes on after the return.
     fn keep_what_must_stay(&mut self) {
-        let whole = std::mem::take(&mut self.batch).into_iter().chain(std::mem::take(&mut self.later));
+        let whole = std::mem::take(&mut self.batch)
+            .into_iter()
+            .chain(std::mem::take(&mut self.later));
         for asked in whole.filter(|asked| !matches!(asked.caller, Caller::Answered)) {
             match (&asked.command, asked.caller) {
                 (Command::Presence { .. } | Command::Close { .. }, caller) => {
-                    self.batch.push(PendingCommand { command: asked.command, caller });
+                    self.batch.push(PendingCommand {
+                        command: asked.command,
+                        caller,
+                    });
                 }
                 (_, Caller::Waiting(caller)) => _ = caller.send(None),
                 _ => {}
@@ -416,7 +510,9 @@ impl Inner {
     /// Puts a batch before the leader. `false`: it may be in the log or not.
     pub(super) async fn propose(&self, batch: bytes::Bytes) -> bool {
         match self.raft.leader() {
-            Some(leader) if leader == self.id => matches!(self.propose_here(batch).await, LeaderReply::Done),
+            Some(leader) if leader == self.id => {
+                matches!(self.propose_here(batch).await, LeaderReply::Done)
+            }
             Some(leader) => {
                 let ask = LeaderRequest::Propose(batch).encode(self.table.version());
                 let answer = self.transport.request(leader, ask, ATTEMPT).await;

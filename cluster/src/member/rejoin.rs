@@ -23,20 +23,30 @@ pub async fn run(inner: Arc<Inner>) {
         sleep(LOOK).await;
         let status = inner.raft.status();
         // One that was never a member waits for its server to ask.
-        let Some(me) = status.members.get(&inner.id) else { continue };
+        let Some(me) = status.members.get(&inner.id) else {
+            continue;
+        };
         let is_moved = *me != inner.peer;
         // A learner that was forgotten goes on believing in the leader that it had.
         let is_silent = status.leader != Some(inner.id) && status.led_ago >= SILENT_FOR;
         if !is_moved && !is_silent {
             continue;
         }
-        let others: Vec<NodeId> = status.members.keys().copied().filter(|node| *node != inner.id).collect();
+        let others: Vec<NodeId> = status
+            .members
+            .keys()
+            .copied()
+            .filter(|node| *node != inner.id)
+            .collect();
         let next = others.get(asked % others.len().max(1)).copied();
         let Some(by) = status.leader.filter(|_| !is_silent).or(next) else {
             continue;
         };
         asked += 1;
-        let ask = LeaderRequest::Join { node: inner.id, peer: inner.peer.clone() };
+        let ask = LeaderRequest::Join {
+            node: inner.id,
+            peer: inner.peer.clone(),
+        };
         inner.ask_leader(by, &ask, LIMIT).await;
     }
 }

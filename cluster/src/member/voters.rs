@@ -38,13 +38,19 @@ pub fn choose_voters(
         (true, Health::Lost) => 4,
         (false, Health::Missed | Health::Lost) => 5,
     };
-    let mut ranked: Vec<(u8, NodeId)> =
-        nodes.iter().map(|(node, health)| (rank(node, *health), *node)).collect();
+    let mut ranked: Vec<(u8, NodeId)> = nodes
+        .iter()
+        .map(|(node, health)| (rank(node, *health), *node))
+        .collect();
     ranked.sort_unstable();
     let chosen: BTreeSet<NodeId> = ranked.iter().take(wanted).map(|(_, node)| *node).collect();
     // A vote for a node that is away takes from what a majority can be made of.
     let is_sound = |node: &NodeId| voters.contains(node) || nodes.get(node) == Some(&Health::Up);
-    if chosen.iter().all(is_sound) { chosen } else { voters.clone() }
+    if chosen.iter().all(is_sound) {
+        chosen
+    } else {
+        voters.clone()
+    }
 }
 
 #[cfg(test)]
@@ -67,8 +73,16 @@ mod tests {
             assert_eq!(voters.len(), wanted, "of {count}");
         }
         assert_eq!(choose_voters(&all_up(4), &voters, NodeId(4), None).len(), 3);
-        assert_eq!(choose_voters(&all_up(2), &ids(&[1, 2]), NodeId(2), None), ids(&[2]), "the leader stays");
-        assert_eq!(choose_voters(&all_up(9), &ids(&[1]), NodeId(1), Some(3)).len(), 3, "pinned");
+        assert_eq!(
+            choose_voters(&all_up(2), &ids(&[1, 2]), NodeId(2), None),
+            ids(&[2]),
+            "the leader stays"
+        );
+        assert_eq!(
+            choose_voters(&all_up(9), &ids(&[1]), NodeId(1), Some(3)).len(),
+            3,
+            "pinned"
+        );
     }
 
     #[test]
@@ -76,12 +90,23 @@ mod tests {
         let mut nodes = all_up(7);
         let voters = ids(&[1, 2, 3, 4, 5]);
         nodes.insert(NodeId(3), Health::Missed);
-        assert_eq!(choose_voters(&nodes, &voters, NodeId(1), None), voters, "it may come back");
+        assert_eq!(
+            choose_voters(&nodes, &voters, NodeId(1), None),
+            voters,
+            "it may come back"
+        );
         nodes.insert(NodeId(3), Health::Lost);
-        assert_eq!(choose_voters(&nodes, &voters, NodeId(1), None), ids(&[1, 2, 4, 5, 6]));
+        assert_eq!(
+            choose_voters(&nodes, &voters, NodeId(1), None),
+            ids(&[1, 2, 4, 5, 6])
+        );
         let mut three = all_up(3);
         three.insert(NodeId(2), Health::Lost);
-        assert_eq!(choose_voters(&three, &ids(&[1, 2, 3]), NodeId(1), None), ids(&[1, 2, 3]), "nobody else");
+        assert_eq!(
+            choose_voters(&three, &ids(&[1, 2, 3]), NodeId(1), None),
+            ids(&[1, 2, 3]),
+            "nobody else"
+        );
         assert_eq!(
             choose_voters(&three, &ids(&[1]), NodeId(1), None),
             ids(&[1]),

@@ -25,7 +25,11 @@ pub fn put_vote(out: &mut Vec<u8>, vote: &Vote) {
 
 pub fn read_vote(reader: &mut Reader) -> Result<Vote, Malformed> {
     let (term, node) = (reader.number()?, read_node(reader)?);
-    let vote = if reader.flag()? { Vote::new_committed(term, node) } else { Vote::new(term, node) };
+    let vote = if reader.flag()? {
+        Vote::new_committed(term, node)
+    } else {
+        Vote::new(term, node)
+    };
     Ok(vote)
 }
 
@@ -37,7 +41,10 @@ pub fn put_log_id(out: &mut Vec<u8>, id: LogId) {
 
 pub fn read_log_id(reader: &mut Reader) -> Result<LogId, Malformed> {
     let (term, node) = (reader.number()?, read_node(reader)?);
-    Ok(LogId { leader_id: LeaderId::new(term, node), index: reader.number()? })
+    Ok(LogId {
+        leader_id: LeaderId::new(term, node),
+        index: reader.number()?,
+    })
 }
 
 pub fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
@@ -72,7 +79,10 @@ pub fn put_peer(out: &mut Vec<u8>, peer: &NodeAddress) {
 }
 
 pub fn read_peer(reader: &mut Reader) -> Result<NodeAddress, Malformed> {
-    Ok(NodeAddress { name: reader.text()?, address: reader.text()? })
+    Ok(NodeAddress {
+        name: reader.text()?,
+        address: reader.text()?,
+    })
 }
 
 pub fn put_stored_membership(out: &mut Vec<u8>, stored: &StoredMembership) {
@@ -103,7 +113,11 @@ fn read_membership(reader: &mut Reader) -> Result<Membership, Malformed> {
     let mut configs = Vec::new();
     for _ in 0..reader.count()? {
         let count = reader.count()?;
-        configs.push((0..count).map(|_| read_node(reader)).collect::<Result<BTreeSet<_>, _>>()?);
+        configs.push(
+            (0..count)
+                .map(|_| read_node(reader))
+                .collect::<Result<BTreeSet<_>, _>>()?,
+        );
     }
     let mut nodes = BTreeMap::new();
     for _ in 0..reader.count()? {

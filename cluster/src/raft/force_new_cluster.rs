@@ -22,11 +22,17 @@ use crate::{Batch, Command, Disk, NodeId, SessionTable};
 /// had agreed upon without this node is not known and not missed, for sessions end with their processes.
 /// Two nodes that do this, or one beside a majority that lives, make two clusters: who calls it
 /// must give the new one another identity first, so that the others are refused.
-pub async fn force_new_cluster(disk: Disk, id: NodeId, peer: NodeAddress) -> Result<bool, StartError> {
+pub async fn force_new_cluster(
+    disk: Disk,
+    id: NodeId,
+    peer: NodeAddress,
+) -> Result<bool, StartError> {
     match disk {
         Disk::Memory(disk) => {
             let place = SnapshotStore::Memory(disk.snapshot.clone());
-            begin_alone(disk.log.clone(), place, id, peer).await.map_err(StartError::Snapshot)
+            begin_alone(disk.log.clone(), place, id, peer)
+                .await
+                .map_err(StartError::Snapshot)
         }
         Disk::Folder(folder) => {
             let place = SnapshotStore::Folder(folder.clone());
@@ -38,7 +44,12 @@ pub async fn force_new_cluster(disk: Disk, id: NodeId, peer: NodeAddress) -> Res
     }
 }
 
-async fn begin_alone<L>(mut log: L, place: SnapshotStore, id: NodeId, peer: NodeAddress) -> io::Result<bool>
+async fn begin_alone<L>(
+    mut log: L,
+    place: SnapshotStore,
+    id: NodeId,
+    peer: NodeAddress,
+) -> io::Result<bool>
 where
     L: RaftLogStorage<Types>,
 {
@@ -47,7 +58,12 @@ where
     let mut members = BTreeSet::new();
     if let Some(body) = place.current()? {
         let meta = load(&table, &body)?;
-        members.extend(meta.last_membership.membership().nodes().filter_map(|(id, _)| narrow(*id)));
+        members.extend(
+            meta.last_membership
+                .membership()
+                .nodes()
+                .filter_map(|(id, _)| narrow(*id)),
+        );
         last = meta.last_log_id;
     }
     let mut reader = log.get_log_reader().await;
@@ -60,8 +76,12 @@ where
         for entry in entries {
             match entry.payload {
                 EntryPayload::Blank => {}
-                EntryPayload::Normal(Proposal(bytes)) => drop(table.apply_batch(&Batch::decode(bytes)?)),
-                EntryPayload::Membership(of) => members.extend(of.nodes().filter_map(|(id, _)| narrow(*id))),
+                EntryPayload::Normal(Proposal(bytes)) => {
+                    drop(table.apply_batch(&Batch::decode(bytes)?))
+                }
+                EntryPayload::Membership(of) => {
+                    members.extend(of.nodes().filter_map(|(id, _)| narrow(*id)))
+                }
             }
             last = Some(entry.log_id);
         }
@@ -72,10 +92,16 @@ where
         table.apply(Command::Remove { node });
     }
     let alone = u64::from(id.0);
-    let membership = Membership::new(vec![BTreeSet::from([alone])], BTreeMap::from([(alone, peer)]))
-        .map_err(io::Error::other)?;
+    let membership = Membership::new(
+        vec![BTreeSet::from([alone])],
+        BTreeMap::from([(alone, peer)]),
+    )
+    .map_err(io::Error::other)?;
     let last_membership = StoredMembership::new(Some(last), membership);
-    let meta = SnapshotMeta { last_log_id: Some(last), last_membership };
+    let meta = SnapshotMeta {
+        last_log_id: Some(last),
+        last_membership,
+    };
     let mut growing = place.begin("snapshot.new")?;
     write_snapshot(&mut growing, &meta, &table.freeze())?;
     place.keep(&growing.finish()?)?;

@@ -79,17 +79,33 @@ impl RaftLogReader<Types> for MemoryLog {
         &mut self,
         range: R,
     ) -> Result<Vec<Entry>, io::Error> {
-        Ok(self.kept.lock().entries.range(range).map(|(_, entry)| entry.clone()).collect())
+        Ok(self
+            .kept
+            .lock()
+            .entries
+            .range(range)
+            .map(|(_, entry)| entry.clone())
+            .collect())
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> Result<Vec<Entry>, io::Error> {
         let kept = self.kept.lock();
         let mut bytes = 0;
         let within = |entry: &&Entry| {
             bytes += weight(entry);
             bytes <= READ_MAX_BYTES || entry.log_id.index == start
         };
-        Ok(kept.entries.range(start..end).map(|(_, entry)| entry).take_while(within).cloned().collect())
+        Ok(kept
+            .entries
+            .range(start..end)
+            .map(|(_, entry)| entry)
+            .take_while(within)
+            .cloned()
+            .collect())
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
@@ -103,7 +119,10 @@ impl RaftLogStorage<Types> for MemoryLog {
     async fn get_log_state(&mut self) -> Result<LogState<Types>, io::Error> {
         let kept = self.kept.lock();
         let last = kept.entries.values().next_back().map(|entry| entry.log_id);
-        Ok(LogState { last_purged_log_id: kept.purged, last_log_id: last.or(kept.purged) })
+        Ok(LogState {
+            last_purged_log_id: kept.purged,
+            last_log_id: last.or(kept.purged),
+        })
     }
 
     async fn get_log_reader(&mut self) -> MemoryLog {
@@ -132,8 +151,10 @@ impl RaftLogStorage<Types> for MemoryLog {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let entries: Vec<(u64, Entry)> =
-            entries.into_iter().map(|entry| (entry.log_id.index, entry)).collect();
+        let entries: Vec<(u64, Entry)> = entries
+            .into_iter()
+            .map(|entry| (entry.log_id.index, entry))
+            .collect();
         let until = self.flush();
         let first = entries.first().map(|(index, _)| *index);
         self.kept.lock().entries.extend(entries);
@@ -158,7 +179,10 @@ impl RaftLogStorage<Types> for MemoryLog {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        self.kept.lock().entries.split_off(&last.map_or(0, |id| id.index + 1));
+        self.kept
+            .lock()
+            .entries
+            .split_off(&last.map_or(0, |id| id.index + 1));
         Ok(())
     }
 

@@ -86,7 +86,10 @@ type Done = oneshot::Sender<io::Result<()>>;
 impl RedbLog {
     /// Opens the file, or makes it.
     pub fn open(path: &Path) -> Result<RedbLog, LogError> {
-        let fail = |reason: String| LogError { path: path.to_owned(), reason };
+        let fail = |reason: String| LogError {
+            path: path.to_owned(),
+            reason,
+        };
         let database = Database::create(path).map_err(|error| fail(error.to_string()))?;
         let memory = read_state(&database).map_err(|error| fail(error.to_string()))?;
         let (database, memory) = (Arc::new(database), Arc::new(Mutex::new(memory)));
@@ -97,7 +100,15 @@ impl RedbLog {
             .spawn(move || write_all(&file, &kept, &named, asked))
             .map_err(|error| fail(error.to_string()))?;
         let (jobs, writer) = (Mutex::new(Some(jobs)), Mutex::new(Some(writer)));
-        Ok(RedbLog { shared: Arc::new(Shared { path: path.to_owned(), database, memory, jobs, writer }) })
+        Ok(RedbLog {
+            shared: Arc::new(Shared {
+                path: path.to_owned(),
+                database,
+                memory,
+                jobs,
+                writer,
+            }),
+        })
     }
 
     pub(crate) fn on_disk(&self) -> OnDisk {
@@ -116,7 +127,13 @@ impl RedbLog {
     }
 
     /// From the disk, for a follower that is far behind or a start.
-    fn read_disk(&self, from: u64, to: u64, most_bytes: usize, into: &mut Vec<Entry>) -> io::Result<()> {
+    fn read_disk(
+        &self,
+        from: u64,
+        to: u64,
+        most_bytes: usize,
+        into: &mut Vec<Entry>,
+    ) -> io::Result<()> {
         let mut read = || -> Result<(), redb::Error> {
             let entries = self.shared.database.begin_read()?.open_table(ENTRIES)?;
             let mut bytes = 0;
@@ -141,9 +158,15 @@ impl RedbLog {
                 bytes += weight(entry);
                 bytes <= most_bytes || entry.log_id.index == from
             };
-            let in_tail = memory.tail.range(from..to.max(from)).map(|(_, entry)| entry);
+            let in_tail = memory
+                .tail
+                .range(from..to.max(from))
+                .map(|(_, entry)| entry);
             let found: Vec<Entry> = in_tail.take_while(within).cloned().collect();
-            (found, memory.tail.keys().next().copied().unwrap_or(u64::MAX))
+            (
+                found,
+                memory.tail.keys().next().copied().unwrap_or(u64::MAX),
+            )
         };
         if from < tail_from {
             let mut older = Vec::new();
@@ -176,7 +199,11 @@ impl RaftLogReader<Types> for RedbLog {
         self.read(from, to, usize::MAX)
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
+    async fn limited_get_log_entries(
+        &mut self,
+        start: u64,
+        end: u64,
+    ) -> Result<Vec<Entry>, io::Error> {
         self.read(start, end, READ_MAX_BYTES)
     }
 
@@ -190,7 +217,10 @@ impl RaftLogStorage<Types> for RedbLog {
 
     async fn get_log_state(&mut self) -> Result<LogState<Types>, io::Error> {
         let memory = self.shared.memory.lock();
-        Ok(LogState { last_purged_log_id: memory.purged, last_log_id: memory.last.or(memory.purged) })
+        Ok(LogState {
+            last_purged_log_id: memory.purged,
+            last_log_id: memory.last.or(memory.purged),
+        })
     }
 
     async fn get_log_reader(&mut self) -> RedbLog {
@@ -200,14 +230,17 @@ impl RaftLogStorage<Types> for RedbLog {
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         let mut bytes = Vec::new();
         put_vote(&mut bytes, vote);
-        self.ask_and_wait(|done| Job::Mark("vote", bytes, Some(done))).await?;
+        self.ask_and_wait(|done| Job::Mark("vote", bytes, Some(done)))
+            .await?;
         self.shared.memory.lock().vote = Some(*vote);
         Ok(())
     }
 
     /// It goes to the disk with whatever is next: an older one costs a start some repeated work.
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
-        let Some(committed) = committed else { return Ok(()) };
+        let Some(committed) = committed else {
+            return Ok(());
+        };
         self.shared.memory.lock().committed = Some(committed);
         Ok(())
     }
@@ -260,7 +293,8 @@ impl RaftLogStorage<Types> for RedbLog {
             memory.purged = Some(upto);
             memory.last = memory.last.max(Some(upto));
         }
-        self.ask_and_wait(|done| Job::Purge(upto.index, mark, done)).await
+        self.ask_and_wait(|done| Job::Purge(upto.index, mark, done))
+            .await
     }
 }
 
@@ -309,13 +343,21 @@ fn read_state(database: &Database) -> Result<Memory, redb::Error> {
     Ok(memory)
 }
 
-fn decode<T>(bytes: &[u8], read: fn(&mut Reader) -> Result<T, Malformed>) -> Result<T, redb::Error> {
+fn decode<T>(
+    bytes: &[u8],
+    read: fn(&mut Reader) -> Result<T, Malformed>,
+) -> Result<T, redb::Error> {
     let mut reader = Reader::new(Bytes::copy_from_slice(bytes));
     read(&mut reader).map_err(|error| redb::Error::Corrupted(error.to_string()))
 }
 
 /// The writer: awaits one job, drains the rest, and writes them in one transaction.
-fn write_all(database: &Database, memory: &Mutex<Memory>, path: &Path, mut asked: mpsc::Receiver<Job>) {
+fn write_all(
+    database: &Database,
+    memory: &Mutex<Memory>,
+    path: &Path,
+    mut asked: mpsc::Receiver<Job>,
+) {
     let mut jobs = Vec::new();
     while asked.blocking_recv().map(|job| jobs.push(job)).is_some() {
         while jobs.len() < JOBS_MAX
@@ -324,8 +366,8 @@ fn write_all(database: &Database, memory: &Mutex<Memory>, path: &Path, mut asked
             jobs.push(job);
         }
         let committed = memory.lock().committed;
-        let result =
-            write(database, &jobs, committed).map_err(|error| format!("{}: {error}", path.display()));
+        let result = write(database, &jobs, committed)
+            .map_err(|error| format!("{}: {error}", path.display()));
         if let Err(error) = &result {
             tracing::error!(%error, "the log of the cluster cannot be written");
         }
@@ -390,7 +432,12 @@ fn closed() -> io::Error {
 
 impl std::fmt::Display for LogError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "the log of the cluster, {}: {}", self.path.display(), self.reason)
+        write!(
+            f,
+            "the log of the cluster, {}: {}",
+            self.path.display(),
+            self.reason
+        )
     }
 }
 

@@ -47,7 +47,13 @@ impl Machine {
         applied: Arc<dyn Applied>,
     ) -> io::Result<Machine> {
         let membership = StoredMembership::default();
-        let mut machine = Machine { table, place, applied, last: None, membership };
+        let mut machine = Machine {
+            table,
+            place,
+            applied,
+            last: None,
+            membership,
+        };
         machine.place.tidy()?;
         if let Some(body) = machine.place.current()? {
             let meta = load(&machine.table, &body)?;
@@ -64,13 +70,20 @@ impl Machine {
 
     fn tell_members(&self) {
         let nodes = self.membership.membership().nodes();
-        self.applied.members(nodes.filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone()))).collect());
+        self.applied.members(
+            nodes
+                .filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone())))
+                .collect(),
+        );
     }
 
     fn apply_batch(&self, bytes: Bytes) -> io::Result<()> {
         let length = bytes.len();
         // What every member read when it was written: another server was started here since.
-        if let Some(version) = bytes.first().filter(|version| **version > self.table.reads()) {
+        if let Some(version) = bytes
+            .first()
+            .filter(|version| **version > self.table.reads())
+        {
             let error = TooNew(*version);
             tracing::error!(%error, "the log of the cluster cannot be read");
             return Err(io::Error::other(error));
@@ -115,11 +128,22 @@ impl RaftStateMachine<Types> for Machine {
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {
-        let meta = SnapshotMeta { last_log_id: self.last, last_membership: self.membership.clone() };
-        Builder { frozen: Arc::new(self.table.freeze()), meta, place: self.place.clone() }
+        let meta = SnapshotMeta {
+            last_log_id: self.last,
+            last_membership: self.membership.clone(),
+        };
+        Builder {
+            frozen: Arc::new(self.table.freeze()),
+            meta,
+            place: self.place.clone(),
+        }
     }
 
-    async fn install_snapshot(&mut self, _meta: &SnapshotMeta, body: Body) -> Result<(), io::Error> {
+    async fn install_snapshot(
+        &mut self,
+        _meta: &SnapshotMeta,
+        body: Body,
+    ) -> Result<(), io::Error> {
         self.applied.before_restore();
         let (table, place) = (self.table.clone(), self.place.clone());
         let install = move || -> io::Result<SnapshotMeta> {
@@ -151,16 +175,21 @@ impl RaftSnapshotBuilder<Types> for Builder {
             Ok(body)
         };
         let body = blocking(&self.place, build).await?;
-        Ok(Snapshot { meta: self.meta.clone(), snapshot: body })
+        Ok(Snapshot {
+            meta: self.meta.clone(),
+            snapshot: body,
+        })
     }
 }
 
 pub fn load(table: &SessionTable, body: &Body) -> io::Result<SnapshotMeta> {
     let (meta, mut reader) = body.open()?;
-    table.restore(&mut reader).map_err(|error| match body.path() {
-        Some(path) => super::snapshots::at(path, error),
-        None => io::Error::other(error),
-    })?;
+    table
+        .restore(&mut reader)
+        .map_err(|error| match body.path() {
+            Some(path) => super::snapshots::at(path, error),
+            None => io::Error::other(error),
+        })?;
     Ok(meta)
 }
 
@@ -171,6 +200,8 @@ async fn blocking<T: Send + 'static>(
 ) -> io::Result<T> {
     match place {
         SnapshotStore::Memory(_) => work(),
-        SnapshotStore::Folder(_) => tokio::task::spawn_blocking(work).await.map_err(io::Error::other)?,
+        SnapshotStore::Folder(_) => tokio::task::spawn_blocking(work)
+            .await
+            .map_err(io::Error::other)?,
     }
 }

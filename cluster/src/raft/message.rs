@@ -53,7 +53,10 @@ impl Request {
                 put_option(out, append.prev_log_id, put_log_id);
                 put_option(out, append.leader_commit, put_log_id);
                 put_number(out, append.entries.len() as u64);
-                append.entries.iter().for_each(|entry| put_entry(out, entry));
+                append
+                    .entries
+                    .iter()
+                    .for_each(|entry| put_entry(out, entry));
             }
             Request::Vote(vote) => put_vote_request(out, b'V', vote),
             Request::PreVote(vote) => put_vote_request(out, b'P', vote),
@@ -81,8 +84,15 @@ impl Request {
                 let prev_log_id = reader.option(read_log_id)?;
                 let leader_commit = reader.option(read_log_id)?;
                 let count = reader.count()?;
-                let entries = (0..count).map(|_| read_entry(reader)).collect::<Result<_, _>>()?;
-                Request::Append(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })
+                let entries = (0..count)
+                    .map(|_| read_entry(reader))
+                    .collect::<Result<_, _>>()?;
+                Request::Append(AppendEntriesRequest {
+                    vote,
+                    prev_log_id,
+                    entries,
+                    leader_commit,
+                })
             }
             b'V' => Request::Vote(read_vote_request(reader)?),
             b'P' => Request::PreVote(read_vote_request(reader)?),
@@ -95,7 +105,11 @@ impl Request {
             }),
             b'T' => {
                 let (from, to) = (read_vote(reader)?, u64::from(reader.small()?));
-                Request::TransferLeader(TransferLeaderRequest::new(from, to, reader.option(read_log_id)?))
+                Request::TransferLeader(TransferLeaderRequest::new(
+                    from,
+                    to,
+                    reader.option(read_log_id)?,
+                ))
             }
             _ => return Err(Malformed),
         };
@@ -136,12 +150,18 @@ impl Answer {
     pub fn read(reader: &mut Reader) -> Result<Answer, Malformed> {
         let answer = match reader.byte()? {
             b'0' => Answer::Append(AppendEntriesResponse::Success),
-            b'1' => Answer::Append(AppendEntriesResponse::PartialSuccess(reader.option(read_log_id)?)),
+            b'1' => Answer::Append(AppendEntriesResponse::PartialSuccess(
+                reader.option(read_log_id)?,
+            )),
             b'2' => Answer::Append(AppendEntriesResponse::Conflict),
             b'3' => Answer::Append(AppendEntriesResponse::HigherVote(read_vote(reader)?)),
             b'V' => {
                 let (vote, granted) = (read_vote(reader)?, reader.flag()?);
-                Answer::Vote(VoteResponse::new(vote, reader.option(read_log_id)?, granted))
+                Answer::Vote(VoteResponse::new(
+                    vote,
+                    reader.option(read_log_id)?,
+                    granted,
+                ))
             }
             b'M' => Answer::More,
             b'G' => Answer::Again,
@@ -179,7 +199,9 @@ mod tests {
 
     fn log_id(index: u64) -> LogId {
         let mut out = Vec::new();
-        [300, 2, index].iter().for_each(|n| put_number(&mut out, *n));
+        [300, 2, index]
+            .iter()
+            .for_each(|n| put_number(&mut out, *n));
         read_log_id(&mut Reader::new(out.into())).unwrap()
     }
 
@@ -187,7 +209,10 @@ mod tests {
     fn check(request: Request, stored: &'static [u8]) {
         let mut out = Vec::new();
         request.put(&mut out);
-        assert_eq!(out.escape_ascii().to_string(), stored.escape_ascii().to_string());
+        assert_eq!(
+            out.escape_ascii().to_string(),
+            stored.escape_ascii().to_string()
+        );
         let bytes = Bytes::from_static(stored);
         let mut reader = Reader::new(bytes.clone());
         let again = Request::read(&mut reader).unwrap();
@@ -209,14 +234,25 @@ mod tests {
         let nodes: BTreeMap<u64, NodeAddress> = (1..=4).map(|n| (n, peer(n))).collect();
         let joint = vec![BTreeSet::from([1, 2, 3]), BTreeSet::from([1, 2, 4])];
         let membership = Membership::new(joint, nodes).unwrap();
-        let entry = |index, payload| Entry { log_id: log_id(index), payload };
+        let entry = |index, payload| Entry {
+            log_id: log_id(index),
+            payload,
+        };
         let entries = vec![
             entry(5, EntryPayload::Blank),
-            entry(6, EntryPayload::Normal(Proposal(Bytes::from_static(b"batch")))),
+            entry(
+                6,
+                EntryPayload::Normal(Proposal(Bytes::from_static(b"batch"))),
+            ),
             entry(7, EntryPayload::Membership(membership)),
         ];
         let (vote, prev_log_id) = (Vote::new_committed(3, 2), Some(log_id(4)));
-        let append = AppendEntriesRequest { vote, prev_log_id, entries, leader_commit: None };
+        let append = AppendEntriesRequest {
+            vote,
+            prev_log_id,
+            entries,
+            leader_commit: None,
+        };
         check(
             Request::Append(append),
             b"A\x03\x02\x01\x01\xac\x02\x02\x04\x00\x03\
@@ -228,12 +264,30 @@ mod tests {
         );
         let mut asks = VoteRequest::new(Vote::new(4, 1), Some(log_id(4)));
         asks.leadership_transfer = true;
-        check(Request::Vote(asks.clone()), b"V\x04\x01\0\x01\xac\x02\x02\x04\x01");
-        check(Request::PreVote(asks), b"P\x04\x01\0\x01\xac\x02\x02\x04\x01");
+        check(
+            Request::Vote(asks.clone()),
+            b"V\x04\x01\0\x01\xac\x02\x02\x04\x01",
+        );
+        check(
+            Request::PreVote(asks),
+            b"P\x04\x01\0\x01\xac\x02\x02\x04\x01",
+        );
         let bytes = Bytes::from_static(b"MKST");
-        let piece = Piece { vote, transfer: 9, offset: 1 << 33, is_last: true, bytes };
-        check(Request::Snapshot(piece), b"S\x03\x02\x01\x09\x80\x80\x80\x80\x20\x01\x04MKST");
-        check(Request::TransferLeader(TransferLeaderRequest::new(vote, 3, None)), b"T\x03\x02\x01\x03\0");
+        let piece = Piece {
+            vote,
+            transfer: 9,
+            offset: 1 << 33,
+            is_last: true,
+            bytes,
+        };
+        check(
+            Request::Snapshot(piece),
+            b"S\x03\x02\x01\x09\x80\x80\x80\x80\x20\x01\x04MKST",
+        );
+        check(
+            Request::TransferLeader(TransferLeaderRequest::new(vote, 3, None)),
+            b"T\x03\x02\x01\x03\0",
+        );
     }
 
     #[test]
@@ -245,9 +299,15 @@ mod tests {
                 Answer::Append(AppendEntriesResponse::PartialSuccess(Some(log_id(4)))),
                 b"1\x01\xac\x02\x02\x04",
             ),
-            (Answer::Append(AppendEntriesResponse::PartialSuccess(None)), b"1\0"),
+            (
+                Answer::Append(AppendEntriesResponse::PartialSuccess(None)),
+                b"1\0",
+            ),
             (Answer::Append(AppendEntriesResponse::Conflict), b"2"),
-            (Answer::Append(AppendEntriesResponse::HigherVote(vote)), b"3\x08\x03\0"),
+            (
+                Answer::Append(AppendEntriesResponse::HigherVote(vote)),
+                b"3\x08\x03\0",
+            ),
             (
                 Answer::Vote(VoteResponse::new(vote, Some(log_id(1)), true)),
                 b"V\x08\x03\0\x01\x01\xac\x02\x02\x01",

@@ -48,7 +48,12 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
     async fn new_client(&mut self, target: u64, peer: &NodeAddress) -> RaftConnection {
         let to = NodeId(u32::try_from(target).unwrap_or_default());
         self.transport.know(to, peer);
-        RaftConnection { transport: self.transport.clone(), table: self.table.clone(), to, transfers: 0 }
+        RaftConnection {
+            transport: self.transport.clone(),
+            table: self.table.clone(),
+            to,
+            transfers: 0,
+        }
     }
 }
 
@@ -64,7 +69,11 @@ enum LinkError {
 impl RaftConnection {
     async fn ask(&self, request: &Request, limit: Duration) -> Result<Answer, LinkError> {
         let bytes = envelope::raft(self.table.version(), |out| request.put(out));
-        let answer = self.transport.request(self.to, bytes, limit).await.map_err(LinkError::Transport)?;
+        let answer = self
+            .transport
+            .request(self.to, bytes, limit)
+            .await
+            .map_err(LinkError::Transport)?;
         envelope::read_raft(answer, Answer::read).map_err(|Malformed| LinkError::Malformed)
     }
 }
@@ -78,7 +87,11 @@ impl RaftNetworkV2<Types> for RaftConnection {
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
         // A heartbeat that takes long is useless; entries may wait for a disk.
-        let limit = if request.entries.is_empty() { option.soft_ttl() } else { APPEND_LIMIT };
+        let limit = if request.entries.is_empty() {
+            option.soft_ttl()
+        } else {
+            APPEND_LIMIT
+        };
         match self.ask(&Request::Append(request), limit).await? {
             Answer::Append(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
@@ -101,7 +114,10 @@ impl RaftNetworkV2<Types> for RaftConnection {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        match self.ask(&Request::PreVote(request), option.soft_ttl()).await? {
+        match self
+            .ask(&Request::PreVote(request), option.soft_ttl())
+            .await?
+        {
             Answer::Vote(answer) => Ok(answer),
             _ => Err(LinkError::Failed.into()),
         }
@@ -125,7 +141,13 @@ impl RaftNetworkV2<Types> for RaftConnection {
             let next = offset + bytes.len() as u64;
             let is_last = read(next).map_err(unread)?.is_empty();
             let limit = if is_last { INSTALL_LIMIT } else { PIECE_LIMIT };
-            let request = Request::Snapshot(Piece { vote, transfer, offset, is_last, bytes });
+            let request = Request::Snapshot(Piece {
+                vote,
+                transfer,
+                offset,
+                is_last,
+                bytes,
+            });
             let answer = tokio::select! {
                 biased;
                 closed = &mut cancel => return Err(closed.into()),
@@ -144,7 +166,10 @@ impl RaftNetworkV2<Types> for RaftConnection {
         request: TransferLeaderRequest<Types>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types>, RPCError<Types>> {
-        match self.ask(&Request::TransferLeader(request), option.soft_ttl()).await? {
+        match self
+            .ask(&Request::TransferLeader(request), option.soft_ttl())
+            .await?
+        {
             Answer::Transferred => Ok(Ok(())),
             _ => Err(LinkError::Failed.into()),
         }

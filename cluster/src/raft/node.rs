@@ -95,16 +95,27 @@ impl RaftNode {
     pub async fn start(settings: &Settings, parts: Parts) -> Result<RaftNode, StartError> {
         settings.check().map_err(StartError::Setting)?;
         let config = Arc::new(config(settings)?);
-        let Parts { id, disk, transport, table, applied, seed } = parts;
+        let Parts {
+            id,
+            disk,
+            transport,
+            table,
+            applied,
+            seed,
+        } = parts;
         let own_table = table.clone();
         let raft_id = u64::from(id.0);
-        let links = RaftNetwork { transport, table: table.clone() };
+        let links = RaftNetwork {
+            transport,
+            table: table.clone(),
+        };
         let stop = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
         let mut on_disk = None;
         let (started, place) = match disk {
             Disk::Memory(disk) => {
                 let place = SnapshotStore::Memory(disk.snapshot.clone());
-                let machine = Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
+                let machine =
+                    Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, disk.log.clone(), machine);
                 (Runtime::scope(seed, start).await, place)
             }
@@ -112,20 +123,30 @@ impl RaftNode {
                 let place = SnapshotStore::Folder(folder.clone());
                 let log = open_log(folder).await?;
                 on_disk = Some(log.on_disk());
-                let machine = Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
+                let machine =
+                    Machine::open(table, place.clone(), applied).map_err(StartError::Snapshot)?;
                 let start = Raft::new(raft_id, config, links, log, machine);
                 (Runtime::scope(seed, start).await, place)
             }
         };
         let raft = started.map_err(|error| stop(&error))?;
         let (incoming, led) = (Incoming::new(place), Mutex::new(Instant::now()));
-        Ok(RaftNode { raft, incoming, table: own_table, led, on_disk })
+        Ok(RaftNode {
+            raft,
+            incoming,
+            table: own_table,
+            led,
+            on_disk,
+        })
     }
 
     /// Makes a cluster of this node alone. Only ever once in a cluster's life.
     pub async fn bootstrap(&self, peer: NodeAddress) -> Result<(), String> {
         let members = BTreeMap::from([(*self.raft.node_id(), peer)]);
-        self.raft.initialize(members).await.map_err(|error| error.to_string())
+        self.raft
+            .initialize(members)
+            .await
+            .map_err(|error| error.to_string())
     }
 
     pub async fn is_initialized(&self) -> bool {
@@ -148,21 +169,30 @@ impl RaftNode {
     /// A member has another name or address from now on.
     pub async fn set_node(&self, node: NodeId, peer: NodeAddress) -> Result<(), ProposeError> {
         let nodes = BTreeMap::from([(u64::from(node.0), peer)]);
-        let changed = self.raft.change_membership(ChangeMembers::SetNodes(nodes), true).await;
+        let changed = self
+            .raft
+            .change_membership(ChangeMembers::SetNodes(nodes), true)
+            .await;
         changed.map(drop).map_err(|error| propose_error(&error))
     }
 
     /// These have a vote from now on, and others that had one stay as learners.
     pub async fn set_voters(&self, voters: &BTreeSet<NodeId>) -> Result<(), ProposeError> {
         let voters: BTreeSet<u64> = voters.iter().map(|node| u64::from(node.0)).collect();
-        let changed = self.raft.change_membership(ChangeMembers::ReplaceAllVoters(voters), true).await;
+        let changed = self
+            .raft
+            .change_membership(ChangeMembers::ReplaceAllVoters(voters), true)
+            .await;
         changed.map(drop).map_err(|error| propose_error(&error))
     }
 
     /// Forgets a learner.
     pub async fn remove_learner(&self, node: NodeId) -> Result<(), ProposeError> {
         let nodes = BTreeSet::from([u64::from(node.0)]);
-        let changed = self.raft.change_membership(ChangeMembers::RemoveNodes(nodes), false).await;
+        let changed = self
+            .raft
+            .change_membership(ChangeMembers::RemoveNodes(nodes), false)
+            .await;
         changed.map(drop).map_err(|error| propose_error(&error))
     }
 
@@ -187,7 +217,11 @@ impl RaftNode {
 
     pub fn leader(&self) -> Option<NodeId> {
         use openraft::async_runtime::watch::WatchReceiver;
-        self.raft.server_metrics().borrow_watched().current_leader.and_then(narrow)
+        self.raft
+            .server_metrics()
+            .borrow_watched()
+            .current_leader
+            .and_then(narrow)
     }
 
     pub fn status(&self) -> RaftStatus {
@@ -210,15 +244,24 @@ impl RaftNode {
             leader: metrics.current_leader.and_then(narrow),
             term: metrics.current_term,
             voters: membership.voter_ids().filter_map(narrow).collect(),
-            members: membership.nodes().filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone()))).collect(),
-            is_membership_committed: metrics.committed_membership_config == metrics.membership_config,
+            members: membership
+                .nodes()
+                .filter_map(|(id, peer)| Some((narrow(*id)?, peer.clone())))
+                .collect(),
+            is_membership_committed: metrics.committed_membership_config
+                == metrics.membership_config,
             is_membership_half_changed: membership.get_joint_config().len() > 1,
             last_log: metrics.last_log_index.unwrap_or(0),
             applied,
             // Entries may be agreed upon, and applied, while they are on their way to this disk.
-            durable: self.on_disk.as_ref().map_or(applied, |on_disk| on_disk.last().min(applied)),
+            durable: self
+                .on_disk
+                .as_ref()
+                .map_or(applied, |on_disk| on_disk.last().min(applied)),
             snapshot: index(metrics.snapshot),
-            heard: heard.filter_map(|(id, at)| Some((narrow(*id)?, tokio_instant(at.as_ref()?)))).collect(),
+            heard: heard
+                .filter_map(|(id, at)| Some((narrow(*id)?, tokio_instant(at.as_ref()?))))
+                .collect(),
             led_ago,
             is_dead: metrics.running_state.is_err(),
         }
@@ -257,25 +300,34 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
         replication_lag_threshold: 4096,
         ..Config::default()
     };
-    config.validate().map_err(|error| StartError::Raft(error.to_string()))
+    config
+        .validate()
+        .map_err(|error| StartError::Raft(error.to_string()))
 }
 
 /// The index of the newest entry of the log in a folder, while its node is stopped.
 pub async fn last_log(folder: PathBuf) -> Result<u64, StartError> {
     let mut log = open_log(folder).await?;
-    let state = log.get_log_state().await.map_err(|error| StartError::Raft(error.to_string()))?;
+    let state = log
+        .get_log_state()
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))?;
     Ok(state.last_log_id.map_or(0, |id| id.index))
 }
 
 pub(super) async fn open_log(folder: PathBuf) -> Result<RedbLog, StartError> {
     let open = move || {
         let path = folder.join("raft.redb");
-        std::fs::create_dir_all(&folder)
-            .map_err(|error| LogError { path: folder.clone(), reason: error.to_string() })?;
+        std::fs::create_dir_all(&folder).map_err(|error| LogError {
+            path: folder.clone(),
+            reason: error.to_string(),
+        })?;
         RedbLog::open(&path)
     };
     let opened = tokio::task::spawn_blocking(open).await;
-    opened.map_err(|error| StartError::Raft(error.to_string()))?.map_err(StartError::Log)
+    opened
+        .map_err(|error| StartError::Raft(error.to_string()))?
+        .map_err(StartError::Log)
 }
 
 fn propose_error(error: &Failure) -> ProposeError {

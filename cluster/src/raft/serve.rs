@@ -26,7 +26,10 @@ struct Part {
 
 impl Incoming {
     pub fn new(place: SnapshotStore) -> Incoming {
-        Incoming { place, growing: Mutex::default() }
+        Incoming {
+            place,
+            growing: Mutex::default(),
+        }
     }
 
     /// The whole, when this was the last piece; nothing, when a piece is missing before it.
@@ -36,10 +39,20 @@ impl Incoming {
             before if piece.offset == 0 => {
                 before.into_iter().for_each(|before| before.bytes.discard());
                 // A name of its own: the last one may still be on its way into the table.
-                let bytes = self.place.begin(&format!("snapshot.{}.{}", from.0, piece.transfer))?;
-                Part { from, transfer: piece.transfer, next: 0, bytes }
+                let bytes = self
+                    .place
+                    .begin(&format!("snapshot.{}.{}", from.0, piece.transfer))?;
+                Part {
+                    from,
+                    transfer: piece.transfer,
+                    next: 0,
+                    bytes,
+                }
             }
-            Some(part) if (part.from, part.transfer, part.next) == (from, piece.transfer, piece.offset) => {
+            Some(part)
+                if (part.from, part.transfer, part.next)
+                    == (from, piece.transfer, piece.offset) =>
+            {
                 part
             }
             // A late piece of another transfer does not disturb this one.
@@ -60,17 +73,23 @@ impl Incoming {
     fn is_at(&self, from: NodeId, piece: &Piece) -> bool {
         let after = piece.offset + piece.bytes.len() as u64;
         let growing = self.growing.lock();
-        growing
-            .as_ref()
-            .is_some_and(|part| (part.from, part.transfer, part.next) == (from, piece.transfer, after))
+        growing.as_ref().is_some_and(|part| {
+            (part.from, part.transfer, part.next) == (from, piece.transfer, after)
+        })
     }
 }
 
 pub async fn serve(raft: &Raft, incoming: &Incoming, from: NodeId, request: Request) -> Answer {
     match request {
-        Request::Append(append) => raft.append_entries(append).await.map_or(Answer::Failed, Answer::Append),
+        Request::Append(append) => raft
+            .append_entries(append)
+            .await
+            .map_or(Answer::Failed, Answer::Append),
         Request::Vote(vote) => raft.vote(vote).await.map_or(Answer::Failed, Answer::Vote),
-        Request::PreVote(vote) => raft.pre_vote(vote).await.map_or(Answer::Failed, Answer::Vote),
+        Request::PreVote(vote) => raft
+            .pre_vote(vote)
+            .await
+            .map_or(Answer::Failed, Answer::Vote),
         Request::Snapshot(piece) => take_piece(raft, incoming, from, piece).await,
         Request::TransferLeader(transfer) => transfer_leader(raft, transfer).await,
     }
@@ -96,7 +115,10 @@ async fn take_piece(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece
 
 async fn install(raft: &Raft, vote: Vote, growing: SnapshotWriter) -> io::Result<Vote> {
     let snapshot = growing.finish()?.into_snapshot()?;
-    let answer = raft.install_full_snapshot(vote, snapshot).await.map_err(io::Error::other)?;
+    let answer = raft
+        .install_full_snapshot(vote, snapshot)
+        .await
+        .map_err(io::Error::other)?;
     Ok(answer.vote)
 }
 
@@ -123,14 +145,35 @@ mod tests {
             bytes: bytes.into(),
             is_last,
         };
-        let first = incoming.take(NodeId(1), &piece(1, b"the first", true)).expect("written").expect("whole");
-        assert!(incoming.take(NodeId(2), &piece(1, b"the sec", false)).expect("written").is_none());
+        let first = incoming
+            .take(NodeId(1), &piece(1, b"the first", true))
+            .expect("written")
+            .expect("whole");
+        assert!(
+            incoming
+                .take(NodeId(2), &piece(1, b"the sec", false))
+                .expect("written")
+                .is_none()
+        );
         let first = first.bytes.finish().expect("on the disk");
         assert_eq!(first.read_at(0, 100).expect("reads"), "the first");
         // Who sends again begins again.
-        let second =
-            incoming.take(NodeId(2), &piece(2, b"the second", true)).expect("written").expect("whole");
-        assert_eq!(second.bytes.finish().expect("on the disk").read_at(0, 100).expect("reads"), "the second");
-        assert_eq!(std::fs::read_dir(folder.path()).expect("a folder").count(), 2);
+        let second = incoming
+            .take(NodeId(2), &piece(2, b"the second", true))
+            .expect("written")
+            .expect("whole");
+        assert_eq!(
+            second
+                .bytes
+                .finish()
+                .expect("on the disk")
+                .read_at(0, 100)
+                .expect("reads"),
+            "the second"
+        );
+        assert_eq!(
+            std::fs::read_dir(folder.path()).expect("a folder").count(),
+            2
+        );
     }
 }

@@ -70,17 +70,31 @@ impl SnapshotStore {
             SnapshotStore::Memory(_) => Ok(SnapshotWriter::Memory(Vec::new())),
             SnapshotStore::Folder(folder) => {
                 let path = folder.join(name);
-                let file = File::options().read(true).write(true).create(true).truncate(true).open(&path);
-                Ok(SnapshotWriter::File(BufWriter::new(named(&path, file)?), path))
+                let file = File::options()
+                    .read(true)
+                    .write(true)
+                    .create(true)
+                    .truncate(true)
+                    .open(&path);
+                Ok(SnapshotWriter::File(
+                    BufWriter::new(named(&path, file)?),
+                    path,
+                ))
             }
         }
     }
 
     /// Removes what snapshots left that did not come to their end. For a start.
     pub fn tidy(&self) -> io::Result<()> {
-        let SnapshotStore::Folder(folder) = self else { return Ok(()) };
+        let SnapshotStore::Folder(folder) = self else {
+            return Ok(());
+        };
         for file in named(folder, fs::read_dir(folder))?.flatten() {
-            if file.file_name().to_str().is_some_and(|name| name.starts_with("snapshot.")) {
+            if file
+                .file_name()
+                .to_str()
+                .is_some_and(|name| name.starts_with("snapshot."))
+            {
                 named(&file.path(), fs::remove_file(file.path()))?;
             }
         }
@@ -113,10 +127,15 @@ impl SnapshotStore {
             return body.discard();
         }
         match (self, body) {
-            (SnapshotStore::Memory(kept), Body::Memory(bytes)) => *kept.lock() = Some(bytes.clone()),
+            (SnapshotStore::Memory(kept), Body::Memory(bytes)) => {
+                *kept.lock() = Some(bytes.clone())
+            }
             (SnapshotStore::Folder(folder), Body::File(_, path)) => {
                 named(path, fs::rename(path, folder.join("snapshot")))?;
-                named(folder, File::open(folder).and_then(|folder| folder.sync_all()))?;
+                named(
+                    folder,
+                    File::open(folder).and_then(|folder| folder.sync_all()),
+                )?;
             }
             _ => return Err(io::Error::other("a snapshot of another kind of disk")),
         }
@@ -167,7 +186,9 @@ impl Body {
     pub fn read_at(&self, offset: u64, most: usize) -> io::Result<Bytes> {
         match self {
             Body::Memory(bytes) => {
-                let from = usize::try_from(offset).unwrap_or(usize::MAX).min(bytes.len());
+                let from = usize::try_from(offset)
+                    .unwrap_or(usize::MAX)
+                    .min(bytes.len());
                 Ok(bytes.slice(from..bytes.len().min(from.saturating_add(most))))
             }
             Body::File(file, path) => {
@@ -194,8 +215,13 @@ impl Body {
 
     /// What Raft says of it, and a reader that stands where the table begins.
     pub fn open(&self) -> io::Result<(SnapshotMeta, Box<dyn Read + Send>)> {
-        let mut reader: Box<dyn Read + Send> =
-            Box::new(BufReader::with_capacity(128 * 1024, FromHere { body: self.clone(), at: 0 }));
+        let mut reader: Box<dyn Read + Send> = Box::new(BufReader::with_capacity(
+            128 * 1024,
+            FromHere {
+                body: self.clone(),
+                at: 0,
+            },
+        ));
         let meta = read_head(&mut reader).map_err(|error| match self {
             Body::Memory(_) => error,
             Body::File(_, path) => at(path, error),
@@ -205,7 +231,10 @@ impl Body {
 
     pub fn into_snapshot(self) -> io::Result<Snapshot> {
         let (meta, _) = self.open()?;
-        Ok(Snapshot { meta, snapshot: self })
+        Ok(Snapshot {
+            meta,
+            snapshot: self,
+        })
     }
 
     pub fn path(&self) -> Option<&Path> {
@@ -230,7 +259,11 @@ impl Read for FromHere {
     }
 }
 
-pub fn write_snapshot(to: &mut SnapshotWriter, meta: &SnapshotMeta, table: &Frozen) -> io::Result<()> {
+pub fn write_snapshot(
+    to: &mut SnapshotWriter,
+    meta: &SnapshotMeta,
+    table: &Frozen,
+) -> io::Result<()> {
     let mut head = Vec::new();
     put_option(&mut head, meta.last_log_id, put_log_id);
     put_stored_membership(&mut head, &meta.last_membership);
@@ -265,7 +298,10 @@ fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
     }
     let mut head = Reader::new(head.into());
     let last_log_id = head.option(read_log_id)?;
-    Ok(SnapshotMeta { last_log_id, last_membership: read_stored_membership(&mut head)? })
+    Ok(SnapshotMeta {
+        last_log_id,
+        last_membership: read_stored_membership(&mut head)?,
+    })
 }
 
 /// An error of the disk that names the file.
@@ -286,17 +322,44 @@ mod tests {
     use crate::{Command, NodeId, Presence, SessionId, SessionTable};
 
     fn table() -> SessionTable {
-        let (table, jid) = (SessionTable::default(), |text| xmpp_core::Jid::parse(text).unwrap());
-        let session = |node, number| SessionId { node: NodeId(node), number };
-        let (balcony, phone) = (jid("juliet@example.com/balcony"), jid("juliet@example.com/phone"));
+        let (table, jid) = (SessionTable::default(), |text| {
+            xmpp_core::Jid::parse(text).unwrap()
+        });
+        let session = |node, number| SessionId {
+            node: NodeId(node),
+            number,
+        };
+        let (balcony, phone) = (
+            jid("juliet@example.com/balcony"),
+            jid("juliet@example.com/phone"),
+        );
         for command in [
-            Command::NodeUp { node: NodeId(1), start: 300 },
-            Command::NodeUp { node: NodeId(2), start: 7 },
-            Command::NodeUp { node: NodeId(3), start: 8 },
+            Command::NodeUp {
+                node: NodeId(1),
+                start: 300,
+            },
+            Command::NodeUp {
+                node: NodeId(2),
+                start: 7,
+            },
+            Command::NodeUp {
+                node: NodeId(3),
+                start: 8,
+            },
             Command::Remove { node: NodeId(3) },
-            Command::Open { jid: balcony, session: session(1, 70_000) },
-            Command::Open { jid: phone.clone(), session: session(2, 5) },
-            Command::Presence { jid: phone, session: session(2, 5), presence: Presence::Willing },
+            Command::Open {
+                jid: balcony,
+                session: session(1, 70_000),
+            },
+            Command::Open {
+                jid: phone.clone(),
+                session: session(2, 5),
+            },
+            Command::Presence {
+                jid: phone,
+                session: session(2, 5),
+                presence: Presence::Willing,
+            },
         ] {
             table.apply(command);
         }
@@ -313,15 +376,23 @@ mod tests {
             \x00\x00\x00.7R\xfa/\x01\x12juliet@example.com\x02\
             \x07balcony\x01\xf0\xa2\x04\x00\x00\x05phone\x02\x05\x02\xb2\x02\
             \x00\x00\x00\x00\x00\x00\x00\x00";
-        let peer = NodeAddress { name: "meerkat@a".into(), address: "a:4369".into() };
-        let membership = Membership::new(vec![BTreeSet::from([1])], BTreeMap::from([(1, peer)])).unwrap();
+        let peer = NodeAddress {
+            name: "meerkat@a".into(),
+            address: "a:4369".into(),
+        };
+        let membership =
+            Membership::new(vec![BTreeSet::from([1])], BTreeMap::from([(1, peer)])).unwrap();
         let last_log_id = read_log_id(&mut Reader::new(Bytes::from_static(b"\x02\x01\x09"))).ok();
-        let meta =
-            SnapshotMeta { last_log_id, last_membership: StoredMembership::new(last_log_id, membership) };
+        let meta = SnapshotMeta {
+            last_log_id,
+            last_membership: StoredMembership::new(last_log_id, membership),
+        };
         let written = |table: &SessionTable| {
             let mut out = SnapshotWriter::Memory(Vec::new());
             write_snapshot(&mut out, &meta, &table.freeze()).unwrap();
-            let SnapshotWriter::Memory(bytes) = out else { panic!("in memory") };
+            let SnapshotWriter::Memory(bytes) = out else {
+                panic!("in memory")
+            };
             bytes.escape_ascii().to_string()
         };
         assert_eq!(written(&table()), stored.escape_ascii().to_string());
@@ -336,7 +407,14 @@ mod tests {
     #[test]
     fn a_snapshot_of_a_version_to_come_is_refused_in_words() {
         let stored = [&b"MKRS"[..], &[READS + 1], &[0; 8]].concat();
-        let error = Body::Memory(stored.into()).open().err().map(|error| error.to_string()).unwrap();
-        assert!(error.contains("start the newer release here again"), "{error}");
+        let error = Body::Memory(stored.into())
+            .open()
+            .err()
+            .map(|error| error.to_string())
+            .unwrap();
+        assert!(
+            error.contains("start the newer release here again"),
+            "{error}"
+        );
     }
 }

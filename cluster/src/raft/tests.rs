@@ -11,7 +11,9 @@ use tempfile::TempDir;
 use super::log_memory::MemoryLog;
 use super::machine::Machine;
 use super::snapshots::{SnapshotStore, write_snapshot};
-use super::{Applied, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote};
+use super::{
+    Applied, Entry, LogId, NodeAddress, Proposal, RedbLog, Runtime, SnapshotMeta, Types, Vote,
+};
 use crate::{Batch, BatchReply, NodeId, SessionTable};
 
 struct Nobody;
@@ -31,7 +33,11 @@ struct InMemory;
 
 impl StoreBuilder<Types, MemoryLog, Machine, ()> for InMemory {
     async fn build(&self) -> Result<((), MemoryLog, Machine), StorageError<Types>> {
-        Ok(((), MemoryLog::default(), machine(SnapshotStore::Memory(Arc::default()))))
+        Ok((
+            (),
+            MemoryLog::default(),
+            machine(SnapshotStore::Memory(Arc::default())),
+        ))
     }
 }
 
@@ -47,7 +53,10 @@ impl StoreBuilder<Types, RedbLog, Machine, TempDir> for OnDisk {
 }
 
 fn run<T>(play: impl Future<Output = T>) -> T {
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build();
     runtime.unwrap().block_on(Runtime::scope(1, play))
 }
 
@@ -63,19 +72,26 @@ fn the_log_on_a_disk_passes_the_suite() {
 
 fn log_id(index: u64) -> LogId {
     let mut bytes = Vec::new();
-    [1, 1, index].iter().for_each(|n| crate::wire::put_number(&mut bytes, *n));
+    [1, 1, index]
+        .iter()
+        .for_each(|n| crate::wire::put_number(&mut bytes, *n));
     super::codec::read_log_id(&mut crate::wire::Reader::new(bytes.into())).unwrap()
 }
 
 fn entry(index: u64, bytes: usize) -> Entry {
     let payload = openraft::EntryPayload::Normal(Proposal(vec![index as u8; bytes].into()));
-    Entry { log_id: log_id(index), payload }
+    Entry {
+        log_id: log_id(index),
+        payload,
+    }
 }
 
 async fn append(log: &mut RedbLog, entries: Vec<Entry>) {
     use openraft::type_config::TypeConfigExt;
     let (flushed, is_flushed) = Types::oneshot();
-    log.append(entries, openraft::storage::IOFlushed::signal(flushed)).await.unwrap();
+    log.append(entries, openraft::storage::IOFlushed::signal(flushed))
+        .await
+        .unwrap();
     is_flushed.await.unwrap().unwrap();
 }
 
@@ -98,9 +114,15 @@ fn what_was_flushed_is_there_after_a_restart() {
         assert_eq!(log.read_vote().await.unwrap(), Some(Vote::new(7, 2)));
         assert_eq!(log.read_committed().await.unwrap(), Some(log_id(90)));
         let state = log.get_log_state().await.unwrap();
-        assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(log_id(49)), Some(log_id(95))));
+        assert_eq!(
+            (state.last_purged_log_id, state.last_log_id),
+            (Some(log_id(49)), Some(log_id(95)))
+        );
         let entries = log.try_get_log_entries(..).await.unwrap();
-        assert_eq!(entries.iter().map(|e| e.log_id.index).collect::<Vec<_>>(), (50..=95).collect::<Vec<_>>());
+        assert_eq!(
+            entries.iter().map(|e| e.log_id.index).collect::<Vec<_>>(),
+            (50..=95).collect::<Vec<_>>()
+        );
     });
 }
 
@@ -120,7 +142,10 @@ fn what_is_certain_by_others_disks_is_not_marked_before_it_is_on_this_one() {
     run(async {
         let mut log = RedbLog::open(&path).unwrap();
         assert_eq!(log.read_committed().await.unwrap(), Some(log_id(1)));
-        assert_eq!(log.get_log_state().await.unwrap().last_log_id, Some(log_id(3)));
+        assert_eq!(
+            log.get_log_state().await.unwrap().last_log_id,
+            Some(log_id(3))
+        );
     });
 }
 
@@ -133,11 +158,18 @@ fn more_than_fits_in_memory_is_read_from_the_disk_in_parts() {
             append(&mut log, vec![entry(index, 500 * 1024)]).await;
         }
         let all = log.try_get_log_entries(..).await.unwrap();
-        assert_eq!(all.iter().map(|e| e.log_id.index).collect::<Vec<_>>(), (0..60).collect::<Vec<_>>());
+        assert_eq!(
+            all.iter().map(|e| e.log_id.index).collect::<Vec<_>>(),
+            (0..60).collect::<Vec<_>>()
+        );
         let mut next = 0;
         while next < 60 {
             let part = log.limited_get_log_entries(next, 60).await.unwrap();
-            assert!((1..=5).contains(&part.len()), "{} entries of half a MiB from {next}", part.len());
+            assert!(
+                (1..=5).contains(&part.len()),
+                "{} entries of half a MiB from {next}",
+                part.len()
+            );
             for entry in part {
                 assert_eq!(entry.log_id.index, next);
                 next += 1;
@@ -151,7 +183,10 @@ fn a_damaged_file_is_named() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("raft.redb");
     std::fs::write(&path, b"this is not a database, whatever its name says").unwrap();
-    let error = RedbLog::open(&path).err().map(|error| error.to_string()).unwrap();
+    let error = RedbLog::open(&path)
+        .err()
+        .map(|error| error.to_string())
+        .unwrap();
     assert!(error.contains("raft.redb"), "{error}");
 
     let snapshot = folder.path().join("snapshot");
@@ -166,10 +201,16 @@ fn a_damaged_file_is_named() {
 #[test]
 fn a_snapshot_that_was_built_meanwhile_does_not_take_the_place_of_a_newer_one() {
     let folder = TempDir::new().unwrap();
-    for place in [SnapshotStore::Memory(Arc::default()), SnapshotStore::Folder(folder.path().to_owned())] {
+    for place in [
+        SnapshotStore::Memory(Arc::default()),
+        SnapshotStore::Folder(folder.path().to_owned()),
+    ] {
         run(async {
             let snapshot = |index| {
-                let meta = SnapshotMeta { last_log_id: Some(log_id(index)), ..SnapshotMeta::default() };
+                let meta = SnapshotMeta {
+                    last_log_id: Some(log_id(index)),
+                    ..SnapshotMeta::default()
+                };
                 let mut growing = place.begin("snapshot.test").unwrap();
                 write_snapshot(&mut growing, &meta, &SessionTable::default().freeze()).unwrap();
                 (meta, growing.finish().unwrap())

@@ -62,7 +62,10 @@ impl<T> Shared<T> {
 
     fn subscribe(self: &Arc<Self>, seen: u64) -> Receiver<T> {
         self.receivers.fetch_add(1, Ordering::Relaxed);
-        Receiver { shared: self.clone(), seen }
+        Receiver {
+            shared: self.clone(),
+            seen,
+        }
     }
 }
 

@@ -22,8 +22,8 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Jid};
 
 use crate::{
-    AccountSessions, Batch, Command, Entry, NodeId, Opened, Presence, Reply, SessionId, Since, WillingChange,
-    is_claim,
+    AccountSessions, Batch, Command, Entry, NodeId, Opened, Presence, Reply, SessionId, Since,
+    WillingChange, is_claim,
 };
 pub use nodes::NodeRecord;
 use nodes::Nodes;
@@ -106,7 +106,10 @@ impl SessionTable {
     pub fn find(&self, account: &BareJid) -> AccountSessions {
         let hash = self.hash(account.as_str());
         let shard = self.shards[shard_of(hash)].accounts.read();
-        shard.find(hash, is(account.as_str())).unwrap_or(&self.nobody).clone()
+        shard
+            .find(hash, is(account.as_str()))
+            .unwrap_or(&self.nobody)
+            .clone()
     }
 
     /// As `find`. When nobody is willing, the account is watched for a minute from now on: no session
@@ -115,7 +118,10 @@ impl SessionTable {
         let hash = self.hash(account.as_str());
         let shard = &self.shards[shard_of(hash)];
         let accounts = shard.accounts.read();
-        let found = accounts.find(hash, is(account.as_str())).unwrap_or(&self.nobody).clone();
+        let found = accounts
+            .find(hash, is(account.as_str()))
+            .unwrap_or(&self.nobody)
+            .clone();
         if first_willing(&found).is_none() {
             shard.watch(hash);
         }
@@ -167,15 +173,27 @@ impl SessionTable {
         }
         self.hear_version(&mut order, batch);
         let commands = batch.commands.iter().cloned();
-        BatchReply::Applied(commands.map(|command| self.apply_one(&mut order, command)).collect())
+        BatchReply::Applied(
+            commands
+                .map(|command| self.apply_one(&mut order, command))
+                .collect(),
+        )
     }
 
     fn apply_one(&self, order: &mut Order, command: Command) -> Reply {
         order.applied += 1;
         match command {
             Command::Open { jid, session } => self.open(order, jid, session),
-            Command::Reopen { jid, session, presence } => self.reopen(order, jid, session, presence),
-            Command::Presence { jid, session, presence } => self.set_presence(order, &jid, session, presence),
+            Command::Reopen {
+                jid,
+                session,
+                presence,
+            } => self.reopen(order, jid, session, presence),
+            Command::Presence {
+                jid,
+                session,
+                presence,
+            } => self.set_presence(order, &jid, session, presence),
             Command::Close { jid, session } => self.close(order, &jid, session),
             Command::Move { jid, session, from } => self.move_session(order, &jid, session, from),
             Command::NodeUp { node, start } => self.node_up(order, node, start),
@@ -193,7 +211,9 @@ impl SessionTable {
         let mut entries = entries_of(&shard, hash, jid.bare_str());
         let mut replaced = None;
         match entries.iter().position(|e| e.jid == jid) {
-            Some(at) if entries[at].session == session => return Reply::Opened(Opened { replaced }),
+            Some(at) if entries[at].session == session => {
+                return Reply::Opened(Opened { replaced });
+            }
             Some(at) => {
                 let old = entries.remove(at).session;
                 self.uncount(order, old, hash, is_claim(&jid));
@@ -241,13 +261,21 @@ impl SessionTable {
     }
 
     /// Nobody sees a moment without the session, nor another presence, nor another order.
-    fn move_session(&self, order: &mut Order, jid: &Jid, session: SessionId, from: SessionId) -> Reply {
+    fn move_session(
+        &self,
+        order: &mut Order,
+        jid: &Jid,
+        session: SessionId,
+        from: SessionId,
+    ) -> Reply {
         if !order.nodes.is_up(session.node) {
             return Reply::Unknown;
         }
         let (hash, mut shard) = self.write(jid.bare_str());
         let mut entries = entries_of(&shard, hash, jid.bare_str());
-        let Some(entry) = entries.iter_mut().find(|e| e.jid == *jid) else { return Reply::Unknown };
+        let Some(entry) = entries.iter_mut().find(|e| e.jid == *jid) else {
+            return Reply::Unknown;
+        };
         match entry.session {
             there if there == session => return Reply::Moved,
             there if there != from => return Reply::Unknown,
@@ -259,10 +287,18 @@ impl SessionTable {
         Reply::Moved
     }
 
-    fn set_presence(&self, order: &mut Order, jid: &Jid, session: SessionId, presence: Presence) -> Reply {
+    fn set_presence(
+        &self,
+        order: &mut Order,
+        jid: &Jid,
+        session: SessionId,
+        presence: Presence,
+    ) -> Reply {
         let (hash, mut shard) = self.write(jid.bare_str());
         let mut entries = entries_of(&shard, hash, jid.bare_str());
-        let Some(at) = entries.iter().position(|e| e.session == session) else { return Reply::Unknown };
+        let Some(at) = entries.iter().position(|e| e.session == session) else {
+            return Reply::Unknown;
+        };
         let was_willing = entries[at].presence == Presence::Willing;
         let was_first = first_willing(&entries) == Some(session);
         let becomes_willing = presence == Presence::Willing && !was_willing;
@@ -284,7 +320,9 @@ impl SessionTable {
     fn close(&self, order: &mut Order, jid: &Jid, session: SessionId) -> Reply {
         let (hash, mut shard) = self.write(jid.bare_str());
         let mut entries = entries_of(&shard, hash, jid.bare_str());
-        let Some(at) = entries.iter().position(|e| e.session == session) else { return Reply::Unknown };
+        let Some(at) = entries.iter().position(|e| e.session == session) else {
+            return Reply::Unknown;
+        };
         let was_first = first_willing(&entries) == Some(session);
         entries.remove(at);
         self.uncount(order, session, hash, is_claim(jid));
@@ -292,7 +330,9 @@ impl SessionTable {
         if let Some(next) = next_willing
             && self.shards[shard_of(hash)].check_watch(hash)
         {
-            order.appeared.extend(entries.iter().find(|e| e.session == next).cloned());
+            order
+                .appeared
+                .extend(entries.iter().find(|e| e.session == next).cloned());
         }
         self.put(&mut shard, hash, jid.bare_str(), entries);
         Reply::Closed { next_willing }
@@ -344,7 +384,8 @@ impl Shard {
             return false;
         }
         let (mut watched, now) = (self.watched.lock(), Instant::now());
-        self.is_watching.store(!watched.expire(now).is_idle(), Ordering::Relaxed);
+        self.is_watching
+            .store(!watched.expire(now).is_idle(), Ordering::Relaxed);
         watched.is_watched(hash)
     }
 }
@@ -368,7 +409,10 @@ fn is<'a>(account: &'a str) -> impl Fn(&AccountSessions) -> bool + 'a {
 }
 
 fn entries_of(shard: &Accounts, hash: u64, account: &str) -> Vec<Entry> {
-    shard.find(hash, is(account)).map(|sessions| sessions.to_vec()).unwrap_or_default()
+    shard
+        .find(hash, is(account))
+        .map(|sessions| sessions.to_vec())
+        .unwrap_or_default()
 }
 
 /// The session that is given what waits: the table's order decides (in whatever order sessions are listed).

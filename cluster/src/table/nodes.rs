@@ -44,7 +44,10 @@ impl Nodes {
 
     /// Only of a node that is up.
     pub fn seen_mut(&mut self, node: NodeId) -> Option<&mut NodeRecord> {
-        self.known.get_mut(&node).map(|n| &mut n.seen).filter(|seen| seen.is_up)
+        self.known
+            .get_mut(&node)
+            .map(|n| &mut n.seen)
+            .filter(|seen| seen.is_up)
     }
 
     pub fn all(&self) -> impl Iterator<Item = (NodeId, NodeRecord)> + '_ {
@@ -62,13 +65,21 @@ impl Nodes {
     }
 
     pub fn learn(&mut self, node: NodeId, seen: NodeRecord) {
-        self.known.insert(node, Node { seen, accounts: HashTable::new(), claims: 0 });
+        self.known.insert(
+            node,
+            Node {
+                seen,
+                accounts: HashTable::new(),
+                claims: 0,
+            },
+        );
     }
 
     pub fn add(&mut self, node: NodeId, hash: u64, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node) {
             node.claims += usize::from(is_claim);
-            node.accounts.insert_unique(hash, hash as u32, |hash| widened(*hash));
+            node.accounts
+                .insert_unique(hash, hash as u32, |hash| widened(*hash));
         }
     }
 
@@ -100,26 +111,42 @@ impl SessionTable {
 
     /// To be called with every change of them.
     pub(super) fn note_up(&self, order: &Order) {
-        let up: Vec<NodeId> = order.nodes.all().filter(|(_, seen)| seen.is_up).map(|(id, _)| id).collect();
+        let up: Vec<NodeId> = order
+            .nodes
+            .all()
+            .filter(|(_, seen)| seen.is_up)
+            .map(|(id, _)| id)
+            .collect();
         *self.up.write() = up.into();
     }
 
     pub fn count_of(&self, node: NodeId) -> usize {
-        self.order.lock().nodes.known.get(&node).map_or(0, |n| n.accounts.len() - n.claims)
+        self.order
+            .lock()
+            .nodes
+            .known
+            .get(&node)
+            .map_or(0, |n| n.accounts.len() - n.claims)
     }
 
     /// Every session of a node.
     pub fn sessions_of(&self, node: NodeId) -> Vec<Entry> {
         let order = self.order.lock();
-        let Some(known) = order.nodes.known.get(&node) else { return Vec::new() };
+        let Some(known) = order.nodes.known.get(&node) else {
+            return Vec::new();
+        };
         let mut hashes: Vec<u64> = known.accounts.iter().map(|hash| widened(*hash)).collect();
         hashes.sort_unstable();
         hashes.dedup();
         let mut entries = Vec::with_capacity(known.accounts.len());
         for hash in hashes {
             let shard = self.shards[shard_of(hash)].accounts.read();
-            let same_hash = shard.iter_hash(hash).filter(|s| self.hash(account_of(s)) == hash);
-            entries.extend(same_hash.flat_map(|s| s.iter().filter(|e| e.session.node == node).cloned()));
+            let same_hash = shard
+                .iter_hash(hash)
+                .filter(|s| self.hash(account_of(s)) == hash);
+            entries.extend(
+                same_hash.flat_map(|s| s.iter().filter(|e| e.session.node == node).cloned()),
+            );
         }
         entries
     }
@@ -129,7 +156,10 @@ impl SessionTable {
             let seen = known.seen;
             match () {
                 _ if seen.start == start && seen.is_up => {
-                    return Reply::NodeUp { boot: seen.boot, gone: Vec::new() };
+                    return Reply::NodeUp {
+                        boot: seen.boot,
+                        gone: Vec::new(),
+                    };
                 }
                 _ if seen.start >= start || seen.is_removed => return Reply::Unknown,
                 _ => {}
@@ -140,14 +170,25 @@ impl SessionTable {
         order.applied = order.applied.max(start);
         let boot = Boot(order.applied);
         // Another server may have been started in the place of the last one: it says itself what it reads.
-        let seen = NodeRecord { start, boot, batch: 0, is_up: true, is_removed: false, reads: None };
+        let seen = NodeRecord {
+            start,
+            boot,
+            batch: 0,
+            is_up: true,
+            is_removed: false,
+            reads: None,
+        };
         order.nodes.learn(node, seen);
         self.note_up(order);
         Reply::NodeUp { boot, gone }
     }
 
     pub(super) fn node_down(&self, order: &mut Order, node: NodeId, boot: Boot) -> Reply {
-        if order.nodes.seen_mut(node).is_none_or(|seen| seen.boot != boot) {
+        if order
+            .nodes
+            .seen_mut(node)
+            .is_none_or(|seen| seen.boot != boot)
+        {
             return Reply::Unknown;
         }
         let gone = self.take_sessions(order, node);
@@ -161,9 +202,20 @@ impl SessionTable {
     pub(super) fn remove_node(&self, order: &mut Order, node: NodeId) -> Reply {
         let gone = self.take_sessions(order, node);
         let seen = order.nodes.known.get(&node).map(|known| known.seen);
-        let never_seen =
-            NodeRecord { start: 0, boot: Boot(0), batch: 0, is_up: false, is_removed: true, reads: None };
-        let seen = NodeRecord { is_up: false, is_removed: true, reads: None, ..seen.unwrap_or(never_seen) };
+        let never_seen = NodeRecord {
+            start: 0,
+            boot: Boot(0),
+            batch: 0,
+            is_up: false,
+            is_removed: true,
+            reads: None,
+        };
+        let seen = NodeRecord {
+            is_up: false,
+            is_removed: true,
+            reads: None,
+            ..seen.unwrap_or(never_seen)
+        };
         order.nodes.learn(node, seen);
         self.note_up(order);
         Reply::NodeDown { gone }
@@ -171,9 +223,14 @@ impl SessionTable {
 
     /// Takes a node's sessions out, account by account, and says who went.
     fn take_sessions(&self, order: &mut Order, node: NodeId) -> Vec<LostSession> {
-        let Some(known) = order.nodes.known.get_mut(&node) else { return Vec::new() };
+        let Some(known) = order.nodes.known.get_mut(&node) else {
+            return Vec::new();
+        };
         known.claims = 0;
-        let mut hashes: Vec<u64> = std::mem::take(&mut known.accounts).into_iter().map(widened).collect();
+        let mut hashes: Vec<u64> = std::mem::take(&mut known.accounts)
+            .into_iter()
+            .map(widened)
+            .collect();
         // An account with several sessions here is met once.
         hashes.sort_unstable();
         hashes.dedup();
@@ -189,9 +246,13 @@ impl SessionTable {
                 let next = first_willing(&stay);
                 let of = |entry: Entry| {
                     let next_willing = next.filter(|_| first == Some(entry.session));
-                    LostSession { entry, next_willing }
+                    LostSession {
+                        entry,
+                        next_willing,
+                    }
                 };
-                self.sessions.fetch_sub(went.len(), std::sync::atomic::Ordering::Relaxed);
+                self.sessions
+                    .fetch_sub(went.len(), std::sync::atomic::Ordering::Relaxed);
                 self.put(&mut shard, hash, account_of(&found), stay);
                 gone.extend(went.into_iter().map(of));
             }

@@ -17,7 +17,9 @@ use bytes::Bytes;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
-use super::{Accounts, NodeRecord, Nodes, SHARDS, SessionTable, Shard, account_of, first_willing, shard_of};
+use super::{
+    Accounts, NodeRecord, Nodes, SHARDS, SessionTable, Shard, account_of, first_willing, shard_of,
+};
 use crate::command::{presence_byte, read_presence};
 use crate::wire::{FIRST, Malformed, Reader, TooNew, put_bytes, put_number, put_text};
 use crate::{AccountSessions, Boot, Entry, NodeId, Presence, SessionId, Since};
@@ -54,7 +56,12 @@ impl SessionTable {
             accounts.extend(shard.accounts.read().iter().cloned());
         }
         let (version, nodes) = (self.version(), order.nodes.all().collect());
-        Frozen { version, applied: order.applied, nodes, accounts }
+        Frozen {
+            version,
+            applied: order.applied,
+            nodes,
+            accounts,
+        }
     }
 
     /// Replaces everything by what a snapshot holds, or leaves everything as it was. A reader sees an
@@ -82,9 +89,12 @@ impl SessionTable {
             for _ in 0..reader.count()? {
                 let entries = read_account(&mut reader)?;
                 let hash = self.hash(entries.first().ok_or(Malformed)?.jid.bare_str());
-                entries.iter().for_each(|e| nodes.add(e.session.node, hash, crate::is_claim(&e.jid)));
+                entries
+                    .iter()
+                    .for_each(|e| nodes.add(e.session.node, hash, crate::is_claim(&e.jid)));
                 sessions += entries.len();
-                shards[shard_of(hash)].insert_unique(hash, entries.into(), |s| self.hash(account_of(s)));
+                shards[shard_of(hash)]
+                    .insert_unique(hash, entries.into(), |s| self.hash(account_of(s)));
             }
             reader.end()?;
         }
@@ -123,7 +133,10 @@ impl Shard {
             true => accounts.iter().for_each(note),
             // The map compares a few bits of a hash.
             false => watched.accounts().for_each(|hash| {
-                accounts.iter_hash(hash).filter(|sessions| hash_of(sessions) == hash).for_each(&mut note);
+                accounts
+                    .iter_hash(hash)
+                    .filter(|sessions| hash_of(sessions) == hash)
+                    .for_each(&mut note);
             }),
         }
     }
@@ -144,7 +157,9 @@ impl Frozen {
         let of_account = |sessions: &AccountSessions| -> Vec<(Entry, bool)> {
             let first = first_willing(sessions);
             let theirs = sessions.iter().filter(|e| e.session.node == node);
-            theirs.map(|e| (e.clone(), first == Some(e.session))).collect()
+            theirs
+                .map(|e| (e.clone(), first == Some(e.session)))
+                .collect()
         };
         self.accounts.iter().flat_map(of_account).collect()
     }
@@ -180,8 +195,11 @@ impl Frozen {
 
     /// Nothing where all read the cluster's version and no later one.
     fn put_versions(&self, head: &mut Vec<u8>) {
-        let ahead: Vec<(NodeId, u8)> =
-            self.nodes.iter().filter_map(|(id, seen)| Some((*id, seen.reads?))).collect();
+        let ahead: Vec<(NodeId, u8)> = self
+            .nodes
+            .iter()
+            .filter_map(|(id, seen)| Some((*id, seen.reads?)))
+            .collect();
         if !ahead.is_empty() {
             put_number(head, ahead.len() as u64);
             for (id, reads) in ahead {
@@ -232,7 +250,17 @@ fn read_head(reader: &mut Reader) -> Result<(u64, Nodes), Malformed> {
             state @ 0..=2 => (state == 1, state == 2),
             _ => return Err(Malformed),
         };
-        nodes.learn(id, NodeRecord { start, boot, batch, is_up, is_removed, reads: None });
+        nodes.learn(
+            id,
+            NodeRecord {
+                start,
+                boot,
+                batch,
+                is_up,
+                is_removed,
+                reads: None,
+            },
+        );
     }
     Ok((applied, nodes))
 }
@@ -272,9 +300,17 @@ fn read_account(reader: &mut Reader) -> Result<Vec<Entry>, Malformed> {
             text.push_str(std::str::from_utf8(&resource).map_err(|_| Malformed)?);
         }
         let jid = Jid::parse_stored(&text).map_err(|_| Malformed)?;
-        let session = SessionId { node: NodeId(reader.small()?), number: reader.number()? };
+        let session = SessionId {
+            node: NodeId(reader.small()?),
+            number: reader.number()?,
+        };
         let presence = read_presence(reader)?;
-        entries.push(Entry { jid, session, presence, willing_since: Since::new(reader.number()?) });
+        entries.push(Entry {
+            jid,
+            session,
+            presence,
+            willing_since: Since::new(reader.number()?),
+        });
     }
     Ok(entries)
 }

@@ -2,7 +2,10 @@ use super::*;
 use crate::{Boot, LostSession, NodeId};
 
 fn id(number: u64) -> SessionId {
-    SessionId { node: NodeId(1), number }
+    SessionId {
+        node: NodeId(1),
+        number,
+    }
 }
 
 fn jid(text: &str) -> Jid {
@@ -12,32 +15,66 @@ fn jid(text: &str) -> Jid {
 /// A table with node 1 up, whose boot is 1.
 fn table() -> SessionTable {
     let table = SessionTable::default();
-    assert_eq!(up(&table, 1, 1), Reply::NodeUp { boot: Boot(1), gone: vec![] });
+    assert_eq!(
+        up(&table, 1, 1),
+        Reply::NodeUp {
+            boot: Boot(1),
+            gone: vec![]
+        }
+    );
     table
 }
 
 fn up(table: &SessionTable, node: u32, start: u64) -> Reply {
-    table.apply(Command::NodeUp { node: NodeId(node), start })
+    table.apply(Command::NodeUp {
+        node: NodeId(node),
+        start,
+    })
 }
 
 fn open(table: &SessionTable, text: &str, number: u64) -> Reply {
-    table.apply(Command::Open { jid: jid(text), session: id(number) })
+    table.apply(Command::Open {
+        jid: jid(text),
+        session: id(number),
+    })
 }
 
 fn presence(table: &SessionTable, text: &str, number: u64, presence: Presence) -> Reply {
-    table.apply(Command::Presence { jid: jid(text), session: id(number), presence })
+    table.apply(Command::Presence {
+        jid: jid(text),
+        session: id(number),
+        presence,
+    })
 }
 
 #[test]
 fn one_full_address_has_one_session() {
     let table = table();
-    assert_eq!(open(&table, "r@m/a", 1), Reply::Opened(Opened { replaced: None }));
-    assert_eq!(open(&table, "r@m/a", 1), Reply::Opened(Opened { replaced: None }), "idempotent");
-    assert_eq!(open(&table, "r@m/a", 2), Reply::Opened(Opened { replaced: Some(id(1)) }));
+    assert_eq!(
+        open(&table, "r@m/a", 1),
+        Reply::Opened(Opened { replaced: None })
+    );
+    assert_eq!(
+        open(&table, "r@m/a", 1),
+        Reply::Opened(Opened { replaced: None }),
+        "idempotent"
+    );
+    assert_eq!(
+        open(&table, "r@m/a", 2),
+        Reply::Opened(Opened {
+            replaced: Some(id(1))
+        })
+    );
     assert_eq!(table.find(&jid("r@m").bare()).len(), 1);
     assert_eq!(table.len(), 1);
     // The end of the replaced session does not take its successor with it.
-    assert_eq!(table.apply(Command::Close { jid: jid("r@m/a"), session: id(1) }), Reply::Unknown);
+    assert_eq!(
+        table.apply(Command::Close {
+            jid: jid("r@m/a"),
+            session: id(1)
+        }),
+        Reply::Unknown
+    );
     assert_eq!(table.find(&jid("r@m").bare())[0].session, id(2));
 }
 
@@ -46,52 +83,123 @@ fn what_waits_is_for_the_first_that_became_willing_and_then_for_the_next() {
     let table = table();
     open(&table, "r@m/a", 1);
     open(&table, "r@m/b", 2);
-    let yes = WillingChange { first_willing: true, next_willing: None };
-    let no = WillingChange { first_willing: false, next_willing: None };
-    assert_eq!(presence(&table, "r@m/b", 2, Presence::Willing), Reply::Presence(yes));
-    assert_eq!(presence(&table, "r@m/a", 1, Presence::Willing), Reply::Presence(no));
-    assert_eq!(presence(&table, "r@m/b", 2, Presence::Willing), Reply::Presence(no), "was willing before");
-    let closed = table.apply(Command::Close { jid: jid("r@m/b"), session: id(2) });
-    assert_eq!(closed, Reply::Closed { next_willing: Some(id(1)) });
-    table.apply(Command::Close { jid: jid("r@m/a"), session: id(1) });
+    let yes = WillingChange {
+        first_willing: true,
+        next_willing: None,
+    };
+    let no = WillingChange {
+        first_willing: false,
+        next_willing: None,
+    };
+    assert_eq!(
+        presence(&table, "r@m/b", 2, Presence::Willing),
+        Reply::Presence(yes)
+    );
+    assert_eq!(
+        presence(&table, "r@m/a", 1, Presence::Willing),
+        Reply::Presence(no)
+    );
+    assert_eq!(
+        presence(&table, "r@m/b", 2, Presence::Willing),
+        Reply::Presence(no),
+        "was willing before"
+    );
+    let closed = table.apply(Command::Close {
+        jid: jid("r@m/b"),
+        session: id(2),
+    });
+    assert_eq!(
+        closed,
+        Reply::Closed {
+            next_willing: Some(id(1))
+        }
+    );
+    table.apply(Command::Close {
+        jid: jid("r@m/a"),
+        session: id(1),
+    });
     assert!(table.is_empty() && table.find(&jid("r@m").bare()).is_empty());
 }
 
 #[test]
 fn a_node_that_goes_takes_its_sessions_and_says_who_is_next() {
     let table = table();
-    let Reply::NodeUp { boot, .. } = up(&table, 2, 1000) else { panic!("it comes") };
+    let Reply::NodeUp { boot, .. } = up(&table, 2, 1000) else {
+        panic!("it comes")
+    };
     assert_eq!(boot, Boot(1000), "a start is a time");
-    let there = |number| SessionId { node: NodeId(2), number };
-    table.apply(Command::Open { jid: jid("r@m/there"), session: there(1) });
-    table.apply(Command::Open { jid: jid("j@c/there"), session: there(2) });
-    table.apply(Command::Presence { jid: jid("r@m/there"), session: there(1), presence: Presence::Willing });
+    let there = |number| SessionId {
+        node: NodeId(2),
+        number,
+    };
+    table.apply(Command::Open {
+        jid: jid("r@m/there"),
+        session: there(1),
+    });
+    table.apply(Command::Open {
+        jid: jid("j@c/there"),
+        session: there(2),
+    });
+    table.apply(Command::Presence {
+        jid: jid("r@m/there"),
+        session: there(1),
+        presence: Presence::Willing,
+    });
     open(&table, "r@m/here", 1);
     presence(&table, "r@m/here", 1, Presence::Willing);
     assert_eq!(table.sessions_of(NodeId(2)).len(), 2);
 
-    let Reply::NodeDown { mut gone } = table.apply(Command::NodeDown { node: NodeId(2), boot }) else {
+    let Reply::NodeDown { mut gone } = table.apply(Command::NodeDown {
+        node: NodeId(2),
+        boot,
+    }) else {
         panic!("it was up")
     };
     gone.sort_by_key(|g: &LostSession| g.entry.session);
-    assert_eq!(gone.iter().map(|g| g.entry.session).collect::<Vec<_>>(), [there(1), there(2)]);
-    assert_eq!(gone[0].next_willing, Some(id(1)), "what waits for romeo is for his session here");
+    assert_eq!(
+        gone.iter().map(|g| g.entry.session).collect::<Vec<_>>(),
+        [there(1), there(2)]
+    );
+    assert_eq!(
+        gone[0].next_willing,
+        Some(id(1)),
+        "what waits for romeo is for his session here"
+    );
     assert_eq!(gone[1].next_willing, None);
     assert_eq!((table.len(), table.sessions_of(NodeId(2)).len()), (1, 0));
     assert!(table.find(&jid("j@c").bare()).is_empty());
-    assert_eq!(table.apply(Command::NodeDown { node: NodeId(2), boot }), Reply::Unknown, "once");
+    assert_eq!(
+        table.apply(Command::NodeDown {
+            node: NodeId(2),
+            boot
+        }),
+        Reply::Unknown,
+        "once"
+    );
 }
 
 #[test]
 fn what_a_dead_node_had_asked_for_comes_too_late() {
     let table = table();
-    table.apply(Command::NodeDown { node: NodeId(1), boot: Boot(1) });
+    table.apply(Command::NodeDown {
+        node: NodeId(1),
+        boot: Boot(1),
+    });
     assert_eq!(open(&table, "r@m/a", 1), Reply::Unknown);
     assert_eq!(up(&table, 1, 1), Reply::Unknown, "its own coming too");
-    let Reply::NodeUp { boot, .. } = up(&table, 1, 2) else { panic!("it comes back") };
-    assert_eq!(up(&table, 1, 2), Reply::NodeUp { boot, gone: vec![] }, "idempotent");
+    let Reply::NodeUp { boot, .. } = up(&table, 1, 2) else {
+        panic!("it comes back")
+    };
     assert_eq!(
-        table.apply(Command::NodeDown { node: NodeId(1), boot: Boot(1) }),
+        up(&table, 1, 2),
+        Reply::NodeUp { boot, gone: vec![] },
+        "idempotent"
+    );
+    assert_eq!(
+        table.apply(Command::NodeDown {
+            node: NodeId(1),
+            boot: Boot(1)
+        }),
         Reply::Unknown,
         "another boot"
     );
@@ -102,14 +210,24 @@ fn what_a_dead_node_had_asked_for_comes_too_late() {
 fn who_comes_back_replaces_nobody() {
     let table = table();
     up(&table, 2, 50);
-    let session = |number| SessionId { node: NodeId(2), number };
+    let session = |number| SessionId {
+        node: NodeId(2),
+        number,
+    };
     open(&table, "r@m/a", 1);
     let reopen = |text: &str, number| {
         let presence = Presence::Willing;
-        table.apply(Command::Reopen { jid: jid(text), session: session(number), presence })
+        table.apply(Command::Reopen {
+            jid: jid(text),
+            session: session(number),
+            presence,
+        })
     };
     assert_eq!(reopen("r@m/a", 1), Reply::Taken);
-    let first = WillingChange { first_willing: true, next_willing: None };
+    let first = WillingChange {
+        first_willing: true,
+        next_willing: None,
+    };
     assert_eq!(reopen("r@m/b", 2), Reply::Reopened(first));
     assert_eq!(table.find(&jid("r@m").bare()).len(), 2);
 }
@@ -117,16 +235,36 @@ fn who_comes_back_replaces_nobody() {
 #[test]
 fn a_batch_is_applied_once_and_in_its_order() {
     let table = table();
-    let batch = |number, commands| Batch { node: NodeId(1), boot: Boot(1), number, commands };
-    let open = |n| Command::Open { jid: jid("r@m/a"), session: id(n) };
-    let close = |n| Command::Close { jid: jid("r@m/a"), session: id(n) };
+    let batch = |number, commands| Batch {
+        node: NodeId(1),
+        boot: Boot(1),
+        number,
+        commands,
+    };
+    let open = |n| Command::Open {
+        jid: jid("r@m/a"),
+        session: id(n),
+    };
+    let close = |n| Command::Close {
+        jid: jid("r@m/a"),
+        session: id(n),
+    };
     let second = batch(2, vec![open(1), close(1)]);
-    let BatchReply::Applied(replies) = table.apply_batch(&second) else { panic!("it is new") };
+    let BatchReply::Applied(replies) = table.apply_batch(&second) else {
+        panic!("it is new")
+    };
     assert_eq!(replies.len(), 2);
     assert_eq!(table.apply_batch(&second), BatchReply::Repeated);
-    assert_eq!(table.apply_batch(&batch(1, vec![open(1)])), BatchReply::Repeated, "given up, and late");
+    assert_eq!(
+        table.apply_batch(&batch(1, vec![open(1)])),
+        BatchReply::Repeated,
+        "given up, and late"
+    );
     assert!(table.is_empty());
-    let other = Batch { boot: Boot(7), ..batch(3, vec![open(1)]) };
+    let other = Batch {
+        boot: Boot(7),
+        ..batch(3, vec![open(1)])
+    };
     assert_eq!(table.apply_batch(&other), BatchReply::Stale);
 }
 
@@ -135,7 +273,11 @@ fn a_snapshot_brings_everything_back_and_damage_nothing() {
     let table = table();
     for number in 0..3000 {
         open(&table, &format!("user{number}@m/a"), number);
-        open(&table, &format!("user{number}@m/\u{e9}t\u{e9}"), 10_000 + number);
+        open(
+            &table,
+            &format!("user{number}@m/\u{e9}t\u{e9}"),
+            10_000 + number,
+        );
     }
     presence(&table, "user7@m/a", 7, Presence::Willing);
     up(&table, 2, 77);
@@ -147,7 +289,10 @@ fn a_snapshot_brings_everything_back_and_damage_nothing() {
     assert_eq!((other.len(), other.nodes()), (6000, table.nodes()));
     let account = jid("user7@m").bare();
     assert_eq!(other.find(&account), table.find(&account));
-    let gone = |t: &SessionTable| match t.apply(Command::NodeDown { node: NodeId(1), boot: Boot(1) }) {
+    let gone = |t: &SessionTable| match t.apply(Command::NodeDown {
+        node: NodeId(1),
+        boot: Boot(1),
+    }) {
         Reply::NodeDown { gone } => gone.len(),
         other => panic!("{other:?}"),
     };
@@ -165,7 +310,11 @@ fn a_snapshot_brings_everything_back_and_damage_nothing() {
 }
 
 fn appeared(table: &SessionTable) -> Vec<u64> {
-    table.take_appeared().iter().map(|entry| entry.session.number).collect()
+    table
+        .take_appeared()
+        .iter()
+        .map(|entry| entry.session.number)
+        .collect()
 }
 
 #[test]
@@ -197,12 +346,19 @@ fn who_becomes_willing_after_a_look_is_told_and_before_it_is_seen() {
     open(&table, "j@c/b", 5);
     presence(&table, "j@c/b", 5, Presence::Willing);
     assert_eq!(appeared(&table), [5]);
-    table.apply(Command::Close { jid: jid("j@c/a"), session: id(3) });
+    table.apply(Command::Close {
+        jid: jid("j@c/a"),
+        session: id(3),
+    });
     assert_eq!(appeared(&table), [5], "it is the next one");
     // A session that comes back with its node.
     assert_eq!(look("t@c"), None);
     let presence = Presence::Willing;
-    table.apply(Command::Reopen { jid: jid("t@c/a"), session: id(4), presence });
+    table.apply(Command::Reopen {
+        jid: jid("t@c/a"),
+        session: id(4),
+        presence,
+    });
     assert_eq!(appeared(&table), [4]);
 }
 
@@ -228,14 +384,20 @@ fn a_look_and_a_presence_at_the_same_time_do_not_miss_each_other() {
             if number % 100 == 0 {
                 round.wait();
             }
-            seen.extend(first_willing(&table.find_or_watch(&jid(&name(number)).bare())).map(|s| s.number));
+            seen.extend(
+                first_willing(&table.find_or_watch(&jid(&name(number)).bare())).map(|s| s.number),
+            );
         }
     });
     seen.extend(told);
     seen.sort_unstable();
     let all = seen.len();
     seen.dedup();
-    assert_eq!(seen, (0..ROUNDS).collect::<Vec<_>>(), "each was seen or told");
+    assert_eq!(
+        seen,
+        (0..ROUNDS).collect::<Vec<_>>(),
+        "each was seen or told"
+    );
     // But for those who are watched by the hash of somebody else.
     assert!(all - seen.len() < 10, "and not both");
 }
@@ -245,7 +407,12 @@ fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
     let (table, other) = (table(), SessionTable::default());
     for number in 0..10 {
         open(&table, &format!("user{number}@m/a"), number);
-        presence(&table, &format!("user{number}@m/a"), number, Presence::Willing);
+        presence(
+            &table,
+            &format!("user{number}@m/a"),
+            number,
+            Presence::Willing,
+        );
     }
     open(&table, "r@m/a", 20);
     let mut bytes = Vec::new();
@@ -256,7 +423,8 @@ fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
     other.restore(&mut &bytes[..]).unwrap();
     assert_eq!(appeared(&other), [3]);
     // Too many to be remembered one by one: all of them are watched.
-    (0..100_000).for_each(|number| drop(other.find_or_watch(&jid(&format!("absent{number}@m")).bare())));
+    (0..100_000)
+        .for_each(|number| drop(other.find_or_watch(&jid(&format!("absent{number}@m")).bare())));
     other.restore(&mut &bytes[..]).unwrap();
     let mut all = appeared(&other);
     all.sort_unstable();
@@ -267,8 +435,17 @@ fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
 fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
     let table = table();
     up(&table, 2, 2);
-    let there = |number| SessionId { node: NodeId(2), number };
-    let moves = |from, session| table.apply(Command::Move { jid: jid("r@m/a"), session, from });
+    let there = |number| SessionId {
+        node: NodeId(2),
+        number,
+    };
+    let moves = |from, session| {
+        table.apply(Command::Move {
+            jid: jid("r@m/a"),
+            session,
+            from,
+        })
+    };
     open(&table, "r@m/a", 1);
     open(&table, "r@m/b", 2);
     presence(&table, "r@m/a", 1, Presence::Willing);
@@ -277,14 +454,36 @@ fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
     assert_eq!(moves(id(1), there(9)), Reply::Moved);
     assert_eq!(moves(id(1), there(9)), Reply::Moved, "idempotent");
     let after = table.find(&jid("r@m").bare());
-    assert_eq!(after[0], Entry { session: there(9), ..before[0].clone() });
+    assert_eq!(
+        after[0],
+        Entry {
+            session: there(9),
+            ..before[0].clone()
+        }
+    );
     assert_eq!(after[1], before[1]);
-    assert_eq!((table.len(), table.count_of(NodeId(1)), table.count_of(NodeId(2))), (2, 1, 1));
+    assert_eq!(
+        (
+            table.len(),
+            table.count_of(NodeId(1)),
+            table.count_of(NodeId(2))
+        ),
+        (2, 1, 1)
+    );
     // Who has it no more gives it to nobody, and its end takes nobody along.
     assert_eq!(moves(id(1), there(10)), Reply::Unknown);
-    assert_eq!(table.apply(Command::Close { jid: jid("r@m/a"), session: id(1) }), Reply::Unknown);
+    assert_eq!(
+        table.apply(Command::Close {
+            jid: jid("r@m/a"),
+            session: id(1)
+        }),
+        Reply::Unknown
+    );
     // It is still the first, and goes with its node.
-    let Reply::NodeDown { gone } = table.apply(Command::NodeDown { node: NodeId(2), boot: Boot(2) }) else {
+    let Reply::NodeDown { gone } = table.apply(Command::NodeDown {
+        node: NodeId(2),
+        boot: Boot(2),
+    }) else {
         panic!("not down")
     };
     assert_eq!(gone[0].next_willing, Some(id(2)));

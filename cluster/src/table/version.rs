@@ -22,7 +22,11 @@ pub(super) struct Version {
 
 impl Default for Version {
     fn default() -> Version {
-        Version { reads: READS, now: AtomicU8::new(FIRST), rises: watch::Sender::new(FIRST) }
+        Version {
+            reads: READS,
+            now: AtomicU8::new(FIRST),
+            rises: watch::Sender::new(FIRST),
+        }
     }
 }
 
@@ -50,7 +54,9 @@ impl SessionTable {
 
     /// The newest version that a member reads, by what it said when it came last: the cluster's, if it said nothing.
     pub fn reads_of(&self, node: NodeId) -> u8 {
-        self.node(node).and_then(|seen| seen.reads).unwrap_or(self.version())
+        self.node(node)
+            .and_then(|seen| seen.reads)
+            .unwrap_or(self.version())
     }
 
     /// Whether what nodes say of what they read is understood: a server of version 1 passes over it.
@@ -70,14 +76,19 @@ impl SessionTable {
         // One that was asked for twice may come behind a later one.
         let version = version.max(self.version());
         self.set_version(version);
-        order.nodes.all_mut().for_each(|seen| seen.reads = seen.reads.filter(|reads| *reads > version));
+        order
+            .nodes
+            .all_mut()
+            .for_each(|seen| seen.reads = seen.reads.filter(|reads| *reads > version));
         Reply::Upgraded
     }
 
     /// To be called by those who apply commands.
     pub(super) fn set_version(&self, version: u8) {
         self.version.now.store(version, Ordering::Release);
-        self.version.rises.send_if_modified(|now| std::mem::replace(now, version) != version);
+        self.version
+            .rises
+            .send_if_modified(|now| std::mem::replace(now, version) != version);
     }
 }
 
@@ -87,12 +98,18 @@ mod tests {
     use crate::{BatchReply, Boot, Command, SnapshotError};
 
     fn come(table: &SessionTable, node: u32, start: u64) {
-        let up = Command::NodeUp { node: NodeId(node), start };
+        let up = Command::NodeUp {
+            node: NodeId(node),
+            start,
+        };
         assert!(matches!(table.apply(up), Reply::NodeUp { .. }));
     }
 
     fn tell(table: &SessionTable, node: u32, reads: u8) {
-        assert_eq!(table.apply_batch(&Batch::telling(NodeId(node), reads)), BatchReply::Applied(Vec::new()));
+        assert_eq!(
+            table.apply_batch(&Batch::telling(NodeId(node), reads)),
+            BatchReply::Applied(Vec::new())
+        );
     }
 
     fn packed(table: &SessionTable) -> Vec<u8> {
@@ -113,11 +130,16 @@ mod tests {
     #[test]
     fn what_a_node_reads_is_known_until_another_server_comes_in_its_place() {
         let table = SessionTable::default();
-        [1, 2, 3].into_iter().for_each(|node| come(&table, node, 10));
+        [1, 2, 3]
+            .into_iter()
+            .for_each(|node| come(&table, node, 10));
         let silent = packed(&table);
         tell(&table, 2, 2);
         tell(&table, 3, 3);
-        table.apply(Command::NodeDown { node: NodeId(3), boot: table.node(NodeId(3)).unwrap().boot });
+        table.apply(Command::NodeDown {
+            node: NodeId(3),
+            boot: table.node(NodeId(3)).unwrap().boot,
+        });
         assert_eq!((table.version(), reads(&table)), (1, [1, 2, 3]));
 
         // A snapshot has it; a server of version 1 reads the same bytes, without that, and writes them so.
@@ -129,26 +151,45 @@ mod tests {
         assert_eq!(reads(&old), [1, 1, 1]);
 
         come(&table, 2, 20);
-        assert_eq!(reads(&table), [1, 1, 3], "the server of before was started again");
+        assert_eq!(
+            reads(&table),
+            [1, 1, 3],
+            "the server of before was started again"
+        );
     }
 
     #[test]
     fn the_version_rises_and_never_falls() {
         let table = SessionTable::default();
-        [1, 2, 3].into_iter().for_each(|node| come(&table, node, 10));
+        [1, 2, 3]
+            .into_iter()
+            .for_each(|node| come(&table, node, 10));
         tell(&table, 1, 2);
         tell(&table, 3, 3);
         let mut watched = table.watch_version();
-        assert_eq!(table.apply(Command::Upgrade { version: 2 }), Reply::Upgraded);
+        assert_eq!(
+            table.apply(Command::Upgrade { version: 2 }),
+            Reply::Upgraded
+        );
         assert!(watched.has_changed().unwrap() && *watched.borrow_and_update() == 2);
         table.apply(Command::Upgrade { version: 1 });
-        assert_eq!((table.version(), watched.has_changed().unwrap()), (2, false));
-        assert_eq!(reads(&table), [2, 2, 3], "every member reads the cluster's version");
+        assert_eq!(
+            (table.version(), watched.has_changed().unwrap()),
+            (2, false)
+        );
+        assert_eq!(
+            reads(&table),
+            [2, 2, 3],
+            "every member reads the cluster's version"
+        );
 
         let bytes = packed(&table);
         assert_eq!(&bytes[..5], b"MKST\x02");
         let again = read(SessionTable::default(), &bytes);
-        assert_eq!((again.version(), reads(&again), again.nodes()), (2, [2, 2, 3], table.nodes()));
+        assert_eq!(
+            (again.version(), reads(&again), again.nodes()),
+            (2, [2, 2, 3], table.nodes())
+        );
         let old = SessionTable::default().reading(1);
         let refused = old.restore(&mut &bytes[..]).unwrap_err();
         assert!(matches!(refused, SnapshotError::TooNew(_)), "{refused}");

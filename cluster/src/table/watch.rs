@@ -36,7 +36,10 @@ impl Watched {
         self.expire(now);
         self.turned.get_or_insert(now);
         if self.young.accounts.len() >= ACCOUNTS_MAX && !self.young.accounts.contains(&account) {
-            self.young = Generation { accounts: BTreeSet::new(), is_all: true };
+            self.young = Generation {
+                accounts: BTreeSet::new(),
+                is_all: true,
+            };
         }
         if !self.young.is_all {
             self.young.accounts.insert(account);
@@ -63,11 +66,14 @@ impl Watched {
 
     /// Forgets the accounts whose time is over.
     pub fn expire(&mut self, now: Instant) -> &Watched {
-        let Some(turned) = self.turned else { return self };
+        let Some(turned) = self.turned else {
+            return self;
+        };
         let age = now.duration_since(turned);
         if age >= WATCHED_FOR {
             self.old = std::mem::take(&mut self.young);
-            self.turned = (!self.old.is_empty() && age < 2 * WATCHED_FOR).then_some(turned + WATCHED_FOR);
+            self.turned =
+                (!self.old.is_empty() && age < 2 * WATCHED_FOR).then_some(turned + WATCHED_FOR);
         }
         if self.turned.is_none() {
             *self = Watched::default();
@@ -103,8 +109,14 @@ mod tests {
         assert!(!watched.expire(at(120)).is_watched(2) && watched.expire(at(120)).is_idle());
         watched.watch(1, at(200));
         watched.watch(1, at(265));
-        assert!(watched.expire(at(324)).is_watched(1), "a later look counts for itself");
-        assert!(!watched.expire(at(1000)).is_watched(1), "nobody looked meanwhile");
+        assert!(
+            watched.expire(at(324)).is_watched(1),
+            "a later look counts for itself"
+        );
+        assert!(
+            !watched.expire(at(1000)).is_watched(1),
+            "nobody looked meanwhile"
+        );
     }
 
     #[test]

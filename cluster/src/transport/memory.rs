@@ -26,7 +26,10 @@ pub struct Weather {
 
 impl Weather {
     pub fn calm() -> Weather {
-        Weather { delay: Duration::from_micros(100)..Duration::from_millis(1), lost_per_mille: 0 }
+        Weather {
+            delay: Duration::from_micros(100)..Duration::from_millis(1),
+            lost_per_mille: 0,
+        }
     }
 }
 
@@ -65,18 +68,36 @@ impl MemoryNetwork {
         let (nodes, stalls, cuts) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
         let (trace, begun) = (0, Instant::now());
         let (versions, messages) = Default::default();
-        let inner = Inner { nodes, versions, stalls, trace, begun, cuts, weather, chance: seed, messages };
-        MemoryNetwork { inner: Arc::new(Mutex::new(inner)) }
+        let inner = Inner {
+            nodes,
+            versions,
+            stalls,
+            trace,
+            begun,
+            cuts,
+            weather,
+            chance: seed,
+            messages,
+        };
+        MemoryNetwork {
+            inner: Arc::new(Mutex::new(inner)),
+        }
     }
 
     pub fn transport(&self, here: NodeId) -> MemoryTransport {
-        MemoryTransport { here, network: self.clone() }
+        MemoryTransport {
+            here,
+            network: self.clone(),
+        }
     }
 
     /// From now on the node answers, on the runtime that this is called on. What was under way to an earlier one of its name reaches this one.
     pub fn attach(&self, node: NodeId, answers: &Arc<impl Answers>) {
         let answers: Weak<dyn Answers> = Arc::downgrade(answers) as Weak<dyn Answers>;
-        self.inner.lock().nodes.insert(node, (answers, Handle::current()));
+        self.inner
+            .lock()
+            .nodes
+            .insert(node, (answers, Handle::current()));
     }
 
     /// The node tells the others what it writes and the newest version that it reads. As over links, nothing passes
@@ -106,7 +127,8 @@ impl MemoryNetwork {
 
     /// Nothing passes between the two sides.
     pub fn partition(&self, side: &[NodeId], other: &[NodeId]) {
-        side.iter().for_each(|one| other.iter().for_each(|two| self.cut(*one, *two)));
+        side.iter()
+            .for_each(|one| other.iter().for_each(|two| self.cut(*one, *two)));
     }
 
     pub fn heal(&self) {
@@ -121,7 +143,13 @@ impl MemoryNetwork {
         let delay = start + Duration::from_micros(inner.draw(span + 1));
         let is_lost = inner.draw(1000) < inner.weather.lost_per_mille;
         let at = inner.begun.elapsed().as_micros() as u64;
-        inner.note(&[u64::from(from.0), u64::from(to.0), at, delay.as_micros() as u64, u64::from(is_lost)]);
+        inner.note(&[
+            u64::from(from.0),
+            u64::from(to.0),
+            at,
+            delay.as_micros() as u64,
+            u64::from(is_lost),
+        ]);
         (!is_lost && !inner.cuts.contains(&(from, to))).then_some(delay)
     }
 
@@ -170,7 +198,9 @@ impl Inner {
 
     fn note(&mut self, numbers: &[u64]) {
         for number in numbers {
-            self.trace = (self.trace ^ number).wrapping_mul(0x0000_0100_0000_01b3).rotate_left(5);
+            self.trace = (self.trace ^ number)
+                .wrapping_mul(0x0000_0100_0000_01b3)
+                .rotate_left(5);
         }
     }
 
@@ -208,8 +238,9 @@ impl Transport for MemoryTransport {
                 let (answers, runtime) = network.node(to).filter(|_| !network.is_cut(here, to))?;
                 // The peer works on it whether or not we still wait.
                 let stall = network.stalls_of(to);
-                let work =
-                    stall.clone().gate(async move { stall.scope(answers.answer(here, request)).await });
+                let work = stall
+                    .clone()
+                    .gate(async move { stall.scope(answers.answer(here, request)).await });
                 let answer = runtime.spawn(work).await.ok()?;
                 wait(network.pass(to, here)?).await;
                 (!network.is_cut(to, here) && network.node(to).is_some()).then_some(answer)

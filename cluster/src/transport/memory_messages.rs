@@ -38,7 +38,10 @@ pub struct MemoryMessageSender {
 
 impl MemoryNetwork {
     pub fn message_sender(&self, here: NodeId) -> MemoryMessageSender {
-        MemoryMessageSender { here, network: self.clone() }
+        MemoryMessageSender {
+            here,
+            network: self.clone(),
+        }
     }
 
     /// From now on peer messages to the node are brought to this one.
@@ -88,14 +91,21 @@ impl MemoryNetwork {
                 continue;
             };
             let next = self.with_messages(|messages| {
-                let next = messages.under_way.get_mut(&(from, to)).and_then(VecDeque::pop_front);
+                let next = messages
+                    .under_way
+                    .get_mut(&(from, to))
+                    .and_then(VecDeque::pop_front);
                 if next.is_none() {
                     messages.under_way.remove(&(from, to));
                 }
                 next
             });
             match next {
-                Some(message) => self.stalls_of(to).gate(async { receiver.received(from, message) }).await,
+                Some(message) => {
+                    self.stalls_of(to)
+                        .gate(async { receiver.received(from, message) })
+                        .await
+                }
                 None => return,
             }
         }
@@ -109,10 +119,13 @@ impl MessageSender for MemoryMessageSender {
             if !messages.receivers.contains_key(&to) || messages.full.contains(&(self.here, to)) {
                 return Err(message);
             }
-            let queue = messages.under_way.entry((self.here, to)).or_insert_with(|| {
-                is_first = true;
-                VecDeque::new()
-            });
+            let queue = messages
+                .under_way
+                .entry((self.here, to))
+                .or_insert_with(|| {
+                    is_first = true;
+                    VecDeque::new()
+                });
             if queue.len() >= QUEUE {
                 return Err(message);
             }
@@ -127,11 +140,13 @@ impl MessageSender for MemoryMessageSender {
 
     fn node_down(&self, node: NodeId) {
         let key = (self.here, node);
-        let queue =
-            self.network.with_messages(|messages| messages.under_way.get_mut(&key).map(std::mem::take));
-        if let (Some(queue), Some(receiver)) =
-            (queue.filter(|q| !q.is_empty()), self.network.receiver(self.here))
-        {
+        let queue = self
+            .network
+            .with_messages(|messages| messages.under_way.get_mut(&key).map(std::mem::take));
+        if let (Some(queue), Some(receiver)) = (
+            queue.filter(|q| !q.is_empty()),
+            self.network.receiver(self.here),
+        ) {
             receiver.returned(node, queue.into());
         }
     }

@@ -14,7 +14,13 @@ const MESSAGES: u32 = 6000;
 
 fn quick_to_call_again(number: u32) -> LinksParts {
     let pause = (Duration::from_millis(1), Duration::from_millis(4));
-    LinksParts { bounds: Bounds { pause, ..Bounds::default() }, ..parts(number) }
+    LinksParts {
+        bounds: Bounds {
+            pause,
+            ..Bounds::default()
+        },
+        ..parts(number)
+    }
 }
 
 /// Its number, and up to 1500 bytes.
@@ -52,13 +58,22 @@ async fn hundreds_of_cuts_lose_nothing_and_double_nothing() {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     }
-    until("all arrived", || two.inbox.arrived.lock().len() >= MESSAGES as usize).await;
-    until("all are confirmed", || one.links.status()[0].queued_messages == 0).await;
+    until("all arrived", || {
+        two.inbox.arrived.lock().len() >= MESSAGES as usize
+    })
+    .await;
+    until("all are confirmed", || {
+        one.links.status()[0].queued_messages == 0
+    })
+    .await;
     assert_eq!(arrived(&two), (0..MESSAGES).collect::<Vec<_>>());
     let (status, made) = (&one.links.status()[0], between.made.load(Ordering::Relaxed));
     assert!(made >= 200, "{made} connections");
     assert!(status.resent > 0);
-    assert_eq!((status.sent, status.confirmed, status.came_back), (MESSAGES.into(), MESSAGES.into(), 0));
+    assert_eq!(
+        (status.sent, status.confirmed, status.came_back),
+        (MESSAGES.into(), MESSAGES.into(), 0)
+    );
 }
 
 /// What a start of the receiver had not confirmed comes back. It may have arrived; nothing is missing.
@@ -75,7 +90,9 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
     let mut restart = |two: &Node| {
         let arrived = arrived(two);
         assert!(grows(&arrived), "in order, and none twice at one start");
-        arrived.into_iter().for_each(|number| *seen.entry(number).or_default() += 1);
+        arrived
+            .into_iter()
+            .for_each(|number| *seen.entry(number).or_default() += 1);
     };
     for start in 0..STARTS {
         let numbers = start * 1000..(start + 1) * 1000;
@@ -94,19 +111,34 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
             two = again(next).await;
         }
     }
-    until("nothing waits", || one.links.status()[0].queued_messages == 0).await;
+    until("nothing waits", || {
+        one.links.status()[0].queued_messages == 0
+    })
+    .await;
     restart(&two);
-    let back: Vec<u32> = one.inbox.came_back.lock().iter().map(|bytes| number(bytes)).collect();
+    let back: Vec<u32> = one
+        .inbox
+        .came_back
+        .lock()
+        .iter()
+        .map(|bytes| number(bytes))
+        .collect();
     assert!(grows(&back) && !back.is_empty(), "in order, and none twice");
     for number in 0..STARTS * 1000 {
         let times = seen.get(&number).copied().unwrap_or(0);
         assert!(times <= 1, "{number} arrived {times} times");
-        assert!(times == 1 || back.binary_search(&number).is_ok(), "{number} is lost");
+        assert!(
+            times == 1 || back.binary_search(&number).is_ok(),
+            "{number} is lost"
+        );
     }
 }
 
 /// The port is free a moment after the earlier start let go of it.
 async fn again(parts: LinksParts) -> Node {
-    until("the port is free", || std::net::TcpListener::bind(parts.listen).is_ok()).await;
+    until("the port is free", || {
+        std::net::TcpListener::bind(parts.listen).is_ok()
+    })
+    .await;
     node(parts)
 }

@@ -37,7 +37,9 @@ fn hello(kind: u8, id: u8) -> Vec<u8> {
 
 /// What is short enough for lengths of one byte.
 fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
-    let mut out = ((body.len() + proof.len() + 2) as u32).to_be_bytes().to_vec();
+    let mut out = ((body.len() + proof.len() + 2) as u32)
+        .to_be_bytes()
+        .to_vec();
     out.push(body.len() as u8);
     out.extend(body);
     out.push(proof.len() as u8);
@@ -47,7 +49,13 @@ fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
 
 fn prove(material: &[u8; 32], body: &[u8]) -> Vec<u8> {
     let key = hmac::Key::new(hmac::HMAC_SHA256, b"a long and random cookie");
-    let told = [b"caller\0", &material[..], &(body.len() as u64).to_be_bytes(), body].concat();
+    let told = [
+        b"caller\0",
+        &material[..],
+        &(body.len() as u64).to_be_bytes(),
+        body,
+    ]
+    .concat();
     hmac::sign(&key, &told).as_ref().to_vec()
 }
 
@@ -55,14 +63,17 @@ async fn unproven(
     to: SocketAddr,
     versions: &[&'static SupportedProtocolVersion],
 ) -> std::io::Result<client::TlsStream<TcpStream>> {
-    let config = rustls::ClientConfig::builder_with_provider(Arc::new(provider::default_provider()))
-        .with_protocol_versions(versions)
-        .unwrap()
-        .dangerous()
-        .with_custom_certificate_verifier(anybody::verifier())
-        .with_no_client_auth();
+    let config =
+        rustls::ClientConfig::builder_with_provider(Arc::new(provider::default_provider()))
+            .with_protocol_versions(versions)
+            .unwrap()
+            .dangerous()
+            .with_custom_certificate_verifier(anybody::verifier())
+            .with_no_client_auth();
     let name = ServerName::try_from("meerkat").unwrap();
-    TlsConnector::from(Arc::new(config)).connect(name, TcpStream::connect(to).await?).await
+    TlsConnector::from(Arc::new(config))
+        .connect(name, TcpStream::connect(to).await?)
+        .await
 }
 
 async fn stranger_13(to: SocketAddr) -> client::TlsStream<TcpStream> {
@@ -79,9 +90,14 @@ async fn caller(to: SocketAddr, kind: u8, id: u8) -> client::TlsStream<TcpStream
 async fn call(to: SocketAddr, kind: u8, id: u8) -> (client::TlsStream<TcpStream>, Vec<u8>) {
     let mut stream = stranger_13(to).await;
     let session = stream.get_ref().1;
-    let material = session.export_keying_material([0; 32], b"EXPORTER-meerkat-cluster-link", None).unwrap();
+    let material = session
+        .export_keying_material([0; 32], b"EXPORTER-meerkat-cluster-link", None)
+        .unwrap();
     let hello = hello(kind, id);
-    stream.write_all(&message(&hello, &prove(&material, &hello))).await.unwrap();
+    stream
+        .write_all(&message(&hello, &prove(&material, &hello)))
+        .await
+        .unwrap();
     let length = stream.read_u32().await.unwrap();
     let mut answer = vec![0; length as usize];
     stream.read_exact(&mut answer).await.unwrap();
@@ -101,7 +117,11 @@ const MALFORMED: &[u8] = b"\0\0\0\x04\x02X\x07\0";
 
 async fn goes_on(node: &Node) {
     let friend = self::node(parts(8));
-    let met = friend.links.probe(&node.address().to_string(), SOON).await.unwrap();
+    let met = friend
+        .links
+        .probe(&node.address().to_string(), SOON)
+        .await
+        .unwrap();
     assert_eq!(met.id, Some(NodeId(2)));
     until("all strangers are gone", || node.links.unproven() == 0).await;
 }
@@ -110,22 +130,33 @@ async fn goes_on(node: &Node) {
 async fn a_node_of_version_1_is_understood() {
     let two = node(parts(2));
     let mut raft = caller(two.address(), b'R', 1).await;
-    raft.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask\0\0\0\x09I\0\0\0\0\0\0\0\x05").await.unwrap();
+    raft.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask\0\0\0\x09I\0\0\0\0\0\0\0\x05")
+        .await
+        .unwrap();
     // The answer is worked out meanwhile: the sign may come before it.
     let mut answers = vec![0; 13 + 16];
     raft.read_exact(&mut answers).await.unwrap();
-    let (answer, sign) = (b"\0\0\0\x0cA\0\0\0\0\0\0\x01\x02ask", b"\0\0\0\x09O\0\0\0\0\0\0\0\x05");
+    let (answer, sign) = (
+        b"\0\0\0\x0cA\0\0\0\0\0\0\x01\x02ask",
+        b"\0\0\0\x09O\0\0\0\0\0\0\0\x05",
+    );
     assert!(answers == [&answer[..], sign].concat() || answers == [&sign[..], answer].concat());
 
     let mut messages = caller(two.address(), b'P', 1).await;
-    messages.write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x01a\0\0\0\x0aP\0\0\0\0\0\0\0\x02b").await.unwrap();
+    messages
+        .write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x01a\0\0\0\x0aP\0\0\0\0\0\0\0\x02b")
+        .await
+        .unwrap();
     let mut confirmed = vec![0; 13];
     messages.read_exact(&mut confirmed).await.unwrap();
     assert_eq!(confirmed, b"\0\0\0\x09C\0\0\0\0\0\0\0\x02");
     assert_eq!(two.inbox.texts(), ["a", "b"]);
     // The same numbers on another connection are the same peer messages.
     let mut messages = caller(two.address(), b'P', 1).await;
-    messages.write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x02b\0\0\0\x0aP\0\0\0\0\0\0\0\x03c").await.unwrap();
+    messages
+        .write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x02b\0\0\0\x0aP\0\0\0\0\0\0\0\x03c")
+        .await
+        .unwrap();
     messages.read_exact(&mut confirmed).await.unwrap();
     assert_eq!(two.inbox.texts(), ["a", "b", "c"]);
 }
@@ -133,9 +164,14 @@ async fn a_node_of_version_1_is_understood() {
 #[tokio::test]
 async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
     let (version, watched) = watch::channel(1);
-    let two = node(LinksParts { version: watched, ..parts(2) });
-    let (mut raft, mut messages) =
-        (caller(two.address(), b'R', 1).await, caller(two.address(), b'P', 1).await);
+    let two = node(LinksParts {
+        version: watched,
+        ..parts(2)
+    });
+    let (mut raft, mut messages) = (
+        caller(two.address(), b'R', 1).await,
+        caller(two.address(), b'P', 1).await,
+    );
     let friend = node(parts(3));
     friend.knows(2, two.address());
     until("it has both links", || {
@@ -145,10 +181,21 @@ async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
     .await;
     let dials = friend.links.status()[0].dials;
     version.send_replace(2);
-    assert_eq!((rest(&mut raft).await, rest(&mut messages).await), (vec![], vec![]), "its links end");
+    assert_eq!(
+        (rest(&mut raft).await, rest(&mut messages).await),
+        (vec![], vec![]),
+        "its links end"
+    );
     assert_eq!(&call(two.address(), b'R', 1).await.1[1..3], b"X\x04");
     // Who reads version 2 and has not heard of it yet keeps its links.
-    assert_eq!(friend.links.request(NodeId(2), Bytes::from_static(b"ho"), SOON).await.unwrap(), "ho");
+    assert_eq!(
+        friend
+            .links
+            .request(NodeId(2), Bytes::from_static(b"ho"), SOON)
+            .await
+            .unwrap(),
+        "ho"
+    );
     assert_eq!(friend.links.status()[0].dials, dials);
 }
 
@@ -157,8 +204,14 @@ async fn without_a_proof_nothing_is_answered() {
     let two = node(parts(2));
     for proof in [&b""[..], &[0; 32]] {
         let mut stream = stranger_13(two.address()).await;
-        stream.write_all(&message(&hello(b'R', 1), proof)).await.unwrap();
-        stream.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask").await.unwrap();
+        stream
+            .write_all(&message(&hello(b'R', 1), proof))
+            .await
+            .unwrap();
+        stream
+            .write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask")
+            .await
+            .unwrap();
         assert_eq!(rest(&mut stream).await, OTHER_COOKIE);
     }
     goes_on(&two).await;
@@ -175,7 +228,10 @@ async fn a_proof_that_was_recorded_is_worth_nothing_on_another_channel() {
     let mut said = vec![0; length as usize];
     heard.read_exact(&mut said).await.unwrap();
     let mut stream = stranger_13(two.address()).await;
-    stream.write_all(&[&length.to_be_bytes()[..], &said].concat()).await.unwrap();
+    stream
+        .write_all(&[&length.to_be_bytes()[..], &said].concat())
+        .await
+        .unwrap();
     assert_eq!(rest(&mut stream).await, OTHER_COOKIE);
     goes_on(&two).await;
 }
@@ -201,20 +257,30 @@ async fn a_false_node_cannot_welcome_nor_say_who_was_removed() {
 async fn false_node(listener: &TcpListener) -> server::TlsStream<TcpStream> {
     let made = rcgen::generate_simple_self_signed(["meerkat".to_owned()]).unwrap();
     let key = rustls::pki_types::PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
-    let config = rustls::ServerConfig::builder_with_provider(Arc::new(provider::default_provider()))
-        .with_protocol_versions(&[&rustls::version::TLS13])
-        .unwrap()
-        .with_no_client_auth()
-        .with_single_cert(vec![made.cert.der().clone()], key.into())
-        .unwrap();
+    let config =
+        rustls::ServerConfig::builder_with_provider(Arc::new(provider::default_provider()))
+            .with_protocol_versions(&[&rustls::version::TLS13])
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(vec![made.cert.der().clone()], key.into())
+            .unwrap();
     let (stream, _) = listener.accept().await.unwrap();
-    TlsAcceptor::from(Arc::new(config)).accept(stream).await.unwrap()
+    TlsAcceptor::from(Arc::new(config))
+        .accept(stream)
+        .await
+        .unwrap()
 }
 
 #[tokio::test]
 async fn plain_bytes_and_tls_1_2_come_to_nothing() {
     let two = node(parts(2));
-    for garbage in [&b"GET / HTTP/1.1\r\n\r\n"[..], &[0; 5000], &[0xff; 5000], b"\x16\x03\x01\xff\xff", b""] {
+    for garbage in [
+        &b"GET / HTTP/1.1\r\n\r\n"[..],
+        &[0; 5000],
+        &[0xff; 5000],
+        b"\x16\x03\x01\xff\xff",
+        b"",
+    ] {
         let mut stream = TcpStream::connect(two.address()).await.unwrap();
         let _ = stream.write_all(garbage).await;
         let _ = stream.shutdown().await;
@@ -222,7 +288,11 @@ async fn plain_bytes_and_tls_1_2_come_to_nothing() {
         let closing = tokio::time::timeout(SOON, stream.read_to_end(&mut said));
         let _ = closing.await.expect("it closes");
     }
-    assert!(unproven(two.address(), &[&rustls::version::TLS12]).await.is_err());
+    assert!(
+        unproven(two.address(), &[&rustls::version::TLS12])
+            .await
+            .is_err()
+    );
     goes_on(&two).await;
 }
 
@@ -239,7 +309,11 @@ async fn what_is_no_hello_is_refused_as_such() {
     let too_long = 4097_u32.to_be_bytes();
     let no_magic = message(b"MRKX\x01\x01R", &[0; 32]);
     let lies = b"\0\0\0\x05\xff\xff\xff\xff\x7f";
-    for (said, answer) in [(&too_long[..], &b""[..]), (&no_magic, MALFORMED), (lies, MALFORMED)] {
+    for (said, answer) in [
+        (&too_long[..], &b""[..]),
+        (&no_magic, MALFORMED),
+        (lies, MALFORMED),
+    ] {
         let mut stream = stranger_13(two.address()).await;
         stream.write_all(said).await.unwrap();
         assert_eq!(rest(&mut stream).await, answer);
@@ -254,12 +328,18 @@ async fn versions_that_have_one_in_common_and_versions_that_have_none() {
     let refused = b"X\x04";
     for (writes, reads, answer) in [(1, 9, &[b'W', 1, READS][..]), (READS + 1, 9, refused)] {
         let mut stream = stranger_13(two.address()).await;
-        let material =
-            stream.get_ref().1.export_keying_material([0; 32], b"EXPORTER-meerkat-cluster-link", None);
+        let material = stream.get_ref().1.export_keying_material(
+            [0; 32],
+            b"EXPORTER-meerkat-cluster-link",
+            None,
+        );
         let mut hello = hello(b'K', 1);
         (hello[4], hello[5]) = (writes, reads);
         hello.extend(b"what a later version adds");
-        stream.write_all(&message(&hello, &prove(&material.unwrap(), &hello))).await.unwrap();
+        stream
+            .write_all(&message(&hello, &prove(&material.unwrap(), &hello)))
+            .await
+            .unwrap();
         let said = rest(&mut stream).await;
         assert_eq!(&said[5..5 + answer.len()], answer);
     }
@@ -268,7 +348,12 @@ async fn versions_that_have_one_in_common_and_versions_that_have_none() {
 #[tokio::test]
 async fn a_peer_that_speaks_nonsense_loses_its_link_and_nobody_else_does() {
     let two = node(parts(2));
-    let nonsense = [&b"\xff\xff\xff\xffP"[..], b"\0\0\0\x01P", b"\0\0\0\x09Z\0\0\0\0\0\0\0\x01", &[0; 64]];
+    let nonsense = [
+        &b"\xff\xff\xff\xffP"[..],
+        b"\0\0\0\x01P",
+        b"\0\0\0\x09Z\0\0\0\0\0\0\0\x01",
+        &[0; 64],
+    ];
     for kind in [b'R', b'P'] {
         for bytes in nonsense {
             let mut stream = caller(two.address(), kind, 1).await;
@@ -287,13 +372,23 @@ async fn a_peer_that_speaks_nonsense_loses_its_link_and_nobody_else_does() {
     assert!(two.inbox.texts().is_empty());
     let friend = node(parts(3));
     friend.knows(2, two.address());
-    assert_eq!(friend.links.request(NodeId(2), Bytes::from_static(b"hi"), SOON).await.unwrap(), "hi");
+    assert_eq!(
+        friend
+            .links
+            .request(NodeId(2), Bytes::from_static(b"hi"), SOON)
+            .await
+            .unwrap(),
+        "hi"
+    );
 }
 
 #[tokio::test]
 async fn strangers_are_few_and_short_and_hold_up_nobody() {
     let handshake = Duration::from_secs(2);
-    let bounds = Bounds { handshake, ..Bounds::default() };
+    let bounds = Bounds {
+        handshake,
+        ..Bounds::default()
+    };
     let two = node(LinksParts { bounds, ..parts(2) });
     let mut idle = Vec::new();
     for _ in 0..150 {
@@ -311,9 +406,20 @@ async fn strangers_are_few_and_short_and_hold_up_nobody() {
 
 #[tokio::test]
 async fn with_the_well_known_cookie_nobody_public_is_called() {
-    let one = node(LinksParts { only_private_peers: true, ..parts(1) });
-    let two = node(LinksParts { only_private_peers: true, ..parts(2) });
-    assert!(one.links.probe(&two.address().to_string(), SOON).await.is_ok());
+    let one = node(LinksParts {
+        only_private_peers: true,
+        ..parts(1)
+    });
+    let two = node(LinksParts {
+        only_private_peers: true,
+        ..parts(2)
+    });
+    assert!(
+        one.links
+            .probe(&two.address().to_string(), SOON)
+            .await
+            .is_ok()
+    );
     // An address for documentation (RFC 5737). Nothing is sent to it.
     let refused = one.links.probe("203.0.113.1:4369", SOON).await;
     assert_eq!(refused, Err(ConnectError::Refused(Reason::NotPrivate)));

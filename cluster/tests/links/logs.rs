@@ -17,7 +17,9 @@ fn lines() -> &'static Arc<Mutex<Vec<u8>>> {
     LINES.get_or_init(|| {
         let lines: Arc<Mutex<Vec<u8>>> = Arc::default();
         let writer = lines.clone();
-        let log = tracing_subscriber::fmt().with_ansi(false).with_writer(move || Lines(writer.clone()));
+        let log = tracing_subscriber::fmt()
+            .with_ansi(false)
+            .with_writer(move || Lines(writer.clone()));
         let _ = log.try_init();
         lines
     })
@@ -38,13 +40,19 @@ impl io::Write for Lines {
 
 fn lines_with(words: &[&str]) -> Vec<String> {
     let all = String::from_utf8_lossy(&lines().lock()).into_owned();
-    all.lines().filter(|line| words.iter().all(|word| line.contains(word))).map(str::to_owned).collect()
+    all.lines()
+        .filter(|line| words.iter().all(|word| line.contains(word)))
+        .map(str::to_owned)
+        .collect()
 }
 
 #[tokio::test]
 async fn a_wrong_cookie_is_one_line_in_either_log() {
     lines();
-    let often = Bounds { pause: (Duration::from_millis(5), Duration::from_millis(5)), ..Bounds::default() };
+    let often = Bounds {
+        pause: (Duration::from_millis(5), Duration::from_millis(5)),
+        ..Bounds::default()
+    };
     let wrong = LinksParts {
         name: "meerkat@wrong-cookie".into(),
         proof: Proof::Cookie("not the secret of the others".into()),
@@ -53,32 +61,76 @@ async fn a_wrong_cookie_is_one_line_in_either_log() {
     };
     let (wrong, right) = (node(wrong), node(parts(72)));
     wrong.knows(72, right.address());
-    until("it called several times", || wrong.links.status()[0].dials >= 10).await;
+    until("it called several times", || {
+        wrong.links.status()[0].dials >= 10
+    })
+    .await;
     let check = "cluster.cookie must be the same on all nodes";
-    let called = lines_with(&["a call to the cluster port was refused", "meerkat@wrong-cookie", check]);
+    let called = lines_with(&[
+        "a call to the cluster port was refused",
+        "meerkat@wrong-cookie",
+        check,
+    ]);
     assert_eq!(called.len(), 1, "{called:?}");
-    assert!(called[0].contains("WARN") && called[0].contains("from=127.0.0.1:"), "{called:?}");
+    assert!(
+        called[0].contains("WARN") && called[0].contains("from=127.0.0.1:"),
+        "{called:?}"
+    );
     let address = right.address().to_string();
-    let calling = lines_with(&["no link to another node: refused", "meerkat@node-72", &address, check]);
+    let calling = lines_with(&[
+        "no link to another node: refused",
+        "meerkat@node-72",
+        &address,
+        check,
+    ]);
     assert_eq!(calling.len(), 1, "{calling:?}");
-    assert!(lines_with(&["not the secret"]).is_empty(), "no secret is logged");
+    assert!(
+        lines_with(&["not the secret"]).is_empty(),
+        "no secret is logged"
+    );
 }
 
 #[tokio::test]
 async fn a_server_that_is_too_old_for_the_cluster_is_one_line_in_either_log() {
     lines();
     let version = watch::Sender::new(READS + 1).subscribe();
-    let often = Bounds { pause: (Duration::from_millis(5), Duration::from_millis(5)), ..Bounds::default() };
-    let old = LinksParts { name: "meerkat@too-old".into(), bounds: often, ..parts(73) };
-    let (old, new) = (node(old), node(LinksParts { version, ..parts(74) }));
+    let often = Bounds {
+        pause: (Duration::from_millis(5), Duration::from_millis(5)),
+        ..Bounds::default()
+    };
+    let old = LinksParts {
+        name: "meerkat@too-old".into(),
+        bounds: often,
+        ..parts(73)
+    };
+    let (old, new) = (
+        node(old),
+        node(LinksParts {
+            version,
+            ..parts(74)
+        }),
+    );
     old.knows(74, new.address());
-    until("it called several times", || old.links.status()[0].dials >= 10).await;
+    until("it called several times", || {
+        old.links.status()[0].dials >= 10
+    })
+    .await;
     let (why, check) = (
         "the cluster's version has risen, and the older of the two servers does not read it",
         "start the newer release on the node that is refused",
     );
-    let called = lines_with(&["a call to the cluster port was refused", "meerkat@too-old", why, check]);
+    let called = lines_with(&[
+        "a call to the cluster port was refused",
+        "meerkat@too-old",
+        why,
+        check,
+    ]);
     assert_eq!(called.len(), 1, "{called:?}");
-    let calling = lines_with(&["no link to another node: refused", "meerkat@node-74", why, check]);
+    let calling = lines_with(&[
+        "no link to another node: refused",
+        "meerkat@node-74",
+        why,
+        check,
+    ]);
     assert_eq!(calling.len(), 1, "{calling:?}");
 }

@@ -29,7 +29,9 @@ impl Answers for Echo {
     fn answer(self: Arc<Self>, _from: NodeId, request: Bytes) -> Fut<'static, Bytes> {
         Box::pin(async move {
             let text = String::from_utf8_lossy(&request[..request.len().min(8)]).into_owned();
-            let millis = text.split_once(':').and_then(|(millis, _)| millis.parse().ok());
+            let millis = text
+                .split_once(':')
+                .and_then(|(millis, _)| millis.parse().ok());
             tokio::time::sleep(Duration::from_millis(millis.unwrap_or(0))).await;
             request
         })
@@ -55,17 +57,27 @@ impl MessageReceiver for Inbox {
     }
 
     fn returned(&self, _to: NodeId, messages: Vec<EncodedMessage>) {
-        self.came_back.lock().extend(messages.into_iter().map(|message| message.0));
+        self.came_back
+            .lock()
+            .extend(messages.into_iter().map(|message| message.0));
     }
 }
 
 impl Inbox {
     pub fn texts(&self) -> Vec<String> {
-        self.arrived.lock().iter().map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned()).collect()
+        self.arrived
+            .lock()
+            .iter()
+            .map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned())
+            .collect()
     }
 
     pub fn texts_back(&self) -> Vec<String> {
-        self.came_back.lock().iter().map(|bytes| String::from_utf8_lossy(bytes).into_owned()).collect()
+        self.came_back
+            .lock()
+            .iter()
+            .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
+            .collect()
     }
 }
 
@@ -110,7 +122,10 @@ impl Node {
 
     /// Calls the other one from now on, at this address.
     pub fn knows(&self, number: u32, address: SocketAddr) {
-        let peer = NodeAddress { name: format!("meerkat@node-{number}"), address: address.to_string() };
+        let peer = NodeAddress {
+            name: format!("meerkat@node-{number}"),
+            address: address.to_string(),
+        };
         self.links.know(NodeId(number), &peer);
     }
 }
@@ -174,7 +189,9 @@ impl Between {
                 let mut cuts = cuts.clone();
                 cuts.mark_unchanged();
                 tokio::spawn(async move {
-                    let Ok(far) = TcpStream::connect(target).await else { return };
+                    let Ok(far) = TcpStream::connect(target).await else {
+                        return;
+                    };
                     tokio::select! {
                         () = pass(near, far, cut_after, is_frozen) => {}
                         _ = cuts.changed() => {}
@@ -194,7 +211,11 @@ impl Between {
 pub fn draw(number: u64, most: u64) -> u64 {
     let mixed = (number + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    if most == 0 { 0 } else { 1 + (mixed ^ (mixed >> 29)) % most }
+    if most == 0 {
+        0
+    } else {
+        1 + (mixed ^ (mixed >> 29)) % most
+    }
 }
 
 async fn pass(near: TcpStream, far: TcpStream, cut_after: u64, is_frozen: Arc<AtomicBool>) {
@@ -215,12 +236,18 @@ async fn one_way(
 ) {
     let mut buffer = vec![0; 16 * 1024];
     loop {
-        let Ok(read @ 1..) = from.read(&mut buffer).await else { return };
+        let Ok(read @ 1..) = from.read(&mut buffer).await else {
+            return;
+        };
         while is_frozen.load(Ordering::Relaxed) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         let before = passed.fetch_add(read as u64, Ordering::Relaxed);
-        let room = if cut_after == 0 { u64::MAX } else { cut_after.saturating_sub(before) };
+        let room = if cut_after == 0 {
+            u64::MAX
+        } else {
+            cut_after.saturating_sub(before)
+        };
         let part = (read as u64).min(room) as usize;
         if to.write_all(&buffer[..part]).await.is_err() || part < read {
             return;

@@ -22,37 +22,89 @@ async fn messages_arrive_in_order_and_are_confirmed() {
     for message in &expected {
         one.links.send(NodeId(2), text(message.as_str())).unwrap();
     }
-    until("all arrived", || two.inbox.arrived.lock().len() >= expected.len()).await;
+    until("all arrived", || {
+        two.inbox.arrived.lock().len() >= expected.len()
+    })
+    .await;
     assert_eq!(two.inbox.texts(), expected);
-    assert!(two.inbox.arrived.lock().iter().all(|(from, _)| *from == NodeId(1)));
+    assert!(
+        two.inbox
+            .arrived
+            .lock()
+            .iter()
+            .all(|(from, _)| *from == NodeId(1))
+    );
     until("all are confirmed", || queued(&one.links) == 0).await;
     let status = &one.links.status()[0];
-    assert_eq!((status.sent, status.confirmed, status.resent, status.came_back), (2000, 2000, 0, 0));
-    assert_eq!((status.queue_bytes, status.refused, status.wire_version), (0, None, READS));
+    assert_eq!(
+        (
+            status.sent,
+            status.confirmed,
+            status.resent,
+            status.came_back
+        ),
+        (2000, 2000, 0, 0)
+    );
+    assert_eq!(
+        (status.queue_bytes, status.refused, status.wire_version),
+        (0, None, READS)
+    );
     assert_eq!(two.links.status()[0].received, 2000);
-    assert!(status.last_contact.is_some_and(|ago| ago < Duration::from_secs(10)));
+    assert!(
+        status
+            .last_contact
+            .is_some_and(|ago| ago < Duration::from_secs(10))
+    );
 }
 
 #[tokio::test]
 async fn large_and_small_ones_keep_their_order() {
     let (one, two) = pair();
-    let sizes = [0, 1, 70_000, 13, 65_536, 65_535, 3_000_000, 2, 16 * 1024 * 1024 - 13];
+    let sizes = [
+        0,
+        1,
+        70_000,
+        13,
+        65_536,
+        65_535,
+        3_000_000,
+        2,
+        16 * 1024 * 1024 - 13,
+    ];
     for (number, bytes) in sizes.iter().enumerate() {
-        one.links.send(NodeId(2), EncodedMessage(vec![number as u8; *bytes].into())).unwrap();
+        one.links
+            .send(NodeId(2), EncodedMessage(vec![number as u8; *bytes].into()))
+            .unwrap();
     }
-    until("all arrived", || two.inbox.arrived.lock().len() >= sizes.len()).await;
+    until("all arrived", || {
+        two.inbox.arrived.lock().len() >= sizes.len()
+    })
+    .await;
     let arrived = two.inbox.arrived.lock();
     for (number, bytes) in sizes.iter().enumerate() {
         let message = &arrived[number].1;
-        assert!(message.len() == *bytes && message.iter().all(|byte| *byte == number as u8), "{number}");
+        assert!(
+            message.len() == *bytes && message.iter().all(|byte| *byte == number as u8),
+            "{number}"
+        );
     }
-    assert!(one.links.send(NodeId(2), EncodedMessage(vec![0; 16 * 1024 * 1024 - 12].into())).is_err());
+    assert!(
+        one.links
+            .send(
+                NodeId(2),
+                EncodedMessage(vec![0; 16 * 1024 * 1024 - 12].into())
+            )
+            .is_err()
+    );
 }
 
 #[tokio::test]
 async fn an_unknown_node_and_a_full_queue_give_messages_back() {
     let mut small = parts(1);
-    small.bounds.outbox = ResendBounds { messages: 3, bytes: 10 };
+    small.bounds.outbox = ResendBounds {
+        messages: 3,
+        bytes: 10,
+    };
     let (one, two) = (node(small), node(parts(2)));
     assert_eq!(one.links.send(NodeId(2), text("a")).unwrap_err().0, "a");
     let address = two.address();
@@ -63,8 +115,17 @@ async fn an_unknown_node_and_a_full_queue_give_messages_back() {
     }
     assert_eq!(one.links.send(NodeId(2), text("d")).unwrap_err().0, "d");
     one.links.node_down(NodeId(2));
-    until("they came back", || one.inbox.texts_back() == ["a", "b", "c"]).await;
-    assert_eq!(one.links.send(NodeId(2), text("12345678901")).unwrap_err().0, "12345678901");
+    until("they came back", || {
+        one.inbox.texts_back() == ["a", "b", "c"]
+    })
+    .await;
+    assert_eq!(
+        one.links
+            .send(NodeId(2), text("12345678901"))
+            .unwrap_err()
+            .0,
+        "12345678901"
+    );
     one.links.send(NodeId(2), text("1234567890")).unwrap();
 }
 
@@ -77,12 +138,18 @@ async fn a_receiver_that_began_anew_gives_back_what_was_for_the_earlier_one() {
     until("it is confirmed", || queued(&one.links) == 0).await;
     let address = two.address();
     drop(two);
-    until("it is noticed", || !one.links.status()[0].is_message_link_connected).await;
+    until("it is noticed", || {
+        !one.links.status()[0].is_message_link_connected
+    })
+    .await;
     one.links.send(NodeId(2), text("between")).unwrap();
     let mut again = parts(2);
     (again.listen, again.incarnation) = (address, 2000);
     let two = node(again);
-    until("what was between came back", || one.inbox.texts_back() == ["between"]).await;
+    until("what was between came back", || {
+        one.inbox.texts_back() == ["between"]
+    })
+    .await;
     one.links.send(NodeId(2), text("after")).unwrap();
     until("what is new arrived", || two.inbox.texts() == ["after"]).await;
     assert_eq!(one.links.status()[0].came_back, 1);
@@ -96,7 +163,9 @@ async fn a_sender_that_began_anew_is_heard_from_its_first_message() {
         sender.incarnation = incarnation;
         let one = node(sender);
         one.knows(2, two.address());
-        one.links.send(NodeId(2), text(format!("from {incarnation}"))).unwrap();
+        one.links
+            .send(NodeId(2), text(format!("from {incarnation}")))
+            .unwrap();
         until("it is confirmed", || one.links.status()[0].confirmed == 1).await;
     }
     assert_eq!(two.inbox.texts(), ["from 1000", "from 2000"]);
@@ -107,7 +176,10 @@ async fn gone_gives_back_at_once_what_a_frozen_peer_has_not_confirmed() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let between = Between::to(two.address()).await;
     one.knows(2, between.address);
-    until("the link is there", || one.links.status()[0].is_message_link_connected).await;
+    until("the link is there", || {
+        one.links.status()[0].is_message_link_connected
+    })
+    .await;
     between.is_frozen.store(true, Ordering::Relaxed);
     let expected: Vec<String> = (0..100).map(|number| number.to_string()).collect();
     for message in &expected {
@@ -120,13 +192,19 @@ async fn gone_gives_back_at_once_what_a_frozen_peer_has_not_confirmed() {
     // It lived after all: what is sent from now on arrives, behind what was under way.
     one.links.send(NodeId(2), text("later")).unwrap();
     between.is_frozen.store(false, Ordering::Relaxed);
-    until("what came later arrived", || two.inbox.texts().last().is_some_and(|last| last == "later")).await;
+    until("what came later arrived", || {
+        two.inbox.texts().last().is_some_and(|last| last == "later")
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn a_receiver_that_is_slow_fills_its_own_queue_and_no_other() {
     let mut small = parts(1);
-    small.bounds.outbox = ResendBounds { messages: 100_000, bytes: 1024 * 1024 };
+    small.bounds.outbox = ResendBounds {
+        messages: 100_000,
+        bytes: 1024 * 1024,
+    };
     let (one, slow, quick) = (node(small), node(parts(2)), node(parts(3)));
     one.knows(2, slow.address());
     one.knows(3, quick.address());
@@ -146,10 +224,19 @@ async fn a_receiver_that_is_slow_fills_its_own_queue_and_no_other() {
         assert!(status.queue_bytes <= 1024 * 1024);
     }
     assert!(refused > 0, "the queue is bounded");
-    until("the other one has all", || quick.inbox.arrived.lock().len() == 30).await;
-    until("the slow one has what was taken", || slow.inbox.arrived.lock().len() == taken).await;
+    until("the other one has all", || {
+        quick.inbox.arrived.lock().len() == 30
+    })
+    .await;
+    until("the slow one has what was taken", || {
+        slow.inbox.arrived.lock().len() == taken
+    })
+    .await;
     let arrived = slow.inbox.arrived.lock();
-    assert!(arrived.windows(2).all(|two| two[0].1[..4] < two[1].1[..4]), "in order, none twice");
+    assert!(
+        arrived.windows(2).all(|two| two[0].1[..4] < two[1].1[..4]),
+        "in order, none twice"
+    );
 }
 
 #[tokio::test]
@@ -170,12 +257,18 @@ async fn a_node_that_is_forgotten_and_known_again() {
 #[tokio::test]
 async fn a_node_that_moves() {
     let (one, two) = (node(parts(1)), node(parts(2)));
-    let (first, second) = (Between::to(two.address()).await, Between::to(two.address()).await);
+    let (first, second) = (
+        Between::to(two.address()).await,
+        Between::to(two.address()).await,
+    );
     one.knows(2, first.address);
     one.links.send(NodeId(2), text("first")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first"]).await;
     one.knows(2, second.address);
-    until("it is called there", || second.made.load(Ordering::Relaxed) == 2).await;
+    until("it is called there", || {
+        second.made.load(Ordering::Relaxed) == 2
+    })
+    .await;
     one.links.send(NodeId(2), text("second")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first", "second"]).await;
 }

@@ -22,26 +22,50 @@ async fn is_refused(caller: LinksParts, called: LinksParts, reason: Reason) {
     let (caller, called) = (node(caller), node(called));
     caller.knows(number, called.address());
     let to = NodeId(number);
-    until("the refusal is known", || caller.links.status()[0].refused == Some(reason)).await;
-    assert_eq!(caller.links.request(to, Bytes::new(), SOON).await, Err(TransportError::Unreachable));
+    until("the refusal is known", || {
+        caller.links.status()[0].refused == Some(reason)
+    })
+    .await;
+    assert_eq!(
+        caller.links.request(to, Bytes::new(), SOON).await,
+        Err(TransportError::Unreachable)
+    );
     caller.links.send(to, text("a secret")).unwrap();
-    assert!(called.links.status().iter().all(|status| status.received == 0));
+    assert!(
+        called
+            .links
+            .status()
+            .iter()
+            .all(|status| status.received == 0)
+    );
     assert!(called.inbox.texts().is_empty());
 }
 
 fn with_cookie(number: u32, cookie: &str) -> LinksParts {
-    LinksParts { proof: Proof::Cookie(cookie.into()), ..parts(number) }
+    LinksParts {
+        proof: Proof::Cookie(cookie.into()),
+        ..parts(number)
+    }
 }
 
 fn with_certificate(number: u32, authority: &Pair, name: &str) -> LinksParts {
     let pair = make_certificate(authority, name, now(), DAY).unwrap();
     let (certificate, key) = (pair.certificate.into_bytes(), pair.key.into_bytes());
     let ca = authority.certificate.clone().into_bytes();
-    LinksParts { proof: Proof::Certificates { ca, certificate, key }, ..parts(number) }
+    LinksParts {
+        proof: Proof::Certificates {
+            ca,
+            certificate,
+            key,
+        },
+        ..parts(number)
+    }
 }
 
 fn now() -> Duration {
-    std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap()
+    std::time::SystemTime::now()
+        .duration_since(std::time::UNIX_EPOCH)
+        .unwrap()
 }
 
 #[tokio::test]
@@ -57,39 +81,79 @@ async fn the_same_cookie_on_both_sides() {
     };
     assert_eq!(met, expected);
     one.knows(2, two.address());
-    assert_eq!(one.links.request(NodeId(2), "hello".into(), SOON).await.unwrap(), "hello");
+    assert_eq!(
+        one.links
+            .request(NodeId(2), "hello".into(), SOON)
+            .await
+            .unwrap(),
+        "hello"
+    );
 }
 
 #[tokio::test]
 async fn another_cookie_is_refused_by_whoever_is_called() {
     let (one, other) = (node(with_cookie(1, "ours")), node(with_cookie(2, "theirs")));
-    assert_eq!(probe(&one, &other).await, Err(ConnectError::Refused(Reason::OtherCookie)));
-    assert_eq!(probe(&other, &one).await, Err(ConnectError::Refused(Reason::OtherCookie)));
-    is_refused(with_cookie(1, "ours"), with_cookie(2, "theirs"), Reason::OtherCookie).await;
+    assert_eq!(
+        probe(&one, &other).await,
+        Err(ConnectError::Refused(Reason::OtherCookie))
+    );
+    assert_eq!(
+        probe(&other, &one).await,
+        Err(ConnectError::Refused(Reason::OtherCookie))
+    );
+    is_refused(
+        with_cookie(1, "ours"),
+        with_cookie(2, "theirs"),
+        Reason::OtherCookie,
+    )
+    .await;
 }
 
 #[tokio::test]
 async fn a_node_that_is_new_knocks_and_learns_whom_it_met() {
-    let new = LinksParts { id: None, identity: None, ..parts(9) };
+    let new = LinksParts {
+        id: None,
+        identity: None,
+        ..parts(9)
+    };
     let (new, old) = (node(new), node(parts(2)));
     assert_eq!(probe(&new, &old).await.unwrap().id, Some(NodeId(2)));
     assert_eq!(probe(&old, &new).await.unwrap().id, None);
     // It has no id under which it could be answered, until it is given one.
     new.knows(2, old.address());
-    let asked = new.links.request(NodeId(2), "hello".into(), Duration::from_millis(300)).await;
+    let asked = new
+        .links
+        .request(NodeId(2), "hello".into(), Duration::from_millis(300))
+        .await;
     assert!(asked.is_err());
     new.links.set_id(NodeId(9));
     new.links.set_identity(Bytes::from_static(b"one cluster"));
     until("it is taken", || new.links.status()[0].is_raft_connected).await;
-    assert_eq!(new.links.request(NodeId(2), "hello".into(), SOON).await.unwrap(), "hello");
-    assert_eq!(probe(&new, &new).await.unwrap().incarnation, 1000, "it meets itself");
+    assert_eq!(
+        new.links
+            .request(NodeId(2), "hello".into(), SOON)
+            .await
+            .unwrap(),
+        "hello"
+    );
+    assert_eq!(
+        probe(&new, &new).await.unwrap().incarnation,
+        1000,
+        "it meets itself"
+    );
 }
 
 #[tokio::test]
 async fn whoever_belongs_elsewhere_is_told_so() {
-    let elsewhere = || LinksParts { identity: Some(Bytes::from_static(b"another")), ..parts(1) };
+    let elsewhere = || LinksParts {
+        identity: Some(Bytes::from_static(b"another")),
+        ..parts(1)
+    };
     is_refused(elsewhere(), parts(2), Reason::OtherCluster).await;
-    let other = LinksParts { name: "meerkat@somebody-else".into(), ..parts(2) };
+    let other = LinksParts {
+        name: "meerkat@somebody-else".into(),
+        ..parts(2)
+    };
     is_refused(parts(1), other, Reason::TakenId).await;
 }
 
@@ -97,11 +161,26 @@ async fn whoever_belongs_elsewhere_is_told_so() {
 async fn an_id_that_another_name_has_is_refused() {
     let (two, one) = (node(parts(2)), node(parts(1)));
     two.knows(1, one.address());
-    until("they know each other", || two.links.status()[0].is_raft_connected).await;
-    let thief = node(LinksParts { name: "meerkat@thief".into(), ..parts(1) });
-    assert_eq!(probe(&thief, &two).await, Err(ConnectError::Refused(Reason::TakenId)));
-    let double = node(LinksParts { name: "meerkat@double".into(), ..parts(2) });
-    assert_eq!(probe(&double, &two).await, Err(ConnectError::Refused(Reason::TakenId)));
+    until("they know each other", || {
+        two.links.status()[0].is_raft_connected
+    })
+    .await;
+    let thief = node(LinksParts {
+        name: "meerkat@thief".into(),
+        ..parts(1)
+    });
+    assert_eq!(
+        probe(&thief, &two).await,
+        Err(ConnectError::Refused(Reason::TakenId))
+    );
+    let double = node(LinksParts {
+        name: "meerkat@double".into(),
+        ..parts(2)
+    });
+    assert_eq!(
+        probe(&double, &two).await,
+        Err(ConnectError::Refused(Reason::TakenId))
+    );
 }
 
 #[tokio::test]
@@ -109,7 +188,10 @@ async fn another_node_at_the_address_gets_nothing() {
     let (one, three) = (node(parts(1)), node(parts(3)));
     one.knows(2, three.address());
     one.links.send(NodeId(2), text("for two")).unwrap();
-    until("it is known", || one.links.status()[0].refused == Some(Reason::OtherNode)).await;
+    until("it is known", || {
+        one.links.status()[0].refused == Some(Reason::OtherNode)
+    })
+    .await;
     assert!(three.inbox.texts().is_empty());
 }
 
@@ -118,21 +200,45 @@ async fn a_removed_node_is_told_so_and_its_links_end() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     one.knows(2, two.address());
     two.knows(1, one.address());
-    until("they are linked", || two.links.status()[0].is_raft_connected).await;
+    until("they are linked", || {
+        two.links.status()[0].is_raft_connected
+    })
+    .await;
     one.links.removed(NodeId(2));
-    until("it is told", || two.links.status()[0].refused == Some(Reason::Removed)).await;
-    assert_eq!(probe(&two, &one).await, Err(ConnectError::Refused(Reason::Removed)));
+    until("it is told", || {
+        two.links.status()[0].refused == Some(Reason::Removed)
+    })
+    .await;
+    assert_eq!(
+        probe(&two, &one).await,
+        Err(ConnectError::Refused(Reason::Removed))
+    );
     // With an id of its own it may come again.
-    let again = node(LinksParts { id: Some(NodeId(7)), ..parts(2) });
-    assert_eq!(probe(&again, &one).await.map(|met| met.id), Ok(Some(NodeId(1))));
+    let again = node(LinksParts {
+        id: Some(NodeId(7)),
+        ..parts(2)
+    });
+    assert_eq!(
+        probe(&again, &one).await.map(|met| met.id),
+        Ok(Some(NodeId(1)))
+    );
 }
 
 #[tokio::test]
 async fn before_anything_is_attached_callers_are_to_come_again() {
-    let (one, two) = (node(parts(1)), cluster::links::Links::start(parts(2)).unwrap());
+    let (one, two) = (
+        node(parts(1)),
+        cluster::links::Links::start(parts(2)).unwrap(),
+    );
     one.knows(2, two.address());
-    until("it is not ready", || one.links.status()[0].refused == Some(Reason::NotReady)).await;
-    two.attach(std::sync::Arc::new(crate::mesh::Echo), std::sync::Arc::new(crate::mesh::Inbox::default()));
+    until("it is not ready", || {
+        one.links.status()[0].refused == Some(Reason::NotReady)
+    })
+    .await;
+    two.attach(
+        std::sync::Arc::new(crate::mesh::Echo),
+        std::sync::Arc::new(crate::mesh::Inbox::default()),
+    );
     until("it is", || one.links.status()[0].is_raft_connected).await;
     two.stop();
 }
@@ -143,13 +249,22 @@ async fn certificates_of_one_authority() {
     let one = node(with_certificate(1, &authority, "meerkat@node-1"));
     let two = node(with_certificate(2, &authority, "meerkat@node-2"));
     one.knows(2, two.address());
-    assert_eq!(one.links.request(NodeId(2), "hello".into(), SOON).await.unwrap(), "hello");
+    assert_eq!(
+        one.links
+            .request(NodeId(2), "hello".into(), SOON)
+            .await
+            .unwrap(),
+        "hello"
+    );
     assert_eq!(probe(&two, &one).await.unwrap().name, "meerkat@node-1");
 }
 
 #[tokio::test]
 async fn certificates_of_two_authorities() {
-    let (ours, theirs) = (make_authority(now(), DAY).unwrap(), make_authority(now(), DAY).unwrap());
+    let (ours, theirs) = (
+        make_authority(now(), DAY).unwrap(),
+        make_authority(now(), DAY).unwrap(),
+    );
     let one = || with_certificate(1, &ours, "meerkat@node-1");
     let two = || with_certificate(2, &theirs, "meerkat@node-2");
     is_refused(one(), two(), Reason::OtherAuthority).await;
@@ -176,9 +291,17 @@ async fn a_certificate_that_has_ended() {
     let old = make_certificate(&authority, "meerkat@node-1", now() - 3 * DAY, DAY).unwrap();
     let mut one = with_certificate(1, &authority, "meerkat@node-1");
     let ca = authority.certificate.clone().into_bytes();
-    one.proof =
-        Proof::Certificates { ca, certificate: old.certificate.into_bytes(), key: old.key.into_bytes() };
-    is_refused(one, with_certificate(2, &authority, "meerkat@node-2"), Reason::OtherAuthority).await;
+    one.proof = Proof::Certificates {
+        ca,
+        certificate: old.certificate.into_bytes(),
+        key: old.key.into_bytes(),
+    };
+    is_refused(
+        one,
+        with_certificate(2, &authority, "meerkat@node-2"),
+        Reason::OtherAuthority,
+    )
+    .await;
 }
 
 #[tokio::test]
@@ -192,12 +315,31 @@ async fn a_cookie_and_a_certificate_do_not_meet() {
 #[tokio::test]
 async fn nonsense_does_not_start() {
     use cluster::links::{Links, LinksError};
-    assert!(matches!(Links::start(with_cookie(1, "")), Err(LinksError::NoCookie)));
-    let bad = Proof::Certificates { ca: Vec::new(), certificate: Vec::new(), key: Vec::new() };
-    assert!(matches!(Links::start(LinksParts { proof: bad, ..parts(1) }), Err(LinksError::Certificate(_))));
-    let unnamed = LinksParts { name: String::new(), ..parts(1) };
+    assert!(matches!(
+        Links::start(with_cookie(1, "")),
+        Err(LinksError::NoCookie)
+    ));
+    let bad = Proof::Certificates {
+        ca: Vec::new(),
+        certificate: Vec::new(),
+        key: Vec::new(),
+    };
+    assert!(matches!(
+        Links::start(LinksParts {
+            proof: bad,
+            ..parts(1)
+        }),
+        Err(LinksError::Certificate(_))
+    ));
+    let unnamed = LinksParts {
+        name: String::new(),
+        ..parts(1)
+    };
     assert!(matches!(Links::start(unnamed), Err(LinksError::Name)));
     let first = node(parts(1));
-    let second = LinksParts { listen: first.address(), ..parts(2) };
+    let second = LinksParts {
+        listen: first.address(),
+        ..parts(2)
+    };
     assert!(matches!(Links::start(second), Err(LinksError::Listen(_))));
 }

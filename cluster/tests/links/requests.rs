@@ -14,7 +14,10 @@ use crate::mesh::{Between, Inbox, SOON, node, pair, parts, until};
 #[tokio::test]
 async fn answers_come_to_their_requests_in_any_order() {
     let (one, two) = pair();
-    let ask = |text: &'static str| one.links.request(NodeId(2), Bytes::from_static(text.as_bytes()), SOON);
+    let ask = |text: &'static str| {
+        one.links
+            .request(NodeId(2), Bytes::from_static(text.as_bytes()), SOON)
+    };
     let begin = Instant::now();
     let (slow, fast) = tokio::join!(
         async {
@@ -26,46 +29,81 @@ async fn answers_come_to_their_requests_in_any_order() {
             (answer, begin.elapsed())
         }
     );
-    assert_eq!((slow.0.unwrap(), fast.0.unwrap()), ("300:slow".into(), "0:fast".into()));
+    assert_eq!(
+        (slow.0.unwrap(), fast.0.unwrap()),
+        ("300:slow".into(), "0:fast".into())
+    );
     assert!(fast.1 < slow.1);
-    assert_eq!(two.links.request(NodeId(1), Bytes::from_static(b"back"), SOON).await.unwrap(), "back");
+    assert_eq!(
+        two.links
+            .request(NodeId(1), Bytes::from_static(b"back"), SOON)
+            .await
+            .unwrap(),
+        "back"
+    );
 }
 
 #[tokio::test]
 async fn a_request_has_its_limit_and_the_link_goes_on() {
     let (one, _two) = pair();
-    let ask =
-        |text: &'static str, limit| one.links.request(NodeId(2), Bytes::from_static(text.as_bytes()), limit);
+    let ask = |text: &'static str, limit| {
+        one.links
+            .request(NodeId(2), Bytes::from_static(text.as_bytes()), limit)
+    };
     ask("0:", SOON).await.unwrap();
-    assert_eq!(ask("9000:", Duration::from_millis(50)).await, Err(TransportError::TimedOut));
+    assert_eq!(
+        ask("9000:", Duration::from_millis(50)).await,
+        Err(TransportError::TimedOut)
+    );
     assert_eq!(ask("0:still", SOON).await.unwrap(), "0:still");
 }
 
 #[tokio::test]
 async fn what_is_too_large_is_refused_and_16_mib_pass() {
     let (one, _two) = pair();
-    let ask = |bytes: usize| one.links.request(NodeId(2), Bytes::from(vec![b'x'; bytes]), SOON);
-    assert_eq!(ask(16 * 1024 * 1024).await, Err(TransportError::Unreachable));
-    assert_eq!(ask(16 * 1024 * 1024 - 13).await.unwrap().len(), 16 * 1024 * 1024 - 13);
+    let ask = |bytes: usize| {
+        one.links
+            .request(NodeId(2), Bytes::from(vec![b'x'; bytes]), SOON)
+    };
+    assert_eq!(
+        ask(16 * 1024 * 1024).await,
+        Err(TransportError::Unreachable)
+    );
+    assert_eq!(
+        ask(16 * 1024 * 1024 - 13).await.unwrap().len(),
+        16 * 1024 * 1024 - 13
+    );
 }
 
 #[tokio::test]
 async fn nobody_there_is_said_at_once_and_a_return_is_noticed() {
     let one = node(parts(1));
     let limit = Duration::from_secs(20);
-    assert_eq!(one.links.request(NodeId(2), Bytes::new(), limit).await, Err(TransportError::Unreachable));
+    assert_eq!(
+        one.links.request(NodeId(2), Bytes::new(), limit).await,
+        Err(TransportError::Unreachable)
+    );
     let two = node(parts(2));
     let address = two.address();
     drop(two);
     one.knows(2, address);
     let begin = Instant::now();
-    assert_eq!(one.links.request(NodeId(2), Bytes::new(), limit).await, Err(TransportError::Unreachable));
+    assert_eq!(
+        one.links.request(NodeId(2), Bytes::new(), limit).await,
+        Err(TransportError::Unreachable)
+    );
     assert!(begin.elapsed() < limit);
     let mut again = parts(2);
     again.listen = address;
     let _two = node(again);
-    until("the link is there", || one.links.status()[0].is_raft_connected).await;
-    one.links.request(NodeId(2), Bytes::new(), SOON).await.unwrap();
+    until("the link is there", || {
+        one.links.status()[0].is_raft_connected
+    })
+    .await;
+    one.links
+        .request(NodeId(2), Bytes::new(), SOON)
+        .await
+        .unwrap();
 }
 
 #[tokio::test]
@@ -73,17 +111,33 @@ async fn a_link_that_breaks_ends_what_was_asked() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let between = Between::to(two.address()).await;
     one.knows(2, between.address);
-    one.links.request(NodeId(2), Bytes::from_static(b"0:"), SOON).await.unwrap();
-    let asking = one.links.request(NodeId(2), Bytes::from_static(b"90000:"), Duration::from_secs(90));
+    one.links
+        .request(NodeId(2), Bytes::from_static(b"0:"), SOON)
+        .await
+        .unwrap();
+    let asking = one.links.request(
+        NodeId(2),
+        Bytes::from_static(b"90000:"),
+        Duration::from_secs(90),
+    );
     let cutting = async {
         tokio::time::sleep(Duration::from_millis(100)).await;
         between.cut();
     };
     let begin = Instant::now();
-    assert_eq!(tokio::join!(asking, cutting).0, Err(TransportError::TimedOut));
+    assert_eq!(
+        tokio::join!(asking, cutting).0,
+        Err(TransportError::TimedOut)
+    );
     assert!(begin.elapsed() < SOON);
-    until("the link is there again", || one.links.status()[0].is_raft_connected).await;
-    one.links.request(NodeId(2), Bytes::from_static(b"0:"), SOON).await.unwrap();
+    until("the link is there again", || {
+        one.links.status()[0].is_raft_connected
+    })
+    .await;
+    one.links
+        .request(NodeId(2), Bytes::from_static(b"0:"), SOON)
+        .await
+        .unwrap();
 }
 
 /// As a member does: it answers, and has the links by which it asks.
@@ -101,12 +155,18 @@ fn a_connection_that_has_its_own_links_last_ends() {
     let (ended, end) = mpsc::channel();
     // One thread for all tasks: none runs between `stop` and `drop`.
     let run = move || {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .unwrap();
         runtime.block_on(async {
             let (one, two) = (node(parts(1)), Links::start(parts(2)).unwrap());
             two.attach(Arc::new(Member(two.clone())), Arc::new(Inbox::default()));
             one.knows(2, two.address());
-            one.links.request(NodeId(2), Bytes::new(), SOON).await.unwrap();
+            one.links
+                .request(NodeId(2), Bytes::new(), SOON)
+                .await
+                .unwrap();
             let left = Arc::downgrade(&two);
             two.stop();
             drop(two);

@@ -16,7 +16,9 @@ fn stormy(count: u32, seeds: u64) {
             clients.push(tokio::spawn(async move {
                 for number in 0..25 {
                     let address = jid(&format!("user{}@example.org/of-{id}", number % 10));
-                    let Some(session) = bind(&member, &address).await else { continue };
+                    let Some(session) = bind(&member, &address).await else {
+                        continue;
+                    };
                     let _ = member.presence(&address, session, Presence::Willing).await;
                     if number % 3 == 0 {
                         let _ = member.close(&address, session).await;
@@ -25,11 +27,13 @@ fn stormy(count: u32, seeds: u64) {
                 }
             }));
         }
-        sim.storm(Duration::from_secs(10), Harm::KillsAndWipes).await;
+        sim.storm(Duration::from_secs(10), Harm::KillsAndWipes)
+            .await;
         for client in clients {
             client.await.unwrap();
         }
-        sim.within(Duration::from_secs(10), "agreement", Sim::is_whole).await;
+        sim.within(Duration::from_secs(10), "agreement", Sim::is_whole)
+            .await;
         sim
     });
 }
@@ -58,24 +62,44 @@ fn a_node_declared_down_while_it_lived_brings_its_sessions_back() {
         let rest: Vec<u32> = ids.iter().copied().filter(|id| *id != away).collect();
         let member = sim.member(away);
         let old_boot = member.this_node().1;
-        let (kept, taken) = (jid("romeo@montague.example/orchard"), jid("juliet@capulet.example/balcony"));
+        let (kept, taken) = (
+            jid("romeo@montague.example/orchard"),
+            jid("juliet@capulet.example/balcony"),
+        );
         let one = bind(&member, &kept).await.unwrap();
         let two = bind(&member, &taken).await.unwrap();
-        member.presence(&kept, one, Presence::Willing).await.unwrap();
+        member
+            .presence(&kept, one, Presence::Willing)
+            .await
+            .unwrap();
         sim.partition(&[away], &rest);
-        sim.within(Duration::from_secs(5), "end", |sim| sim.member(leader).table().is_empty()).await;
+        sim.within(Duration::from_secs(5), "end", |sim| {
+            sim.member(leader).table().is_empty()
+        })
+        .await;
         let new = bind(&sim.member(leader), &taken).await.unwrap();
         let delay = Duration::from_millis(sim.draw(5000));
         sleep(delay).await;
         sim.network.heal();
-        sim.within(Duration::from_secs(10), "return", |sim| !sim.told(away).returned.lock().is_empty()).await;
+        sim.within(Duration::from_secs(10), "return", |sim| {
+            !sim.told(away).returned.lock().is_empty()
+        })
+        .await;
         let (boot, sessions) = sim.told(away).returned.lock()[0].clone();
         assert_eq!(sessions, [one]);
-        assert_eq!(*sim.told(away).replaced.lock(), [two], "closed with conflict");
+        assert_eq!(
+            *sim.told(away).replaced.lock(),
+            [two],
+            "closed with conflict"
+        );
         assert!(boot > old_boot);
-        sim.within(Duration::from_secs(2), "agreement", Sim::is_same_everywhere).await;
+        sim.within(Duration::from_secs(2), "agreement", Sim::is_same_everywhere)
+            .await;
         let found = sim.member(leader).find(&kept.bare());
-        assert_eq!((found[0].session, found[0].presence), (one, Presence::Willing));
+        assert_eq!(
+            (found[0].session, found[0].presence),
+            (one, Presence::Willing)
+        );
         assert_eq!(sim.member(away).find(&taken.bare())[0].session, new);
         assert!(member.close(&kept, one).await.is_ok());
         assert!(member.find(&kept.bare()).is_empty());

@@ -40,7 +40,10 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
         for join in joins {
             assert!(join.await.unwrap());
         }
-        sim.within(LIMIT, "nine members", |sim| are_members(sim, &[1, 2, 3, 4, 5, 6, 7, 8, 9], 5)).await;
+        sim.within(LIMIT, "nine members", |sim| {
+            are_members(sim, &[1, 2, 3, 4, 5, 6, 7, 8, 9], 5)
+        })
+        .await;
         sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
         sim
     });
@@ -55,10 +58,16 @@ fn a_node_that_moved_is_known_by_its_new_address() {
         let new = peer(moved, "elsewhere:4369");
         sim.start_as(moved, new.clone()).await;
         sim.within(SOON, "new address", |sim| {
-            sim.members().all(|(_, m)| m.status().nodes.iter().any(|n| n.node.0 == moved && n.peer == new))
+            sim.members().all(|(_, m)| {
+                m.status()
+                    .nodes
+                    .iter()
+                    .any(|n| n.node.0 == moved && n.peer == new)
+            })
         })
         .await;
-        sim.within(SOON, "members", |sim| are_members(sim, &[1, 2, 3], 3)).await;
+        sim.within(SOON, "members", |sim| are_members(sim, &[1, 2, 3], 3))
+            .await;
         sim
     });
 }
@@ -73,12 +82,27 @@ fn a_node_that_was_removed_while_away_learns_it() {
         sim.start(away).await;
         let member = sim.member(away);
         assert!(!member.is_removed());
-        sim.within(SOON, "word of it", |sim| sim.member(away).status().is_removed).await;
+        sim.within(SOON, "word of it", |sim| {
+            sim.member(away).status().is_removed
+        })
+        .await;
         assert_eq!(*sim.told(away).removed.lock(), 1, "told once");
-        let refused = member.open(&jid("romeo@montague.example/orchard"), member.next_session()).await;
+        let refused = member
+            .open(
+                &jid("romeo@montague.example/orchard"),
+                member.next_session(),
+            )
+            .await;
         assert_eq!(refused, Err(ClusterError::Stopped));
-        assert!(!member.join(NodeId(rest[0]), LIMIT).await, "its id is gone for ever");
-        assert!(bind(&sim.member(rest[1]), &jid("juliet@capulet.example/balcony")).await.is_some());
+        assert!(
+            !member.join(NodeId(rest[0]), LIMIT).await,
+            "its id is gone for ever"
+        );
+        assert!(
+            bind(&sim.member(rest[1]), &jid("juliet@capulet.example/balcony"))
+                .await
+                .is_some()
+        );
         sim
     });
 }
@@ -90,10 +114,12 @@ fn a_node_that_is_removed_while_it_lives_learns_it_and_its_sessions_go() {
         let romeo = jid("romeo@montague.example/orchard");
         bind(&sim.member(gone), &romeo).await.unwrap();
         assert!(sim.member(asked).remove(NodeId(gone), LIMIT).await);
-        sim.within(SOON, "word of it", |sim| sim.member(gone).is_removed()).await;
+        sim.within(SOON, "word of it", |sim| sim.member(gone).is_removed())
+            .await;
         sim.kill(gone).await;
         let rest = sim.ids();
-        sim.within(SOON, "members", |sim| are_members(sim, &rest, 1)).await;
+        sim.within(SOON, "members", |sim| are_members(sim, &rest, 1))
+            .await;
         assert!(sim.member(rest[0]).find(&romeo.bare()).is_empty());
         assert!(!sim.member(rest[0]).nodes().contains(&NodeId(gone)));
         sim
@@ -107,11 +133,14 @@ fn a_node_leaves_while_votes_are_given() {
         assert!(sim.member(3).join(NodeId(1), LIMIT).await);
         assert!(sim.member(3).is_up_within(SOON).await);
         // On slow disks it takes a while: the leader is about to give the third node a vote, does so, or has done it.
-        [1, 2, 3].into_iter().for_each(|id| sim.disk(id).set_flush_delay(Duration::from_millis(60)));
+        [1, 2, 3]
+            .into_iter()
+            .for_each(|id| sim.disk(id).set_flush_delay(Duration::from_millis(60)));
         sleep(Duration::from_millis(sim.draw(600))).await;
         assert!(sim.member(3).remove(NodeId(3), LIMIT).await);
         sim.kill(3).await;
-        sim.within(SOON, "members", |sim| are_members(sim, &[1, 2], 1)).await;
+        sim.within(SOON, "members", |sim| are_members(sim, &[1, 2], 1))
+            .await;
         sim
     });
 }
@@ -123,10 +152,20 @@ fn a_leader_leaves_a_cluster_of_two() {
         let leader = sim.leader_of(&ids).unwrap();
         let other = *ids.iter().find(|id| **id != leader).unwrap();
         assert!(sim.member(leader).remove(NodeId(leader), LIMIT).await);
-        sim.within(SOON, "word of it", |sim| sim.member(leader).is_removed()).await;
-        assert!(bind(&sim.member(other), &jid("romeo@montague.example/orchard")).await.is_some());
+        sim.within(SOON, "word of it", |sim| sim.member(leader).is_removed())
+            .await;
+        assert!(
+            bind(&sim.member(other), &jid("romeo@montague.example/orchard"))
+                .await
+                .is_some()
+        );
         assert_eq!(sim.member(other).status().nodes.len(), 1);
-        assert!(!sim.member(other).remove(NodeId(other), Duration::from_secs(2)).await, "the last one stays");
+        assert!(
+            !sim.member(other)
+                .remove(NodeId(other), Duration::from_secs(2))
+                .await,
+            "the last one stays"
+        );
         sim
     });
 }
@@ -141,10 +180,16 @@ fn a_node_with_a_wiped_disk_comes_back_under_another_id() {
         sim.start_as(10, peer(wiped, "")).await;
         assert!(sim.member(10).join(NodeId(rest[0]), LIMIT).await);
         let all = [rest[0], rest[1], 10];
-        sim.within(LIMIT, "members", |sim| are_members(sim, &all, 3)).await;
+        sim.within(LIMIT, "members", |sim| are_members(sim, &all, 3))
+            .await;
         assert!(sim.member(10).is_up_within(SOON).await);
         sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
-        assert!(sim.member(10).table().node(NodeId(wiped)).is_some_and(|seen| seen.is_removed));
+        assert!(
+            sim.member(10)
+                .table()
+                .node(NodeId(wiped))
+                .is_some_and(|seen| seen.is_removed)
+        );
         sim
     });
 }
@@ -154,9 +199,17 @@ fn one_disk_of_three_is_left_and_begins_again_alone() {
     for_seeds(4, 3, |mut sim| async move {
         for number in 0..30 {
             let on = sim.draw_node();
-            bind(&sim.member(on), &jid(&format!("user{number}@example.org/a"))).await.unwrap();
+            bind(
+                &sim.member(on),
+                &jid(&format!("user{number}@example.org/a")),
+            )
+            .await
+            .unwrap();
         }
-        let (left, boot) = (sim.draw_node(), sim.member(1).table().nodes().iter().map(|n| n.1.boot).max());
+        let (left, boot) = (
+            sim.draw_node(),
+            sim.member(1).table().nodes().iter().map(|n| n.1.boot).max(),
+        );
         let lost: Vec<u32> = sim.ids().into_iter().filter(|id| *id != left).collect();
         if sim.draw(2) == 0 {
             sim.member(left).snapshot().await;
@@ -167,24 +220,36 @@ fn one_disk_of_three_is_left_and_begins_again_alone() {
         }
         let disk = || cluster::Disk::Memory(Default::default());
         assert!(
-            !cluster::force_new_cluster(disk(), NodeId(left), peer(left, "")).await.unwrap(),
+            !cluster::force_new_cluster(disk(), NodeId(left), peer(left, ""))
+                .await
+                .unwrap(),
             "nothing to begin from"
         );
         let disk = cluster::Disk::Memory(sim.disk(left));
-        assert!(cluster::force_new_cluster(disk, NodeId(left), peer(left, "")).await.unwrap());
+        assert!(
+            cluster::force_new_cluster(disk, NodeId(left), peer(left, ""))
+                .await
+                .unwrap()
+        );
         sim.start(left).await;
         let member = sim.member(left);
         assert!(member.is_up_within(SOON).await);
         assert!(member.table().is_empty(), "their processes ended");
         assert!(Some(member.this_node().1) > boot, "boots go on");
-        assert!(bind(&member, &jid("romeo@montague.example/orchard")).await.is_some());
+        assert!(
+            bind(&member, &jid("romeo@montague.example/orchard"))
+                .await
+                .is_some()
+        );
         // An old disk that turns up is told that it is out; its node joins with an empty one.
         sim.start(lost[0]).await;
-        sim.within(SOON, "word of it", |sim| sim.member(lost[0]).is_removed()).await;
+        sim.within(SOON, "word of it", |sim| sim.member(lost[0]).is_removed())
+            .await;
         sim.kill(lost[0]).await;
         sim.start_as(10, peer(lost[0], "")).await;
         assert!(sim.member(10).join(NodeId(left), LIMIT).await);
-        sim.within(LIMIT, "members", |sim| are_members(sim, &[left, 10], 1)).await;
+        sim.within(LIMIT, "members", |sim| are_members(sim, &[left, 10], 1))
+            .await;
         sim
     });
 }
@@ -196,17 +261,30 @@ fn leadership_goes_where_the_operator_wants_it() {
             let (to, asked) = (sim.draw_node(), sim.draw_node());
             assert!(sim.member(asked).transfer_leader(NodeId(to), SOON).await);
             let ids = sim.ids();
-            sim.within(SOON, "leader", |sim| sim.leader_of(&ids) == Some(to)).await;
-            assert!(bind(&sim.member(asked), &jid("romeo@montague.example/orchard")).await.is_some());
+            sim.within(SOON, "leader", |sim| sim.leader_of(&ids) == Some(to))
+                .await;
+            assert!(
+                bind(&sim.member(asked), &jid("romeo@montague.example/orchard"))
+                    .await
+                    .is_some()
+            );
         }
-        assert!(!sim.member(1).transfer_leader(NodeId(77), Duration::from_secs(1)).await, "nobody");
+        assert!(
+            !sim.member(1)
+                .transfer_leader(NodeId(77), Duration::from_secs(1))
+                .await,
+            "nobody"
+        );
         sim
     });
 }
 
 #[test]
 fn as_many_have_a_vote_as_were_pinned() {
-    let settings = Settings { voters: Some(3), ..Settings::default() };
+    let settings = Settings {
+        voters: Some(3),
+        ..Settings::default()
+    };
     for_seeds_with(settings, 2, 5, |sim| async move {
         sleep(SOON).await;
         assert!(are_members(&sim, &[1, 2, 3, 4, 5], 3));
@@ -222,7 +300,10 @@ fn presences_and_ends_that_found_the_queue_full_are_made_up_for() {
         let leader = sim.leader_of(&ids).unwrap();
         let alone = *ids.iter().find(|id| **id != leader).unwrap();
         let rest: Vec<u32> = ids.into_iter().filter(|id| *id != alone).collect();
-        let (stays, ends) = (jid("romeo@montague.example/orchard"), jid("juliet@capulet.example/balcony"));
+        let (stays, ends) = (
+            jid("romeo@montague.example/orchard"),
+            jid("juliet@capulet.example/balcony"),
+        );
         let member = sim.member(alone);
         let one = bind(&member, &stays).await.unwrap();
         let two = bind(&member, &ends).await.unwrap();
@@ -235,8 +316,14 @@ fn presences_and_ends_that_found_the_queue_full_are_made_up_for() {
             }
         }
         assert!(waiting.len() < 20_000, "the queue has a bound");
-        assert_eq!(member.presence(&stays, one, Presence::Present).await, Err(ClusterError::NoQuorum));
-        assert_eq!(member.presence(&stays, one, Presence::Willing).await, Err(ClusterError::NoQuorum));
+        assert_eq!(
+            member.presence(&stays, one, Presence::Present).await,
+            Err(ClusterError::NoQuorum)
+        );
+        assert_eq!(
+            member.presence(&stays, one, Presence::Willing).await,
+            Err(ClusterError::NoQuorum)
+        );
         assert_eq!(member.close(&ends, two).await, Err(ClusterError::NoQuorum));
         assert_eq!(bind(&member, &ends).await, None, "a bind is refused");
         drop(waiting);

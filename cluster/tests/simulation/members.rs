@@ -7,7 +7,12 @@ use cluster::{Cluster, NodeId, Role};
 use super::sim::{Sim, bind, for_seeds, jid};
 
 fn voters(sim: &Sim, id: u32) -> usize {
-    sim.member(id).status().nodes.iter().filter(|n| n.role != Role::Learner).count()
+    sim.member(id)
+        .status()
+        .nodes
+        .iter()
+        .filter(|n| n.role != Role::Learner)
+        .count()
 }
 
 #[test]
@@ -20,17 +25,26 @@ fn a_node_that_was_away_for_long_is_sent_a_snapshot() {
         sim.kill(away).await;
         // More entries than are kept behind a snapshot.
         for number in 0..400 {
-            bind(&member, &jid(&format!("user{number}@example.org/a"))).await.unwrap();
+            bind(&member, &jid(&format!("user{number}@example.org/a")))
+                .await
+                .unwrap();
         }
         member.snapshot().await;
         let limit = Duration::from_secs(5);
-        sim.within(limit, "snapshot", |sim| sim.member(leader).status().snapshot > 0).await;
+        sim.within(limit, "snapshot", |sim| {
+            sim.member(leader).status().snapshot > 0
+        })
+        .await;
         sim.start(away).await;
         sim.within(Duration::from_secs(10), "agreement", |sim| {
             sim.member(away).table().len() == 400 && sim.is_same_everywhere()
         })
         .await;
-        assert!(bind(&sim.member(away), &jid("late@example.org/a")).await.is_some());
+        assert!(
+            bind(&sim.member(away), &jid("late@example.org/a"))
+                .await
+                .is_some()
+        );
         sim
     });
 }
@@ -43,8 +57,13 @@ fn votes_follow_the_nodes_that_come_and_go() {
             let asked = sim.member(1);
             assert!(asked.remove(NodeId(gone), limit).await, "{gone} is removed");
             sim.kill(gone).await;
-            sim.within(limit, "other voters", |sim| voters(sim, 1) == left).await;
-            assert!(bind(&asked, &jid("romeo@montague.example/orchard")).await.is_some());
+            sim.within(limit, "other voters", |sim| voters(sim, 1) == left)
+                .await;
+            assert!(
+                bind(&asked, &jid("romeo@montague.example/orchard"))
+                    .await
+                    .is_some()
+            );
         }
         assert_eq!(sim.member(1).status().nodes.len(), 2);
         sim
@@ -56,13 +75,20 @@ fn the_vote_of_a_voter_that_is_lost_passes_to_another() {
     for_seeds(2, 9, |mut sim| async move {
         assert_eq!(voters(&sim, 1), 5);
         let status = sim.member(1).status();
-        let voter =
-            status.nodes.iter().find(|n| n.role == Role::Voter && n.node != NodeId(1)).unwrap().node.0;
+        let voter = status
+            .nodes
+            .iter()
+            .find(|n| n.role == Role::Voter && n.node != NodeId(1))
+            .unwrap()
+            .node
+            .0;
         sim.kill(voter).await;
         let limit = sim.settings.replace_voter_after + Duration::from_secs(10);
         sim.within(limit, "another voter", |sim| {
             let nodes = sim.member(1).status().nodes;
-            let is_learner = nodes.iter().any(|n| n.node.0 == voter && n.role == Role::Learner);
+            let is_learner = nodes
+                .iter()
+                .any(|n| n.node.0 == voter && n.role == Role::Learner);
             is_learner && voters(sim, 1) == 5
         })
         .await;
@@ -87,8 +113,12 @@ fn the_whole_cluster_is_stopped_and_started_in_any_order() {
         for id in sim.ids() {
             assert!(sim.member(id).is_up_within(Duration::from_secs(10)).await);
         }
-        sim.within(Duration::from_secs(5), "agreement", Sim::is_same_everywhere).await;
-        assert!(sim.member(1).find(&romeo.bare()).is_empty(), "its process ended");
+        sim.within(Duration::from_secs(5), "agreement", Sim::is_same_everywhere)
+            .await;
+        assert!(
+            sim.member(1).find(&romeo.bare()).is_empty(),
+            "its process ended"
+        );
         sim
     });
 }
@@ -101,7 +131,11 @@ fn of_two_nodes_the_one_that_leads_goes_and_the_other_serves() {
             sim.kill(goes).await;
             let member = sim.member(stays);
             assert_eq!(member.status().leader, Some(NodeId(stays)));
-            assert!(bind(&member, &jid("romeo@montague.example/orchard")).await.is_some());
+            assert!(
+                bind(&member, &jid("romeo@montague.example/orchard"))
+                    .await
+                    .is_some()
+            );
             assert_eq!(voters(&sim, stays), 1, "it needs nobody");
             sim.start(goes).await;
             assert!(sim.member(goes).is_up_within(Duration::from_secs(10)).await);
@@ -120,7 +154,11 @@ fn a_leader_that_goes_does_not_wait_for_a_dead_one() {
         sim.kill(rest[0]).await;
         let begun = tokio::time::Instant::now();
         assert!(sim.member(leader).give_up_leadership(NodeId(rest[0])).await);
-        assert!(begun.elapsed() < Duration::from_secs(3), "{:?}", begun.elapsed());
+        assert!(
+            begun.elapsed() < Duration::from_secs(3),
+            "{:?}",
+            begun.elapsed()
+        );
         assert_eq!(sim.member(leader).status().leader, Some(NodeId(rest[1])));
         sim
     });
@@ -144,7 +182,11 @@ fn votes_that_were_changing_hands_are_settled_afterwards() {
         .await;
         let leader = sim.leader_of(&[1, 2]).unwrap();
         sim.kill(3 - leader).await;
-        assert!(bind(&sim.member(leader), &jid("romeo@montague.example/orchard")).await.is_some());
+        assert!(
+            bind(&sim.member(leader), &jid("romeo@montague.example/orchard"))
+                .await
+                .is_some()
+        );
         sim
     });
 }

@@ -47,15 +47,21 @@ fn stormy(count: u32, seeds: u64) {
         for (from, sender) in ids.iter().zip(senders) {
             taken.insert(*from, sender.await.unwrap());
         }
-        sim.within(Duration::from_secs(10), "agreement", Sim::is_same_everywhere).await;
+        sim.within(
+            Duration::from_secs(10),
+            "agreement",
+            Sim::is_same_everywhere,
+        )
+        .await;
         sleep(Duration::from_secs(10)).await;
         let mut arrived: BTreeMap<(u32, u32), Vec<u64>> = BTreeMap::new();
         let mut back: BTreeSet<(u32, u32, u64)> = BTreeSet::new();
         while let Ok((node, happened)) = happenings.try_recv() {
             match happened {
-                Happened::Arrived(from, message) => {
-                    arrived.entry((from, node)).or_default().push(number(&message))
-                }
+                Happened::Arrived(from, message) => arrived
+                    .entry((from, node))
+                    .or_default()
+                    .push(number(&message)),
                 Happened::CameBack(to, messages) => {
                     back.extend(messages.iter().map(|p| (node, to, number(p))))
                 }
@@ -63,18 +69,31 @@ fn stormy(count: u32, seeds: u64) {
             }
         }
         for ((from, to), numbers) in &arrived {
-            assert!(numbers.is_sorted_by(|one, next| one < next), "{from} to {to}: {numbers:?}");
+            assert!(
+                numbers.is_sorted_by(|one, next| one < next),
+                "{from} to {to}: {numbers:?}"
+            );
         }
         for (from, sent) in taken.iter().filter(|(from, _)| **from != killed) {
             for (to, number) in sent {
-                let has_arrived =
-                    arrived.get(&(*from, *to)).is_some_and(|all| all.binary_search(number).is_ok());
+                let has_arrived = arrived
+                    .get(&(*from, *to))
+                    .is_some_and(|all| all.binary_search(number).is_ok());
                 let is_back = back.contains(&(*from, *to, *number));
-                assert!(has_arrived || is_back, "{number} from {from} to {to} is lost");
-                assert!(!(has_arrived && is_back), "{number} from {from} to {to} is doubled");
+                assert!(
+                    has_arrived || is_back,
+                    "{number} from {from} to {to} is lost"
+                );
+                assert!(
+                    !(has_arrived && is_back),
+                    "{number} from {from} to {to} is doubled"
+                );
             }
         }
-        assert!(arrived.values().map(Vec::len).sum::<usize>() > 100 * count as usize, "most arrive");
+        assert!(
+            arrived.values().map(Vec::len).sum::<usize>() > 100 * count as usize,
+            "most arrive"
+        );
         sim
     });
 }

@@ -13,7 +13,9 @@ use super::sim::{Harm, Sim, bind, for_seeds, jid};
 /// Several nodes bind the same few addresses at once, while links are cut and mended.
 fn contended(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
-        let addresses: Vec<_> = (0..3).map(|n| jid(&format!("user{n}@example.org/phone"))).collect();
+        let addresses: Vec<_> = (0..3)
+            .map(|n| jid(&format!("user{n}@example.org/phone")))
+            .collect();
         let bound: std::sync::Arc<Mutex<Vec<(u32, SessionId)>>> = Default::default();
         let mut binders = Vec::new();
         for id in sim.ids() {
@@ -36,9 +38,20 @@ fn contended(count: u32, seeds: u64) {
             binder.await.unwrap();
         }
         // A node that was declared down is back with its sessions, or has ended them.
-        let is_settled = |sim: &Sim| sim.is_same_everywhere() && who_is_wrong(sim, &bound.lock()).is_none();
-        sim.within(Duration::from_secs(15), "agreement", Sim::is_same_everywhere).await;
-        sim.within(Duration::from_secs(5), "session for each socket", is_settled).await;
+        let is_settled =
+            |sim: &Sim| sim.is_same_everywhere() && who_is_wrong(sim, &bound.lock()).is_none();
+        sim.within(
+            Duration::from_secs(15),
+            "agreement",
+            Sim::is_same_everywhere,
+        )
+        .await;
+        sim.within(
+            Duration::from_secs(5),
+            "session for each socket",
+            is_settled,
+        )
+        .await;
         assert_one_each(&sim);
         sim
     });
@@ -46,10 +59,18 @@ fn contended(count: u32, seeds: u64) {
 
 fn assert_one_each(sim: &Sim) {
     for (id, member) in sim.members() {
-        let sessions = member.table().nodes().into_iter().flat_map(|(n, _)| member.table().sessions_of(n));
+        let sessions = member
+            .table()
+            .nodes()
+            .into_iter()
+            .flat_map(|(n, _)| member.table().sessions_of(n));
         let mut seen = BTreeSet::new();
         for entry in sessions {
-            assert!(seen.insert(entry.jid.to_string()), "{} twice on {id}", entry.jid);
+            assert!(
+                seen.insert(entry.jid.to_string()),
+                "{} twice on {id}",
+                entry.jid
+            );
         }
     }
 }
@@ -97,15 +118,23 @@ fn a_claim_has_one_holder_and_the_next_one_has_a_later_epoch() {
         assert!(claim(&first, &address).await);
         assert!(!claim(&second, &address).await);
         let epoch = second.find(&address.bare())[0].willing_since;
-        assert_eq!(second.table().count_of(NodeId(3)), 0, "a claim is no client's session");
+        assert_eq!(
+            second.table().count_of(NodeId(3)),
+            0,
+            "a claim is no client's session"
+        );
 
         let candidate = cluster::CANDIDATES.with_resource("2").unwrap();
         assert!(claim(&second, &candidate).await);
-        assert!((0..20).all(|n| second.owner_node(&jid(&format!("{n}.example")).bare()) == NodeId(2)));
+        assert!(
+            (0..20).all(|n| second.owner_node(&jid(&format!("{n}.example")).bare()) == NodeId(2))
+        );
 
         sim.kill(3).await;
-        sim.within(Duration::from_secs(30), "a free address", |_| second.find(&address.bare()).is_empty())
-            .await;
+        sim.within(Duration::from_secs(30), "a free address", |_| {
+            second.find(&address.bare()).is_empty()
+        })
+        .await;
         assert!(claim(&second, &address).await);
         assert!(second.find(&address.bare())[0].willing_since > epoch);
         sim

@@ -10,7 +10,10 @@ use super::sim::{bind, for_seeds, jid};
 #[test]
 fn a_minority_refuses_binds_and_goes_on_reading() {
     for_seeds(4, 3, |mut sim| async move {
-        let (romeo, juliet) = (jid("romeo@montague.example/orchard"), jid("juliet@capulet.example/balcony"));
+        let (romeo, juliet) = (
+            jid("romeo@montague.example/orchard"),
+            jid("juliet@capulet.example/balcony"),
+        );
         let alone = sim.draw_node();
         let others: Vec<u32> = sim.ids().into_iter().filter(|id| *id != alone).collect();
         let member = sim.member(alone);
@@ -20,7 +23,11 @@ fn a_minority_refuses_binds_and_goes_on_reading() {
         let refused = member.open(&juliet, member.next_session()).await;
         assert_eq!(refused, Err(ClusterError::NoQuorum));
         assert!(begun.elapsed() <= sim.settings.quorum_wait + Duration::from_millis(100));
-        assert_eq!(member.find(&romeo.bare())[0].session, session, "reads go on");
+        assert_eq!(
+            member.find(&romeo.bare())[0].session,
+            session,
+            "reads go on"
+        );
         assert_eq!(
             member.presence(&romeo, session, Presence::Willing).await,
             Err(ClusterError::NoQuorum),
@@ -36,7 +43,11 @@ fn a_minority_refuses_binds_and_goes_on_reading() {
             found.len() == 1 && found[0].presence == Presence::Willing && sim.is_same_everywhere()
         })
         .await;
-        assert_eq!(other.find(&juliet.bare()).len(), 1, "the bind that was refused replaced nobody");
+        assert_eq!(
+            other.find(&juliet.bare()).len(),
+            1,
+            "the bind that was refused replaced nobody"
+        );
         sim
     });
 }
@@ -84,7 +95,10 @@ fn a_bind_that_was_refused_replaces_nobody_after_the_heal() {
         assert_eq!(refused.await.unwrap(), None);
         sim.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
-        assert!(sim.told(alone).returned.lock().is_empty(), "it was never declared down");
+        assert!(
+            sim.told(alone).returned.lock().is_empty(),
+            "it was never declared down"
+        );
         assert!(sim.is_same_everywhere());
         let found = member.find(&juliet.bare());
         assert_eq!(found.iter().map(|e| e.session).collect::<Vec<_>>(), [new]);

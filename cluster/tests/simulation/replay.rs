@@ -13,13 +13,24 @@ fn the_same_seed_is_the_same_run() {
         for_seeds(3, 5, |mut sim| async {
             for number in 0..30 {
                 let on = sim.draw_node();
-                let session = bind(&sim.member(on), &jid(&format!("user{number}@example.org/a"))).await;
+                let session = bind(
+                    &sim.member(on),
+                    &jid(&format!("user{number}@example.org/a")),
+                )
+                .await;
                 assert!(session.is_some());
             }
             sim.storm(Duration::from_secs(8), Harm::KillsAndWipes).await;
             tokio::time::sleep(Duration::from_secs(7)).await;
-            let statuses: Vec<_> = sim.members().map(|(_, m)| format!("{:?}", m.status())).collect();
-            runs.lock().push(format!("{:x} {statuses:?} {:?}", sim.network.trace(), sim.tables()));
+            let statuses: Vec<_> = sim
+                .members()
+                .map(|(_, m)| format!("{:?}", m.status()))
+                .collect();
+            runs.lock().push(format!(
+                "{:x} {statuses:?} {:?}",
+                sim.network.trace(),
+                sim.tables()
+            ));
             sim
         });
     }

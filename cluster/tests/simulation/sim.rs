@@ -9,8 +9,9 @@ use std::time::Duration;
 use cluster::transport::{MemoryNetwork, Weather};
 use cluster::wire::READS;
 use cluster::{
-    Boot, Cluster, Disk, EncodedMessage, Entry, Events, LostSession, Member, MemberParts, MemoryDisk,
-    MessageReceiver, NodeAddress, NodeId, SessionId, SessionTable, Settings, WillingChange,
+    Boot, Cluster, Disk, EncodedMessage, Entry, Events, LostSession, Member, MemberParts,
+    MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionId, SessionTable, Settings,
+    WillingChange,
 };
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
@@ -131,7 +132,13 @@ pub fn for_seeds_with<F>(settings: Settings, seeds: u64, count: u32, play: impl 
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(number("MEERKAT_SEEDS").unwrap_or(seeds), settings, READS, count, play);
+    for_at_most(
+        number("MEERKAT_SEEDS").unwrap_or(seeds),
+        settings,
+        READS,
+        count,
+        play,
+    );
 }
 
 /// As `for_seeds`, of servers of the first release: they read version 1 and no later one.
@@ -139,7 +146,13 @@ pub fn for_old_seeds<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
 {
-    for_at_most(number("MEERKAT_SEEDS").unwrap_or(seeds), Settings::default(), 1, count, play);
+    for_at_most(
+        number("MEERKAT_SEEDS").unwrap_or(seeds),
+        Settings::default(),
+        1,
+        count,
+        play,
+    );
 }
 
 /// Runs the play once, however many seeds are asked for: one that is as long as a hundred others.
@@ -160,7 +173,10 @@ where
 {
     let seeds = number("MEERKAT_SEED").map_or(1..seeds + 1, |one| one..one + 1);
     for seed in seeds {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_time()
+            .start_paused(true)
+            .build();
         let runtime = runtime.unwrap();
         let run = || {
             runtime.block_on(async {
@@ -201,7 +217,12 @@ impl Sim {
         }
         self.member(1).bootstrap().await.unwrap();
         for id in 2..=count {
-            assert!(self.member(id).join(NodeId(1), Duration::from_secs(10)).await, "{id} joins");
+            assert!(
+                self.member(id)
+                    .join(NodeId(1), Duration::from_secs(10))
+                    .await,
+                "{id} joins"
+            );
         }
         let wanted = match count {
             1..=2 => 1,
@@ -212,7 +233,11 @@ impl Sim {
         self.within(Duration::from_secs(20), "a cluster", |sim| {
             sim.members().all(|(_, m)| {
                 let status = m.status();
-                let voters = status.nodes.iter().filter(|n| n.role != cluster::Role::Learner).count();
+                let voters = status
+                    .nodes
+                    .iter()
+                    .filter(|n| n.role != cluster::Role::Learner)
+                    .count();
                 let up = status.nodes.iter().filter(|n| n.is_up).count();
                 (up, voters) == (count as usize, wanted)
             })
@@ -228,7 +253,14 @@ impl Sim {
         self.starts += 1_000_000;
         let (happened, removed) = (self.happened.clone(), Mutex::default());
         let (replaced, returned, gone) = Default::default();
-        let told = Arc::new(Told { node: id, happened, removed, replaced, returned, gone });
+        let told = Arc::new(Told {
+            node: id,
+            happened,
+            removed,
+            replaced,
+            returned,
+            gone,
+        });
         let table = Arc::new(SessionTable::seeded(self.seed).reading(self.reads));
         let parts = MemberParts {
             id: NodeId(id),
@@ -242,14 +274,28 @@ impl Sim {
             table: table.clone(),
             events: told.clone(),
         };
-        self.network.introduce(NodeId(id), move || (table.version(), table.reads()));
+        self.network
+            .introduce(NodeId(id), move || (table.version(), table.reads()));
         self.network.forget_stalls(NodeId(id));
         let start = Member::start(parts);
-        let member = Arc::new(self.network.stalls_of(NodeId(id)).scope(start).await.unwrap());
+        let member = Arc::new(
+            self.network
+                .stalls_of(NodeId(id))
+                .scope(start)
+                .await
+                .unwrap(),
+        );
         self.network.attach(NodeId(id), &member.answers());
         let receives: Arc<dyn MessageReceiver> = told.clone();
         self.network.receive(NodeId(id), &receives);
-        self.nodes.insert(id, Node { member, told, _receives: receives });
+        self.nodes.insert(
+            id,
+            Node {
+                member,
+                told,
+                _receives: receives,
+            },
+        );
     }
 
     /// Its process ends. Its disk stays, without what was not flushed.
@@ -277,19 +323,27 @@ impl Sim {
         let mut newcomer = None;
         while Instant::now() < until {
             sleep(Duration::from_millis(self.draw(1200))).await;
-            let (one, other) =
-                (all[self.draw(all.len() as u64) as usize], all[self.draw(all.len() as u64) as usize]);
+            let (one, other) = (
+                all[self.draw(all.len() as u64) as usize],
+                all[self.draw(all.len() as u64) as usize],
+            );
             let rest: Vec<u32> = all.iter().copied().filter(|id| *id != one).collect();
             match self.draw(10) {
                 0 => self.network.cut_one_way(NodeId(one), NodeId(other)),
                 1 => self.network.cut(NodeId(one), NodeId(other)),
                 2 => self.partition(&[one], &rest),
                 // It speaks, and hears nobody; or the other way round.
-                3 => rest.iter().for_each(|id| self.network.cut_one_way(NodeId(*id), NodeId(one))),
+                3 => rest
+                    .iter()
+                    .for_each(|id| self.network.cut_one_way(NodeId(*id), NodeId(one))),
                 4 => {
                     let lost_per_mille = self.draw(60);
-                    let delay = Duration::from_micros(100)..Duration::from_millis(1 + self.draw(60));
-                    self.network.set_weather(Weather { delay, lost_per_mille });
+                    let delay =
+                        Duration::from_micros(100)..Duration::from_millis(1 + self.draw(60));
+                    self.network.set_weather(Weather {
+                        delay,
+                        lost_per_mille,
+                    });
                 }
                 5 => {
                     let flush = Duration::from_millis(self.draw(80));
@@ -316,7 +370,8 @@ impl Sim {
         }
         self.network.heal();
         self.network.set_weather(Weather::calm());
-        all.iter().for_each(|id| self.disk(*id).set_flush_delay(Duration::ZERO));
+        all.iter()
+            .for_each(|id| self.disk(*id).set_flush_delay(Duration::ZERO));
         if let Some(joins) = newcomer {
             assert!(joins.await.unwrap(), "the node with the wiped disk joins");
         }
@@ -331,7 +386,10 @@ impl Sim {
         let new = 1 + self.disks.keys().copied().max().unwrap_or(0).max(id);
         self.start_as(new, peer(id, "")).await;
         let member = self.member(new);
-        (new, tokio::spawn(async move { member.join(by, Duration::from_secs(60)).await }))
+        (
+            new,
+            tokio::spawn(async move { member.join(by, Duration::from_secs(60)).await }),
+        )
     }
 
     async fn end(mut self) {
@@ -359,8 +417,10 @@ impl Sim {
 
     /// A number below that one.
     pub fn draw(&mut self, below: u64) -> u64 {
-        self.chance =
-            self.chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        self.chance = self
+            .chance
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
         (self.chance >> 33) % below
     }
 
@@ -377,19 +437,30 @@ impl Sim {
 
     /// Who leads, by the word of most of these.
     pub fn leader_of(&self, ids: &[u32]) -> Option<u32> {
-        let said = ids.iter().filter_map(|id| self.nodes.get(id)).filter_map(|n| n.member.status().leader);
+        let said = ids
+            .iter()
+            .filter_map(|id| self.nodes.get(id))
+            .filter_map(|n| n.member.status().leader);
         let mut votes: BTreeMap<u32, usize> = BTreeMap::new();
         said.for_each(|leader| *votes.entry(leader.0).or_default() += 1);
         let most = votes.into_iter().filter(|(_, votes)| votes * 2 > ids.len());
-        most.map(|(leader, _)| leader).find(|leader| ids.contains(leader))
+        most.map(|(leader, _)| leader)
+            .find(|leader| ids.contains(leader))
     }
 
     /// Waits until it holds, or fails after this simulated time. Says how long it took.
-    pub async fn within(&self, limit: Duration, what: &str, holds: impl Fn(&Sim) -> bool) -> Duration {
+    pub async fn within(
+        &self,
+        limit: Duration,
+        what: &str,
+        holds: impl Fn(&Sim) -> bool,
+    ) -> Duration {
         let begun = Instant::now();
         while !holds(self) {
             if begun.elapsed() > limit {
-                let all = self.members().map(|(id, m)| format!("{id}: {:?}\n", m.status()));
+                let all = self
+                    .members()
+                    .map(|(id, m)| format!("{id}: {:?}\n", m.status()));
                 panic!("no {what} within {limit:?}\n{}", all.collect::<String>());
             }
             sleep(Duration::from_millis(10)).await;
@@ -399,7 +470,9 @@ impl Sim {
 
     /// The tables of all nodes, as text that is the same for equal tables.
     pub fn tables(&self) -> BTreeMap<u32, String> {
-        self.members().map(|(id, member)| (id, listing(member.table()))).collect()
+        self.members()
+            .map(|(id, member)| (id, listing(member.table())))
+            .collect()
     }
 
     pub fn is_same_everywhere(&self) -> bool {
@@ -410,7 +483,12 @@ impl Sim {
 
     /// And by all tables all members are up.
     pub fn is_whole(&self) -> bool {
-        let is_up = |member: &Member, id| member.table().node(NodeId(id)).is_some_and(|seen| seen.is_up);
+        let is_up = |member: &Member, id| {
+            member
+                .table()
+                .node(NodeId(id))
+                .is_some_and(|seen| seen.is_up)
+        };
         let is_up_everywhere = |id| self.members().all(|(_, member)| is_up(member, id));
         self.is_same_everywhere() && self.ids().into_iter().all(is_up_everywhere)
     }
@@ -429,7 +507,10 @@ pub fn listing(table: &SessionTable) -> String {
 }
 
 pub fn peer(id: u32, address: &str) -> NodeAddress {
-    NodeAddress { name: format!("meerkat@meerkat-{id}"), address: address.to_owned() }
+    NodeAddress {
+        name: format!("meerkat@meerkat-{id}"),
+        address: address.to_owned(),
+    }
 }
 
 pub fn jid(text: &str) -> Jid {

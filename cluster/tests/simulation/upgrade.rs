@@ -23,11 +23,17 @@ async fn replace_server(sim: &mut Sim, id: u32, reads: u8) {
 
 /// By this node's word.
 fn reads(sim: &Sim, asked: u32) -> Vec<u8> {
-    sim.member(asked).status().nodes.iter().map(|node| node.reads).collect()
+    sim.member(asked)
+        .status()
+        .nodes
+        .iter()
+        .map(|node| node.reads)
+        .collect()
 }
 
 fn are_all_at(sim: &Sim, version: u8) -> bool {
-    sim.members().all(|(_, member)| member.version() == version && !member.status().is_dead)
+    sim.members()
+        .all(|(_, member)| member.version() == version && !member.status().is_dead)
 }
 
 /// Whose server keeps the version from rising, by this node's word.
@@ -41,7 +47,10 @@ async fn kept_by(sim: &Sim, asked: u32) -> Vec<u32> {
 async fn bind_everywhere(sim: &Sim, what: &str) {
     for id in sim.ids() {
         let address = jid(&format!("user{id}@example.org/{what}"));
-        assert!(bind(&sim.member(id), &address).await.is_some(), "{what} on {id}");
+        assert!(
+            bind(&sim.member(id), &address).await.is_some(),
+            "{what} on {id}"
+        );
     }
 }
 
@@ -61,21 +70,30 @@ fn the_version_rises_when_the_last_server_was_replaced() {
                 sim.member(leader).snapshot().await;
             }
             if !left.is_empty() {
-                let expected: Vec<u8> =
-                    sim.ids().iter().map(|id| if left.contains(id) { 1 } else { READS }).collect();
-                sim.within(SOON, "word of it", |sim| reads(sim, id) == expected).await;
+                let expected: Vec<u8> = sim
+                    .ids()
+                    .iter()
+                    .map(|id| if left.contains(id) { 1 } else { READS })
+                    .collect();
+                sim.within(SOON, "word of it", |sim| reads(sim, id) == expected)
+                    .await;
                 assert_eq!(kept_by(&sim, id).await, left);
                 assert!(are_all_at(&sim, 1));
             }
         }
         let asked = sim.draw_node();
-        sim.within(SOON, "word of it", |sim| reads(sim, asked) == [READS; 3]).await;
+        sim.within(SOON, "word of it", |sim| reads(sim, asked) == [READS; 3])
+            .await;
         assert!(are_all_at(&sim, 1), "nobody has asked for it yet");
         let (waits, asks) = (sim.member(sim.ids()[0]), sim.member(asked));
         let (_, raised) = tokio::join!(waits.until_version(READS), asks.upgrade(SOON));
         assert_eq!(raised, Ok(READS));
-        sim.within(SOON, "version", |sim| are_all_at(sim, READS)).await;
-        assert_eq!(sim.member(asked).upgrade(SOON).await, Err(UpgradeError::Newest));
+        sim.within(SOON, "version", |sim| are_all_at(sim, READS))
+            .await;
+        assert_eq!(
+            sim.member(asked).upgrade(SOON).await,
+            Err(UpgradeError::Newest)
+        );
         bind_everywhere(&sim, "later").await;
         sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
         sim
@@ -89,26 +107,37 @@ fn a_member_that_is_down_counts_by_what_it_said_last() {
         for id in sim.ids() {
             replace_server(&mut sim, id, READS).await;
         }
-        sim.within(SOON, "word of it", |sim| sim.ids().iter().all(|id| reads(sim, *id) == [READS; 3])).await;
+        sim.within(SOON, "word of it", |sim| {
+            sim.ids().iter().all(|id| reads(sim, *id) == [READS; 3])
+        })
+        .await;
         let away = sim.draw_node();
         sim.kill(away).await;
         let rest = sim.ids();
         for id in &rest {
             sim.member(*id).snapshot().await;
         }
-        sim.within(SOON, "snapshots", |sim| sim.members().all(|(_, m)| m.status().snapshot > 0)).await;
+        sim.within(SOON, "snapshots", |sim| {
+            sim.members().all(|(_, m)| m.status().snapshot > 0)
+        })
+        .await;
         for id in &rest {
             sim.kill(*id).await;
         }
         for id in &rest {
             sim.start(*id).await;
         }
-        assert!(sim.member(rest[0]).is_up_within(SOON).await && sim.member(rest[1]).is_up_within(SOON).await);
-        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3]).await;
+        assert!(
+            sim.member(rest[0]).is_up_within(SOON).await
+                && sim.member(rest[1]).is_up_within(SOON).await
+        );
+        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3])
+            .await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
         sim.start(away).await;
         assert!(sim.member(away).is_up_within(SOON).await);
-        sim.within(SOON, "version", |sim| are_all_at(sim, READS)).await;
+        sim.within(SOON, "version", |sim| are_all_at(sim, READS))
+            .await;
         sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
         sim
     });
@@ -124,13 +153,17 @@ fn an_old_server_that_is_down_keeps_the_version_until_it_is_removed() {
         }
         sim.kill(away).await;
         let asked = rest[sim.draw(3) as usize];
-        sim.within(SOON, "word of it", |sim| reads(sim, asked).iter().filter(|r| **r == READS).count() == 3)
-            .await;
+        sim.within(SOON, "word of it", |sim| {
+            reads(sim, asked).iter().filter(|r| **r == READS).count() == 3
+        })
+        .await;
         assert_eq!(kept_by(&sim, asked).await, [away]);
         assert!(sim.member(asked).remove(NodeId(away), LIMIT).await);
-        sim.within(SOON, "members", |sim| reads(sim, asked) == [READS; 3]).await;
+        sim.within(SOON, "members", |sim| reads(sim, asked) == [READS; 3])
+            .await;
         assert_eq!(sim.member(asked).upgrade(SOON).await, Ok(READS));
-        sim.within(SOON, "version", |sim| are_all_at(sim, READS)).await;
+        sim.within(SOON, "version", |sim| are_all_at(sim, READS))
+            .await;
         sim
     });
 }
@@ -143,16 +176,25 @@ fn a_node_that_comes_back_old_after_the_rise_is_refused_until_it_is_upgraded() {
         }
         let back = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != back).collect();
-        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3]).await;
+        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3])
+            .await;
         sim.kill(back).await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
         sim.reads = 1;
         sim.start(back).await;
         assert!(!sim.member(back).is_up_within(SOON).await);
-        assert!(!sim.member(back).status().is_dead, "it was sent nothing that it does not read");
-        assert!(bind(&sim.member(rest[1]), &jid("romeo@montague.example/orchard")).await.is_some());
+        assert!(
+            !sim.member(back).status().is_dead,
+            "it was sent nothing that it does not read"
+        );
+        assert!(
+            bind(&sim.member(rest[1]), &jid("romeo@montague.example/orchard"))
+                .await
+                .is_some()
+        );
         replace_server(&mut sim, back, READS).await;
-        sim.within(SOON, "version", |sim| are_all_at(sim, READS)).await;
+        sim.within(SOON, "version", |sim| are_all_at(sim, READS))
+            .await;
         sim.within(SOON, "agreement", Sim::is_same_everywhere).await;
         sim
     });
@@ -170,10 +212,12 @@ fn a_storm_over_an_upgrade_leaves_one_cluster_in_the_later_version() {
             }
         }
         let asked = sim.draw_node();
-        sim.within(LIMIT, "word of it", |sim| reads(sim, asked) == [READS; 3]).await;
+        sim.within(LIMIT, "word of it", |sim| reads(sim, asked) == [READS; 3])
+            .await;
         assert_eq!(sim.member(asked).upgrade(LIMIT).await, Ok(READS));
         sim.storm(Duration::from_secs(5), Harm::Kills).await;
-        sim.within(LIMIT, "version", |sim| are_all_at(sim, READS)).await;
+        sim.within(LIMIT, "version", |sim| are_all_at(sim, READS))
+            .await;
         sim.within(SOON, "agreement", Sim::is_whole).await;
         for id in sim.ids() {
             let (address, begun) = (jid(&format!("user{id}@example.org/later")), Instant::now());
@@ -189,23 +233,34 @@ fn a_storm_over_an_upgrade_leaves_one_cluster_in_the_later_version() {
 #[test]
 fn the_version_survives_snapshots_restarts_and_a_forced_new_cluster() {
     for_seeds(4, 3, |mut sim| async move {
-        assert!(are_all_at(&sim, READS), "a new cluster begins with the newest");
+        assert!(
+            are_all_at(&sim, READS),
+            "a new cluster begins with the newest"
+        );
         let left = sim.draw_node();
         if sim.draw(2) == 0 {
             sim.member(left).snapshot().await;
-            sim.within(SOON, "snapshot", |sim| sim.member(left).status().snapshot > 0).await;
+            sim.within(SOON, "snapshot", |sim| {
+                sim.member(left).status().snapshot > 0
+            })
+            .await;
         }
         for id in sim.ids() {
             sim.kill(id).await;
         }
         let disk = cluster::Disk::Memory(sim.disk(left));
-        assert!(cluster::force_new_cluster(disk, NodeId(left), peer(left, "")).await.unwrap());
+        assert!(
+            cluster::force_new_cluster(disk, NodeId(left), peer(left, ""))
+                .await
+                .unwrap()
+        );
         sim.start(left).await;
         assert!(sim.member(left).is_up_within(SOON).await);
         assert_eq!(sim.member(left).version(), READS);
         sim.start_as(10, peer(10, "")).await;
         assert!(sim.member(10).join(NodeId(left), LIMIT).await);
-        sim.within(SOON, "version", |sim| are_all_at(sim, READS)).await;
+        sim.within(SOON, "version", |sim| are_all_at(sim, READS))
+            .await;
         sim
     });
 }

@@ -44,14 +44,20 @@ impl Model {
             let mut world = self.0.lock();
             world.messages += 1;
             let number = world.messages;
-            world.waiting.entry(account.to_owned()).or_default().insert(number);
+            world
+                .waiting
+                .entry(account.to_owned())
+                .or_default()
+                .insert(number);
         }
         self.route(node, account);
     }
 
     /// Tells the first willing session that something waits for it.
     fn route(&self, node: u32, account: &str) {
-        let Some(member) = self.member(node) else { return };
+        let Some(member) = self.member(node) else {
+            return;
+        };
         let found = member.find_or_watch(&jid(account).bare());
         let willing = found.iter().filter(|e| e.presence == Presence::Willing);
         if let Some(first) = willing.min_by_key(|e| e.willing_since) {
@@ -63,9 +69,14 @@ impl Model {
         if session.node.0 == node {
             return self.look(node, account, session);
         }
-        let Some(member) = self.member(node) else { return };
+        let Some(member) = self.member(node) else {
+            return;
+        };
         let said = format!("{} {} {account}", session.node.0, session.number);
-        if member.send(session.node, EncodedMessage(Bytes::from(said))).is_err() {
+        if member
+            .send(session.node, EncodedMessage(Bytes::from(said)))
+            .is_err()
+        {
             self.route_again(node, account);
         }
     }
@@ -82,7 +93,11 @@ impl Model {
     fn look(&self, node: u32, account: &str, session: SessionId) {
         {
             let mut world = self.0.lock();
-            if world.living.get(&session).is_some_and(|(_, is_willing)| *is_willing) {
+            if world
+                .living
+                .get(&session)
+                .is_some_and(|(_, is_willing)| *is_willing)
+            {
                 world.waiting.remove(account);
                 return;
             }
@@ -94,7 +109,9 @@ impl Model {
     /// All accounts that wait are looked after once more.
     fn look_again(&self, node: u32) {
         let accounts: Vec<String> = self.0.lock().waiting.keys().cloned().collect();
-        accounts.iter().for_each(|account| self.route(node, account));
+        accounts
+            .iter()
+            .for_each(|account| self.route(node, account));
     }
 
     async fn run(self, mut happenings: mpsc::UnboundedReceiver<(u32, Happened)>) {
@@ -104,7 +121,9 @@ impl Model {
                 Happened::Gone | Happened::Returned => self.look_again(node),
                 Happened::Replaced(session) => self.end(node, session),
                 Happened::Settled(session, first) => {
-                    let next = first.next_willing.or(first.first_willing.then_some(session));
+                    let next = first
+                        .next_willing
+                        .or(first.first_willing.then_some(session));
                     self.next(node, session, next);
                 }
                 Happened::Arrived(_, peer_message) => self.said(node, &peer_message, false),
@@ -123,7 +142,10 @@ impl Model {
         let text = std::str::from_utf8(&peer_message.0).unwrap();
         let mut words = text.split(' ');
         let mut number = || words.next().unwrap().parse::<u64>().unwrap();
-        let session = SessionId { node: NodeId(number() as u32), number: number() };
+        let session = SessionId {
+            node: NodeId(number() as u32),
+            number: number(),
+        };
         let account = words.next().unwrap();
         match came_back {
             true => self.route(node, account),
@@ -139,7 +161,12 @@ impl Model {
     }
 
     fn next(&self, node: u32, session: SessionId, next: Option<SessionId>) {
-        let account = self.0.lock().living.get(&session).map(|(jid, _)| jid.bare_str().to_owned());
+        let account = self
+            .0
+            .lock()
+            .living
+            .get(&session)
+            .map(|(jid, _)| jid.bare_str().to_owned());
         if let (Some(account), Some(next)) = (account, next) {
             self.tell(node, &account, next);
         }
@@ -148,14 +175,21 @@ impl Model {
 
 /// A client: online for a while, then not, again and again. At the end some stay.
 async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) {
-    let address = jid(&format!("user{}@example.org/c{client}of{node}", client % ACCOUNTS));
+    let address = jid(&format!(
+        "user{}@example.org/c{client}of{node}",
+        client % ACCOUNTS
+    ));
     let account = address.bare_str().to_owned();
     for round in 0..6 {
         let Some(session) = bind(&member, &address).await else {
             sleep(Duration::from_millis(700)).await;
             continue;
         };
-        model.0.lock().living.insert(session, (address.clone(), false));
+        model
+            .0
+            .lock()
+            .living
+            .insert(session, (address.clone(), false));
         // It is willing for its node from when it says so, as its backlog is read behind the table's word.
         if let Some((_, is_willing)) = model.0.lock().living.get_mut(&session) {
             *is_willing = true;
@@ -183,11 +217,19 @@ fn stormy(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let model = Model::default();
         let router = tokio::spawn(model.clone().run(sim.happenings()));
-        model.0.lock().members = sim.members().map(|(id, member)| (id, member.clone())).collect();
+        model.0.lock().members = sim
+            .members()
+            .map(|(id, member)| (id, member.clone()))
+            .collect();
         let mut clients = Vec::new();
         for id in sim.ids() {
             for client in 0..4 {
-                clients.push(tokio::spawn(come_and_go(model.clone(), sim.member(id), id, client)));
+                clients.push(tokio::spawn(come_and_go(
+                    model.clone(),
+                    sim.member(id),
+                    id,
+                    client,
+                )));
             }
             let model = model.clone();
             clients.push(tokio::spawn(async move {
@@ -201,14 +243,22 @@ fn stormy(count: u32, seeds: u64) {
         for client in clients {
             client.await.unwrap();
         }
-        sim.within(Duration::from_secs(15), "agreement", Sim::is_same_everywhere).await;
+        sim.within(
+            Duration::from_secs(15),
+            "agreement",
+            Sim::is_same_everywhere,
+        )
+        .await;
         sleep(Duration::from_secs(5)).await;
         let world = model.0.lock();
         for (account, messages) in &world.waiting {
             let online = sim.member(1).find(&jid(account).bare());
             let is_willing = |e: &&Entry| e.presence == Presence::Willing;
             let waits = online.iter().find(is_willing);
-            assert!(waits.is_none(), "{waits:?} is online, and {messages:?} wait");
+            assert!(
+                waits.is_none(),
+                "{waits:?} is online, and {messages:?} wait"
+            );
         }
         drop(world);
         // The members are held by the model: they end with the run.

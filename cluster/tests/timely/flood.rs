@@ -13,7 +13,11 @@ use tokio::runtime::Runtime;
 use crate::mesh::{SOON, node, parts};
 
 fn one_thread() -> Runtime {
-    tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap()
+    tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build()
+        .unwrap()
 }
 
 #[test]
@@ -42,7 +46,11 @@ fn heartbeats_pass_by_a_flood_of_messages() {
     let mut delays: Vec<Duration> = (0..150)
         .map(|_| {
             let begin = Instant::now();
-            raft.block_on(one.links.request(NodeId(2), Bytes::from_static(b"beat"), SOON)).unwrap();
+            raft.block_on(
+                one.links
+                    .request(NodeId(2), Bytes::from_static(b"beat"), SOON),
+            )
+            .unwrap();
             std::thread::sleep(Duration::from_millis(10));
             begin.elapsed() - Duration::from_millis(10)
         })
@@ -53,8 +61,14 @@ fn heartbeats_pass_by_a_flood_of_messages() {
     let (middle, most) = (delays[75], delays[149]);
     assert!(taken > 10_000, "{taken} messages are no flood");
     // Ten times what is to be reached: this build is slow, and so may the machine be.
-    assert!(most < Duration::from_millis(500), "median {middle:?}, longest {most:?}");
-    assert!(middle < Duration::from_millis(50), "median {middle:?}, longest {most:?}");
+    assert!(
+        most < Duration::from_millis(500),
+        "median {middle:?}, longest {most:?}"
+    );
+    assert!(
+        middle < Duration::from_millis(50),
+        "median {middle:?}, longest {most:?}"
+    );
     drop((one, two));
 }
 

@@ -19,12 +19,22 @@ async fn a_peer_that_falls_silent_is_noticed_within_5_s() {
     until("both links are there", || up() == (true, true)).await;
     // Quiet for longer than the limit, and alive: signs are asked for and given.
     tokio::time::sleep(Duration::from_millis(5500)).await;
-    assert_eq!((up(), between.made.load(std::sync::atomic::Ordering::Relaxed)), ((true, true), 2));
-    between.is_frozen.store(true, std::sync::atomic::Ordering::Relaxed);
+    assert_eq!(
+        (
+            up(),
+            between.made.load(std::sync::atomic::Ordering::Relaxed)
+        ),
+        ((true, true), 2)
+    );
+    between
+        .is_frozen
+        .store(true, std::sync::atomic::Ordering::Relaxed);
     let begin = Instant::now();
     until("both links are given up", || up() == (false, false)).await;
     let noticed = begin.elapsed();
     assert!(noticed < Duration::from_millis(5500), "{noticed:?}");
-    between.is_frozen.store(false, std::sync::atomic::Ordering::Relaxed);
+    between
+        .is_frozen
+        .store(false, std::sync::atomic::Ordering::Relaxed);
     until("both links are there again", || up() == (true, true)).await;
 }

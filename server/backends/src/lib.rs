@@ -37,10 +37,15 @@ pub async fn open(
     watch: Arc<dyn StoreObserver>,
 ) -> Result<Arc<dyn Store>, StoreError> {
     match config.storage.main {
-        MainStore::Memory => Ok(Arc::new(meerkat_storage::memory::Memory::with_outbox(gate(config)))),
+        MainStore::Memory => Ok(Arc::new(meerkat_storage::memory::Memory::with_outbox(
+            gate(config),
+        ))),
         #[cfg(feature = "sqlite")]
         MainStore::Sqlite => {
-            let options = sqlite::Options { watch, ..sqlite_options(config, data_dir) };
+            let options = sqlite::Options {
+                watch,
+                ..sqlite_options(config, data_dir)
+            };
             Ok(Arc::new(sqlite::Sqlite::open(options).await?))
         }
         #[cfg(feature = "postgres")]
@@ -53,7 +58,9 @@ pub async fn open(
         // The configuration's check names the key and the feature.
         _ => {
             let _ = (data_dir, watch);
-            Err(StoreError::Unavailable("this binary was built without the store of storage.main".to_owned()))
+            Err(StoreError::Unavailable(
+                "this binary was built without the store of storage.main".to_owned(),
+            ))
         }
     }
 }
@@ -64,7 +71,10 @@ pub fn outbox_bounds(config: &Config) -> Bounds {
         OutboxFull::Drop => WhenFull::Drop,
         OutboxFull::Wait => WhenFull::Wait,
     };
-    Bounds { max_bytes: config.outbox.max_bytes, when_full }
+    Bounds {
+        max_bytes: config.outbox.max_bytes,
+        when_full,
+    }
 }
 
 /// Without an event stream a store writes no events.
@@ -82,17 +92,26 @@ pub fn open_events(
     if config.storage.kafka.brokers.is_empty() {
         return Ok(None);
     }
-    Ok(Some(Arc::new(kafka::Kafka::new(kafka_options(config, watch))?)))
+    Ok(Some(Arc::new(kafka::Kafka::new(kafka_options(
+        config, watch,
+    ))?)))
 }
 
 #[cfg(feature = "kafka")]
 fn kafka_options(config: &Config, watch: Arc<dyn StoreObserver>) -> kafka::Options {
     let settings = &config.storage.kafka;
-    let brokers: Vec<String> = settings.brokers.iter().map(|broker| broker.to_string()).collect();
+    let brokers: Vec<String> = settings
+        .brokers
+        .iter()
+        .map(|broker| broker.to_string())
+        .collect();
     let topics = settings.topics.all();
     kafka::Options {
         brokers: brokers.join(","),
-        topics: topics.into_iter().map(|(topic, name)| (topic, name.name().map(str::to_owned))).collect(),
+        topics: topics
+            .into_iter()
+            .map(|(topic, name)| (topic, name.name().map(str::to_owned)))
+            .collect(),
         tls: settings.tls,
         ca: settings.ca.clone(),
         certificate: kafka::ClientCertificate::configured(settings),
@@ -112,7 +131,9 @@ pub fn open_events(
 ) -> Result<Option<Arc<dyn EventStream>>, String> {
     match config.storage.kafka.brokers.is_empty() {
         true => Ok(None),
-        false => Err("this binary was built without Kafka: build with `--features kafka`".to_owned()),
+        false => {
+            Err("this binary was built without Kafka: build with `--features kafka`".to_owned())
+        }
     }
 }
 
@@ -136,7 +157,9 @@ pub fn open_cache(
 ) -> Result<Option<Arc<dyn Cache>>, StoreError> {
     match config.storage.redis.url {
         None => Ok(None),
-        Some(_) => Err(StoreError::Unavailable("this binary was built without storage.redis".to_owned())),
+        Some(_) => Err(StoreError::Unavailable(
+            "this binary was built without storage.redis".to_owned(),
+        )),
     }
 }
 
@@ -147,15 +170,20 @@ fn redis_options(
     watch: Arc<dyn CacheWatch>,
 ) -> Result<Option<redis::Options>, StoreError> {
     let settings = &config.storage.redis;
-    let Some(url) = &settings.url else { return Ok(None) };
+    let Some(url) = &settings.url else {
+        return Ok(None);
+    };
     let unknown = || StoreError::Unavailable("storage.redis.url is not understood".to_owned());
     let mut url = RedisUrl::parse(url.reveal()).ok_or_else(unknown)?;
     if let Some(password) = &settings.password {
         url.password = Some(password.reveal().to_owned());
     }
-    let unknown = || StoreError::Unavailable("storage.redis.sentinel_url is not understood".to_owned());
-    let sentinels =
-        settings.sentinel_url.as_ref().map(|url| RedisUrl::of_sentinels(url.reveal()).ok_or_else(unknown));
+    let unknown =
+        || StoreError::Unavailable("storage.redis.sentinel_url is not understood".to_owned());
+    let sentinels = settings
+        .sentinel_url
+        .as_ref()
+        .map(|url| RedisUrl::of_sentinels(url.reveal()).ok_or_else(unknown));
     let mut sentinels = sentinels.transpose()?;
     if let (Some(sentinels), Some(password)) = (&mut sentinels, &settings.sentinel_password) {
         sentinels.password = Some(password.reveal().to_owned());
@@ -163,7 +191,11 @@ fn redis_options(
     Ok(Some(redis::Options {
         url,
         sentinels,
-        authority: settings.authority.as_deref().map(redis::Redis::authority).transpose()?,
+        authority: settings
+            .authority
+            .as_deref()
+            .map(redis::Redis::authority)
+            .transpose()?,
         cluster: settings.cluster,
         timeout: Duration::from_millis(settings.timeout_ms.into()),
         prefix: format!("meerkat:{name}:"),
@@ -173,12 +205,23 @@ fn redis_options(
 
 /// Where uploads are that are kept on a disk.
 fn uploads_folder(config: &Config, data_dir: &Path) -> PathBuf {
-    config.storage.disk.path.clone().unwrap_or_else(|| data_dir.join("uploads"))
+    config
+        .storage
+        .disk
+        .path
+        .clone()
+        .unwrap_or_else(|| data_dir.join("uploads"))
 }
 
 /// Likewise files of the cold archive.
 fn cold_folder(config: &Config, data_dir: &Path) -> PathBuf {
-    config.modules.mam.cold.path.clone().unwrap_or_else(|| data_dir.join("cold"))
+    config
+        .modules
+        .mam
+        .cold
+        .path
+        .clone()
+        .unwrap_or_else(|| data_dir.join("cold"))
 }
 
 /// Where uploads are kept, first what takes new ones.
@@ -189,12 +232,16 @@ pub fn open_blobs(
 ) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
     let folder = uploads_folder(config, data_dir);
     #[allow(unused_mut, reason = "without S3 there is no other place")]
-    let mut places: Vec<Arc<dyn Blobs>> =
-        vec![Arc::new(meerkat_storage::disk::Disk::new(folder).watched(watch.clone()))];
+    let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
+        meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
+    )];
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
         let is_main = config.modules.upload.store == meerkat_config::UploadStore::S3;
-        let options = s3::Options { watch, ..s3::Options::configured(&config.storage.s3)? };
+        let options = s3::Options {
+            watch,
+            ..s3::Options::configured(&config.storage.s3)?
+        };
         let s3 = Arc::new(s3::S3::open(options)?);
         places.insert(if is_main { 0 } else { 1 }, s3);
     }
@@ -209,22 +256,35 @@ pub fn open_cold(
 ) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
     let folder = cold_folder(config, data_dir);
     #[allow(unused_mut, reason = "without S3 there is no other place")]
-    let mut places: Vec<Arc<dyn Blobs>> =
-        vec![Arc::new(meerkat_storage::disk::Disk::new(folder).watched(watch.clone()))];
+    let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
+        meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
+    )];
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
         let settings = &config.modules.mam.cold;
         let is_main = settings.store == Some(meerkat_config::ColdStore::S3);
         let configured = s3::Options::configured(&config.storage.s3)?;
-        let options = s3::Options { prefix: settings.prefix.clone(), watch, ..configured };
-        places.insert(if is_main { 0 } else { 1 }, Arc::new(s3::S3::open(options)?));
+        let options = s3::Options {
+            prefix: settings.prefix.clone(),
+            watch,
+            ..configured
+        };
+        places.insert(
+            if is_main { 0 } else { 1 },
+            Arc::new(s3::S3::open(options)?),
+        );
     }
     Ok(places)
 }
 
 #[cfg(feature = "sqlite")]
 fn sqlite_options(config: &Config, data_dir: &Path) -> sqlite::Options {
-    let path = config.storage.sqlite.path.clone().unwrap_or_else(|| data_dir.join("meerkat.db"));
+    let path = config
+        .storage
+        .sqlite
+        .path
+        .clone()
+        .unwrap_or_else(|| data_dir.join("meerkat.db"));
     sqlite::Options {
         network_disk: config.storage.sqlite.network_disk,
         readers: config.storage.sqlite.readers,
@@ -240,7 +300,8 @@ fn sqlite_options(config: &Config, data_dir: &Path) -> sqlite::Options {
 fn postgres_options(config: &Config, data_dir: &Path) -> Result<postgres::Options, StoreError> {
     let settings = &config.storage.postgres;
     let url = settings.url.as_ref();
-    let url = url.ok_or_else(|| StoreError::Unavailable("storage.postgres.url is not set".to_owned()))?;
+    let url =
+        url.ok_or_else(|| StoreError::Unavailable("storage.postgres.url is not set".to_owned()))?;
     let seconds = |seconds: u32| Duration::from_secs(seconds.into());
     let mut options = postgres::Options::new(url.reveal())?;
     options.node = host_name();
@@ -259,23 +320,36 @@ fn postgres_options(config: &Config, data_dir: &Path) -> Result<postgres::Option
 /// Nothing depends on it: it is for whoever looks into a database that several servers share.
 #[cfg(feature = "postgres")]
 fn host_name() -> String {
-    std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned()
+    std::fs::read_to_string("/proc/sys/kernel/hostname")
+        .unwrap_or_default()
+        .trim()
+        .to_owned()
 }
 
 pub type Authenticators = Vec<(DirectoryKind, Box<dyn Authenticator>)>;
 
 /// Those of the directories that a domain uses. The error names the key at fault.
-pub fn open_authenticators(config: &Config, patience: std::time::Duration) -> Result<Authenticators, String> {
+pub fn open_authenticators(
+    config: &Config,
+    patience: std::time::Duration,
+) -> Result<Authenticators, String> {
     let mut all: Authenticators = Vec::new();
-    for &kind in DirectoryKind::ALL.iter().filter(|kind| config.uses_directory(**kind)) {
+    for &kind in DirectoryKind::ALL
+        .iter()
+        .filter(|kind| config.uses_directory(**kind))
+    {
         match kind {
-            DirectoryKind::Http => {
-                all.push((kind, Box::new(auth::http::HttpAuth::new(&config.auth.http, patience)?)))
+            DirectoryKind::Http => all.push((
+                kind,
+                Box::new(auth::http::HttpAuth::new(&config.auth.http, patience)?),
+            )),
+            DirectoryKind::Ldap => {
+                all.push((kind, Box::new(auth::ldap::Ldap::new(&config.auth.ldap)?)))
             }
-            DirectoryKind::Ldap => all.push((kind, Box::new(auth::ldap::Ldap::new(&config.auth.ldap)?))),
-            DirectoryKind::Jwt => {
-                all.push((kind, Box::new(auth::jwt::Jwt::new(&config.auth.jwt, patience)?)))
-            }
+            DirectoryKind::Jwt => all.push((
+                kind,
+                Box::new(auth::jwt::Jwt::new(&config.auth.jwt, patience)?),
+            )),
             DirectoryKind::Internal | DirectoryKind::Anonymous => {}
         }
     }

@@ -13,7 +13,11 @@ pub fn write(file: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    let mut written = OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
+    let mut written = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(mode)
+        .open(&temporary)?;
     written.write_all(bytes)?;
     written.sync_all()?;
     fs::rename(&temporary, file)?;

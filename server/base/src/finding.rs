@@ -29,14 +29,35 @@ pub struct Finding {
 
 impl Finding {
     pub fn ok(check: impl Into<String>, seen: impl Into<String>) -> Finding {
-        Finding { check: check.into(), level: Level::Ok, seen: seen.into(), advice: None }
+        Finding {
+            check: check.into(),
+            level: Level::Ok,
+            seen: seen.into(),
+            advice: None,
+        }
     }
 
-    pub fn warning(check: impl Into<String>, seen: impl Into<String>, advice: impl Into<String>) -> Finding {
-        Finding { level: Level::Warning, advice: Some(advice.into()), ..Finding::ok(check, seen) }
+    pub fn warning(
+        check: impl Into<String>,
+        seen: impl Into<String>,
+        advice: impl Into<String>,
+    ) -> Finding {
+        Finding {
+            level: Level::Warning,
+            advice: Some(advice.into()),
+            ..Finding::ok(check, seen)
+        }
     }
 
-    pub fn failed(check: impl Into<String>, seen: impl Into<String>, advice: impl Into<String>) -> Finding {
-        Finding { level: Level::Failed, advice: Some(advice.into()), ..Finding::ok(check, seen) }
+    pub fn failed(
+        check: impl Into<String>,
+        seen: impl Into<String>,
+        advice: impl Into<String>,
+    ) -> Finding {
+        Finding {
+            level: Level::Failed,
+            advice: Some(advice.into()),
+            ..Finding::ok(check, seen)
+        }
     }
 }

@@ -9,7 +9,12 @@ use crate::random::random_id;
 
 /// Generates the secret if the file does not exist, or if a crash has left it empty.
 pub fn read_or_create(file: &Path) -> io::Result<String> {
-    let mut opened = File::options().read(true).append(true).create(true).mode(0o600).open(file)?;
+    let mut opened = File::options()
+        .read(true)
+        .append(true)
+        .create(true)
+        .mode(0o600)
+        .open(file)?;
     let mut key = io::read_to_string(&opened)?.trim().to_owned();
     if key.is_empty() {
         key = random_id() + &random_id();

@@ -5,7 +5,9 @@ pub fn encode(text: &str) -> String {
     let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => encoded.push(byte.into()),
+            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => {
+                encoded.push(byte.into())
+            }
             _ => {
                 encoded.push('%');
                 encoded.push_str(&hex::encode_upper([byte]));
@@ -34,8 +36,10 @@ mod tests {
 
     #[test]
     fn a_text_is_encoded_and_read_back() {
-        for (text, encoded) in [("très cool.jpg", "tr%C3%A8s%20cool.jpg"), ("a/b?c#d%e", "a%2Fb%3Fc%23d%25e")]
-        {
+        for (text, encoded) in [
+            ("très cool.jpg", "tr%C3%A8s%20cool.jpg"),
+            ("a/b?c#d%e", "a%2Fb%3Fc%23d%25e"),
+        ] {
             assert_eq!(encode(text), encoded);
             assert_eq!(decode(encoded).as_deref(), Some(text));
         }

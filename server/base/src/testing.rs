@@ -17,5 +17,7 @@ pub fn workspace() -> &'static Path {
 /// checkout in `MEERKAT_CHECKOUT`.
 pub fn in_checkout(file: &str) -> PathBuf {
     let checkout = std::env::var_os("MEERKAT_CHECKOUT").map(PathBuf::from);
-    checkout.unwrap_or_else(|| workspace().to_owned()).join(file)
+    checkout
+        .unwrap_or_else(|| workspace().to_owned())
+        .join(file)
 }

@@ -6,7 +6,9 @@ use std::path::Path;
 pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
     let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
         let units = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]]));
-        char::decode_utf16(units).collect::<Result<String, _>>().map_err(|_| 1)
+        char::decode_utf16(units)
+            .collect::<Result<String, _>>()
+            .map_err(|_| 1)
     };
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
@@ -24,7 +26,8 @@ pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
 /// What a file says that holds one value, without the line's end that editors and `echo` put behind it.
 pub fn one_value(file: &Path) -> std::io::Result<String> {
     let text = decoded(&std::fs::read(file)?);
-    let text = text.map_err(|_| std::io::Error::new(std::io::ErrorKind::InvalidData, "it is not UTF-8"))?;
+    let text =
+        text.map_err(|_| std::io::Error::new(std::io::ErrorKind::InvalidData, "it is not UTF-8"))?;
     Ok(text.trim_end_matches(['\n', '\r']).to_owned())
 }
 
@@ -35,8 +38,12 @@ mod tests {
     #[test]
     fn a_value_is_the_same_however_it_was_saved() {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let utf16 =
-            |read: fn(u16) -> [u8; 2]| "\u{feff}pâss \r\n".encode_utf16().flat_map(read).collect::<Vec<u8>>();
+        let utf16 = |read: fn(u16) -> [u8; 2]| {
+            "\u{feff}pâss \r\n"
+                .encode_utf16()
+                .flat_map(read)
+                .collect::<Vec<u8>>()
+        };
         for bytes in [
             "pâss ".into(),
             "pâss \n".into(),

@@ -28,10 +28,16 @@ impl Clock {
     }
 
     pub fn runtime() -> Clock {
-        Clock::Runtime { start: Instant::now(), at: since_epoch() }
+        Clock::Runtime {
+            start: Instant::now(),
+            at: since_epoch(),
+        }
     }
 }
 
 fn since_epoch() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).map(|d| d.as_millis() as u64).unwrap_or(0)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map(|d| d.as_millis() as u64)
+        .unwrap_or(0)
 }

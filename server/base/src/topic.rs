@@ -45,6 +45,9 @@ impl Topic {
 
     /// It comes out of the outbox, and is not lost.
     pub fn is_kept(self) -> bool {
-        matches!(self, Topic::MessageAccepted | Topic::MessageArchived | Topic::Room | Topic::Account)
+        matches!(
+            self,
+            Topic::MessageAccepted | Topic::MessageArchived | Topic::Room | Topic::Account
+        )
     }
 }

@@ -33,14 +33,16 @@ pub fn reloaded(running: &Config, new: &Config) -> Config {
     let mut config = new.clone();
     config.keep_until_restart(running);
     // Lists are kept by place. A domain's directory goes by its name, also where entries were moved or taken away.
-    let taken_away = running
-        .domain
-        .iter()
-        .filter(|old| old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name));
+    let taken_away = running.domain.iter().filter(|old| {
+        old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name)
+    });
     config
         .domain
         .0
-        .extend(taken_away.map(|old| crate::DomainSettings { name: old.name.clone(), ..Default::default() }));
+        .extend(taken_away.map(|old| crate::DomainSettings {
+            name: old.name.clone(),
+            ..Default::default()
+        }));
     config
         .domain
         .0
@@ -66,7 +68,12 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
                 // Two secrets that look the same are not.
                 if old != new {
                     let (old, new) = (old.map(|old| old.shown), new.map(|new| new.shown));
-                    changes.push(Change { key: path, old, new, applies: key.applies });
+                    changes.push(Change {
+                        key: path,
+                        old,
+                        new,
+                        applies: key.applies,
+                    });
                 }
             }
             (Shown::Section(old), Shown::Section(new)) => compare(old, new, &path, changes),
@@ -78,7 +85,12 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
                         (old, new) => {
                             let old = old.map(|entry| inline(*entry));
                             let new = new.map(|entry| inline(*entry));
-                            changes.push(Change { key: path, old, new, applies: key.applies });
+                            changes.push(Change {
+                                key: path,
+                                old,
+                                new,
+                                applies: key.applies,
+                            });
                         }
                     }
                 }
@@ -103,5 +115,9 @@ fn inline(section: &dyn Section) -> String {
             }
         })
         .collect();
-    if pairs.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", pairs.join(", ")) }
+    if pairs.is_empty() {
+        "{}".to_owned()
+    } else {
+        format!("{{ {} }}", pairs.join(", "))
+    }
 }

@@ -102,9 +102,14 @@ impl FromStr for NodeName {
 
     fn from_str(text: &str) -> Result<Self, ()> {
         let (name, host) = text.split_once('@').ok_or(())?;
-        let name_char = |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
+        let name_char =
+            |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
         let is_name = !name.is_empty() && name.len() <= 64 && name.chars().all(name_char);
-        if is_name && is_host(host) { Ok(NodeName(text.to_owned())) } else { Err(()) }
+        if is_name && is_host(host) {
+            Ok(NodeName(text.to_owned()))
+        } else {
+            Err(())
+        }
     }
 }
 
@@ -138,7 +143,11 @@ impl HostPort {
 
 /// `HOST:PORT`, with brackets around an IPv6 address.
 pub fn address(host: &str, port: u16) -> String {
-    if host.parse::<Ipv6Addr>().is_ok() { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+    if host.parse::<Ipv6Addr>().is_ok() {
+        format!("[{host}]:{port}")
+    } else {
+        format!("{host}:{port}")
+    }
 }
 
 impl FromStr for HostPort {
@@ -150,11 +159,20 @@ impl FromStr for HostPort {
             Some(Some((host, port))) => (host, Some(port.strip_prefix(':').ok_or(())?)),
             Some(None) => return Err(()),
             None if text.parse::<Ipv6Addr>().is_ok() => (text, None),
-            None => text.split_once(':').map_or((text, None), |(host, port)| (host, Some(port))),
+            None => text
+                .split_once(':')
+                .map_or((text, None), |(host, port)| (host, Some(port))),
         };
         let port = port.map(|port| port.parse().map_err(|_| ())).transpose()?;
         let is_good = is_host(host) && port != Some(0);
-        if is_good { Ok(HostPort { host: host.to_owned(), port }) } else { Err(()) }
+        if is_good {
+            Ok(HostPort {
+                host: host.to_owned(),
+                port,
+            })
+        } else {
+            Err(())
+        }
     }
 }
 
@@ -179,16 +197,25 @@ impl FromStr for Seed {
 
     fn from_str(text: &str) -> Result<Self, ()> {
         let Some((name, place)) = text.split_once('@') else {
-            return Ok(Seed { name: None, place: text.parse()? });
+            return Ok(Seed {
+                name: None,
+                place: text.parse()?,
+            });
         };
         let place: HostPort = place.parse()?;
-        Ok(Seed { name: Some(format!("{name}@{}", place.host()).parse()?), place })
+        Ok(Seed {
+            name: Some(format!("{name}@{}", place.host()).parse()?),
+            place,
+        })
     }
 }
 
 impl fmt::Display for Seed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name.as_ref().and_then(|name| name.as_str().split_once('@'));
+        let name = self
+            .name
+            .as_ref()
+            .and_then(|name| name.as_str().split_once('@'));
         name.map_or(Ok(()), |(name, _)| write!(f, "{name}@"))?;
         self.place.fmt(f)
     }
@@ -208,20 +235,37 @@ mod tests {
     #[test]
     fn a_node_has_a_name_and_a_host() {
         let name: NodeName = "meerkat@meerkat-0.meerkat.svc".parse().unwrap();
-        assert_eq!((name.as_str(), name.host()), ("meerkat@meerkat-0.meerkat.svc", "meerkat-0.meerkat.svc"));
-        for text in ["", "meerkat", "@host", "meerkat@", "a b@c", "a@b c", "a@b@c", "a@b:4369", "it's@x"] {
+        assert_eq!(
+            (name.as_str(), name.host()),
+            ("meerkat@meerkat-0.meerkat.svc", "meerkat-0.meerkat.svc")
+        );
+        for text in [
+            "", "meerkat", "@host", "meerkat@", "a b@c", "a@b c", "a@b@c", "a@b:4369", "it's@x",
+        ] {
             assert!(text.parse::<NodeName>().is_err(), "{text}");
         }
     }
 
     #[test]
     fn a_seed_is_written_as_it_was_read() {
-        for text in ["meerkat@meerkat-0:4369", "meerkat@meerkat-0", "10.0.0.7:4370", "host", "[::1]:4369"] {
-            assert_eq!(text.parse::<Seed>().map(|seed| seed.to_string()), Ok(text.to_owned()));
+        for text in [
+            "meerkat@meerkat-0:4369",
+            "meerkat@meerkat-0",
+            "10.0.0.7:4370",
+            "host",
+            "[::1]:4369",
+        ] {
+            assert_eq!(
+                text.parse::<Seed>().map(|seed| seed.to_string()),
+                Ok(text.to_owned())
+            );
         }
         let seed: Seed = "meerkat@::1".parse().unwrap();
         assert_eq!(seed.place.with_port(4369), "[::1]:4369");
-        assert_eq!(seed.name.map(|name| name.to_string()).as_deref(), Some("meerkat@::1"));
+        assert_eq!(
+            seed.name.map(|name| name.to_string()).as_deref(),
+            Some("meerkat@::1")
+        );
         for text in ["", "a@", "a:0", "a:b", "a:65536", "[::1", "@a:1", "a b:1"] {
             assert!(text.parse::<Seed>().is_err(), "{text}");
         }

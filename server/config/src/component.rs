@@ -107,14 +107,19 @@ impl FromStr for Delegated {
 
     fn from_str(text: &str) -> Result<Delegated, ()> {
         let mut words = text.split_whitespace().map(str::to_owned);
-        Ok(Delegated { namespace: words.next().ok_or(())?, attributes: words.collect() })
+        Ok(Delegated {
+            namespace: words.next().ok_or(())?,
+            attributes: words.collect(),
+        })
     }
 }
 
 impl fmt::Display for Delegated {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.namespace)?;
-        self.attributes.iter().try_for_each(|name| write!(f, " {name}"))
+        self.attributes
+            .iter()
+            .try_for_each(|name| write!(f, " {name}"))
     }
 }
 
@@ -131,8 +136,12 @@ impl Access {
 impl Config {
     /// The component that a domain belongs to, unless that is a served one.
     pub fn component(&self, domain: &str) -> Option<&Component> {
-        let has_it = |c: &&Component| c.name.as_str() == domain || (c.subdomains && c.name.is_above(domain));
-        self.component.iter().filter(has_it).max_by_key(|component| component.name.len())
+        let has_it =
+            |c: &&Component| c.name.as_str() == domain || (c.subdomains && c.name.is_above(domain));
+        self.component
+            .iter()
+            .filter(has_it)
+            .max_by_key(|component| component.name.len())
     }
 
     /// The served domains that list a component, and whose accounts its rights are about.
@@ -147,6 +156,8 @@ impl Config {
     }
 
     pub fn components_of<'a>(&'a self, host: &'a str) -> impl Iterator<Item = &'a Component> {
-        self.component.iter().filter(move |c| self.hosts_of(c).iter().any(|other| other.as_str() == host))
+        self.component
+            .iter()
+            .filter(move |c| self.hosts_of(c).iter().any(|other| other.as_str() == host))
     }
 }

@@ -31,16 +31,27 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
     let urls = [
         ("storage.postgres.url", storage.postgres.url.as_ref()),
         ("storage.redis.url", storage.redis.url.as_ref()),
-        ("storage.redis.sentinel_url", storage.redis.sentinel_url.as_ref()),
+        (
+            "storage.redis.sentinel_url",
+            storage.redis.sentinel_url.as_ref(),
+        ),
     ];
     for (key, url) in urls {
         if url.is_some_and(is_well_known_url) {
             keys.push(key);
         }
     }
-    let endpoint = storage.s3.endpoint.as_ref().map(ToString::to_string).unwrap_or_default();
+    let endpoint = storage
+        .s3
+        .endpoint
+        .as_ref()
+        .map(ToString::to_string)
+        .unwrap_or_default();
     let host = endpoint.split_once("://").map_or("", |(_, host)| host);
-    if storage.s3.key_pair().is_some_and(|(_, secret_key)| is_well_known(secret_key))
+    if storage
+        .s3
+        .key_pair()
+        .is_some_and(|(_, secret_key)| is_well_known(secret_key))
         && !is_this_machine(host)
     {
         keys.push("storage.s3.secret_key");
@@ -58,17 +69,25 @@ pub(crate) fn refused(config: &Config) -> Vec<&'static str> {
 
 /// A URL with such a password, to a host that others can reach as well.
 fn is_well_known_url(url: &Secret) -> bool {
-    let Some((_, rest)) = url.reveal().split_once("://") else { return false };
+    let Some((_, rest)) = url.reveal().split_once("://") else {
+        return false;
+    };
     let authority = rest.split(['/', '?']).next().unwrap_or_default();
-    let Some((user, hosts)) = authority.rsplit_once('@') else { return false };
+    let Some((user, hosts)) = authority.rsplit_once('@') else {
+        return false;
+    };
     // Without a password the URL says nothing: it may be a file's, or nobody's.
-    let Some((_, password)) = user.split_once(':') else { return false };
+    let Some((_, password)) = user.split_once(':') else {
+        return false;
+    };
     is_well_known(password) && !hosts.split(',').all(is_this_machine)
 }
 
 /// Is it a password that stands in documentation?
 pub fn is_well_known(password: &str) -> bool {
-    WELL_KNOWN.iter().any(|known| known.eq_ignore_ascii_case(password))
+    WELL_KNOWN
+        .iter()
+        .any(|known| known.eq_ignore_ascii_case(password))
 }
 
 /// A host, with or without its port, that only this machine reaches.
@@ -83,7 +102,9 @@ pub fn is_this_machine(host: &str) -> bool {
         || host.starts_with("%2F")
         || host.starts_with("%2f")
         || host.eq_ignore_ascii_case("localhost")
-        || host.parse::<std::net::IpAddr>().is_ok_and(|address| address.is_loopback())
+        || host
+            .parse::<std::net::IpAddr>()
+            .is_ok_and(|address| address.is_loopback())
 }
 
 #[cfg(test)]

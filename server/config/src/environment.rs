@@ -17,7 +17,11 @@ const PREFIX: &str = "MEERKAT__";
 const FILE_SUFFIX: &str = "_FILE";
 
 /// Lays the variables over the tree; they go before the file.
-pub(crate) fn overlay(root: &mut Node, environment: &[(OsString, OsString)], problems: &mut Vec<Problem>) {
+pub(crate) fn overlay(
+    root: &mut Node,
+    environment: &[(OsString, OsString)],
+    problems: &mut Vec<Problem>,
+) {
     let variables: Vec<(&str, &OsString)> = environment
         .iter()
         .filter_map(|(name, value)| Some((name.to_str()?, value)))
@@ -28,18 +32,28 @@ pub(crate) fn overlay(root: &mut Node, environment: &[(OsString, OsString)], pro
     let variables: BTreeMap<&str, &OsString> = variables.into_iter().collect();
 
     for (name, value) in variables {
-        let bare_name =
-            name.strip_suffix(FILE_SUFFIX).filter(|bare| bare.len() > PREFIX.len()).unwrap_or(name);
-        let key = bare_name[PREFIX.len()..].to_ascii_lowercase().replace("__", ".");
+        let bare_name = name
+            .strip_suffix(FILE_SUFFIX)
+            .filter(|bare| bare.len() > PREFIX.len())
+            .unwrap_or(name);
+        let key = bare_name[PREFIX.len()..]
+            .to_ascii_lowercase()
+            .replace("__", ".");
         let origin = Origin::Variable(name.to_owned());
         let text = if bare_name != name && names.contains(bare_name) {
-            Err(Fault::BothForms { other: bare_name.to_owned() })
+            Err(Fault::BothForms {
+                other: bare_name.to_owned(),
+            })
         } else {
             text(value, bare_name != name)
         };
         let outcome = text.and_then(|text| insert(root, &key, text, &origin));
         if let Err(fault) = outcome {
-            problems.push(Problem { origin, key: bracketed(&key), fault });
+            problems.push(Problem {
+                origin,
+                key: bracketed(&key),
+                fault,
+            });
         }
     }
 }
@@ -49,8 +63,10 @@ fn text(value: &OsString, is_file: bool) -> Result<String, Fault> {
     if !is_file {
         return Ok(value.to_owned());
     }
-    text_encoding::one_value(Path::new(value))
-        .map_err(|error| Fault::Unreadable { file: value.to_owned(), reason: error.to_string() })
+    text_encoding::one_value(Path::new(value)).map_err(|error| Fault::Unreadable {
+        file: value.to_owned(),
+        reason: error.to_string(),
+    })
 }
 
 fn insert(root: &mut Node, key: &str, text: String, origin: &Origin) -> Result<(), Fault> {
@@ -58,10 +74,15 @@ fn insert(root: &mut Node, key: &str, text: String, origin: &Origin) -> Result<(
     for step in key.split('.') {
         node = match step.parse::<usize>() {
             Ok(index) => entry(node, index, origin)?,
-            Err(_) => table(node, origin).entry(step.to_owned()).or_insert_with(|| unwritten(origin)),
+            Err(_) => table(node, origin)
+                .entry(step.to_owned())
+                .or_insert_with(|| unwritten(origin)),
         };
     }
-    *node = Node { origin: origin.clone(), content: Content::Text(text) };
+    *node = Node {
+        origin: origin.clone(),
+        content: Content::Text(text),
+    };
     Ok(())
 }
 
@@ -79,7 +100,10 @@ fn table<'a>(node: &'a mut Node, origin: &Origin) -> &'a mut BTreeMap<String, No
 /// An entry of a list: one that the file has, the one behind its last, or one of the list of defaults.
 fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mut Node, Fault> {
     if !matches!(node.content, Content::Array(_) | Content::Entries(_)) {
-        *node = Node { origin: origin.clone(), content: Content::Entries(BTreeMap::new()) };
+        *node = Node {
+            origin: origin.clone(),
+            content: Content::Entries(BTreeMap::new()),
+        };
     }
     match &mut node.content {
         Content::Array(entries) => {
@@ -87,7 +111,9 @@ fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mu
                 entries.push(unwritten(origin));
             }
             let count = entries.len();
-            entries.get_mut(index).ok_or(Fault::NoSuchEntry { entries: count })
+            entries
+                .get_mut(index)
+                .ok_or(Fault::NoSuchEntry { entries: count })
         }
         Content::Entries(entries) => Ok(entries.entry(index).or_insert_with(|| unwritten(origin))),
         _ => Err(Fault::NoSuchEntry { entries: 0 }),
@@ -95,7 +121,10 @@ fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mu
 }
 
 fn unwritten(origin: &Origin) -> Node {
-    Node { origin: origin.clone(), content: Content::Table(BTreeMap::new()) }
+    Node {
+        origin: origin.clone(),
+        content: Content::Table(BTreeMap::new()),
+    }
 }
 
 /// `listen.c2s.0.port` as it is written in messages: `listen.c2s[0].port`.

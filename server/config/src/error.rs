@@ -89,9 +89,17 @@ pub enum Fault {
     /// The type is right, the text is not.
     Malformed { wanted: &'static str },
     /// A number outside its range.
-    OutOfRange { found: String, least: u64, most: u64 },
+    OutOfRange {
+        found: String,
+        least: u64,
+        most: u64,
+    },
     /// A word that is none of those allowed.
-    UnknownWord { found: String, words: Vec<&'static str>, nearest: &'static str },
+    UnknownWord {
+        found: String,
+        words: Vec<&'static str>,
+        nearest: &'static str,
+    },
     /// A key that its table cannot do without.
     Missing,
     /// A list that may not be empty.

@@ -49,7 +49,10 @@ settings! {
 impl Kafka {
     /// Whether the SASL mechanism needs `username` and `password`.
     pub fn uses_password(&self) -> bool {
-        matches!(self.sasl, Some(KafkaSasl::Plain | KafkaSasl::ScramSha256 | KafkaSasl::ScramSha512))
+        matches!(
+            self.sasl,
+            Some(KafkaSasl::Plain | KafkaSasl::ScramSha256 | KafkaSasl::ScramSha512)
+        )
     }
 
     /// `aws_region`, or the region in a name such as "b-1.chat.a1b2c3.c2.kafka.eu-central-1.amazonaws.com".
@@ -62,7 +65,10 @@ impl Kafka {
                     .then(|| region.to_owned())
             })
         };
-        self.aws_region.clone().filter(|region| !region.is_empty()).or_else(of_brokers)
+        self.aws_region
+            .clone()
+            .filter(|region| !region.is_empty())
+            .or_else(of_brokers)
     }
 }
 
@@ -175,13 +181,18 @@ impl FromStr for Broker {
         let (host, port) = text.rsplit_once(':').ok_or(())?;
         let port: u16 = port.parse().map_err(|_| ())?;
         // A list is joined by commas, and nothing else of a name has a meaning to the driver.
-        let host_char = |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
+        let host_char =
+            |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
         let is_name = !host.is_empty() && host.chars().all(host_char);
         let is_ipv6 = host
             .strip_prefix('[')
             .and_then(|host| host.strip_suffix(']'))
             .is_some_and(|host| host.parse::<std::net::Ipv6Addr>().is_ok());
-        if port > 0 && (is_name || is_ipv6) { Ok(Broker(text.to_owned())) } else { Err(()) }
+        if port > 0 && (is_name || is_ipv6) {
+            Ok(Broker(text.to_owned()))
+        } else {
+            Err(())
+        }
     }
 }
 
@@ -210,9 +221,14 @@ impl FromStr for TopicName {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
-        let topic_char = |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
+        let topic_char =
+            |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
         let fits = text.len() <= 249 && text.chars().all(topic_char) && text != "." && text != "..";
-        if fits { Ok(TopicName(text.to_owned())) } else { Err(()) }
+        if fits {
+            Ok(TopicName(text.to_owned()))
+        } else {
+            Err(())
+        }
     }
 }
 
@@ -229,18 +245,37 @@ mod tests {
     #[test]
     fn a_broker_is_a_host_and_a_port() {
         for text in ["127.0.0.1:9092", "kafka-0.kafka.svc:19094", "[::1]:9092"] {
-            assert_eq!(text.parse::<Broker>().map(|broker| broker.to_string()), Ok(text.to_owned()));
+            assert_eq!(
+                text.parse::<Broker>().map(|broker| broker.to_string()),
+                Ok(text.to_owned())
+            );
         }
-        for text in ["", "kafka", ":9092", "kafka:", "kafka:0", "kafka:65536", "a,b:1", "[::1:1", "ssl://a:1"]
-        {
+        for text in [
+            "",
+            "kafka",
+            ":9092",
+            "kafka:",
+            "kafka:0",
+            "kafka:65536",
+            "a,b:1",
+            "[::1:1",
+            "ssl://a:1",
+        ] {
             assert!(text.parse::<Broker>().is_err(), "{text}");
         }
     }
 
     #[test]
     fn a_topic_has_a_name_or_none() {
-        assert_eq!("".parse::<TopicName>().map(|topic| topic.name().map(str::to_owned)), Ok(None));
-        assert_eq!("a.b-c_D9".parse::<TopicName>().unwrap().name(), Some("a.b-c_D9"));
+        assert_eq!(
+            "".parse::<TopicName>()
+                .map(|topic| topic.name().map(str::to_owned)),
+            Ok(None)
+        );
+        assert_eq!(
+            "a.b-c_D9".parse::<TopicName>().unwrap().name(),
+            Some("a.b-c_D9")
+        );
         for text in [".", "..", "a b", "a/b", "\u{e9}", &"x".repeat(250)] {
             assert!(text.parse::<TopicName>().is_err(), "{text}");
         }

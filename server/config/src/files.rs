@@ -10,8 +10,12 @@ use crate::read::join;
 use crate::schema::{Section, Shown};
 
 /// Paths that the server creates.
-const CREATED: [&str; 4] =
-    ["general.data_dir", "storage.sqlite.path", "storage.disk.path", "modules.mam.cold.path"];
+const CREATED: [&str; 4] = [
+    "general.data_dir",
+    "storage.sqlite.path",
+    "storage.disk.path",
+    "modules.mam.cold.path",
+];
 
 /// A configured file that this process cannot read.
 #[derive(Debug)]
@@ -42,7 +46,11 @@ fn collect(section: &dyn Section, prefix: &str, found: &mut Vec<UnreadableFile>)
                 if let Some(path) = setting.file().filter(|_| !CREATED.contains(&key.as_str()))
                     && let Err(error) = check(path, key.ends_with(".path"))
                 {
-                    found.push(UnreadableFile { key, path: path.to_owned(), error });
+                    found.push(UnreadableFile {
+                        key,
+                        path: path.to_owned(),
+                        error,
+                    });
                 }
             }
         }
@@ -52,11 +60,21 @@ fn collect(section: &dyn Section, prefix: &str, found: &mut Vec<UnreadableFile>)
 fn check(path: &Path, may_be_directory: bool) -> io::Result<()> {
     access(path, Access::READ_OK)?;
     // Docker creates a directory when the source of a bind mount is missing.
-    if path.is_dir() && !may_be_directory { Err(io::ErrorKind::IsADirectory.into()) } else { Ok(()) }
+    if path.is_dir() && !may_be_directory {
+        Err(io::ErrorKind::IsADirectory.into())
+    } else {
+        Ok(())
+    }
 }
 
 impl fmt::Display for UnreadableFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: cannot read {}: {}", self.key, self.path.display(), self.error)
+        write!(
+            f,
+            "{}: cannot read {}: {}",
+            self.key,
+            self.path.display(),
+            self.error
+        )
     }
 }

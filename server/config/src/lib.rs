@@ -81,21 +81,34 @@ pub fn environment() -> Vec<(OsString, OsString)> {
 /// Reads the file, if any, lays the environment over it, and checks the whole. All faults are returned at
 /// once.
 pub fn load(file: Option<&Path>, environment: &[(OsString, OsString)]) -> Result<Config, Problems> {
-    let Some(file) = file else { return parse("", Path::new(""), environment) };
+    let Some(file) = file else {
+        return parse("", Path::new(""), environment);
+    };
     match std::fs::read(file).and_then(|bytes| {
         meerkat_base::text_encoding::decoded(&bytes)
             .map_err(|line| std::io::Error::other(format!("line {line} is not UTF-8")))
     }) {
         Ok(text) => parse(&text, file, environment),
         Err(error) => {
-            let fault = Fault::Unreadable { file: file.display().to_string(), reason: error.to_string() };
-            Err(Problems(vec![Problem { origin: Origin::Default, key: String::new(), fault }]))
+            let fault = Fault::Unreadable {
+                file: file.display().to_string(),
+                reason: error.to_string(),
+            };
+            Err(Problems(vec![Problem {
+                origin: Origin::Default,
+                key: String::new(),
+                fault,
+            }]))
         }
     }
 }
 
 /// As `load`, with the file's text in hand; `name` is what errors call it.
-pub fn parse(text: &str, name: &Path, environment: &[(OsString, OsString)]) -> Result<Config, Problems> {
+pub fn parse(
+    text: &str,
+    name: &Path,
+    environment: &[(OsString, OsString)],
+) -> Result<Config, Problems> {
     let mut problems = Vec::new();
     let mut tree = source::parse_toml(text, name, &mut problems);
     environment::overlay(&mut tree, environment, &mut problems);
@@ -118,5 +131,9 @@ pub fn parse(text: &str, name: &Path, environment: &[(OsString, OsString)]) -> R
 
     let mut problems = reader.problems;
     problems.extend(check::check(&config, &tree));
-    if problems.is_empty() { Ok(config) } else { Err(Problems::new(problems)) }
+    if problems.is_empty() {
+        Ok(config)
+    } else {
+        Err(Problems::new(problems))
+    }
 }

@@ -42,7 +42,11 @@ settings! {
 
 impl C2sListener {
     fn direct_tls() -> Self {
-        C2sListener { port: 5223, tls: TlsMode::Direct, ..Self::default() }
+        C2sListener {
+            port: 5223,
+            tls: TlsMode::Direct,
+            ..Self::default()
+        }
     }
 }
 
@@ -80,7 +84,11 @@ settings! {
 
 impl S2sListener {
     fn direct_tls() -> Self {
-        S2sListener { port: 5270, tls: S2sTls::Direct, ..Self::default() }
+        S2sListener {
+            port: 5270,
+            tls: S2sTls::Direct,
+            ..Self::default()
+        }
     }
 }
 
@@ -126,7 +134,11 @@ settings! {
 
 impl HttpListener {
     fn direct_tls() -> Self {
-        HttpListener { port: 5443, tls: HttpTls::Direct, ..Self::default() }
+        HttpListener {
+            port: 5443,
+            tls: HttpTls::Direct,
+            ..Self::default()
+        }
     }
 }
 

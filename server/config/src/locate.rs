@@ -21,22 +21,35 @@ pub fn config_file(
     data_option: Option<&Path>,
     environment: &[(OsString, OsString)],
 ) -> Option<PathBuf> {
-    let generated = || Some(generated_config_file(data_option, environment)).filter(|file| file.exists());
+    let generated =
+        || Some(generated_config_file(data_option, environment)).filter(|file| file.exists());
     option
         .map(Path::to_owned)
         .or_else(|| variable(environment, CONFIG_VARIABLE))
-        .or_else(|| CONFIG_FILES.iter().map(PathBuf::from).find(|file| file.exists()))
+        .or_else(|| {
+            CONFIG_FILES
+                .iter()
+                .map(PathBuf::from)
+                .find(|file| file.exists())
+        })
         .or_else(generated)
 }
 
 /// Where `meerkatctl setup` writes when there is no other file. In a container only the data directory is persistent.
-pub fn generated_config_file(data_option: Option<&Path>, environment: &[(OsString, OsString)]) -> PathBuf {
+pub fn generated_config_file(
+    data_option: Option<&Path>,
+    environment: &[(OsString, OsString)],
+) -> PathBuf {
     data_dir(data_option, environment, &Config::default()).join("meerkat.toml")
 }
 
 /// The data folder, from `--data`, MEERKAT_DATA, `general.data_dir`, or where it can be. It may not exist
 /// yet.
-pub fn data_dir(option: Option<&Path>, environment: &[(OsString, OsString)], config: &Config) -> PathBuf {
+pub fn data_dir(
+    option: Option<&Path>,
+    environment: &[(OsString, OsString)],
+    config: &Config,
+) -> PathBuf {
     option
         .map(Path::to_owned)
         .or_else(|| variable(environment, DATA_VARIABLE))
@@ -50,7 +63,11 @@ pub fn usual_data_dirs() -> [PathBuf; 2] {
 }
 
 fn usual_data_dir(folder: &Path) -> PathBuf {
-    if is_writable(folder) { folder.to_owned() } else { DATA_FOLDER_HERE.into() }
+    if is_writable(folder) {
+        folder.to_owned()
+    } else {
+        DATA_FOLDER_HERE.into()
+    }
 }
 
 /// Whether this process can write in the folder, or make it.
@@ -58,7 +75,9 @@ fn is_writable(folder: &Path) -> bool {
     if folder.exists() {
         return folder.is_dir() && access(folder, Access::WRITE_OK | Access::EXEC_OK).is_ok();
     }
-    folder.parent().is_some_and(|parent| parent != folder && is_writable(parent))
+    folder
+        .parent()
+        .is_some_and(|parent| parent != folder && is_writable(parent))
 }
 
 fn variable(environment: &[(OsString, OsString)], name: &str) -> Option<PathBuf> {
@@ -73,14 +92,23 @@ mod tests {
     use super::*;
 
     fn environment(variables: &[(&str, &str)]) -> Vec<(OsString, OsString)> {
-        variables.iter().map(|(name, value)| (name.into(), value.into())).collect()
+        variables
+            .iter()
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect()
     }
 
     #[test]
     fn the_file_that_was_named_goes_before_the_variable() {
         let environment = environment(&[("MEERKAT_CONFIG", "/b.toml")]);
-        assert_eq!(config_file(Some(Path::new("/a.toml")), None, &environment), Some("/a.toml".into()));
-        assert_eq!(config_file(None, None, &environment), Some("/b.toml".into()));
+        assert_eq!(
+            config_file(Some(Path::new("/a.toml")), None, &environment),
+            Some("/a.toml".into())
+        );
+        assert_eq!(
+            config_file(None, None, &environment),
+            Some("/b.toml".into())
+        );
     }
 
     #[test]
@@ -88,9 +116,15 @@ mod tests {
         let mut config = Config::default();
         config.general.data_dir = Some("/c".into());
         let set = environment(&[("MEERKAT_DATA", "/b")]);
-        assert_eq!(data_dir(Some(Path::new("/a")), &set, &config), Path::new("/a"));
+        assert_eq!(
+            data_dir(Some(Path::new("/a")), &set, &config),
+            Path::new("/a")
+        );
         assert_eq!(data_dir(None, &set, &config), Path::new("/b"));
-        assert_eq!(data_dir(None, &environment(&[("MEERKAT_DATA", "")]), &config), Path::new("/c"));
+        assert_eq!(
+            data_dir(None, &environment(&[("MEERKAT_DATA", "")]), &config),
+            Path::new("/c")
+        );
     }
 
     #[test]
@@ -101,6 +135,9 @@ mod tests {
         let file = folder.path().join("file");
         std::fs::write(&file, "").unwrap();
         assert_eq!(usual_data_dir(&file), Path::new(DATA_FOLDER_HERE));
-        assert_eq!(usual_data_dir(&file.join("meerkat")), Path::new(DATA_FOLDER_HERE));
+        assert_eq!(
+            usual_data_dir(&file.join("meerkat")),
+            Path::new(DATA_FOLDER_HERE)
+        );
     }
 }

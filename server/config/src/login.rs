@@ -23,11 +23,16 @@ words! {
 impl Config {
     pub fn directory(&self, domain: &str) -> DirectoryKind {
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
-        own.and_then(|own| own.auth.directory).unwrap_or(self.auth.directory)
+        own.and_then(|own| own.auth.directory)
+            .unwrap_or(self.auth.directory)
     }
 
     pub fn uses_directory(&self, kind: DirectoryKind) -> bool {
-        self.auth.directory == kind || self.domain.iter().any(|own| own.auth.directory == Some(kind))
+        self.auth.directory == kind
+            || self
+                .domain
+                .iter()
+                .any(|own| own.auth.directory == Some(kind))
     }
 
     pub fn host(&self, name: &str) -> Option<&Domain> {

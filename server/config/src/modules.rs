@@ -1,8 +1,8 @@
 //! `[modules]`: one section per module that has something to set.
 
 use crate::{
-    Bosh, ColdArchive, Devices, ExternalServices, Inbox, Invites, Limit, Muc, MucLight, Pep, Proxy, Pubsub,
-    Push, Uri, WebClient, Websocket, words,
+    Bosh, ColdArchive, Devices, ExternalServices, Inbox, Invites, Limit, Muc, MucLight, Pep, Proxy,
+    Pubsub, Push, Uri, WebClient, Websocket, words,
 };
 
 settings! {

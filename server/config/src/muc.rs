@@ -71,10 +71,21 @@ settings! {
 impl Config {
     /// The domains in which a served domain has rooms.
     pub fn room_domains(&self, host: &str) -> Vec<String> {
-        let services =
-            [(MUC_LABEL, self.modules.muc.enabled), (MUC_LIGHT_LABEL, self.modules.muc_light.enabled)];
-        let domains =
-            services.iter().filter(|(_, enabled)| *enabled).map(|(label, _)| format!("{label}.{host}"));
-        domains.filter(|domain| self.general.hosts.iter().all(|host| host.as_str() != domain)).collect()
+        let services = [
+            (MUC_LABEL, self.modules.muc.enabled),
+            (MUC_LIGHT_LABEL, self.modules.muc_light.enabled),
+        ];
+        let domains = services
+            .iter()
+            .filter(|(_, enabled)| *enabled)
+            .map(|(label, _)| format!("{label}.{host}"));
+        domains
+            .filter(|domain| {
+                self.general
+                    .hosts
+                    .iter()
+                    .all(|host| host.as_str() != domain)
+            })
+            .collect()
     }
 }

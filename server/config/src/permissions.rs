@@ -13,7 +13,12 @@ use crate::Config;
 /// The entries of the data directory that the server writes, besides those that the configuration can move.
 const WRITTEN: [&str; 3] = ["cluster", "cluster/node.json", "tls"];
 /// The entries that it only has to read.
-const READ: [&str; 4] = ["fast.key", "database.json", "tls/self-signed.crt", "tls/self-signed.key"];
+const READ: [&str; 4] = [
+    "fast.key",
+    "database.json",
+    "tls/self-signed.crt",
+    "tls/self-signed.key",
+];
 
 /// A file or directory that this process may not use.
 #[derive(Debug, PartialEq, Eq)]
@@ -40,9 +45,13 @@ pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
         let skipped = (data_dir == fallback && system.exists()).then(|| Denied::writing(&system));
         return skipped.flatten().or(Some(denied));
     }
-    let or_default = |path: &Option<PathBuf>, name: &str| path.clone().unwrap_or_else(|| data_dir.join(name));
+    let or_default =
+        |path: &Option<PathBuf>, name: &str| path.clone().unwrap_or_else(|| data_dir.join(name));
     let mut written = Vec::from(WRITTEN.map(|name| data_dir.join(name)));
-    let logs = std::fs::read_dir(data_dir.join("cluster")).into_iter().flatten().flatten();
+    let logs = std::fs::read_dir(data_dir.join("cluster"))
+        .into_iter()
+        .flatten()
+        .flatten();
     written.extend(logs.flat_map(|log| [log.path(), log.path().join("raft.redb")]));
     written.push(or_default(&config.storage.disk.path, "uploads"));
     written.push(or_default(&config.modules.mam.cold.path, "cold"));
@@ -55,7 +64,10 @@ pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
         );
     }
     let unwritable = written.iter().find_map(|path| Denied::writing(path));
-    unwritable.or_else(|| READ.iter().find_map(|name| Denied::of(&data_dir.join(name), Cause::NotReadable)))
+    unwritable.or_else(|| {
+        READ.iter()
+            .find_map(|name| Denied::of(&data_dir.join(name), Cause::NotReadable))
+    })
 }
 
 /// An error message, followed by the explanation if permissions are a likely cause.
@@ -70,7 +82,10 @@ impl Denied {
     /// Checks a path, or the directory in which it would be created.
     pub fn writing(path: &Path) -> Option<Denied> {
         let path = std::path::absolute(path).ok()?;
-        Denied::of(path.ancestors().find(|path| path.exists())?, Cause::NotWritable)
+        Denied::of(
+            path.ancestors().find(|path| path.exists())?,
+            Cause::NotWritable,
+        )
     }
 
     fn of(path: &Path, cause: Cause) -> Option<Denied> {
@@ -78,10 +93,19 @@ impl Denied {
         let mut wanted = Access::READ_OK;
         wanted.set(Access::WRITE_OK, cause == Cause::NotWritable);
         wanted.set(Access::EXEC_OK, metadata.is_dir());
-        let cause =
-            if access(path, wanted).err()? == Errno::ROFS { Cause::ReadOnlyFileSystem } else { cause };
+        let cause = if access(path, wanted).err()? == Errno::ROFS {
+            Cause::ReadOnlyFileSystem
+        } else {
+            cause
+        };
         let (owner, group, mode) = (metadata.uid(), metadata.gid(), metadata.mode() & 0o7777);
-        Some(Denied { path: path.to_owned(), owner, group, mode, cause })
+        Some(Denied {
+            path: path.to_owned(),
+            owner,
+            group,
+            mode,
+            cause,
+        })
     }
 
     pub fn advice(&self) -> String {
@@ -123,8 +147,13 @@ impl fmt::Display for Denied {
 
 /// `NAME (ID)`, or the ID alone if the file has no entry for it, as is common in containers.
 fn named(file: &str, id: u32) -> String {
-    let (entries, id) = (std::fs::read_to_string(file).unwrap_or_default(), id.to_string());
-    let entry = entries.lines().find(|line| line.split(':').nth(2) == Some(id.as_str()));
+    let (entries, id) = (
+        std::fs::read_to_string(file).unwrap_or_default(),
+        id.to_string(),
+    );
+    let entry = entries
+        .lines()
+        .find(|line| line.split(':').nth(2) == Some(id.as_str()));
     match entry.and_then(|line| line.split(':').next()) {
         Some(name) => format!("{name} ({id})"),
         None => id,

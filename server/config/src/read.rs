@@ -24,16 +24,32 @@ impl Reader {
     }
 
     pub fn fault(&mut self, node: &Node, path: &str, fault: Fault) {
-        self.problems.push(Problem { origin: node.origin.clone(), key: path.to_owned(), fault });
+        self.problems.push(Problem {
+            origin: node.origin.clone(),
+            key: path.to_owned(),
+            fault,
+        });
     }
 
     pub fn wrong_type(&mut self, node: &Node, path: &str, wanted: impl Into<String>) {
         let wanted = wanted.into();
-        self.fault(node, path, Fault::WrongType { wanted, found: node.kind() });
+        self.fault(
+            node,
+            path,
+            Fault::WrongType {
+                wanted,
+                found: node.kind(),
+            },
+        );
     }
 
     /// One of these words.
-    pub fn word(&mut self, node: &Node, path: &str, words: &[&'static str]) -> Option<&'static str> {
+    pub fn word(
+        &mut self,
+        node: &Node,
+        path: &str,
+        words: &[&'static str],
+    ) -> Option<&'static str> {
         let (Content::String(text) | Content::Text(text)) = &node.content else {
             self.wrong_type(node, path, format!("one of \"{}\"", words.join("\", \"")));
             return None;
@@ -44,7 +60,11 @@ impl Reader {
             self.fault(
                 node,
                 path,
-                Fault::UnknownWord { found: text.clone(), words: words.to_vec(), nearest },
+                Fault::UnknownWord {
+                    found: text.clone(),
+                    words: words.to_vec(),
+                    nearest,
+                },
             );
         }
         found
@@ -76,9 +96,14 @@ impl Reader {
     fn entry(&mut self, section: &mut dyn Section, node: &Node, path: &str) {
         let node = &expanded(node);
         self.section(section, node, path);
-        let Content::Table(table) = &node.content else { return };
-        let missing: Vec<_> =
-            section.keys().iter().filter(|key| key.required && !table.contains_key(key.name)).collect();
+        let Content::Table(table) = &node.content else {
+            return;
+        };
+        let missing: Vec<_> = section
+            .keys()
+            .iter()
+            .filter(|key| key.required && !table.contains_key(key.name))
+            .collect();
         for key in missing {
             self.fault(node, &join(path, key.name), Fault::Missing);
         }
@@ -116,7 +141,10 @@ impl<T: Section + Setting + Default + 'static> Setting for Tables<T> {
 
     fn shown(&self) -> Shown<'_> {
         let entries = self.0.iter().map(|entry| entry as &dyn Section).collect();
-        Shown::Sections { entries, blank: Box::new(T::default()) }
+        Shown::Sections {
+            entries,
+            blank: Box::new(T::default()),
+        }
     }
 }
 
@@ -131,7 +159,9 @@ pub(crate) fn expanded(node: &Node) -> Cow<'_, Node> {
 
 /// Whether the file or the environment sets the key at this path.
 pub(crate) fn is_written(node: &Node, path: &[&str]) -> bool {
-    let Some((name, rest)) = path.split_first() else { return true };
+    let Some((name, rest)) = path.split_first() else {
+        return true;
+    };
     let (node, index) = (expanded(node), name.parse::<usize>().ok());
     let inner = match &node.content {
         Content::Table(table) => table.get(*name),
@@ -156,7 +186,11 @@ fn collect_keys(section: &dyn Section, path: &str, known: &mut Vec<String>) {
 }
 
 pub(crate) fn join(path: &str, name: &str) -> String {
-    if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
+    if path.is_empty() {
+        name.to_owned()
+    } else {
+        format!("{path}.{name}")
+    }
 }
 
 fn without_indices(path: &str) -> String {

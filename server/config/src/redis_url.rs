@@ -28,7 +28,11 @@ impl RedisUrl {
 
     /// "HOST:PORT, HOST:PORT", for the operator.
     pub fn addresses(&self) -> String {
-        self.servers.iter().map(|(host, port)| format!("{host}:{port}")).collect::<Vec<_>>().join(", ")
+        self.servers
+            .iter()
+            .map(|(host, port)| format!("{host}:{port}"))
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     fn with_default_port(url: &str, port: u16) -> Option<RedisUrl> {
@@ -39,15 +43,28 @@ impl RedisUrl {
             _ => return None,
         };
         // A password may hold an `@` that nobody escaped: the last one is its end.
-        let (who, place) = rest.rsplit_once('@').map_or((None, rest), |(who, place)| (Some(who), place));
+        let (who, place) = rest
+            .rsplit_once('@')
+            .map_or((None, rest), |(who, place)| (Some(who), place));
         let (servers, database) = place.split_once('/').unwrap_or((place, ""));
-        let database = if database.is_empty() { 0 } else { database.parse().ok()? };
+        let database = if database.is_empty() {
+            0
+        } else {
+            database.parse().ok()?
+        };
         let (user, password) = match who.map(|who| who.split_once(':').unwrap_or((who, ""))) {
             None => (None, None),
             Some((user, password)) => (word(user)?, word(password)?),
         };
-        let servers: Option<Vec<(String, u16)>> = servers.split(',').map(|text| server(text, port)).collect();
-        Some(RedisUrl { tls, user, password, servers: servers?, database })
+        let servers: Option<Vec<(String, u16)>> =
+            servers.split(',').map(|text| server(text, port)).collect();
+        Some(RedisUrl {
+            tls,
+            user,
+            password,
+            servers: servers?,
+            database,
+        })
     }
 }
 
@@ -63,13 +80,17 @@ fn server(text: &str, default_port: u16) -> Option<(String, u16)> {
         Some(Some((host, ""))) => (host, None),
         Some(Some((host, port))) => (host, Some(port.strip_prefix(':')?)),
         Some(None) => return None,
-        None => text.split_once(':').map_or((text, None), |(host, port)| (host, Some(port))),
+        None => text
+            .split_once(':')
+            .map_or((text, None), |(host, port)| (host, Some(port))),
     };
     let odd = |char: char| char.is_whitespace() || char.is_control() || "?#[]@/".contains(char);
     if host.is_empty() || host.contains(odd) {
         return None;
     }
-    let port = port.map_or(Some(default_port), |port| port.parse().ok().filter(|port| *port != 0))?;
+    let port = port.map_or(Some(default_port), |port| {
+        port.parse().ok().filter(|port| *port != 0)
+    })?;
     Some((host.to_owned(), port))
 }
 
@@ -79,10 +100,17 @@ mod tests {
 
     #[test]
     fn what_a_url_says() {
-        let url = RedisUrl::parse("rediss://chat:p%40ss@w@[::1]:7000,cache.example/3").expect("a URL");
+        let url =
+            RedisUrl::parse("rediss://chat:p%40ss@w@[::1]:7000,cache.example/3").expect("a URL");
         assert!(url.tls);
-        assert_eq!((url.user.as_deref(), url.password.as_deref()), (Some("chat"), Some("p@ss@w")));
-        assert_eq!(url.servers, [("::1".to_owned(), 7000), ("cache.example".to_owned(), 6379)]);
+        assert_eq!(
+            (url.user.as_deref(), url.password.as_deref()),
+            (Some("chat"), Some("p@ss@w"))
+        );
+        assert_eq!(
+            url.servers,
+            [("::1".to_owned(), 7000), ("cache.example".to_owned(), 6379)]
+        );
         assert_eq!(url.database, 3);
         let url = RedisUrl::parse("redis://:secret@127.0.0.1").expect("a URL");
         assert_eq!((url.tls, url.user, url.database), (false, None, 0));

@@ -7,7 +7,11 @@ use crate::schema::{Applies, Key, Section, Setting, Shown};
 
 /// Every key with the value that it has, secrets masked; what is absent is left out.
 pub fn resolved_toml(config: &Config) -> String {
-    let mut page = Page { text: String::new(), reference: false, commented: false };
+    let mut page = Page {
+        text: String::new(),
+        reference: false,
+        commented: false,
+    };
     page.body(config, "", None);
     page.text.trim_start().to_owned()
 }
@@ -15,7 +19,11 @@ pub fn resolved_toml(config: &Config) -> String {
 /// The text of `config/meerkat.toml`: every key with its default, its range and its sentences. What is absent
 /// by default is commented out: `#key = ...` is a setting, `# Words` are words.
 pub fn reference_toml() -> String {
-    let mut page = Page { text: REFERENCE_HEAD.to_owned(), reference: true, commented: false };
+    let mut page = Page {
+        text: REFERENCE_HEAD.to_owned(),
+        reference: true,
+        commented: false,
+    };
     page.body(&Config::default(), "", None);
     page.text
 }
@@ -49,7 +57,9 @@ impl Page {
         let blanks = blank.map(|blank| blank.settings());
         let settings = section.settings();
         for (index, key) in section.keys().iter().enumerate() {
-            let Some(value) = self.value(settings[index]) else { continue };
+            let Some(value) = self.value(settings[index]) else {
+                continue;
+            };
             let blank = blanks.as_ref().and_then(|blanks| self.value(blanks[index]));
             if blank.as_ref() != Some(&value) {
                 self.key(key, value, blanks.is_none());
@@ -60,7 +70,9 @@ impl Page {
             match setting.shown() {
                 Shown::Value(_) => {}
                 Shown::Section(section) => self.table(key, section, &path),
-                Shown::Sections { entries, blank } => self.list(key, &entries, blank.as_ref(), &path),
+                Shown::Sections { entries, blank } => {
+                    self.list(key, &entries, blank.as_ref(), &path)
+                }
             }
         }
     }
@@ -93,7 +105,11 @@ impl Page {
         for (index, entry) in entries.iter().enumerate() {
             let explained = self.reference && index == 0;
             self.header(key, &header, explained);
-            self.body(*entry, path, Some(blank).filter(|_| self.reference && !explained));
+            self.body(
+                *entry,
+                path,
+                Some(blank).filter(|_| self.reference && !explained),
+            );
         }
         if entries.is_empty() && self.reference {
             self.commented = true;
@@ -163,7 +179,11 @@ fn remarks(key: &Key) -> String {
         Applies::Restart => Some("restart".to_owned()),
     };
     let remarks: Vec<String> = range.into_iter().chain(when).collect();
-    if remarks.is_empty() { String::new() } else { format!("({})", remarks.join("; ")) }
+    if remarks.is_empty() {
+        String::new()
+    } else {
+        format!("({})", remarks.join("; "))
+    }
 }
 
 const WIDTH: usize = 110;

@@ -99,22 +99,36 @@ pub enum DomainPattern {
 
 impl S2s {
     pub fn policy(&self, domain: &str) -> Policy {
-        self.narrowest(domain, |remote| remote.policy).unwrap_or(self.policy)
+        self.narrowest(domain, |remote| remote.policy)
+            .unwrap_or(self.policy)
     }
 
     /// The entry that has addresses for a domain.
     pub fn addresses(&self, domain: &str) -> Option<&Remote> {
-        self.narrowest(domain, |remote| (!remote.addresses.is_empty()).then_some(remote))
+        self.narrowest(domain, |remote| {
+            (!remote.addresses.is_empty()).then_some(remote)
+        })
     }
 
-    fn narrowest<'a, T>(&'a self, domain: &str, setting: impl Fn(&'a Remote) -> Option<T>) -> Option<T> {
-        let matching = self.remote.iter().filter_map(|remote| match &remote.domain {
-            DomainPattern::Exact(name) | DomainPattern::Below(name) if remote.domain.matches(domain) => {
-                Some((name.len(), setting(remote)?))
-            }
-            _ => None,
-        });
-        matching.max_by_key(|(length, _)| *length).map(|(_, setting)| setting)
+    fn narrowest<'a, T>(
+        &'a self,
+        domain: &str,
+        setting: impl Fn(&'a Remote) -> Option<T>,
+    ) -> Option<T> {
+        let matching = self
+            .remote
+            .iter()
+            .filter_map(|remote| match &remote.domain {
+                DomainPattern::Exact(name) | DomainPattern::Below(name)
+                    if remote.domain.matches(domain) =>
+                {
+                    Some((name.len(), setting(remote)?))
+                }
+                _ => None,
+            });
+        matching
+            .max_by_key(|(length, _)| *length)
+            .map(|(_, setting)| setting)
     }
 }
 
@@ -173,8 +187,16 @@ mod tests {
         let text = "s2s.remote = [{ domain = 'Good.spam.example', policy = 'dialback' },
             { domain = '*.spam.example', policy = 'refuse' }, { domain = 'b.spam.example', addresses = ['b'] }]";
         let s2s = crate::parse(text, "".as_ref(), &[]).unwrap().s2s;
-        let domains =
-            ["good.spam.example", "b.spam.example", "a.b.spam.example", "spam.example", "nospam.example"];
-        assert_eq!(domains.map(|domain| s2s.policy(domain)), [Dialback, Refuse, Refuse, Verified, Verified]);
+        let domains = [
+            "good.spam.example",
+            "b.spam.example",
+            "a.b.spam.example",
+            "spam.example",
+            "nospam.example",
+        ];
+        assert_eq!(
+            domains.map(|domain| s2s.policy(domain)),
+            [Dialback, Refuse, Refuse, Verified, Verified]
+        );
     }
 }

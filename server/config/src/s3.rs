@@ -46,7 +46,10 @@ settings! {
 impl S3 {
     /// The access key and its secret, if both are set. An empty value counts as unset.
     pub fn key_pair(&self) -> Option<(&str, &str)> {
-        let keys = self.access_key.as_deref().zip(self.secret_key.as_ref().map(Secret::reveal));
+        let keys = self
+            .access_key
+            .as_deref()
+            .zip(self.secret_key.as_ref().map(Secret::reveal));
         keys.filter(|(access_key, secret_key)| !access_key.is_empty() && !secret_key.is_empty())
     }
 }

@@ -41,7 +41,11 @@ impl<T: Scalar> Setting for T {
     }
 
     fn shown(&self) -> Shown<'_> {
-        Shown::Value(self.to_toml().zip(self.to_shown_toml()).map(|(exact, shown)| Toml { exact, shown }))
+        Shown::Value(
+            self.to_toml()
+                .zip(self.to_shown_toml())
+                .map(|(exact, shown)| Toml { exact, shown }),
+        )
     }
 
     fn file(&self) -> Option<&Path> {
@@ -107,8 +111,14 @@ fn list(text: &str, node: &Node) -> Node {
         .split(',')
         .map(str::trim)
         .filter(|entry| !entry.is_empty())
-        .map(|entry| Node { origin: node.origin.clone(), content: Content::Text(entry.to_owned()) });
-    Node { origin: node.origin.clone(), content: Content::Array(entries.collect()) }
+        .map(|entry| Node {
+            origin: node.origin.clone(),
+            content: Content::Text(entry.to_owned()),
+        });
+    Node {
+        origin: node.origin.clone(),
+        content: Content::Array(entries.collect()),
+    }
 }
 
 impl Scalar for bool {
@@ -154,7 +164,11 @@ fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut Reader) ->
         reader.fault(
             node,
             path,
-            Fault::OutOfRange { found: written, least: *range.start(), most: *range.end() },
+            Fault::OutOfRange {
+                found: written,
+                least: *range.start(),
+                most: *range.end(),
+            },
         );
     }
     found
@@ -190,7 +204,11 @@ impl Scalar for Limit {
                 reader.fault(
                     node,
                     path,
-                    Fault::UnknownWord { found: text.clone(), words: vec!["none"], nearest },
+                    Fault::UnknownWord {
+                        found: text.clone(),
+                        words: vec!["none"],
+                        nearest,
+                    },
                 );
                 None
             }
@@ -205,7 +223,9 @@ impl Scalar for Limit {
 
 impl<T: Word> Scalar for T {
     fn take(node: &Node, _: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
-        reader.word(node, path, T::WORDS).and_then(|word| word.parse().ok())
+        reader
+            .word(node, path, T::WORDS)
+            .and_then(|word| word.parse().ok())
     }
 
     fn to_toml(&self) -> Option<String> {

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use crate::{
     Acme, Cluster, Component, DirectoryKind, Domain, Fast, Guests, HttpDirectory, JwtDirectory,
-    LdapDirectory, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage, Tables,
-    Tracing, Uri, words,
+    LdapDirectory, Limit, Limits, Listen, LogFilter, Modules, OutboxSettings, S2s, Secret, Storage,
+    Tables, Tracing, Uri, words,
 };
 
 settings! {
@@ -50,34 +50,61 @@ settings! {
 impl Config {
     /// Writes down where the data is, once that is known, and what follows from it.
     pub fn settle(&mut self, data_dir: PathBuf) {
-        self.storage.sqlite.path.get_or_insert_with(|| data_dir.join("meerkat.db"));
-        self.storage.disk.path.get_or_insert_with(|| data_dir.join("uploads"));
-        self.modules.mam.cold.path.get_or_insert_with(|| data_dir.join("cold"));
+        self.storage
+            .sqlite
+            .path
+            .get_or_insert_with(|| data_dir.join("meerkat.db"));
+        self.storage
+            .disk
+            .path
+            .get_or_insert_with(|| data_dir.join("uploads"));
+        self.modules
+            .mam
+            .cold
+            .path
+            .get_or_insert_with(|| data_dir.join("cold"));
         self.general.data_dir = Some(data_dir);
     }
 
     /// The settings of a served domain, or the defaults when it has none of its own.
     pub fn domain(&self, name: &str) -> DomainSettings {
-        self.domain.iter().find(|domain| domain.name.as_str() == name).cloned().unwrap_or_default()
+        self.domain
+            .iter()
+            .find(|domain| domain.name.as_str() == name)
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Whether messages to accounts of this domain are saved before they are delivered.
     pub fn save(&self, domain: &str) -> Save {
-        self.domain(domain).messages.save.unwrap_or(self.messages.save)
+        self.domain(domain)
+            .messages
+            .save
+            .unwrap_or(self.messages.save)
     }
 
     /// How many days a message stays in the archives of this domain's accounts.
     pub fn retention_days(&self, domain: &str) -> Limit {
-        self.domain(domain).modules.mam.retention_days.unwrap_or(self.modules.mam.retention_days)
+        self.domain(domain)
+            .modules
+            .mam
+            .retention_days
+            .unwrap_or(self.modules.mam.retention_days)
     }
 
     pub fn downgrade_protection(&self, domain: &str) -> bool {
-        self.domain(domain).auth.downgrade_protection.unwrap_or(self.auth.downgrade_protection)
+        self.domain(domain)
+            .auth
+            .downgrade_protection
+            .unwrap_or(self.auth.downgrade_protection)
     }
 
     /// The mechanisms that this domain offers, best first.
     pub fn mechanisms(&self, domain: &str) -> Vec<Mechanism> {
-        self.domain(domain).auth.mechanisms.unwrap_or_else(|| self.auth.mechanisms.clone())
+        self.domain(domain)
+            .auth
+            .mechanisms
+            .unwrap_or_else(|| self.auth.mechanisms.clone())
     }
 }
 

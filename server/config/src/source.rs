@@ -56,8 +56,14 @@ impl Node {
             let step = step.trim_end_matches(']');
             let next = match &node.content {
                 Content::Table(table) => table.get(step),
-                Content::Array(entries) => step.parse().ok().and_then(|index: usize| entries.get(index)),
-                Content::Entries(entries) => step.parse().ok().and_then(|index: usize| entries.get(&index)),
+                Content::Array(entries) => step
+                    .parse()
+                    .ok()
+                    .and_then(|index: usize| entries.get(index)),
+                Content::Entries(entries) => step
+                    .parse()
+                    .ok()
+                    .and_then(|index: usize| entries.get(&index)),
                 _ => None,
             };
             match next {
@@ -71,23 +77,38 @@ impl Node {
 
 /// Reads TOML as far as it can be read; what is no TOML is reported and left out.
 pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<Problem>) -> Node {
-    let file = File { name: name.into(), text };
+    let file = File {
+        name: name.into(),
+        text,
+    };
     let (table, errors) = DeTable::parse_recoverable(text);
     for error in errors {
         let line = error.span().map_or(0, |span| file.line(span.start));
         problems.push(Problem {
-            origin: Origin::File { name: file.name.clone(), line },
+            origin: Origin::File {
+                name: file.name.clone(),
+                line,
+            },
             key: String::new(),
-            fault: Fault::Syntax { reason: error.message().to_owned() },
+            fault: Fault::Syntax {
+                reason: error.message().to_owned(),
+            },
         });
     }
-    Node { origin: file.origin(0), content: file.table(table.get_ref()) }
+    Node {
+        origin: file.origin(0),
+        content: file.table(table.get_ref()),
+    }
 }
 
 /// Reads one TOML value from an environment variable.
 pub(crate) fn parse_value(text: &str, origin: &Origin) -> Option<Node> {
     let value = DeValue::parse(text).ok()?;
-    let mut node = File { name: Path::new("").into(), text }.node(value.get_ref(), 0);
+    let mut node = File {
+        name: Path::new("").into(),
+        text,
+    }
+    .node(value.get_ref(), 0);
     set_origin(&mut node, origin);
     Some(node)
 }
@@ -95,8 +116,12 @@ pub(crate) fn parse_value(text: &str, origin: &Origin) -> Option<Node> {
 fn set_origin(node: &mut Node, origin: &Origin) {
     node.origin = origin.clone();
     match &mut node.content {
-        Content::Array(entries) => entries.iter_mut().for_each(|entry| set_origin(entry, origin)),
-        Content::Table(table) => table.values_mut().for_each(|entry| set_origin(entry, origin)),
+        Content::Array(entries) => entries
+            .iter_mut()
+            .for_each(|entry| set_origin(entry, origin)),
+        Content::Table(table) => table
+            .values_mut()
+            .for_each(|entry| set_origin(entry, origin)),
         _ => {}
     }
 }
@@ -108,19 +133,29 @@ struct File<'a> {
 
 impl File<'_> {
     fn line(&self, position: usize) -> usize {
-        let before = self.text.as_bytes().get(..position).unwrap_or(self.text.as_bytes());
+        let before = self
+            .text
+            .as_bytes()
+            .get(..position)
+            .unwrap_or(self.text.as_bytes());
         1 + before.iter().filter(|byte| **byte == b'\n').count()
     }
 
     fn origin(&self, position: usize) -> Origin {
-        Origin::File { name: self.name.clone(), line: self.line(position) }
+        Origin::File {
+            name: self.name.clone(),
+            line: self.line(position),
+        }
     }
 
     fn table(&self, table: &DeTable<'_>) -> Content {
         // The place of an entry is that of its key: a value may begin lines later.
-        let entries = table
-            .iter()
-            .map(|(key, value)| (key.get_ref().to_string(), self.node(value.get_ref(), key.span().start)));
+        let entries = table.iter().map(|(key, value)| {
+            (
+                key.get_ref().to_string(),
+                self.node(value.get_ref(), key.span().start),
+            )
+        });
         Content::Table(entries.collect())
     }
 
@@ -134,11 +169,15 @@ impl File<'_> {
             DeValue::Boolean(value) => Content::Boolean(*value),
             DeValue::Datetime(_) => Content::Date,
             DeValue::Array(entries) => {
-                let entry = |entry: &Spanned<DeValue<'_>>| self.node(entry.get_ref(), entry.span().start);
+                let entry =
+                    |entry: &Spanned<DeValue<'_>>| self.node(entry.get_ref(), entry.span().start);
                 Content::Array(entries.iter().map(entry).collect())
             }
             DeValue::Table(table) => self.table(table),
         };
-        Node { origin: self.origin(position), content }
+        Node {
+            origin: self.origin(position),
+            content,
+        }
     }
 }

@@ -58,8 +58,10 @@ impl IgnoredPostgresUrl {
                  not set",
                 self.sqlite.display()
             ),
-            false => "storage.postgres.url is NOT used, because this binary was built without PostgreSQL"
-                .to_owned(),
+            false => {
+                "storage.postgres.url is NOT used, because this binary was built without PostgreSQL"
+                    .to_owned()
+            }
         }
     }
 }
@@ -91,11 +93,16 @@ impl Storage {
 
     pub fn ignored_postgres_url(&self, data_dir: &Path) -> Option<IgnoredPostgresUrl> {
         let is_ignored = self.main_is_implied.0 && self.main == MainStore::Sqlite;
-        is_ignored.then(|| IgnoredPostgresUrl { sqlite: self.sqlite_path(data_dir) })
+        is_ignored.then(|| IgnoredPostgresUrl {
+            sqlite: self.sqlite_path(data_dir),
+        })
     }
 
     pub fn sqlite_path(&self, data_dir: &Path) -> PathBuf {
-        self.sqlite.path.clone().unwrap_or_else(|| data_dir.join("meerkat.db"))
+        self.sqlite
+            .path
+            .clone()
+            .unwrap_or_else(|| data_dir.join("meerkat.db"))
     }
 
     /// The main store, for the log. It has no secrets.
@@ -103,7 +110,10 @@ impl Storage {
         match self.main {
             MainStore::Sqlite => {
                 let path = self.sqlite_path(data_dir);
-                format!("SQLite, {}", std::path::absolute(&path).unwrap_or(path).display())
+                format!(
+                    "SQLite, {}",
+                    std::path::absolute(&path).unwrap_or(path).display()
+                )
             }
             MainStore::Postgres => "PostgreSQL (storage.postgres.url)".to_owned(),
             MainStore::Memory => "memory; all data is lost when the server stops".to_owned(),

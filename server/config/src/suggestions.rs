@@ -11,15 +11,27 @@ pub(crate) fn nearest_key<'a>(unknown: &str, known: &'a [String]) -> &'a str {
         // Other servers' names for modules have words before ours: `mod_muc`, `mod_http_upload`.
         let is_prefixed = candidate_section == "modules"
             && section == "modules"
-            && name.strip_suffix(candidate_name).is_some_and(|before| before.ends_with('_'));
-        let likeness = if is_prefixed { 1.0 } else { jaro_winkler(name, candidate_name) };
+            && name
+                .strip_suffix(candidate_name)
+                .is_some_and(|before| before.ends_with('_'));
+        let likeness = if is_prefixed {
+            1.0
+        } else {
+            jaro_winkler(name, candidate_name)
+        };
         likeness + 0.2 * jaro_winkler(section, candidate_section)
     };
-    known.iter().max_by(|one, other| score(one).total_cmp(&score(other))).map_or("", String::as_str)
+    known
+        .iter()
+        .max_by(|one, other| score(one).total_cmp(&score(other)))
+        .map_or("", String::as_str)
 }
 
 /// The word that is nearest to an unknown one, upper and lower case being alike.
-pub(crate) fn nearest_word<'a>(unknown: &str, words: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub(crate) fn nearest_word<'a>(
+    unknown: &str,
+    words: impl Iterator<Item = &'a str>,
+) -> Option<&'a str> {
     let unknown = unknown.to_ascii_lowercase();
     let score = |word: &&str| jaro_winkler(&unknown, &word.to_ascii_lowercase());
     words.max_by(|one, other| score(one).total_cmp(&score(other)))

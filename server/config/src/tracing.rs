@@ -28,7 +28,12 @@ settings! {
 impl Tracing {
     /// Where spans are posted. `None`: there is no endpoint, or it is no URL that can be used.
     pub fn url(&self) -> Option<hyper::Uri> {
-        let base = self.endpoint.as_ref()?.as_str().trim_end_matches('/').trim_end_matches(TRACES_PATH);
+        let base = self
+            .endpoint
+            .as_ref()?
+            .as_str()
+            .trim_end_matches('/')
+            .trim_end_matches(TRACES_PATH);
         let url: hyper::Uri = format!("{base}{TRACES_PATH}").parse().ok()?;
         // A password in it would be logged, and not sent.
         let is_plain = !base.contains(['@', '?', '#']);
@@ -52,7 +57,9 @@ mod tests {
 
     fn read(keys: &str) -> Result<Tracing, String> {
         let config = crate::parse(&format!("[tracing]\n{keys}"), Path::new("m.toml"), &[]);
-        config.map(|config| config.tracing).map_err(|problems| problems.to_string())
+        config
+            .map(|config| config.tracing)
+            .map_err(|problems| problems.to_string())
     }
 
     #[test]
@@ -61,7 +68,13 @@ mod tests {
             let tracing = read(&format!("endpoint = 'https://[::1]:4318/otlp{path}'")).unwrap();
             assert_eq!(tracing.url().unwrap(), "https://[::1]:4318/otlp/v1/traces");
         }
-        for wrong in ["tempo:4318", "grpc://tempo:4317", "http://", "http://a:b@tempo", "http://tempo?a"] {
+        for wrong in [
+            "tempo:4318",
+            "grpc://tempo:4317",
+            "http://",
+            "http://a:b@tempo",
+            "http://tempo?a",
+        ] {
             let said = read(&format!("endpoint = '{wrong}'")).unwrap_err();
             assert!(said.starts_with("m.toml:2: tracing.endpoint: "), "{said}");
         }
@@ -72,9 +85,15 @@ mod tests {
         for header in ["Authorization=Basic YQ==", "authorization: Basic YQ=="] {
             let tracing = read(&format!("headers = ['{header}']")).unwrap();
             let (name, value) = tracing.parsed_headers().next().unwrap().unwrap();
-            assert_eq!((name.as_str(), value.to_str().unwrap()), ("authorization", "Basic YQ=="));
+            assert_eq!(
+                (name.as_str(), value.to_str().unwrap()),
+                ("authorization", "Basic YQ==")
+            );
         }
         let said = read("headers = ['a=b', 'Bearer hidden']").unwrap_err();
-        assert!(said.starts_with("m.toml:2: tracing.headers[1]: ") && !said.contains("hidden"), "{said}");
+        assert!(
+            said.starts_with("m.toml:2: tracing.headers[1]: ") && !said.contains("hidden"),
+            "{said}"
+        );
     }
 }

@@ -61,7 +61,9 @@ impl Domain {
 
     /// Is the other one a subdomain of this one, at any depth?
     pub fn is_above(&self, other: &str) -> bool {
-        other.strip_suffix(self.as_str()).is_some_and(|labels| labels.ends_with('.'))
+        other
+            .strip_suffix(self.as_str())
+            .is_some_and(|labels| labels.ends_with('.'))
     }
 
     pub fn jid(&self) -> xmpp_core::Jid {
@@ -92,7 +94,10 @@ impl FromStr for Domain {
 
     fn from_str(text: &str) -> Result<Self, ()> {
         let prepared = xmpp_core::jid::prepare_domain(text).ok();
-        prepared.filter(|name| name != cluster::RESERVED_DOMAIN).map(Domain).ok_or(())
+        prepared
+            .filter(|name| name != cluster::RESERVED_DOMAIN)
+            .map(Domain)
+            .ok_or(())
     }
 }
 
@@ -109,11 +114,17 @@ impl Network {
         match (self.address, address.to_canonical()) {
             (IpAddr::V4(ours), IpAddr::V4(theirs)) => {
                 let shift = 32 - u32::from(self.prefix_bits);
-                (ours.to_bits() ^ theirs.to_bits()).checked_shr(shift).unwrap_or(0) == 0
+                (ours.to_bits() ^ theirs.to_bits())
+                    .checked_shr(shift)
+                    .unwrap_or(0)
+                    == 0
             }
             (IpAddr::V6(ours), IpAddr::V6(theirs)) => {
                 let shift = 128 - u32::from(self.prefix_bits);
-                (ours.to_bits() ^ theirs.to_bits()).checked_shr(shift).unwrap_or(0) == 0
+                (ours.to_bits() ^ theirs.to_bits())
+                    .checked_shr(shift)
+                    .unwrap_or(0)
+                    == 0
             }
             _ => false,
         }
@@ -134,7 +145,10 @@ impl FromStr for Network {
         if prefix_bits > widest {
             return Err(());
         }
-        Ok(Network { address, prefix_bits })
+        Ok(Network {
+            address,
+            prefix_bits,
+        })
     }
 }
 
@@ -164,7 +178,10 @@ impl FromStr for LogFilter {
         if target.is_empty() || !target.chars().all(path_char) {
             return Err(());
         }
-        Ok(LogFilter { target: target.to_owned(), level: level.parse()? })
+        Ok(LogFilter {
+            target: target.to_owned(),
+            level: level.parse()?,
+        })
     }
 }
 
@@ -194,9 +211,10 @@ impl FromStr for Uri {
 
     fn from_str(text: &str) -> Result<Self, ()> {
         let (scheme, rest) = text.split_once(':').ok_or(())?;
-        let scheme_char = |char: char| char.is_ascii_alphanumeric() || matches!(char, '+' | '-' | '.');
-        let has_scheme =
-            scheme.starts_with(|char: char| char.is_ascii_alphabetic()) && scheme.chars().all(scheme_char);
+        let scheme_char =
+            |char: char| char.is_ascii_alphanumeric() || matches!(char, '+' | '-' | '.');
+        let has_scheme = scheme.starts_with(|char: char| char.is_ascii_alphabetic())
+            && scheme.chars().all(scheme_char);
         let no_gap = |char: char| !char.is_whitespace() && !char.is_control();
         if has_scheme && !rest.is_empty() && rest.chars().all(no_gap) {
             Ok(Uri(text.to_owned()))
@@ -229,13 +247,22 @@ impl Secret {
 
 impl fmt::Display for Secret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some((scheme, rest)) = self.0.split_once("://") else { return f.write_str(MASK) };
+        let Some((scheme, rest)) = self.0.split_once("://") else {
+            return f.write_str(MASK);
+        };
         // A password may be in the query as well: nothing of that is shown.
-        let (rest, query) = rest.split_once('?').map_or((rest, ""), |(rest, _)| (rest, "?***"));
+        let (rest, query) = rest
+            .split_once('?')
+            .map_or((rest, ""), |(rest, _)| (rest, "?***"));
         // And it may hold an `@` that nobody escaped: the last one is its end.
-        let (who, place) = rest.rsplit_once('@').map_or((None, rest), |(who, place)| (Some(who), place));
+        let (who, place) = rest
+            .rsplit_once('@')
+            .map_or((None, rest), |(who, place)| (Some(who), place));
         write!(f, "{scheme}://")?;
-        match who.map(|who| who.split_once(':').map_or((who, false), |(user, _)| (user, true))) {
+        match who.map(|who| {
+            who.split_once(':')
+                .map_or((who, false), |(user, _)| (user, true))
+        }) {
             Some((user, true)) => write!(f, "{user}:{MASK}@")?,
             Some((user, false)) => write!(f, "{user}@")?,
             None => {}
@@ -262,7 +289,10 @@ mod tests {
     #[test]
     fn a_network_has_its_addresses_and_no_others() {
         let has = |network: &str, address: &str| {
-            network.parse::<Network>().unwrap().contains(address.parse().unwrap())
+            network
+                .parse::<Network>()
+                .unwrap()
+                .contains(address.parse().unwrap())
         };
         assert!(has("10.0.0.0/8", "10.255.0.1"));
         assert!(has("10.0.0.0/8", "::ffff:10.1.2.3"));
@@ -278,14 +308,28 @@ mod tests {
 
     #[test]
     fn what_is_no_network() {
-        for text in ["", "10.0.0.0/", "10.0.0.0/33", "::/129", "10.0.0/8", "example.com", "10.0.0.0/-1"] {
+        for text in [
+            "",
+            "10.0.0.0/",
+            "10.0.0.0/33",
+            "::/129",
+            "10.0.0/8",
+            "example.com",
+            "10.0.0.0/-1",
+        ] {
             assert!(text.parse::<Network>().is_err(), "{text}");
         }
     }
 
     #[test]
     fn a_network_is_written_as_it_was_read() {
-        for text in ["10.0.0.0/8", "192.0.2.7", "2001:db8::/32", "::1", "0.0.0.0/0"] {
+        for text in [
+            "10.0.0.0/8",
+            "192.0.2.7",
+            "2001:db8::/32",
+            "::1",
+            "0.0.0.0/0",
+        ] {
             assert_eq!(text.parse::<Network>().unwrap().to_string(), text);
         }
     }
@@ -306,8 +350,14 @@ mod tests {
                 "postgres://meerkat:hunter2@db.example:5432/chat",
                 "postgres://meerkat:***@db.example:5432/chat",
             ),
-            ("postgres://meerkat:hunt@er2@db/chat", "postgres://meerkat:***@db/chat"),
-            ("postgres://meerkat@db/chat?password=hunter2", "postgres://meerkat@db/chat?***"),
+            (
+                "postgres://meerkat:hunt@er2@db/chat",
+                "postgres://meerkat:***@db/chat",
+            ),
+            (
+                "postgres://meerkat@db/chat?password=hunter2",
+                "postgres://meerkat@db/chat?***",
+            ),
             ("redis://127.0.0.1:16379", "redis://127.0.0.1:16379"),
         ] {
             let secret = Secret::new(secret);

@@ -101,7 +101,10 @@ impl ExternalService {
             ServiceKind::Stun | ServiceKind::Turn => (3478, Transport::Udp),
             ServiceKind::Stuns | ServiceKind::Turns => (5349, Transport::Tcp),
         };
-        (self.port.unwrap_or(port), self.transport.unwrap_or(transport))
+        (
+            self.port.unwrap_or(port),
+            self.transport.unwrap_or(transport),
+        )
     }
 }
 

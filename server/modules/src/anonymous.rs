@@ -25,20 +25,30 @@ impl Module for Guests {
 }
 
 impl OnSent for Guests {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
-        let guest = routed.sender_account.as_ref().filter(|account| account.is_guest());
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        _: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        let guest = routed
+            .sender_account
+            .as_ref()
+            .filter(|account| account.is_guest());
         let refusal = guest.and_then(|guest| self.refusal(&routed.stanza, guest.jid.domain()));
-        Answer::Now(
-            refusal.map_or(Verdict::Pass, |why| Verdict::Refuse(StanzaError::not_allowed().with_text(why))),
-        )
+        Answer::Now(refusal.map_or(Verdict::Pass, |why| {
+            Verdict::Refuse(StanzaError::not_allowed().with_text(why))
+        }))
     }
 }
 
 impl Guests {
     fn refusal(&self, stanza: &Stanza, own: &str) -> Option<&'static str> {
         let to = stanza.to.as_ref().map_or(own, |to| to.domain());
-        let is_for_server =
-            to == own && stanza.to.as_ref().is_none_or(|to| to.is_bare() && stanza.kind == Kind::Iq);
+        let is_for_server = to == own
+            && stanza
+                .to
+                .as_ref()
+                .is_none_or(|to| to.is_bare() && stanza.kind == Kind::Iq);
         let may_reach = match &self.live.load().auth.anonymous.may_reach {
             Some(domains) => domains.iter().any(|pattern| pattern.matches(to)),
             None => to == own || to.split_once('.') == Some((MUC_LABEL, own)),

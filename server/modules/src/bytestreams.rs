@@ -24,20 +24,34 @@ impl Module for Bytestreams {
         let iq = [ns::DISCO_INFO, ns::DISCO_ITEMS, BYTESTREAMS]
             .map(|namespace| (namespace, self.clone() as _))
             .into();
-        host.service("proxy", Service { name: NAME, iq, ..Service::default() });
+        host.service(
+            "proxy",
+            Service {
+                name: NAME,
+                iq,
+                ..Service::default()
+            },
+        );
     }
 }
 
 impl AnswerIq for Bytestreams {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        let identity = Identity { category: "proxy", type_: "bytestreams", name: Some(NAME) };
+        let identity = Identity {
+            category: "proxy",
+            type_: "bytestreams",
+            name: Some(NAME),
+        };
         Answer::Now(match (iq.query.ns(), iq.is_set) {
             (BYTESTREAMS, _) if iq.account().is_none() => {
                 Err(StanzaError::forbidden().with_text("only for accounts of this server"))
             }
             (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
-            (BYTESTREAMS, false) => {
-                self.0.place(iq.from.domain()).ok_or_else(StanzaError::not_allowed).map(|(host, port)| {
+            (BYTESTREAMS, false) => self
+                .0
+                .place(iq.from.domain())
+                .ok_or_else(StanzaError::not_allowed)
+                .map(|(host, port)| {
                     let streamhost = Element::new("streamhost", BYTESTREAMS)
                         .attr("jid", iq.to())
                         .attr("host", host)
@@ -47,13 +61,13 @@ impl AnswerIq for Bytestreams {
                             .attr_opt("sid", iq.query.attribute("sid"))
                             .child(streamhost),
                     )
-                })
-            }
+                }),
             (_, true) => Err(StanzaError::not_allowed()),
             _ if iq.query.attribute("node").is_some() => Err(StanzaError::item_not_found()),
-            (ns::DISCO_INFO, _) => {
-                Ok(Some(info(&[identity], &[BYTESTREAMS, ns::DISCO_INFO, ns::DISCO_ITEMS])))
-            }
+            (ns::DISCO_INFO, _) => Ok(Some(info(
+                &[identity],
+                &[BYTESTREAMS, ns::DISCO_INFO, ns::DISCO_ITEMS],
+            ))),
             _ => Ok(Some(Element::new("query", ns::DISCO_ITEMS))),
         })
     }
@@ -61,19 +75,28 @@ impl AnswerIq for Bytestreams {
 
 /// Section 6.3.5. The requester may have learned the port in a session on another node.
 async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
-    let named = iq.query.attribute("sid").zip(iq.query.find("activate", BYTESTREAMS));
-    let (sid, target) =
-        named.ok_or_else(|| StanzaError::bad_request().with_text("sid or <activate/> is missing"))?;
+    let named = iq
+        .query
+        .attribute("sid")
+        .zip(iq.query.find("activate", BYTESTREAMS));
+    let (sid, target) = named
+        .ok_or_else(|| StanzaError::bad_request().with_text("sid or <activate/> is missing"))?;
     let target = Jid::parse(target.content().trim()).map_err(|_| StanzaError::jid_malformed())?;
     let command = NodeCommand::ActivateBytestream {
         hash: hex::encode(Sha1::digest(format!("{sid}{}{target}", iq.from))),
         requester: iq.from.bare(),
     };
     let results = router.command_all(&command, ANSWERED).await;
-    match results.into_iter().filter_map(|(_, result)| serde_json::from_str(&result?).ok()).max() {
+    match results
+        .into_iter()
+        .filter_map(|(_, result)| serde_json::from_str(&result?).ok())
+        .max()
+    {
         Some(Activation::Done) => Ok(None),
         Some(Activation::TooMany) => Err(wait().with_text("this account has too many streams")),
-        Some(Activation::OneSide) => Err(StanzaError::not_allowed().with_text("only one side is connected")),
+        Some(Activation::OneSide) => {
+            Err(StanzaError::not_allowed().with_text("only one side is connected"))
+        }
         Some(Activation::Unknown) | None => Err(StanzaError::item_not_found()),
     }
 }

@@ -42,32 +42,57 @@ impl AnswerIq for ClientAccess {
 
 impl ClientAccess {
     async fn list(&self, account: &AccountInfo, router: &Router) -> IqResult {
-        let devices =
-            self.0.list(&account.jid, account.number).await.map_err(|error| stanza_error(&error))?;
-        let known = devices
-            .iter()
-            .map(|(mark, device)| client(mark, device, !sessions_of(router, &account.jid, mark).is_empty()));
+        let devices = self
+            .0
+            .list(&account.jid, account.number)
+            .await
+            .map_err(|error| stanza_error(&error))?;
+        let known = devices.iter().map(|(mark, device)| {
+            client(
+                mark,
+                device,
+                !sessions_of(router, &account.jid, mark).is_empty(),
+            )
+        });
         let sessions = router.cluster.find(&account.jid);
         let mut nameless = Device::default();
         (nameless.last_seen, nameless.password) = (router.now(), Some(Grant::default()));
         let resources = sessions.iter().filter_map(|entry| entry.jid.resource());
+        let others = resources.filter(|resource| {
+            devices
+                .iter()
+                .all(|(mark, _)| mark_in(resource) != Some(mark))
+        });
         let others =
-            resources.filter(|resource| devices.iter().all(|(mark, _)| mark_in(resource) != Some(mark)));
-        let others = others.map(|resource| client(&format!("{SESSION}{resource}"), &nameless, true));
-        Ok(Some(Element::new("clients", CAM).children(known.chain(others))))
+            others.map(|resource| client(&format!("{SESSION}{resource}"), &nameless, true));
+        Ok(Some(
+            Element::new("clients", CAM).children(known.chain(others)),
+        ))
     }
 
     async fn revoke(&self, account: &AccountInfo, id: &str, router: &Arc<Router>) -> IqResult {
         let sessions = router.cluster.find(&account.jid);
-        if let Some(entry) = sessions.iter().find(|entry| entry.jid.resource() == id.strip_prefix(SESSION)) {
-            router.kick(entry.session, Some("another client of the account has ended this session")).await;
+        if let Some(entry) = sessions
+            .iter()
+            .find(|entry| entry.jid.resource() == id.strip_prefix(SESSION))
+        {
+            router
+                .kick(
+                    entry.session,
+                    Some("another client of the account has ended this session"),
+                )
+                .await;
         } else {
             let revoked = self
                 .0
                 .revoke(&account.jid, account.number, id)
                 .await
                 .map_err(|error| stanza_error(&error))?;
-            if revoked.ok_or_else(StanzaError::item_not_found)?.password.is_none() {
+            if revoked
+                .ok_or_else(StanzaError::item_not_found)?
+                .password
+                .is_none()
+            {
                 return Ok(None);
             }
         }

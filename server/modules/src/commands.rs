@@ -22,6 +22,8 @@ impl Module for DomainCommands {
 
 impl AnswerIq for DomainCommands {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
-        Answer::later(async move { ad_hoc::execute(&router.modules().commands(), iq, router).await })
+        Answer::later(
+            async move { ad_hoc::execute(&router.modules().commands(), iq, router).await },
+        )
     }
 }

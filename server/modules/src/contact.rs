@@ -43,13 +43,18 @@ fn form(contact: &meerkat_config::Contact) -> Option<Element> {
         return None;
     }
     let form_type = field("FORM_TYPE", "hidden", [FORM_TYPE].into_iter());
-    let form = Element::new("x", ns::DATA_FORMS).attr("type", "result").child(form_type);
+    let form = Element::new("x", ns::DATA_FORMS)
+        .attr("type", "result")
+        .child(form_type);
     Some(form.children(fields))
 }
 
 fn field<'v>(var: &str, type_: &str, values: impl Iterator<Item = &'v str>) -> Element {
     let values = values.map(|value| Element::new("value", ns::DATA_FORMS).text(value));
-    Element::new("field", ns::DATA_FORMS).attr("var", var).attr("type", type_).children(values)
+    Element::new("field", ns::DATA_FORMS)
+        .attr("var", var)
+        .attr("type", type_)
+        .children(values)
 }
 
 #[cfg(test)]
@@ -64,8 +69,14 @@ mod tests {
     #[test]
     fn only_what_is_configured_has_a_field() {
         let abuse = ["mailto:abuse@shakespeare.lit", "xmpp:abuse@shakespeare.lit"];
-        let abuse = abuse.iter().map(|uri| uri.parse().expect("a URI")).collect();
-        let contact = meerkat_config::Contact { abuse, ..meerkat_config::Contact::default() };
+        let abuse = abuse
+            .iter()
+            .map(|uri| uri.parse().expect("a URI"))
+            .collect();
+        let contact = meerkat_config::Contact {
+            abuse,
+            ..meerkat_config::Contact::default()
+        };
         assert_eq!(
             form(&contact).map(|form| form.to_xml()).as_deref(),
             Some(

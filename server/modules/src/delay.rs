@@ -23,12 +23,21 @@ impl Module for Delay {
 
 /// Section 6: a note in the name of a domain of ours is discarded. Others' stay, whatever they are worth.
 impl OnSent for Delay {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let payload = &mut routed.stanza.payload;
         if payload.has("delay", ns::DELAY) {
             let ours = |by: Jid| by.is_domain() && router.is_served(by.domain());
             payload.retain(|child| {
-                let by = || child.element().attribute("from").and_then(|by| Jid::parse(by).ok());
+                let by = || {
+                    child
+                        .element()
+                        .attribute("from")
+                        .and_then(|by| Jid::parse(by).ok())
+                };
                 !(child.is("delay", ns::DELAY) && by().is_some_and(ours))
             });
         }

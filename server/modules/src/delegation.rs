@@ -46,17 +46,21 @@ impl OnRemote for Delegation {
         if component.delegate.is_empty() {
             return;
         }
-        let delegation =
-            Element::new("delegation", ns::DELEGATION).children(component.delegate.iter().map(announcement));
+        let delegation = Element::new("delegation", ns::DELEGATION)
+            .children(component.delegate.iter().map(announcement));
         for host in self.live.load().hosts_of(component) {
-            let message = Stanza::message(Type::None).with_from(host.jid()).with_to(component.name.jid());
+            let message = Stanza::message(Type::None)
+                .with_from(host.jid())
+                .with_to(component.name.jid());
             router.answer_remote(Some(instance), message.with_child(&delegation));
         }
     }
 
     fn on_route(&self, destination: &Destination, _: RouteEvent, _: &Arc<Router>) {
         if let Destination::Component(name) = destination {
-            self.nested.lock().retain(|(component, _), _| component != name);
+            self.nested
+                .lock()
+                .retain(|(component, _), _| component != name);
         }
     }
 }
@@ -68,7 +72,9 @@ impl OnReceived for Delegation {
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
         match routed.stanza.type_ {
-            Type::Get | Type::Set => self.delegate(routed, router).unwrap_or(Answer::Now(Verdict::Pass)),
+            Type::Get | Type::Set => self
+                .delegate(routed, router)
+                .unwrap_or(Answer::Now(Verdict::Pass)),
             _ => Answer::Now(Verdict::Pass),
         }
     }
@@ -84,14 +90,18 @@ impl Delegation {
         let (request, config) = (&routed.stanza, self.live.load());
         let (from, query) = (request.from.as_ref()?, request.payload.first()?);
         let to = Some(request.to.clone().unwrap_or_else(|| from.to_bare())).filter(Jid::is_bare)?;
-        config.components_of(to.domain()).find(|component| !component.delegate.is_empty())?;
+        config
+            .components_of(to.domain())
+            .find(|component| !component.delegate.is_empty())?;
         let host = Jid::new(None, to.domain(), None).ok()?;
         let namespace = match (query.ns, to.is_domain()) {
             (ns::DISCO_INFO, is_domain)
                 if request.type_ == Type::Get && query.element().attribute("node").is_none() =>
             {
-                let may_see = is_domain || routed.recipient.as_ref()?.shows_presence_to(&from.bare());
-                return may_see.then(|| Answer::later(self.answer_info(request, host, is_domain, router)));
+                let may_see =
+                    is_domain || routed.recipient.as_ref()?.shows_presence_to(&from.bare());
+                return may_see
+                    .then(|| Answer::later(self.answer_info(request, host, is_domain, router)));
             }
             (ns::DISCO_INFO, false) => BARE_INFO,
             (ns::DISCO_ITEMS, false) => BARE_ITEMS,
@@ -99,18 +109,23 @@ impl Delegation {
         };
         let is_for = |delegated: &Delegated| {
             delegated.namespace == namespace
-                && delegated.attributes.iter().all(|name| query.element().attribute(name).is_some())
+                && delegated
+                    .attributes
+                    .iter()
+                    .all(|name| query.element().attribute(name).is_some())
         };
-        let manager =
-            config.components_of(to.domain()).find(|component| component.delegate.iter().any(is_for))?;
+        let manager = config
+            .components_of(to.domain())
+            .find(|component| component.delegate.iter().any(is_for))?;
         // Section 4.3.1: its own requests reach the server.
         if routed.instance().is_some() && config.component(from.domain()) == Some(manager) {
             return None;
         }
         let forwarded = forward(request.clone(), host, manager.name.jid(), router);
-        Some(Answer::Now(
-            forwarded.map_or(Verdict::Refuse(StanzaError::service_unavailable()), |()| Verdict::Done),
-        ))
+        Some(Answer::Now(forwarded.map_or(
+            Verdict::Refuse(StanzaError::service_unavailable()),
+            |()| Verdict::Done,
+        )))
     }
 
     /// Section 7.2: the features of a delegated namespace are the component's, and no longer the server's.
@@ -125,7 +140,10 @@ impl Delegation {
         let delegated: Vec<(Jid, &String)> = config
             .components_of(host.as_str())
             .flat_map(|component| {
-                component.delegate.iter().map(|delegated| (component.name.jid(), &delegated.namespace))
+                component
+                    .delegate
+                    .iter()
+                    .map(|delegated| (component.name.jid(), &delegated.namespace))
             })
             .filter(|(_, namespace)| !namespace.starts_with(ns::DELEGATION))
             .collect();
@@ -133,17 +151,28 @@ impl Delegation {
             true => (router.modules().server_info(), ""),
             false => (router.modules().account_info(), "bare"),
         };
-        let is_delegated =
-            |var: &str| delegated.iter().any(|(_, namespace)| var.split('#').next() == Some(namespace));
-        let mut parts: Vec<Element> =
-            own.elements().filter(|part| !part.attribute("var").is_some_and(is_delegated)).cloned().collect();
-        parts.extend(is_domain.then(|| Element::new("feature", ns::DISCO_INFO).attr("var", ns::DELEGATION)));
+        let is_delegated = |var: &str| {
+            delegated
+                .iter()
+                .any(|(_, namespace)| var.split('#').next() == Some(namespace))
+        };
+        let mut parts: Vec<Element> = own
+            .elements()
+            .filter(|part| !part.attribute("var").is_some_and(is_delegated))
+            .cloned()
+            .collect();
+        parts.extend(
+            is_domain.then(|| Element::new("feature", ns::DISCO_INFO).attr("var", ns::DELEGATION)),
+        );
         let asked: Vec<_> = delegated
             .iter()
             .map(|(manager, namespace)| {
                 self.nested_info(
                     &host,
-                    (manager.clone(), format!("{}:{scope}:{namespace}", ns::DELEGATION)),
+                    (
+                        manager.clone(),
+                        format!("{}:{scope}:{namespace}", ns::DELEGATION),
+                    ),
                     router,
                 )
             })
@@ -153,47 +182,98 @@ impl Delegation {
                 parts.push(part);
             }
         }
-        Box::pin(router.send(request.result_with(&Element::new("query", ns::DISCO_INFO).children(parts))))
-            .await;
+        Box::pin(
+            router
+                .send(request.result_with(&Element::new("query", ns::DISCO_INFO).children(parts))),
+        )
+        .await;
         Verdict::Done
     }
 
-    async fn nested_info(&self, host: &Jid, key: (Jid, String), router: &Arc<Router>) -> Vec<Element> {
+    async fn nested_info(
+        &self,
+        host: &Jid,
+        key: (Jid, String),
+        router: &Arc<Router>,
+    ) -> Vec<Element> {
         if let Some(known) = self.nested.lock().get(&key) {
             return known.clone();
         }
         let query = Element::new("query", ns::DISCO_INFO).attr("node", &key.1);
-        let request =
-            Stanza::iq(Type::Get, "").with_from(host.clone()).with_to(key.0.clone()).with_child(&query);
-        let Ok(Some(answer)) = tokio::time::timeout(NESTED_WAIT, router.send_and_wait(request)).await else {
+        let request = Stanza::iq(Type::Get, "")
+            .with_from(host.clone())
+            .with_to(key.0.clone())
+            .with_child(&query);
+        let Ok(Some(answer)) =
+            tokio::time::timeout(NESTED_WAIT, router.send_and_wait(request)).await
+        else {
             return Vec::new();
         };
-        let Some(info) = answer.payload.get("query", ns::DISCO_INFO).filter(|_| !answer.is_error()) else {
+        let Some(info) = answer
+            .payload
+            .get("query", ns::DISCO_INFO)
+            .filter(|_| !answer.is_error())
+        else {
             return Vec::new();
         };
-        self.nested.lock().entry(key).or_insert(info.elements().cloned().collect()).clone()
+        self.nested
+            .lock()
+            .entry(key)
+            .or_insert(info.elements().cloned().collect())
+            .clone()
     }
 }
 
-fn announcement(Delegated { namespace, attributes }: &Delegated) -> Element {
-    let filters = attributes.iter().map(|name| Element::new("attribute", ns::DELEGATION).attr("name", name));
-    Element::new("delegated", ns::DELEGATION).attr("namespace", namespace).children(filters)
+fn announcement(
+    Delegated {
+        namespace,
+        attributes,
+    }: &Delegated,
+) -> Element {
+    let filters = attributes
+        .iter()
+        .map(|name| Element::new("attribute", ns::DELEGATION).attr("name", name));
+    Element::new("delegated", ns::DELEGATION)
+        .attr("namespace", namespace)
+        .children(filters)
 }
 
 /// Section 4.3. `None`: the component is away.
 fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Option<()> {
     let expected = router.expect_answer(&manager)?;
     let payload = forwarded::wrap("delegation", ns::DELEGATION, &request);
-    let outer = Stanza { payload, ..Stanza::iq(Type::Set, expected.id()).with_from(host).with_to(manager) };
-    router.send_remote(&Arc::new(Delivery::new(outer, router.now()))).ok()?;
+    let outer = Stanza {
+        payload,
+        ..Stanza::iq(Type::Set, expected.id())
+            .with_from(host)
+            .with_to(manager)
+    };
+    router
+        .send_remote(&Arc::new(Delivery::new(outer, router.now())))
+        .ok()?;
     let router = router.clone();
-    let request = Stanza { payload: xmpp_core::Payload::empty(), ..request };
+    let request = Stanza {
+        payload: xmpp_core::Payload::empty(),
+        ..request
+    };
     tokio::spawn(async move {
         let outer = expected.in_time().await.filter(|outer| !outer.is_error());
-        let answer = outer.and_then(|outer| forwarded::unwrap("delegation", ns::DELEGATION, &outer));
+        let answer =
+            outer.and_then(|outer| forwarded::unwrap("delegation", ns::DELEGATION, &outer));
         match answer.filter(|answer| is_answer_to(&request, answer)) {
-            Some(answer) => _ = router.send(Stanza { from: request.to, ..answer }).await,
-            None => router.bounce(&request, &StanzaError::service_unavailable()).await,
+            Some(answer) => {
+                _ = router
+                    .send(Stanza {
+                        from: request.to,
+                        ..answer
+                    })
+                    .await
+            }
+            None => {
+                router
+                    .bounce(&request, &StanzaError::service_unavailable())
+                    .await
+            }
         }
     });
     Some(())
@@ -201,8 +281,13 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
 
 /// A component speaks in another's name only to answer what was asked.
 fn is_answer_to(request: &Stanza, answer: &Stanza) -> bool {
-    let asked = request.to.clone().or(request.from.as_ref().map(Jid::to_bare));
-    matches!((answer.kind, answer.type_), (Kind::Iq, Type::Result | Type::Error))
-        && (&answer.id, &answer.to) == (&request.id, &request.from)
+    let asked = request
+        .to
+        .clone()
+        .or(request.from.as_ref().map(Jid::to_bare));
+    matches!(
+        (answer.kind, answer.type_),
+        (Kind::Iq, Type::Result | Type::Error)
+    ) && (&answer.id, &answer.to) == (&request.id, &request.from)
         && (answer.from.is_none() || answer.from == asked)
 }

@@ -23,12 +23,26 @@ impl Module for Disco {
     }
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        let server = Identity { category: "server", type_: "im", name: Some("Meerkat") };
+        let server = Identity {
+            category: "server",
+            type_: "im",
+            name: Some("Meerkat"),
+        };
         host.identity(server, Scope::Server);
-        host.identity(Identity { category: "account", type_: "registered", name: None }, Scope::Account);
+        host.identity(
+            Identity {
+                category: "account",
+                type_: "registered",
+                name: None,
+            },
+            Scope::Account,
+        );
         // Profanity checks the domain for this PEP feature before it makes its OMEMO keys readable for everyone.
         if self.pep.is_some() {
-            host.feature("http://jabber.org/protocol/pubsub#publish-options", Scope::Server);
+            host.feature(
+                "http://jabber.org/protocol/pubsub#publish-options",
+                Scope::Server,
+            );
         }
         for ns in [ns::DISCO_INFO, ns::DISCO_ITEMS] {
             host.feature(ns, Scope::Both);
@@ -60,7 +74,9 @@ impl AnswerIq for Disco {
         let is_for_nodes = matches!(iq.target, Target::Own(_) | Target::Other { .. })
             && !iq.is_set
             && (node.is_some() || iq.query.ns() == ns::DISCO_ITEMS);
-        let Some(pep) = self.pep.as_ref().filter(|_| is_for_nodes) else { return Answer::Now(own) };
+        let Some(pep) = self.pep.as_ref().filter(|_| is_for_nodes) else {
+            return Answer::Now(own);
+        };
         Answer::later(async move {
             match (Request::answer_iq(pep, iq, router).await, own) {
                 (Ok(Some(nodes)), Ok(Some(resources))) => {
@@ -78,16 +94,32 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
     let host = router.modules();
     match (&iq.target, node) {
         (Target::Server(_), None) => Ok(host.server_info()),
-        (Target::Server(_), Some(node)) => host.server_node(node).ok_or(StanzaError::item_not_found()),
+        (Target::Server(_), Some(node)) => {
+            host.server_node(node).ok_or(StanzaError::item_not_found())
+        }
         // XEP-0175 section 5.
         (Target::Own(account), None) if account.is_guest() => Ok(registry::info(
-            &[Identity { category: "account", type_: "anonymous", name: None }],
+            &[Identity {
+                category: "account",
+                type_: "anonymous",
+                name: None,
+            }],
             &[ns::DISCO_INFO, ns::DISCO_ITEMS],
         )),
-        (Target::Own(_) | Target::Other { subscribed: true, .. }, None) => Ok(host.account_info()),
-        (Target::Own(_) | Target::Other { subscribed: true, .. }, Some(_)) => {
-            Err(StanzaError::item_not_found())
-        }
+        (
+            Target::Own(_)
+            | Target::Other {
+                subscribed: true, ..
+            },
+            None,
+        ) => Ok(host.account_info()),
+        (
+            Target::Own(_)
+            | Target::Other {
+                subscribed: true, ..
+            },
+            Some(_),
+        ) => Err(StanzaError::item_not_found()),
         // Section 8: whether there is such an account is not for everybody.
         (Target::Other { .. } | Target::Nobody(_) | Target::Service(_), _) => {
             Err(StanzaError::service_unavailable())
@@ -98,12 +130,18 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
 fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, StanzaError> {
     let query = Element::new("query", ns::DISCO_ITEMS);
     let account = match &iq.target {
-        Target::Own(account) | Target::Other { account, subscribed: true } => account,
+        Target::Own(account)
+        | Target::Other {
+            account,
+            subscribed: true,
+        } => account,
         // Section 8: who may not see the resources is told of none.
         Target::Other { .. } | Target::Nobody(_) => return Ok(query),
         Target::Server(domain) if node.is_none() => {
             let items = router.services(domain).into_iter().map(|(jid, name)| {
-                Element::new("item", ns::DISCO_ITEMS).attr("jid", jid).attr_opt("name", name)
+                Element::new("item", ns::DISCO_ITEMS)
+                    .attr("jid", jid)
+                    .attr_opt("name", name)
             });
             return Ok(query.children(items));
         }
@@ -114,8 +152,11 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
     }
     // Section 4.1: the available resources; one that sends no presence wants not to be seen.
     let sessions = router.cluster.find(&account.jid);
-    let available = sessions.iter().filter(|entry| entry.presence != cluster::Presence::None);
-    let items = available.map(|entry| Element::new("item", ns::DISCO_ITEMS).attr("jid", entry.jid.as_str()));
+    let available = sessions
+        .iter()
+        .filter(|entry| entry.presence != cluster::Presence::None);
+    let items = available
+        .map(|entry| Element::new("item", ns::DISCO_ITEMS).attr("jid", entry.jid.as_str()));
     Ok(query.children(items))
 }
 
@@ -131,8 +172,12 @@ mod tests {
 
     fn features(answer: &str) -> Vec<String> {
         let query = Element::parse(answer.as_bytes()).expect("well-formed");
-        let features = query.elements().filter(|element| element.name() == "feature");
-        features.filter_map(|feature| feature.attribute("var").map(str::to_owned)).collect()
+        let features = query
+            .elements()
+            .filter(|element| element.name() == "feature");
+        features
+            .filter_map(|feature| feature.attribute("var").map(str::to_owned))
+            .collect()
     }
 
     /// XEP-0115 section 6.2 and XEP-0313 section 7: what is installed, where clients look for it.
@@ -143,22 +188,47 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
 
         let domain = juliet.ask("get", Some("example.com"), INFO).await;
-        assert!(domain.contains("<identity category='server' type='im' name='Meerkat'/>"), "{domain}");
+        assert!(
+            domain.contains("<identity category='server' type='im' name='Meerkat'/>"),
+            "{domain}"
+        );
         let of_the_domain = features(&domain);
-        let both =
-            [ns::VCARD, ns::PING, ns::PRIVATE, ns::REGISTER, ns::DISCO_INFO, ns::DISCO_ITEMS, ns::LAST];
+        let both = [
+            ns::VCARD,
+            ns::PING,
+            ns::PRIVATE,
+            ns::REGISTER,
+            ns::DISCO_INFO,
+            ns::DISCO_ITEMS,
+            ns::LAST,
+        ];
         for var in both.into_iter().chain([ns::CAPS, ns::VERSION, ns::TIME]) {
-            assert!(of_the_domain.iter().any(|feature| feature == var), "{var} in {domain}");
+            assert!(
+                of_the_domain.iter().any(|feature| feature == var),
+                "{var} in {domain}"
+            );
         }
 
         let own = juliet.ask("get", None, INFO).await;
-        assert!(own.contains("<identity category='account' type='registered'/>"), "{own}");
+        assert!(
+            own.contains("<identity category='account' type='registered'/>"),
+            "{own}"
+        );
         let of_the_account = features(&own);
         for var in both {
-            assert!(of_the_account.iter().any(|feature| feature == var), "{var} in {own}");
+            assert!(
+                of_the_account.iter().any(|feature| feature == var),
+                "{var} in {own}"
+            );
         }
-        assert!(!of_the_account.iter().any(|feature| feature == ns::VERSION), "{own}");
-        assert_eq!(juliet.ask("get", Some("juliet@example.com"), INFO).await, own);
+        assert!(
+            !of_the_account.iter().any(|feature| feature == ns::VERSION),
+            "{own}"
+        );
+        assert_eq!(
+            juliet.ask("get", Some("juliet@example.com"), INFO).await,
+            own
+        );
         assert_eq!(juliet.ask("get", None, ITEMS).await, ITEMS);
         let service = "<item jid='conference.example.com' name='Rooms'/>\
             <item jid='muclight.example.com' name='MUC Light'/><item jid='pubsub.example.com' name='PubSub'/>\
@@ -180,7 +250,10 @@ mod tests {
         for to in [None, Some("example.com")] {
             let listed = features(&juliet.ask("get", to, INFO).await);
             for var in [ns::VCARD, ns::PRIVATE, ns::REGISTER] {
-                assert!(!listed.iter().any(|feature| feature == var), "{var} at {to:?}");
+                assert!(
+                    !listed.iter().any(|feature| feature == var),
+                    "{var} at {to:?}"
+                );
             }
         }
     }
@@ -193,11 +266,17 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let unknown = INFO.replace("/>", " node='what'/>");
         for to in [None, Some("example.com")] {
-            assert_eq!(juliet.ask("get", to, &unknown).await, "cancel item-not-found");
+            assert_eq!(
+                juliet.ask("get", to, &unknown).await,
+                "cancel item-not-found"
+            );
             let items = ITEMS.replace("/>", " node='what'/>");
             assert_eq!(juliet.ask("get", to, &items).await, "cancel item-not-found");
         }
-        assert_eq!(juliet.ask("set", Some("example.com"), INFO).await, "cancel not-allowed");
+        assert_eq!(
+            juliet.ask("set", Some("example.com"), INFO).await,
+            "cancel not-allowed"
+        );
     }
 
     /// Section 8; a stranger cannot tell an account from none (delivery: no-account-probing).
@@ -212,11 +291,23 @@ mod tests {
         let _hidden = server.bind("romeo@example.com/hidden").await;
         let items = |node: &str| ITEMS.replace("/>", &format!("{node}/>"));
         for to in ["romeo@example.com", "nobody@example.com"] {
-            assert_eq!(juliet.ask("get", Some(to), INFO).await, "cancel service-unavailable");
+            assert_eq!(
+                juliet.ask("get", Some(to), INFO).await,
+                "cancel service-unavailable"
+            );
             assert_eq!(juliet.ask("get", Some(to), &items("")).await, items(""));
-            assert_eq!(juliet.ask("get", Some(to), &items(" node='x'")).await, items(" node='x'"));
+            assert_eq!(
+                juliet.ask("get", Some(to), &items(" node='x'")).await,
+                items(" node='x'")
+            );
         }
-        server.put_item("romeo@example.com", "juliet@example.com", Subscription::From).await;
+        server
+            .put_item(
+                "romeo@example.com",
+                "juliet@example.com",
+                Subscription::From,
+            )
+            .await;
         let info = juliet.ask("get", Some("romeo@example.com"), INFO).await;
         assert!(info.contains("category='account'"), "{info}");
         assert_eq!(
@@ -231,13 +322,26 @@ mod tests {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        assert!(!juliet.ask("get", Some("example.com"), INFO).await.contains("jabber:x:data"));
+        assert!(
+            !juliet
+                .ask("get", Some("example.com"), INFO)
+                .await
+                .contains("jabber:x:data")
+        );
         let mut config = (*server.live.load_full()).clone();
         config.modules.contact.abuse = vec!["mailto:abuse@example.com".parse().expect("a URI")];
         server.live.store(Arc::new(config));
         let info = juliet.ask("get", Some("example.com"), INFO).await;
-        assert!(info.contains("<value>mailto:abuse@example.com</value>"), "{info}");
-        assert!(!juliet.ask("get", None, INFO).await.contains("jabber:x:data"));
+        assert!(
+            info.contains("<value>mailto:abuse@example.com</value>"),
+            "{info}"
+        );
+        assert!(
+            !juliet
+                .ask("get", None, INFO)
+                .await
+                .contains("jabber:x:data")
+        );
     }
 
     /// Login queries for what is not here are answered all the same (delivery: login-always-answered).

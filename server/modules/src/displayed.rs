@@ -25,11 +25,17 @@ impl Module for Displayed {
 }
 
 impl OnSent for Displayed {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let stanza = &mut routed.stanza;
-        let (Kind::Message, Some(account), Some(mark)) =
-            (stanza.kind, &routed.sender_account, stanza.payload.get("displayed", ns::DISPLAYED))
-        else {
+        let (Kind::Message, Some(account), Some(mark)) = (
+            stanza.kind,
+            &routed.sender_account,
+            stanza.payload.get("displayed", ns::DISPLAYED),
+        ) else {
             return Answer::Now(Verdict::Pass);
         };
         stanza.payload.retain(|child| child.ns != ns::DISPLAYED);
@@ -38,10 +44,19 @@ impl OnSent for Displayed {
             return Answer::Now(Verdict::Pass);
         }
         let item = Element::new("item", ns::PUBSUB)
-            .attr("id", stanza.to.as_ref().map_or(account.jid.as_str(), |to| to.as_str()))
+            .attr(
+                "id",
+                stanza
+                    .to
+                    .as_ref()
+                    .map_or(account.jid.as_str(), |to| to.as_str()),
+            )
             .child(mark);
-        let query = Element::new("pubsub", ns::PUBSUB)
-            .child(Element::new("publish", ns::PUBSUB).attr("node", ns::DISPLAYED).child(item));
+        let query = Element::new("pubsub", ns::PUBSUB).child(
+            Element::new("publish", ns::PUBSUB)
+                .attr("node", ns::DISPLAYED)
+                .child(item),
+        );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
         Answer::later(async move {
             // The message matters more than the mark, which the next one replaces.

@@ -32,7 +32,11 @@ impl Module for Events {
 
 /// What a session broadcasts.
 impl OnSent for Events {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let stanza = &routed.stanza;
         if stanza.kind == Kind::Presence && stanza.to.is_none() {
             let presence = match stanza.type_ {
@@ -41,7 +45,13 @@ impl OnSent for Events {
                 _ => None,
             };
             if let (Some(presence), Some(session)) = (presence, routed.session()) {
-                self.offers.offer(Passing::Presence { session: session.jid.clone(), presence }, router.now());
+                self.offers.offer(
+                    Passing::Presence {
+                        session: session.jid.clone(),
+                        presence,
+                    },
+                    router.now(),
+                );
             }
         }
         Answer::Now(Verdict::Pass)
@@ -51,45 +61,102 @@ impl OnSent for Events {
 impl OnDelivered for Events {
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>) {
         let is_told_here = delivered.entered_here && !delivered.given.is_empty();
-        let Some(account) = delivered.recipient.account.filter(|_| is_told_here) else { return };
-        let sessions: SmallVec<_> = delivered.given.iter().map(|given| given.jid.clone()).collect();
+        let Some(account) = delivered.recipient.account.filter(|_| is_told_here) else {
+            return;
+        };
+        let sessions: SmallVec<_> = delivered
+            .given
+            .iter()
+            .map(|given| given.jid.clone())
+            .collect();
         let saved = delivered.recipient.owner.zip(delivered.saved);
         let message = passed(delivered.stanza, account.clone());
-        self.offers.offer(Passing::Delivered { message, saved, sessions }, router.now());
+        self.offers.offer(
+            Passing::Delivered {
+                message,
+                saved,
+                sessions,
+            },
+            router.now(),
+        );
     }
 }
 
 /// Only of messages of which their recipient is to learn: no chat state wakes a telephone.
 impl OnOffline for Events {
     fn on_offline(&self, Delivery { stanza, .. }: &Delivery, router: &Arc<Router>) {
-        let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else { return };
-        self.offers.offer(Passing::Push { message: passed(stanza, to.bare()) }, router.now());
+        let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else {
+            return;
+        };
+        self.offers.offer(
+            Passing::Push {
+                message: passed(stanza, to.bare()),
+            },
+            router.now(),
+        );
     }
 }
 
 impl OnSession for Events {
-    fn on_bound<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
-        self.offers.offer(Passing::Session { session: session.jid.clone(), opened: true }, router.now());
+    fn on_bound<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
+        self.offers.offer(
+            Passing::Session {
+                session: session.jid.clone(),
+                opened: true,
+            },
+            router.now(),
+        );
         Answer::Now(())
     }
 
-    fn on_ending<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ending<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         let jid = &session.jid;
         if session.is_available() {
-            self.offers.offer(Passing::Presence { session: jid.clone(), presence: None }, router.now());
+            self.offers.offer(
+                Passing::Presence {
+                    session: jid.clone(),
+                    presence: None,
+                },
+                router.now(),
+            );
         }
-        self.offers.offer(Passing::Session { session: jid.clone(), opened: false }, router.now());
+        self.offers.offer(
+            Passing::Session {
+                session: jid.clone(),
+                opened: false,
+            },
+            router.now(),
+        );
         Answer::Now(())
     }
 }
 
 fn passed(stanza: &Stanza, account: BareJid) -> Passed {
     let type_ = stanza.type_.as_str().unwrap_or("normal");
-    Passed { account, from: stanza.from.clone(), id: stanza.id.clone(), type_ }
+    Passed {
+        account,
+        from: stanza.from.clone(),
+        id: stanza.id.clone(),
+        type_,
+    }
 }
 
 fn shown(stanza: &Stanza) -> Shown {
     let text = |name| stanza.payload.text_of(name, ns::CLIENT);
-    let priority = text("priority").and_then(|text| text.trim().parse().ok()).unwrap_or(0);
-    Shown { show: text("show"), status: text("status"), priority }
+    let priority = text("priority")
+        .and_then(|text| text.trim().parse().ok())
+        .unwrap_or(0);
+    Shown {
+        show: text("show"),
+        status: text("status"),
+        priority,
+    }
 }

@@ -23,7 +23,11 @@ impl Module for ExternalAccounts {
 
 /// A client's subscription request ends among the hooks of sent stanzas.
 impl OnSent for ExternalAccounts {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         if routed.stanza.type_ == Type::Subscribe {
             self.on_received(routed, router)
         } else {
@@ -44,15 +48,18 @@ impl OnReceived for ExternalAccounts {
             .to
             .as_ref()
             .filter(|to| is_kept && routed.recipient.is_none() && to.local().is_some());
-        let Some(to) = to.filter(|to| router.is_served(to.domain())).map(|to| to.bare()) else {
+        let Some(to) = to
+            .filter(|to| router.is_served(to.domain()))
+            .map(|to| to.bare())
+        else {
             return Answer::Now(Verdict::Pass);
         };
         Answer::later(async move {
             let looked_up = self.0.look_up(&to).await;
             match (router.accounts.find(&to).get().await, looked_up) {
-                (Err(_), _) | (Ok(None), Err(_)) => {
-                    Verdict::Refuse(wait().with_text("the directory of accounts cannot be asked now"))
-                }
+                (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(
+                    wait().with_text("the directory of accounts cannot be asked now"),
+                ),
                 (Ok(recipient), _) => {
                     routed.recipient = recipient;
                     Verdict::Pass

@@ -39,7 +39,9 @@ impl AnswerIq for ExternalServices {
 impl ExternalServices {
     fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
         iq.is_get()?;
-        iq.account().ok_or_else(|| StanzaError::forbidden().with_text("only for accounts of this server"))?;
+        iq.account().ok_or_else(|| {
+            StanzaError::forbidden().with_text("only for accounts of this server")
+        })?;
         let config = self.live.load();
         let name = iq.query.name();
         let namespace = iq.query.ns();
@@ -50,12 +52,18 @@ impl ExternalServices {
         };
         let settings = &config.modules.external_services;
         let all = settings.services.iter().map(|service| {
-            element(service, namespace, router.now() / 1000 + u64::from(settings.hours) * 3_600)
+            element(
+                service,
+                namespace,
+                router.now() / 1000 + u64::from(settings.hours) * 3_600,
+            )
         });
         let fits = |service: &Element| {
-            ["type", "host", "port"]
-                .iter()
-                .all(|key| wanted.attribute(key).is_none_or(|value| service.attribute(key) == Some(value)))
+            ["type", "host", "port"].iter().all(|key| {
+                wanted
+                    .attribute(key)
+                    .is_none_or(|value| service.attribute(key) == Some(value))
+            })
         };
         let answer = Element::new(name, namespace)
             .attr_opt("type", iq.query.attribute("type"))
@@ -76,10 +84,15 @@ fn element(service: &ExternalService, namespace: &str, expires_seconds: u64) -> 
         .attr("host", &service.host)
         .attr("port", port.to_string())
         .attr("transport", transport.as_str());
-    let Some(secret) = &service.secret else { return element };
+    let Some(secret) = &service.secret else {
+        return element;
+    };
     let user = format!("{expires_seconds}:{}", random_id());
     let password = hmac::sign(
-        &hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, secret.reveal().as_bytes()),
+        &hmac::Key::new(
+            hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY,
+            secret.reveal().as_bytes(),
+        ),
         user.as_bytes(),
     );
     element

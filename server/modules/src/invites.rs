@@ -38,7 +38,11 @@ impl Commands for InvitesModule {
     fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
         let is_own = iq.account().is_some() && iq.from.domain() == iq.to();
         vec![
-            Offered { node: INVITE, name: "Invite a contact", is_allowed: is_own },
+            Offered {
+                node: INVITE,
+                name: "Invite a contact",
+                is_allowed: is_own,
+            },
             Offered {
                 node: CREATE_ACCOUNT,
                 name: "Invite to make an account",
@@ -75,17 +79,31 @@ impl Commands for InvitesModule {
             let link = self.invites.create(invite).await?;
             let result = forms::form("result", "urn:xmpp:invite#invitation")
                 .child(forms::text_field("uri", "For an app", link.uri))
-                .children(link.page.map(|url| forms::text_field("landing-url", "For a browser", url)))
-                .child(forms::text_field("expire", "Good until", date::format_utc(link.expires)));
+                .children(
+                    link.page
+                        .map(|url| forms::text_field("landing-url", "For a browser", url)),
+                )
+                .child(forms::text_field(
+                    "expire",
+                    "Good until",
+                    date::format_utc(link.expires),
+                ));
             Ok(vec![result])
         })
     }
 }
 
 impl OnAccountRemoval for InvitesModule {
-    fn on_account_removal<'a>(&'a self, account: &'a BareJid, _: &'a Arc<Router>) -> StoreFut<'a, ()> {
+    fn on_account_removal<'a>(
+        &'a self,
+        account: &'a BareJid,
+        _: &'a Arc<Router>,
+    ) -> StoreFut<'a, ()> {
         Box::pin(async move {
-            self.invites.remove(|_, invite| invite.inviter.as_ref() == Some(account)).await.map(drop)
+            self.invites
+                .remove(|_, invite| invite.inviter.as_ref() == Some(account))
+                .await
+                .map(drop)
         })
     }
 }

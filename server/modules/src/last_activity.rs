@@ -28,7 +28,10 @@ pub struct LastActivity {
 
 impl Default for LastActivity {
     fn default() -> LastActivity {
-        LastActivity { started: Instant::now(), said: Mutex::default() }
+        LastActivity {
+            started: Instant::now(),
+            said: Mutex::default(),
+        }
     }
 }
 
@@ -56,10 +59,15 @@ impl AnswerIq for LastActivity {
             Target::Server(_) => Answer::Now(Ok(Some(last(self.started.elapsed().as_secs(), "")))),
             // The asker is there.
             Target::Own(_) => Answer::Now(Ok(Some(last(0, "")))),
-            Target::Other { account, subscribed: true } => Answer::later(away(account, router)),
+            Target::Other {
+                account,
+                subscribed: true,
+            } => Answer::later(away(account, router)),
             // Section 3.
             Target::Other { .. } => Answer::Now(Err(StanzaError::forbidden())),
-            Target::Nobody(_) | Target::Service(_) => Answer::Now(Err(StanzaError::service_unavailable())),
+            Target::Nobody(_) | Target::Service(_) => {
+                Answer::Now(Err(StanzaError::service_unavailable()))
+            }
         }
     }
 }
@@ -67,11 +75,19 @@ impl AnswerIq for LastActivity {
 async fn away(account: &AccountInfo, router: &Router) -> IqResult {
     // Section 3: connected. Here that is a session which shows itself: one without presence is hidden
     // from the contacts, and stays so.
-    if router.cluster.find(&account.jid).iter().any(|entry| entry.presence != Presence::None) {
+    if router
+        .cluster
+        .find(&account.jid)
+        .iter()
+        .any(|entry| entry.presence != Presence::None)
+    {
         return Ok(Some(last(0, "")));
     }
     match router.store.last_logout(account.number).await {
-        Ok(Some((time, status))) => Ok(Some(last(router.now().saturating_sub(time) / 1000, &status))),
+        Ok(Some((time, status))) => Ok(Some(last(
+            router.now().saturating_sub(time) / 1000,
+            &status,
+        ))),
         // It was never here.
         Ok(None) => Err(StanzaError::item_not_found()),
         Err(error) => Err(stanza_error(&error)),
@@ -79,7 +95,9 @@ async fn away(account: &AccountInfo, router: &Router) -> IqResult {
 }
 
 fn last(seconds: u64, status: &str) -> Element {
-    Element::new("query", ns::LAST).attr("seconds", seconds.to_string()).text(status)
+    Element::new("query", ns::LAST)
+        .attr("seconds", seconds.to_string())
+        .text(status)
 }
 
 /// A client answers for itself, but not to those who may not see its presence (section 4).
@@ -90,20 +108,32 @@ impl OnReceived for LastActivity {
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
         let stanza = &routed.stanza;
-        let asks = stanza.kind == Kind::Iq && stanza.type_ == Type::Get && stanza.payload.has_ns(ns::LAST);
-        let (Some(from), Some(to), Some(account)) = (&stanza.from, &stanza.to, &routed.recipient) else {
+        let asks =
+            stanza.kind == Kind::Iq && stanza.type_ == Type::Get && stanza.payload.has_ns(ns::LAST);
+        let (Some(from), Some(to), Some(account)) = (&stanza.from, &stanza.to, &routed.recipient)
+        else {
             return Answer::Now(Verdict::Pass);
         };
         if !asks || !to.is_full() || account.shows_presence_to(&from.bare()) {
             return Answer::Now(Verdict::Pass);
         }
-        let directed = router.session_at(to).is_some_and(|session| session.has_directed(from));
-        Answer::Now(if directed { Verdict::Pass } else { Verdict::Refuse(StanzaError::forbidden()) })
+        let directed = router
+            .session_at(to)
+            .is_some_and(|session| session.has_directed(from));
+        Answer::Now(if directed {
+            Verdict::Pass
+        } else {
+            Verdict::Refuse(StanzaError::forbidden())
+        })
     }
 }
 
 impl OnSent for LastActivity {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        _: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let stanza = &routed.stanza;
         if let Some(session) = routed.session()
             && stanza.kind == Kind::Presence
@@ -121,7 +151,10 @@ impl OnSent for LastActivity {
 
 impl LastActivity {
     fn note(&self, session: SessionId, stanza: &Stanza) {
-        let mut status = stanza.payload.text_of("status", ns::CLIENT).unwrap_or_default();
+        let mut status = stanza
+            .payload
+            .text_of("status", ns::CLIENT)
+            .unwrap_or_default();
         while status.len() > STATUS_MAX_BYTES {
             status.pop();
         }
@@ -144,12 +177,20 @@ impl OnSession for LastActivity {
         }
     }
 
-    fn on_ended<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         let status = self.said.lock().remove(&session.id).unwrap_or_default();
         if !router.cluster.find(&session.jid.bare()).is_empty() {
             return Answer::Now(());
         }
-        let write = Write::SetLastLogout { owner: session.account, time: router.now(), status };
+        let write = Write::SetLastLogout {
+            owner: session.account,
+            time: router.now(),
+            status,
+        };
         Answer::later(async move {
             // It may have ended because its account was removed; and nobody is there to be told.
             if let Err(error) = router.store.write(write).await {
@@ -179,9 +220,15 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         tokio::time::advance(Duration::from_secs(90)).await;
-        assert_eq!(juliet.ask("get", Some("example.com"), QUERY).await, seconds(90));
+        assert_eq!(
+            juliet.ask("get", Some("example.com"), QUERY).await,
+            seconds(90)
+        );
         assert_eq!(juliet.ask("get", None, QUERY).await, seconds(0));
-        assert_eq!(juliet.ask("set", Some("example.com"), QUERY).await, "cancel not-allowed");
+        assert_eq!(
+            juliet.ask("set", Some("example.com"), QUERY).await,
+            "cancel not-allowed"
+        );
     }
 
     /// Section 3 (delivery: no-account-probing).
@@ -191,15 +238,35 @@ mod tests {
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        assert_eq!(juliet.ask("get", Some("nobody@example.com"), QUERY).await, "cancel service-unavailable");
-        assert_eq!(juliet.ask("get", Some("romeo@example.com"), QUERY).await, "auth forbidden");
-        server.put_item("romeo@example.com", "juliet@example.com", Subscription::From).await;
-        assert_eq!(juliet.ask("get", Some("romeo@example.com"), QUERY).await, "cancel item-not-found");
+        assert_eq!(
+            juliet.ask("get", Some("nobody@example.com"), QUERY).await,
+            "cancel service-unavailable"
+        );
+        assert_eq!(
+            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            "auth forbidden"
+        );
+        server
+            .put_item(
+                "romeo@example.com",
+                "juliet@example.com",
+                Subscription::From,
+            )
+            .await;
+        assert_eq!(
+            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            "cancel item-not-found"
+        );
 
         let romeo = server.bind("romeo@example.com/orchard").await;
         romeo.send("<presence/>").await;
-        assert_eq!(juliet.ask("get", Some("romeo@example.com"), QUERY).await, seconds(0));
-        romeo.send("<presence type='unavailable'><status>Heading Home</status></presence>").await;
+        assert_eq!(
+            juliet.ask("get", Some("romeo@example.com"), QUERY).await,
+            seconds(0)
+        );
+        romeo
+            .send("<presence type='unavailable'><status>Heading Home</status></presence>")
+            .await;
         romeo.end().await;
         tokio::time::advance(Duration::from_secs(903)).await;
         assert_eq!(
@@ -218,7 +285,10 @@ mod tests {
         assert_eq!(server.router.store.last_logout(number).await, Ok(None));
         let now = server.router.now();
         street.end().await;
-        assert_eq!(server.router.store.last_logout(number).await, Ok(Some((now, String::new()))));
+        assert_eq!(
+            server.router.store.last_logout(number).await,
+            Ok(Some((now, String::new())))
+        );
     }
 
     /// Section 4.
@@ -236,10 +306,28 @@ mod tests {
         let stanza = format!("<iq id='2' type='get' to='romeo@example.com/orchard'>{QUERY}</iq>");
         romeo.session.set_directed(&juliet.session.jid, true, 10);
         juliet.send(&stanza).await;
-        assert!(romeo.received().await.iter().any(|iq| iq.contains("id='2'")));
+        assert!(
+            romeo
+                .received()
+                .await
+                .iter()
+                .any(|iq| iq.contains("id='2'"))
+        );
         romeo.session.set_directed(&juliet.session.jid, false, 10);
-        server.put_item("romeo@example.com", "juliet@example.com", Subscription::From).await;
+        server
+            .put_item(
+                "romeo@example.com",
+                "juliet@example.com",
+                Subscription::From,
+            )
+            .await;
         juliet.send(&stanza).await;
-        assert!(romeo.received().await.iter().any(|iq| iq.contains("id='2'")));
+        assert!(
+            romeo
+                .received()
+                .await
+                .iter()
+                .any(|iq| iq.contains("id='2'"))
+        );
     }
 }

@@ -100,13 +100,22 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     };
 
     // Guards.
-    add(parts.config.uses_directory(DirectoryKind::Anonymous), Arc::new(anonymous::Guests { live: live() }));
+    add(
+        parts.config.uses_directory(DirectoryKind::Anonymous),
+        Arc::new(anonymous::Guests { live: live() }),
+    );
     add(
         parts.directory.has_external(),
         Arc::new(external_accounts::ExternalAccounts(parts.directory.clone())),
     );
-    add(on.blocking.enabled, Arc::new(blocking::Blocking::new(live())));
-    add(on.last_activity.enabled, Arc::new(last_activity::LastActivity::default()));
+    add(
+        on.blocking.enabled,
+        Arc::new(blocking::Blocking::new(live())),
+    );
+    add(
+        on.last_activity.enabled,
+        Arc::new(last_activity::LastActivity::default()),
+    );
 
     // Stamps.
     add(true, Arc::new(stanza_id::StanzaId));
@@ -116,52 +125,130 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     // Records.
     add(on.offline.enabled, Arc::new(offline::Offline::new(live())));
     add(on.mam.enabled, Arc::new(mam::Mam::new(live())));
-    add(on.offline.enabled && !on.mam.enabled, Arc::new(mam::Retractions::default()));
+    add(
+        on.offline.enabled && !on.mam.enabled,
+        Arc::new(mam::Retractions::default()),
+    );
 
     // Copies.
     add(on.carbons.enabled, Arc::new(carbons::Carbons::default()));
     // A device that has got a copy is waited for like one that has got the message.
-    add(on.push.enabled, Arc::new(push::service::PushModule { push: parts.push.clone(), live: live() }));
+    add(
+        on.push.enabled,
+        Arc::new(push::service::PushModule {
+            push: parts.push.clone(),
+            live: live(),
+        }),
+    );
     if let Some(offers) = &parts.events {
-        add(true, Arc::new(events::Events { offers: offers.clone() }));
+        add(
+            true,
+            Arc::new(events::Events {
+                offers: offers.clone(),
+            }),
+        );
     }
 
     // Components that act for accounts, or answer in place of the modules below.
     add(true, Arc::new(privilege::Privilege { live: live() }));
-    add(true, Arc::new(delegation::Delegation { live: live(), nested: Default::default() }));
+    add(
+        true,
+        Arc::new(delegation::Delegation {
+            live: live(),
+            nested: Default::default(),
+        }),
+    );
     // Answers.
-    add(true, Arc::new(disco::Disco { pep: pep(), has_offline_node: on.offline.enabled }));
+    add(
+        true,
+        Arc::new(disco::Disco {
+            pep: pep(),
+            has_offline_node: on.offline.enabled,
+        }),
+    );
     add(true, Arc::new(contact::Contact { live: live() }));
     // These two know of a listener before they are told its capabilities.
-    add(true, Arc::new(pubsub::service::PubsubService { pubsub: nodes(), enabled: on.pubsub.enabled }));
+    add(
+        true,
+        Arc::new(pubsub::service::PubsubService {
+            pubsub: nodes(),
+            enabled: on.pubsub.enabled,
+        }),
+    );
     add(on.pep.enabled, Arc::new(pubsub::pep::Pep(nodes())));
-    add(true, Arc::new(caps::Caps::new(live(), parts.pubsub.capabilities.clone())));
+    add(
+        true,
+        Arc::new(caps::Caps::new(live(), parts.pubsub.capabilities.clone())),
+    );
     add(on.ping.enabled, Arc::new(ping::Ping));
-    add(on.version.enabled, Arc::new(version::Version { live: live() }));
+    add(
+        on.version.enabled,
+        Arc::new(version::Version { live: live() }),
+    );
     add(on.time.enabled, Arc::new(time::Time));
-    add(on.vcard.enabled, Arc::new(vcard::Vcard { live: live(), pep: pep() }));
+    add(
+        on.vcard.enabled,
+        Arc::new(vcard::Vcard {
+            live: live(),
+            pep: pep(),
+        }),
+    );
     add(on.pep.enabled, Arc::new(vcard4::Vcard4(nodes())));
-    add(on.private.enabled, Arc::new(private_xml::PrivateXml { live: live(), pep: pep() }));
+    add(
+        on.private.enabled,
+        Arc::new(private_xml::PrivateXml {
+            live: live(),
+            pep: pep(),
+        }),
+    );
     add(
         on.register.enabled || on.register.self_service || on.invites.enabled,
-        Arc::new(register::Register::new(live(), parts.directory.clone(), parts.invites.clone())),
+        Arc::new(register::Register::new(
+            live(),
+            parts.directory.clone(),
+            parts.invites.clone(),
+        )),
     );
     add(
         on.invites.enabled,
-        Arc::new(invites::InvitesModule { invites: parts.invites.clone(), live: live() }),
+        Arc::new(invites::InvitesModule {
+            invites: parts.invites.clone(),
+            live: live(),
+        }),
     );
     add(true, Arc::new(commands::DomainCommands));
-    add(true, Arc::new(client_access::ClientAccess(parts.devices.clone())));
+    add(
+        true,
+        Arc::new(client_access::ClientAccess(parts.devices.clone())),
+    );
     add(
         !on.external_services.services.is_empty(),
         Arc::new(external_services::ExternalServices { live: live() }),
     );
-    add(on.proxy.enabled, Arc::new(bytestreams::Bytestreams(parts.proxy.clone())));
+    add(
+        on.proxy.enabled,
+        Arc::new(bytestreams::Bytestreams(parts.proxy.clone())),
+    );
     // Without a port nothing could be put into a slot.
     let uploads = on.upload.enabled && !parts.config.listen.http.is_empty();
-    add(uploads, Arc::new(upload::Upload { live: live(), uploads: parts.uploads.clone() }));
-    add(true, Arc::new(muc::service::Muc { config: parts.config.clone(), rooms: parts.rooms.clone() }));
-    add(on.inbox.enabled && on.mam.enabled, Arc::new(inbox::Inbox { live: live() }));
+    add(
+        uploads,
+        Arc::new(upload::Upload {
+            live: live(),
+            uploads: parts.uploads.clone(),
+        }),
+    );
+    add(
+        true,
+        Arc::new(muc::service::Muc {
+            config: parts.config.clone(),
+            rooms: parts.rooms.clone(),
+        }),
+    );
+    add(
+        on.inbox.enabled && on.mam.enabled,
+        Arc::new(inbox::Inbox { live: live() }),
+    );
     add(true, Arc::new(legacy_session::LegacySession));
     add(true, Arc::new(stream_management::StreamManagement));
     add(on.csi.enabled, Arc::new(csi::Csi));
@@ -169,10 +256,22 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     // Rosters and presence. A client's broadcast ends here, as it is sent: whoever wants to see it stands above.
     add(true, Arc::new(roster::RosterModule { live: live() }));
     let invites = on.invites.enabled.then(|| parts.invites.clone());
-    add(true, Arc::new(subscription::SubscriptionModule { live: live(), invites }));
+    add(
+        true,
+        Arc::new(subscription::SubscriptionModule {
+            live: live(),
+            invites,
+        }),
+    );
     add(true, Arc::new(presence::PresenceModule { live: live() }));
-    add(true, Arc::new(federated_presence::FederatedPresence::default()));
+    add(
+        true,
+        Arc::new(federated_presence::FederatedPresence::default()),
+    );
     // After presence, whose `on_bound` loads the session's account.
-    add(on.blocking.enabled, Arc::new(blocking::PrivacyModule { live: live() }));
+    add(
+        on.blocking.enabled,
+        Arc::new(blocking::PrivacyModule { live: live() }),
+    );
     host.build()
 }

@@ -24,7 +24,11 @@ impl Module for Ping {
 impl AnswerIq for Ping {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
         Answer::Now(iq.is_get().and_then(|()| match &iq.target {
-            Target::Server(_) | Target::Own(_) | Target::Other { subscribed: true, .. } => Ok(None),
+            Target::Server(_)
+            | Target::Own(_)
+            | Target::Other {
+                subscribed: true, ..
+            } => Ok(None),
             // An account shows itself only to those who see its presence (delivery: no-account-probing).
             Target::Other { .. } | Target::Nobody(_) | Target::Service(_) => {
                 Err(StanzaError::service_unavailable())
@@ -52,10 +56,22 @@ mod tests {
             assert_eq!(juliet.ask("get", to, PING).await, "");
         }
         for to in ["romeo@example.com", "nobody@example.com"] {
-            assert_eq!(juliet.ask("get", Some(to), PING).await, "cancel service-unavailable");
+            assert_eq!(
+                juliet.ask("get", Some(to), PING).await,
+                "cancel service-unavailable"
+            );
         }
-        server.put_item("romeo@example.com", "juliet@example.com", Subscription::From).await;
+        server
+            .put_item(
+                "romeo@example.com",
+                "juliet@example.com",
+                Subscription::From,
+            )
+            .await;
         assert_eq!(juliet.ask("get", Some("romeo@example.com"), PING).await, "");
-        assert_eq!(juliet.ask("set", Some("example.com"), PING).await, "cancel not-allowed");
+        assert_eq!(
+            juliet.ask("set", Some("example.com"), PING).await,
+            "cancel not-allowed"
+        );
     }
 }

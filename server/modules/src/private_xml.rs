@@ -46,12 +46,13 @@ impl AnswerIq for PrivateXml {
         };
         match &self.pep {
             _ if iq.is_set => Answer::later(self.set(owner, iq, router)),
-            Some(pep) if iq.query.elements().map(is_bookmark_list).eq([true]) => Answer::later(async {
-                Ok(Some(
-                    Element::new("query", ns::PRIVATE)
-                        .child(Request::of_iq(pep, iq, router)?.bookmarks().await?),
-                ))
-            }),
+            Some(pep) if iq.query.elements().map(is_bookmark_list).eq([true]) => {
+                Answer::later(async {
+                    Ok(Some(Element::new("query", ns::PRIVATE).child(
+                        Request::of_iq(pep, iq, router)?.bookmarks().await?,
+                    )))
+                })
+            }
             _ => Answer::later(read(owner, &iq.query, router)),
         }
     }
@@ -62,26 +63,52 @@ impl PrivateXml {
         let mut elements = by_key(&iq.query)?;
         let (limit_bytes, limit_elements) = {
             let limits = &self.live.load().limits;
-            (limits.private_bytes as usize, limits.private_elements as usize)
+            (
+                limits.private_bytes as usize,
+                limits.private_elements as usize,
+            )
         };
-        if elements.values().any(|element| element.xml.len() > limit_bytes) {
+        if elements
+            .values()
+            .any(|element| element.xml.len() > limit_bytes)
+        {
             router.metrics.refused(Bound::PrivateBytes);
-            return Err(too_much(format!("a private element has at most {limit_bytes} bytes")));
+            return Err(too_much(format!(
+                "a private element has at most {limit_bytes} bytes"
+            )));
         }
-        let stored = router.store.items(owner, COLLECTION).await.map_err(|error| stanza_error(&error))?;
+        let stored = router
+            .store
+            .items(owner, COLLECTION)
+            .await
+            .map_err(|error| stanza_error(&error))?;
         let is_new = |(key, element): &(&String, &Kept)| {
             !element.says_nothing && stored.iter().all(|(stored, _)| stored != *key)
         };
-        if elements.iter().filter(is_new).any(|(key, _)| key.len() > KEY_BYTES) {
-            return Err(too_much(format!("name and namespace have at most {KEY_BYTES} bytes together")));
+        if elements
+            .iter()
+            .filter(is_new)
+            .any(|(key, _)| key.len() > KEY_BYTES)
+        {
+            return Err(too_much(format!(
+                "name and namespace have at most {KEY_BYTES} bytes together"
+            )));
         }
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
             router.metrics.refused(Bound::PrivateElements);
-            return Err(too_much(format!("an account has at most {limit_elements} private elements")));
+            return Err(too_much(format!(
+                "an account has at most {limit_elements} private elements"
+            )));
         }
-        let lists = iq.query.elements().filter(|element| is_bookmark_list(element)).cloned();
-        if let Some((pep, list)) =
-            self.pep.as_ref().zip(lists.reduce(|one, other| one.children(other.elements().cloned())))
+        let lists = iq
+            .query
+            .elements()
+            .filter(|element| is_bookmark_list(element))
+            .cloned();
+        if let Some((pep, list)) = self
+            .pep
+            .as_ref()
+            .zip(lists.reduce(|one, other| one.children(other.elements().cloned())))
         {
             elements.remove(&key_of(&list)?);
             let mut request = Request::of_iq(pep, iq, router)?;
@@ -92,13 +119,17 @@ impl PrivateXml {
         for (key, element) in elements {
             let limit_bytes = (limit_bytes * limit_elements) as u64;
             let write = element.write(owner, key, limit_bytes);
-            router.store.write(write).await.map_err(|error| match error {
-                StoreError::Full(why) => {
-                    router.metrics.refused(Bound::PrivateBytes);
-                    too_much(why)
-                }
-                error => stanza_error(&error),
-            })?;
+            router
+                .store
+                .write(write)
+                .await
+                .map_err(|error| match error {
+                    StoreError::Full(why) => {
+                        router.metrics.refused(Bound::PrivateBytes);
+                        too_much(why)
+                    }
+                    error => stanza_error(&error),
+                })?;
         }
         Ok(None)
     }
@@ -107,9 +138,15 @@ impl PrivateXml {
 async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResult {
     // Section 2.3: one namespace at a time.
     let mut wanted = query.elements();
-    let (Some(wanted), None) = (wanted.next(), wanted.next()) else { return Err(StanzaError::bad_request()) };
+    let (Some(wanted), None) = (wanted.next(), wanted.next()) else {
+        return Err(StanzaError::bad_request());
+    };
     let key = key_of(wanted)?;
-    let stored = router.store.item(owner, COLLECTION, &key).await.map_err(|error| stanza_error(&error))?;
+    let stored = router
+        .store
+        .item(owner, COLLECTION, &key)
+        .await
+        .map_err(|error| stanza_error(&error))?;
     let Some(stored) = stored else {
         // What was never stored comes back empty (delivery: login-always-answered).
         let empty = Element::new(wanted.name(), wanted.ns());
@@ -143,8 +180,18 @@ impl Kept {
     fn write(self, owner: AccountNumber, key: String, limit_bytes: u64) -> Write {
         let collection = COLLECTION.to_owned();
         match self.says_nothing {
-            true => Write::RemoveItem { owner, collection, key },
-            false => Write::SetItem { owner, collection, key, value: Bytes::from(self.xml), limit_bytes },
+            true => Write::RemoveItem {
+                owner,
+                collection,
+                key,
+            },
+            false => Write::SetItem {
+                owner,
+                collection,
+                key,
+                value: Bytes::from(self.xml),
+                limit_bytes,
+            },
         }
     }
 }
@@ -155,7 +202,11 @@ fn by_key(query: &Element) -> Result<BTreeMap<String, Kept>, StanzaError> {
         kept.entry(key_of(element)?).or_default().add(element);
     }
     // Section 2.3: without an element there is nothing that could be accepted.
-    if kept.is_empty() { Err(StanzaError::not_acceptable()) } else { Ok(kept) }
+    if kept.is_empty() {
+        Err(StanzaError::not_acceptable())
+    } else {
+        Ok(kept)
+    }
 }
 
 /// Name and namespace. Section 2.3: each element has a namespace of its own.
@@ -202,14 +253,29 @@ mod tests {
         let server = TestServer::new().await;
         let mut hamlet = hamlet(&server).await;
         let empty = query("<exodus xmlns='exodus:prefs'/>");
-        assert_eq!(get(&mut hamlet, "<exodus xmlns='exodus:prefs'><what/></exodus>").await, empty);
+        assert_eq!(
+            get(&mut hamlet, "<exodus xmlns='exodus:prefs'><what/></exodus>").await,
+            empty
+        );
         assert_eq!(set(&mut hamlet, PREFS).await, "");
-        assert_eq!(get(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await, query(PREFS));
+        assert_eq!(
+            get(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await,
+            query(PREFS)
+        );
         // Another name or namespace is another element.
-        assert_eq!(get(&mut hamlet, "<a xmlns='exodus:prefs'/>").await, query("<a xmlns='exodus:prefs'/>"));
-        assert_eq!(get(&mut hamlet, "<exodus xmlns='b'/>").await, query("<exodus xmlns='b'/>"));
+        assert_eq!(
+            get(&mut hamlet, "<a xmlns='exodus:prefs'/>").await,
+            query("<a xmlns='exodus:prefs'/>")
+        );
+        assert_eq!(
+            get(&mut hamlet, "<exodus xmlns='b'/>").await,
+            query("<exodus xmlns='b'/>")
+        );
         assert_eq!(set(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await, "");
-        assert_eq!(get(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await, empty);
+        assert_eq!(
+            get(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await,
+            empty
+        );
     }
 
     /// Section 2.3: a set or result may contain several elements of a namespace; a get only one.
@@ -218,10 +284,19 @@ mod tests {
         let server = TestServer::new().await;
         let mut hamlet = hamlet(&server).await;
         let both = "<a xmlns='x' n='1'/><a xmlns='x' n='2'/>";
-        assert_eq!(set(&mut hamlet, &format!("{both}<b xmlns='x'>3</b>")).await, "");
+        assert_eq!(
+            set(&mut hamlet, &format!("{both}<b xmlns='x'>3</b>")).await,
+            ""
+        );
         assert_eq!(get(&mut hamlet, "<a xmlns='x'/>").await, query(both));
-        assert_eq!(get(&mut hamlet, "<b xmlns='x'/>").await, query("<b xmlns='x'>3</b>"));
-        assert_eq!(get(&mut hamlet, "<a xmlns='x'/><b xmlns='x'/>").await, "modify bad-request");
+        assert_eq!(
+            get(&mut hamlet, "<b xmlns='x'/>").await,
+            query("<b xmlns='x'>3</b>")
+        );
+        assert_eq!(
+            get(&mut hamlet, "<a xmlns='x'/><b xmlns='x'/>").await,
+            "modify bad-request"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -231,7 +306,10 @@ mod tests {
         assert_eq!(get(&mut hamlet, "").await, "modify bad-request");
         assert_eq!(set(&mut hamlet, "").await, "modify not-acceptable");
         assert_eq!(set(&mut hamlet, "<a/>").await, "modify not-acceptable");
-        assert_eq!(set(&mut hamlet, "<a xmlns=''/>").await, "modify not-acceptable");
+        assert_eq!(
+            set(&mut hamlet, "<a xmlns=''/>").await,
+            "modify not-acceptable"
+        );
         assert_eq!(get(&mut hamlet, "<a/>").await, "modify not-acceptable");
     }
 
@@ -259,12 +337,21 @@ mod tests {
         let mut hamlet = hamlet(&server).await;
         let large = format!("<a xmlns='x'>{}</a>", "x".repeat(1024));
         assert_eq!(set(&mut hamlet, &large).await, "modify not-acceptable");
-        assert_eq!(set(&mut hamlet, "<a xmlns='x'>1</a><b xmlns='x'>1</b>").await, "");
-        assert_eq!(set(&mut hamlet, "<c xmlns='x'>1</c>").await, "modify not-acceptable");
+        assert_eq!(
+            set(&mut hamlet, "<a xmlns='x'>1</a><b xmlns='x'>1</b>").await,
+            ""
+        );
+        assert_eq!(
+            set(&mut hamlet, "<c xmlns='x'>1</c>").await,
+            "modify not-acceptable"
+        );
         let long = format!("<a xmlns='{}'>1</a>", "x".repeat(2_500));
         assert_eq!(set(&mut hamlet, &long).await, "modify not-acceptable");
         // What replaces takes no more room, and what is empty takes none.
-        assert_eq!(set(&mut hamlet, "<a xmlns='x'>2</a><c xmlns='x'/>").await, "");
+        assert_eq!(
+            set(&mut hamlet, "<a xmlns='x'>2</a><c xmlns='x'/>").await,
+            ""
+        );
         assert_eq!(set(&mut hamlet, "<a xmlns='x'/>").await, "");
         assert_eq!(set(&mut hamlet, "<c xmlns='x'>1</c>").await, "");
     }

@@ -9,7 +9,9 @@ use cluster::{LostSession, Presence};
 use meerkat_config::{Component, Config, MessageAccess, PresenceAccess, Privileges};
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Answer, OnReceived, OnRemote, OnSent, OnSession, RoutedStanza, Verdict};
+use meerkat_router::hooks::{
+    Answer, OnReceived, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
+};
 use meerkat_router::presence_broadcast::unavailable_from;
 use meerkat_router::session::Session;
 use meerkat_router::{Router, forwarded, wait};
@@ -42,7 +44,8 @@ impl OnReceived for Privilege {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        let (Some(_), Some(from), Some(to)) = (routed.instance(), &routed.stanza.from, &routed.stanza.to)
+        let (Some(_), Some(from), Some(to)) =
+            (routed.instance(), &routed.stanza.from, &routed.stanza.to)
         else {
             return Answer::Now(Verdict::Pass);
         };
@@ -50,8 +53,9 @@ impl OnReceived for Privilege {
         let nothing = Privileges::default();
         let stanza = &routed.stanza;
         // The rights are those of the component itself: a gateway's other addresses stand for strangers.
-        let component =
-            config.components_of(to.domain()).find(|component| component.name.as_str() == from.bare_str());
+        let component = config
+            .components_of(to.domain())
+            .find(|component| component.name.as_str() == from.bare_str());
         let granted = component.map_or(&nothing, |component| &component.privileges);
         let is_request = matches!(stanza.type_, Type::Get | Type::Set);
         if is_request && stanza.payload.has("privileged_iq", ns::PRIVILEGE) {
@@ -59,7 +63,10 @@ impl OnReceived for Privilege {
                 send_iq(routed, granted, router).map_or_else(Verdict::Refuse, |()| Verdict::Done),
             );
         }
-        if stanza.kind == Kind::Message && to.is_domain() && stanza.payload.has("privilege", ns::PRIVILEGE) {
+        if stanza.kind == Kind::Message
+            && to.is_domain()
+            && stanza.payload.has("privilege", ns::PRIVILEGE)
+        {
             return match message_to_send(stanza, to, granted) {
                 Ok(message) => Answer::later(async {
                     Box::pin(router.submit_as_operator(message))
@@ -69,55 +76,90 @@ impl OnReceived for Privilege {
                 Err(error) => Answer::Now(Verdict::Refuse(error)),
             };
         }
-        routed.is_privileged = stanza.payload.has_ns(ns::ROSTER) && granted.roster.allows(stanza.type_);
+        routed.is_privileged =
+            stanza.payload.has_ns(ns::ROSTER) && granted.roster.allows(stanza.type_);
         Answer::Now(Verdict::Pass)
     }
 }
 
 /// Section 5.1.
-fn message_to_send(outer: &Stanza, host: &Jid, granted: &Privileges) -> Result<Stanza, StanzaError> {
+fn message_to_send(
+    outer: &Stanza,
+    host: &Jid,
+    granted: &Privileges,
+) -> Result<Stanza, StanzaError> {
     if granted.message != MessageAccess::Outgoing {
-        return Err(forbidden("privileges.message is not granted for this domain"));
+        return Err(forbidden(
+            "privileges.message is not granted for this domain",
+        ));
     }
+    let message = forwarded::unwrap("privilege", ns::PRIVILEGE, outer)
+        .filter(|inner| inner.kind == Kind::Message);
     let message =
-        forwarded::unwrap("privilege", ns::PRIVILEGE, outer).filter(|inner| inner.kind == Kind::Message);
-    let message = message.ok_or_else(|| StanzaError::bad_request().with_text("no message is forwarded"))?;
-    match message.from.as_ref().is_some_and(|from| from.is_bare() && from.domain() == host.as_str()) {
+        message.ok_or_else(|| StanzaError::bad_request().with_text("no message is forwarded"))?;
+    match message
+        .from
+        .as_ref()
+        .is_some_and(|from| from.is_bare() && from.domain() == host.as_str())
+    {
         true => Ok(message),
         false => Err(forbidden("'from' is no bare address of this domain")),
     }
 }
 
 /// Section 6.3.
-fn send_iq(routed: &RoutedStanza, granted: &Privileges, router: &Arc<Router>) -> Result<(), StanzaError> {
+fn send_iq(
+    routed: &RoutedStanza,
+    granted: &Privileges,
+    router: &Arc<Router>,
+) -> Result<(), StanzaError> {
     let outer = &routed.stanza;
-    let account = outer.to.clone().filter(|to| to.is_bare() && routed.recipient.is_some());
+    let account = outer
+        .to
+        .clone()
+        .filter(|to| to.is_bare() && routed.recipient.is_some());
     let account = account.ok_or_else(|| forbidden("'to' is not the bare address of an account"))?;
     let wrapper = outer.payload.get("privileged_iq", ns::PRIVILEGE);
     let inner = wrapper.and_then(|wrapper| forwarded::as_stanza(wrapper.find("iq", ns::CLIENT)?));
     let inner = inner.filter(|inner| {
         inner.type_ == outer.type_ && inner.from.as_ref().is_none_or(|from| *from == account)
     });
-    let inner = inner.ok_or_else(|| forbidden("the inner IQ has another namespace, type or sender"))?;
-    if !granted.iq.iter().any(|iq| inner.payload.has_ns(&iq.namespace) && iq.access.allows(inner.type_)) {
-        return Err(forbidden("privileges.iq does not grant this namespace and type"));
+    let inner =
+        inner.ok_or_else(|| forbidden("the inner IQ has another namespace, type or sender"))?;
+    if !granted
+        .iq
+        .iter()
+        .any(|iq| inner.payload.has_ns(&iq.namespace) && iq.access.allows(inner.type_))
+    {
+        return Err(forbidden(
+            "privileges.iq does not grant this namespace and type",
+        ));
     }
     let to = inner.to.clone().unwrap_or_else(|| account.clone());
-    let expected = router.expect_answer(&to).ok_or_else(|| wait().with_text("too many requests wait"))?;
+    let expected = router
+        .expect_answer(&to)
+        .ok_or_else(|| wait().with_text("too many requests wait"))?;
     let router = router.clone();
     let outer = outer.clone();
     let instance = routed.instance().cloned();
     tokio::spawn(async move {
         let id = inner.id.clone();
-        router.send(inner.with_from(account).with_to(to).with_id(expected.id())).await;
+        router
+            .send(inner.with_from(account).with_to(to).with_id(expected.id()))
+            .await;
         let reply = match expected.in_time().await {
             Some(answer) => {
                 let payload = forwarded::wrap("privilege", ns::PRIVILEGE, &Stanza { id, ..answer });
-                Some(Stanza { payload, ..outer.result() })
+                Some(Stanza {
+                    payload,
+                    ..outer.result()
+                })
             }
             None => outer.error_reply(&StanzaError::remote_server_timeout()),
         };
-        reply.into_iter().for_each(|reply| router.answer_remote(instance.as_ref(), reply));
+        reply
+            .into_iter()
+            .for_each(|reply| router.answer_remote(instance.as_ref(), reply));
     });
     Ok(())
 }
@@ -131,7 +173,12 @@ impl OnRemote for Privilege {
     fn on_component(&self, component: &Component, instance: &Jid, router: &Arc<Router>) {
         let granted = &component.privileges;
         // The right to upload is not a privilege of XEP-0356.
-        if *granted == (Privileges { upload: granted.upload, ..Privileges::default() }) {
+        if *granted
+            == (Privileges {
+                upload: granted.upload,
+                ..Privileges::default()
+            })
+        {
             return;
         }
         let perm = |access| Element::new("perm", ns::PRIVILEGE).attr("access", access);
@@ -142,26 +189,38 @@ impl OnRemote for Privilege {
         });
         let pushes = granted.roster.allows(Type::Get).to_string();
         let privilege = Element::new("privilege", ns::PRIVILEGE)
-            .child(perm("roster").attr("type", granted.roster.as_str()).attr("push", pushes))
+            .child(
+                perm("roster")
+                    .attr("type", granted.roster.as_str())
+                    .attr("push", pushes),
+            )
             .child(perm("message").attr("type", granted.message.as_str()))
             .child(perm("presence").attr("type", granted.presence.as_str()))
             .children((!granted.iq.is_empty()).then(|| perm("iq").children(namespaces)));
         for host in self.live.load().hosts_of(component) {
-            let message = Stanza::message(Type::None).with_from(host.jid()).with_to(component.name.jid());
+            let message = Stanza::message(Type::None)
+                .with_from(host.jid())
+                .with_to(component.name.jid());
             router.answer_remote(Some(instance), message.with_child(&privilege));
         }
     }
 
     /// Section 8: a component that comes late is shown who is there.
     fn on_route(&self, destination: &Destination, _: RouteEvent, router: &Arc<Router>) {
-        let Destination::Component(name) = destination else { return };
+        let Destination::Component(name) = destination else {
+            return;
+        };
         let config = self.live.load();
-        let component =
-            config.component(name.as_str()).filter(|c| c.privileges.presence != PresenceAccess::None);
+        let component = config
+            .component(name.as_str())
+            .filter(|c| c.privileges.presence != PresenceAccess::None);
         let Some(component) = component else { return };
         let mut sessions = router.sessions.all();
         sessions.retain(|session| {
-            config.hosts_of(component).iter().any(|host| host.as_str() == session.jid.domain())
+            config
+                .hosts_of(component)
+                .iter()
+                .any(|host| host.as_str() == session.jid.domain())
         });
         let router = router.clone();
         let name = name.clone();
@@ -169,7 +228,9 @@ impl OnRemote for Privilege {
         tokio::spawn(async move {
             for slice in sessions.chunks(SLICE) {
                 tokio::time::sleep(PAUSE).await;
-                slice.iter().for_each(|session| show_session(session, &name, access, &router));
+                slice
+                    .iter()
+                    .for_each(|session| show_session(session, &name, access, &router));
             }
         });
     }
@@ -177,7 +238,10 @@ impl OnRemote for Privilege {
     /// Section 7.4.
     fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
         let info = session.info.load();
-        let is_contact = |from: &Jid| info.as_ref().is_some_and(|info| info.contact(&from.bare()).is_some());
+        let is_contact = |from: &Jid| {
+            info.as_ref()
+                .is_some_and(|info| info.contact(&from.bare()).is_some())
+        };
         if matches!(presence.type_, Type::None | Type::Unavailable)
             && presence.from.as_ref().is_some_and(is_contact)
         {
@@ -194,26 +258,43 @@ impl OnRemote for Privilege {
     fn on_roster_push(&self, owner: &BareJid, query: &dyn Fn() -> Payload, router: &Router) {
         let push = || {
             let id = format!("push-{:x}", rand::random::<u64>());
-            Stanza { payload: query(), ..Stanza::iq(Type::Set, &id).with_from(owner.jid()) }
+            Stanza {
+                payload: query(),
+                ..Stanza::iq(Type::Set, &id).with_from(owner.jid())
+            }
         };
-        self.notify(owner.domain(), |granted| granted.roster.allows(Type::Get), push, router);
+        self.notify(
+            owner.domain(),
+            |granted| granted.roster.allows(Type::Get),
+            push,
+            router,
+        );
     }
 }
 
 /// The presence of remote contacts is not kept here: their answers to a probe reach the component.
 fn show_session(session: &Session, component: &Jid, access: PresenceAccess, router: &Router) {
     let _turn = session.presence_lock.lock();
-    let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else { return };
+    let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
+        return;
+    };
     router.notify_remote(Stanza::clone(&presence.stanza).with_to(component.clone()));
     if access == PresenceAccess::Roster {
-        let seen = own.contacts().iter().filter(|c| c.subscription.to() && !router.is_served(c.jid.domain()));
+        let seen = own
+            .contacts()
+            .iter()
+            .filter(|c| c.subscription.to() && !router.is_served(c.jid.domain()));
         seen.for_each(|contact| router.probe(&own, &contact.jid));
     }
 }
 
 /// Section 7.1.
 impl OnSent for Privilege {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let stanza = &routed.stanza;
         if let (Kind::Presence, Type::None | Type::Unavailable, None) =
             (stanza.kind, stanza.type_, &stanza.to)
@@ -225,16 +306,33 @@ impl OnSent for Privilege {
 }
 
 impl OnSession for Privilege {
-    fn on_ending<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ending<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         if session.is_available() {
-            self.show(&unavailable_from(&session.jid), session.info.load().as_deref(), router);
+            self.show(
+                &unavailable_from(&session.jid),
+                session.info.load().as_deref(),
+                router,
+            );
         }
         Answer::Now(())
     }
 
-    fn on_node_down<'a>(&'a self, gone: &'a [LostSession], router: &'a Arc<Router>) -> Answer<'a, ()> {
-        let shown = gone.iter().map(|gone| &gone.entry).filter(|entry| entry.presence != Presence::None);
-        for entry in shown.filter(|entry| router.cluster.owner_node(&entry.jid.bare()) == router.node()) {
+    fn on_node_down<'a>(
+        &'a self,
+        gone: &'a [LostSession],
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
+        let shown = gone
+            .iter()
+            .map(|gone| &gone.entry)
+            .filter(|entry| entry.presence != Presence::None);
+        for entry in
+            shown.filter(|entry| router.cluster.owner_node(&entry.jid.bare()) == router.node())
+        {
             if router.shown_at(&entry.jid).is_none() {
                 self.show(&unavailable_from(&entry.jid), None, router);
             }
@@ -252,14 +350,26 @@ impl Privilege {
         router: &Router,
     ) {
         let config = self.live.load();
-        for component in config.component.iter().filter(|c| c.privileges.presence != PresenceAccess::None) {
-            let is_managed =
-                |domain: &str| config.hosts_of(component).iter().any(|host| host.as_str() == domain);
+        for component in config
+            .component
+            .iter()
+            .filter(|c| c.privileges.presence != PresenceAccess::None)
+        {
+            let is_managed = |domain: &str| {
+                config
+                    .hosts_of(component)
+                    .iter()
+                    .any(|host| host.as_str() == domain)
+            };
             let mut contacts = own.iter().flat_map(|own| own.contacts().iter());
-            if presence.from.as_ref().is_some_and(|from| is_managed(from.domain()))
+            if presence
+                .from
+                .as_ref()
+                .is_some_and(|from| is_managed(from.domain()))
                 || (component.privileges.presence == PresenceAccess::Roster
-                    && contacts
-                        .any(|contact| contact.subscription.from() && is_managed(contact.jid.domain())))
+                    && contacts.any(|contact| {
+                        contact.subscription.from() && is_managed(contact.jid.domain())
+                    }))
             {
                 router.notify_remote(presence.clone().with_to(component.name.jid()));
             }
@@ -273,8 +383,11 @@ impl Privilege {
         stanza: impl Fn() -> Stanza,
         router: &Router,
     ) {
-        for component in
-            self.live.load().components_of(host).filter(|component| is_granted(&component.privileges))
+        for component in self
+            .live
+            .load()
+            .components_of(host)
+            .filter(|component| is_granted(&component.privileges))
         {
             router.notify_remote(stanza().with_to(component.name.jid()));
         }

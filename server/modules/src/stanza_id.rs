@@ -24,7 +24,11 @@ impl Module for StanzaId {
 }
 
 impl OnSent for StanzaId {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        _: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         if let Some(sender) = routed.stanza.from.as_ref().map(Jid::bare) {
             remove_forged(&mut routed.stanza, &sender);
         }
@@ -33,9 +37,18 @@ impl OnSent for StanzaId {
 }
 
 impl OnReceived for StanzaId {
-    fn on_received<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        _: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         // Without `to` it is for the sender's own account.
-        let recipient = routed.stanza.to.as_ref().or(routed.stanza.from.as_ref()).map(Jid::bare);
+        let recipient = routed
+            .stanza
+            .to
+            .as_ref()
+            .or(routed.stanza.from.as_ref())
+            .map(Jid::bare);
         if let Some(recipient) = recipient {
             remove_forged(&mut routed.stanza, &recipient);
         }
@@ -49,7 +62,12 @@ fn remove_forged(stanza: &mut Stanza, account: &BareJid) {
         return;
     }
     stanza.payload.retain(|child| {
-        let by = || child.element().attribute("by").and_then(|by| Jid::parse(by).ok());
+        let by = || {
+            child
+                .element()
+                .attribute("by")
+                .and_then(|by| Jid::parse(by).ok())
+        };
         !(child.is("stanza-id", ns::STANZA_ID) && by().is_some_and(|by| by == *account))
     });
 }
@@ -71,10 +89,17 @@ mod tests {
         let account = BareJid::parse("romeo@example.com").unwrap();
         let mut stanza = Stanza::read(xml.as_bytes()).unwrap();
         remove_forged(&mut stanza, &account);
-        let left = stanza.payload.children().filter(|child| child.name != "body");
-        let ids: Vec<String> =
-            left.map(|child| child.element().attribute("id").unwrap().to_owned()).collect();
+        let left = stanza
+            .payload
+            .children()
+            .filter(|child| child.name != "body");
+        let ids: Vec<String> = left
+            .map(|child| child.element().attribute("id").unwrap().to_owned())
+            .collect();
         assert_eq!(ids, ["2", "3", "4", "5", "6"]);
-        assert_eq!(stanza.payload.text_of("body", ns::CLIENT).as_deref(), Some("x"));
+        assert_eq!(
+            stanza.payload.text_of("body", ns::CLIENT).as_deref(),
+            Some("x")
+        );
     }
 }

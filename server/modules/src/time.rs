@@ -43,11 +43,15 @@ mod tests {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
-        let answer = juliet.ask("get", Some("example.com"), "<time xmlns='urn:xmpp:time'/>").await;
+        let answer = juliet
+            .ask("get", Some("example.com"), "<time xmlns='urn:xmpp:time'/>")
+            .await;
         let time = Element::parse(answer.as_bytes()).expect("well-formed");
         let text = |name| time.find(name, "urn:xmpp:time").map(Element::content);
         assert_eq!(text("tzo").as_deref(), Some("+00:00"));
-        let utc = text("utc").and_then(|utc| date::parse_utc(&utc)).expect("a time");
+        let utc = text("utc")
+            .and_then(|utc| date::parse_utc(&utc))
+            .expect("a time");
         assert!(server.router.now().abs_diff(utc) <= 2, "{answer}");
     }
 }

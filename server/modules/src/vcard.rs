@@ -49,13 +49,19 @@ impl AnswerIq for Vcard {
             // Section 3.2, whether or not there is such an account.
             (_, true) => Answer::Now(Err(StanzaError::forbidden())),
             // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new user.
-            (Target::Own(account), false) => {
-                Answer::later(self.read(account, iq, router, Ok(Some(Element::new("vCard", ns::VCARD)))))
-            }
+            (Target::Own(account), false) => Answer::later(self.read(
+                account,
+                iq,
+                router,
+                Ok(Some(Element::new("vCard", ns::VCARD))),
+            )),
             // Section 3.3: the same for no card and for no account.
-            (Target::Other { account, .. }, false) => {
-                Answer::later(self.read(account, iq, router, Err(StanzaError::service_unavailable())))
-            }
+            (Target::Other { account, .. }, false) => Answer::later(self.read(
+                account,
+                iq,
+                router,
+                Err(StanzaError::service_unavailable()),
+            )),
             (Target::Nobody(_) | Target::Server(_) | Target::Service(_), false) => {
                 Answer::Now(Err(StanzaError::service_unavailable()))
             }
@@ -72,7 +78,10 @@ impl Vcard {
         absent: IqResult,
     ) -> IqResult {
         match &self.pep {
-            Some(pep) => Request::of_iq(pep, iq, router)?.card().await?.map_or(absent, |card| Ok(Some(card))),
+            Some(pep) => Request::of_iq(pep, iq, router)?
+                .card()
+                .await?
+                .map_or(absent, |card| Ok(Some(card))),
             None => read(account, router, absent).await,
         }
     }
@@ -81,7 +90,11 @@ impl Vcard {
         let limit_bytes = u64::from(self.live.load().limits.vcard_bytes);
         let value = Bytes::from(iq.query.to_xml());
         // One that is too large is refused by the store.
-        if let Some(pep) = self.pep.as_ref().filter(|_| (KEY.len() + value.len()) as u64 <= limit_bytes) {
+        if let Some(pep) = self
+            .pep
+            .as_ref()
+            .filter(|_| (KEY.len() + value.len()) as u64 <= limit_bytes)
+        {
             let mut request = Request::of_iq(pep, iq, router)?;
             let set = request.set_card(&iq.query).await;
             iq.then(request.tell());
@@ -107,7 +120,9 @@ impl Vcard {
 
 async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqResult {
     let stored = router.store.item(account.number, COLLECTION, KEY).await;
-    let Some(stored) = stored.map_err(|error| stanza_error(&error))? else { return absent };
+    let Some(stored) = stored.map_err(|error| stanza_error(&error))? else {
+        return absent;
+    };
     match Element::parse(&stored) {
         Ok(card) => Ok(Some(card)),
         Err(error) => {
@@ -133,17 +148,38 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let mut romeo = server.bind("romeo@example.com/orchard").await;
         assert_eq!(juliet.ask("get", None, EMPTY).await, EMPTY);
-        assert_eq!(romeo.ask("get", Some("juliet@example.com"), EMPTY).await, "cancel service-unavailable");
-        assert_eq!(romeo.ask("get", Some("nobody@example.com"), EMPTY).await, "cancel service-unavailable");
+        assert_eq!(
+            romeo.ask("get", Some("juliet@example.com"), EMPTY).await,
+            "cancel service-unavailable"
+        );
+        assert_eq!(
+            romeo.ask("get", Some("nobody@example.com"), EMPTY).await,
+            "cancel service-unavailable"
+        );
 
         assert_eq!(juliet.ask("set", None, CARD).await, "");
         assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
-        assert_eq!(juliet.ask("get", Some("juliet@example.com"), EMPTY).await, CARD);
-        assert_eq!(romeo.ask("get", Some("juliet@example.com"), EMPTY).await, CARD);
+        assert_eq!(
+            juliet.ask("get", Some("juliet@example.com"), EMPTY).await,
+            CARD
+        );
+        assert_eq!(
+            romeo.ask("get", Some("juliet@example.com"), EMPTY).await,
+            CARD
+        );
 
-        assert_eq!(romeo.ask("set", Some("juliet@example.com"), CARD).await, "auth forbidden");
-        assert_eq!(romeo.ask("set", Some("nobody@example.com"), CARD).await, "auth forbidden");
-        assert_eq!(juliet.ask("get", None, "<vcard xmlns='vcard-temp'/>").await, "modify bad-request");
+        assert_eq!(
+            romeo.ask("set", Some("juliet@example.com"), CARD).await,
+            "auth forbidden"
+        );
+        assert_eq!(
+            romeo.ask("set", Some("nobody@example.com"), CARD).await,
+            "auth forbidden"
+        );
+        assert_eq!(
+            juliet.ask("get", None, "<vcard xmlns='vcard-temp'/>").await,
+            "modify bad-request"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -152,8 +188,14 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         assert_eq!(juliet.ask("set", None, CARD).await, "");
-        let large = format!("<vCard xmlns='vcard-temp'><DESC>{}</DESC></vCard>", "x".repeat(1024));
-        assert_eq!(juliet.ask("set", None, &large).await, "modify not-acceptable");
+        let large = format!(
+            "<vCard xmlns='vcard-temp'><DESC>{}</DESC></vCard>",
+            "x".repeat(1024)
+        );
+        assert_eq!(
+            juliet.ask("set", None, &large).await,
+            "modify not-acceptable"
+        );
         assert_eq!(juliet.ask("get", None, EMPTY).await, CARD);
     }
 
@@ -163,7 +205,12 @@ mod tests {
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         assert_eq!(juliet.ask("set", None, CARD).await, "");
-        server.store.fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
-        assert_eq!(juliet.ask("set", None, CARD).await, "wait resource-constraint");
+        server
+            .store
+            .fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
+        assert_eq!(
+            juliet.ask("set", None, CARD).await,
+            "wait resource-constraint"
+        );
     }
 }

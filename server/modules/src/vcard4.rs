@@ -26,7 +26,11 @@ impl AnswerIq for Vcard4 {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let element = |name| Element::new(name, ns::PUBSUB);
         let action = match iq.is_set {
-            true => element("publish").child(element("item").attr("id", "current").child(iq.query.clone())),
+            true => element("publish").child(
+                element("item")
+                    .attr("id", "current")
+                    .child(iq.query.clone()),
+            ),
             false => element("items").attr("max_items", "1"),
         };
         let query = element("pubsub").child(action.attr("node", ns::VCARD4_NODE));
@@ -35,7 +39,11 @@ impl AnswerIq for Vcard4 {
             let answer = request.answer(&query, iq.is_set).await;
             iq.then(request.tell());
             let answer = answer.or_else(|error| {
-                if error.condition == Condition::ItemNotFound { Ok(None) } else { Err(error) }
+                if error.condition == Condition::ItemNotFound {
+                    Ok(None)
+                } else {
+                    Err(error)
+                }
             })?;
             let card = std::iter::successors(answer.as_ref(), |parent| parent.elements().next())
                 .find(|child| child.ns() == ns::VCARD4);

@@ -64,7 +64,10 @@ mod tests {
         config.modules.version.os_info = true;
         server.live.store(std::sync::Arc::new(config));
         let told = juliet.ask("get", Some("example.com"), QUERY).await;
-        assert!(told.contains(&format!("<os>{}</os>", std::env::consts::OS)), "{told}");
+        assert!(
+            told.contains(&format!("<os>{}</os>", std::env::consts::OS)),
+            "{told}"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -74,6 +77,12 @@ mod tests {
         let mut juliet = server.bind("juliet@example.com/balcony").await;
         let answer = juliet.ask("get", Some("example.com"), QUERY).await;
         assert_eq!(answer, "cancel service-unavailable");
-        assert!(!server.router.modules().server_features.contains(&"jabber:iq:version"));
+        assert!(
+            !server
+                .router
+                .modules()
+                .server_features
+                .contains(&"jabber:iq:version")
+        );
     }
 }

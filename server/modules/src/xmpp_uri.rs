@@ -6,10 +6,15 @@ use xmpp_core::Jid;
 /// The JIDs that a client may have meant by a URI, best first: the decoded JID, then the text as it stands,
 /// because some clients do not encode nicks such as `100%` or `Who?`.
 pub fn readings(uri: &str) -> impl Iterator<Item = Jid> {
-    let rest = uri.trim().split_once(':').filter(|(scheme, _)| scheme.eq_ignore_ascii_case("xmpp"));
+    let rest = uri
+        .trim()
+        .split_once(':')
+        .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("xmpp"));
     let rest = rest.map(|(_, rest)| rest);
     let decoded = rest.and_then(decode);
-    let literal = rest.and_then(|rest| Jid::parse(rest).ok()).filter(|jid| Some(jid) != decoded.as_ref());
+    let literal = rest
+        .and_then(|rest| Jid::parse(rest).ok())
+        .filter(|jid| Some(jid) != decoded.as_ref());
     decoded.into_iter().chain(literal)
 }
 
@@ -29,5 +34,10 @@ fn decode(rest: &str) -> Option<Jid> {
         Some((local, domain)) => (Some(percent::decode(local)?), domain),
         None => (None, bare),
     };
-    Jid::new(local.as_deref(), &percent::decode(domain)?, resource.as_deref()).ok()
+    Jid::new(
+        local.as_deref(),
+        &percent::decode(domain)?,
+        resource.as_deref(),
+    )
+    .ok()
 }

@@ -16,13 +16,23 @@ const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 impl LocalOrigin {
     /// `None` for any other host.
     pub fn new(host: &str, port: Option<u16>) -> Option<LocalOrigin> {
-        let host = LOCAL_HOSTS.iter().position(|local| local.eq_ignore_ascii_case(host))?;
-        Some(LocalOrigin { host: host as u8, port: port.unwrap_or(80) })
+        let host = LOCAL_HOSTS
+            .iter()
+            .position(|local| local.eq_ignore_ascii_case(host))?;
+        Some(LocalOrigin {
+            host: host as u8,
+            port: port.unwrap_or(80),
+        })
     }
 }
 
 impl fmt::Display for LocalOrigin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "http://{}:{}", LOCAL_HOSTS[usize::from(self.host)], self.port)
+        write!(
+            f,
+            "http://{}:{}",
+            LOCAL_HOSTS[usize::from(self.host)],
+            self.port
+        )
     }
 }

@@ -30,7 +30,13 @@ pub fn raise() {
     if soft >= hard {
         return;
     }
-    match setrlimit(Resource::Nofile, Rlimit { current: Some(hard), maximum: Some(hard) }) {
+    match setrlimit(
+        Resource::Nofile,
+        Rlimit {
+            current: Some(hard),
+            maximum: Some(hard),
+        },
+    ) {
         Ok(()) => tracing::info!(from = soft, to = hard, "raised the open-file limit"),
         Err(error) => tracing::warn!(soft, hard, %error, "failed to raise the open-file limit"),
     }
@@ -55,15 +61,25 @@ impl Limits {
     pub fn current() -> Limits {
         Limits::from_proc().unwrap_or_else(|| {
             let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-            Limits { soft: current.unwrap_or(u64::MAX), hard: maximum.unwrap_or(u64::MAX) }
+            Limits {
+                soft: current.unwrap_or(u64::MAX),
+                hard: maximum.unwrap_or(u64::MAX),
+            }
         })
     }
 
     fn from_proc() -> Option<Limits> {
         let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
-        let line = limits.lines().find_map(|line| line.strip_prefix("Max open files"))?;
-        let mut numbers = line.split_whitespace().map(|number| number.parse().unwrap_or(u64::MAX));
-        Some(Limits { soft: numbers.next()?, hard: numbers.next()? })
+        let line = limits
+            .lines()
+            .find_map(|line| line.strip_prefix("Max open files"))?;
+        let mut numbers = line
+            .split_whitespace()
+            .map(|number| number.parse().unwrap_or(u64::MAX));
+        Some(Limits {
+            soft: numbers.next()?,
+            hard: numbers.next()?,
+        })
     }
 }
 
@@ -75,7 +91,10 @@ impl Budget {
             MainStore::Sqlite => 2 * config.storage.sqlite.readers,
             MainStore::Memory => 0,
         };
-        Budget { connections: config.limits.connections.into(), database: database.into() }
+        Budget {
+            connections: config.limits.connections.into(),
+            database: database.into(),
+        }
     }
 
     /// The lowest descriptor number that a public connection may not have. The numbers from here on are the reserve.

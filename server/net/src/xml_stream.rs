@@ -40,9 +40,20 @@ pub enum StreamEnd {
 
 impl XmlStream {
     pub fn new(socket: Socket, content: &'static str) -> XmlStream {
-        let scanner =
-            Scanner::with_content(Limits { stanza_bytes: ELEMENT_BYTES, ..Limits::default() }, content);
-        XmlStream { socket, scanner, out: Vec::new(), is_blocked: false, received: 0 }
+        let scanner = Scanner::with_content(
+            Limits {
+                stanza_bytes: ELEMENT_BYTES,
+                ..Limits::default()
+            },
+            content,
+        );
+        XmlStream {
+            socket,
+            scanner,
+            out: Vec::new(),
+            is_blocked: false,
+            received: 0,
+        }
     }
 
     /// The other end is authenticated. Its stanzas may have twice the parts of a client's, which it may have wrapped.
@@ -72,7 +83,10 @@ impl XmlStream {
 
     pub fn check_unauthenticated(&self) -> Result<(), StreamEnd> {
         match self.received > NEGOTIATION_BYTES {
-            true => Err(StreamEnd::fault(StreamCondition::PolicyViolation, "too much before authentication")),
+            true => Err(StreamEnd::fault(
+                StreamCondition::PolicyViolation,
+                "too much before authentication",
+            )),
             false => Ok(()),
         }
     }
@@ -99,8 +113,14 @@ impl XmlStream {
         let mut left = &self.out[..];
         let written = self.socket.try_write_all(&mut left);
         self.out.drain(..self.out.len() - left.len());
-        self.is_blocked = written.as_ref().is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
-        if self.is_blocked { Ok(()) } else { Ok(written?) }
+        self.is_blocked = written
+            .as_ref()
+            .is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
+        if self.is_blocked {
+            Ok(())
+        } else {
+            Ok(written?)
+        }
     }
 
     pub async fn flush(&mut self) -> Result<(), StreamEnd> {
@@ -117,7 +137,10 @@ impl XmlStream {
     pub async fn take_plain(&mut self) -> Result<TcpStream, StreamEnd> {
         if !self.scanner.take_rest().iter().all(u8::is_ascii_whitespace) {
             self.out.clear();
-            return Err(StreamEnd::fault(StreamCondition::PolicyViolation, "bytes behind STARTTLS"));
+            return Err(StreamEnd::fault(
+                StreamCondition::PolicyViolation,
+                "bytes behind STARTTLS",
+            ));
         }
         self.flush().await?;
         match std::mem::replace(&mut self.socket, Socket::Closed) {
@@ -127,7 +150,8 @@ impl XmlStream {
     }
 
     pub fn write_end(&mut self, error: Option<&StreamError>) {
-        self.out.extend(error.map(StreamError::to_xml).unwrap_or_default());
+        self.out
+            .extend(error.map(StreamError::to_xml).unwrap_or_default());
         self.out.extend_from_slice(b"</stream:stream>");
     }
 
@@ -148,7 +172,9 @@ pub const RECEIVING_TIMEOUT: Duration = Duration::from_secs(300);
 pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
     let socket = SockRef::from(stream);
     let _ = socket.set_tcp_keepalive(
-        &TcpKeepalive::new().with_time(Duration::from_secs(60)).with_interval(timeout / 10),
+        &TcpKeepalive::new()
+            .with_time(Duration::from_secs(60))
+            .with_interval(timeout / 10),
     );
     #[cfg(target_os = "linux")]
     let _ = socket.set_tcp_user_timeout(Some(timeout));
@@ -156,12 +182,18 @@ pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
 }
 
 impl StreamEnd {
-    pub fn fault(condition: StreamCondition, text: impl Into<std::borrow::Cow<'static, str>>) -> StreamEnd {
+    pub fn fault(
+        condition: StreamCondition,
+        text: impl Into<std::borrow::Cow<'static, str>>,
+    ) -> StreamEnd {
         StreamEnd::Fault(StreamError::new(condition).with_text(text))
     }
 
     pub fn unauthenticated() -> StreamEnd {
-        StreamEnd::fault(StreamCondition::ConnectionTimeout, "no authentication in time")
+        StreamEnd::fault(
+            StreamCondition::ConnectionTimeout,
+            "no authentication in time",
+        )
     }
 
     /// The error that this end sends.
@@ -176,7 +208,9 @@ impl StreamEnd {
     pub fn is_orderly(&self) -> bool {
         match self {
             StreamEnd::Closed(_) | StreamEnd::Received(None) => true,
-            StreamEnd::Received(Some(error)) => error.condition == StreamCondition::ConnectionTimeout,
+            StreamEnd::Received(Some(error)) => {
+                error.condition == StreamCondition::ConnectionTimeout
+            }
             StreamEnd::Fault(_) | StreamEnd::Broken(_) => false,
         }
     }

@@ -43,7 +43,11 @@ impl Router {
         write: Write,
     ) -> Result<Written, StoreError> {
         // On whose rosters a removed account stands is known only once it is removed.
-        let whose = if matches!(write, Write::RemoveAccount { .. }) { &[] } else { accounts };
+        let whose = if matches!(write, Write::RemoveAccount { .. }) {
+            &[]
+        } else {
+            accounts
+        };
         let _turn = self.lock_accounts(whose).await;
         let change = self.accounts.begin(accounts).await;
         let written = self.store.write(change.spare_counting(write)).await;
@@ -51,10 +55,17 @@ impl Router {
             Ok(Written::Effects(effects, _)) => effects.iter().flat_map(accounts_of).collect(),
             _ => BTreeSet::new(),
         };
-        let more: Vec<BareJid> = more.into_iter().filter(|jid| !accounts.contains(jid)).cloned().collect();
+        let more: Vec<BareJid> = more
+            .into_iter()
+            .filter(|jid| !accounts.contains(jid))
+            .cloned()
+            .collect();
         change.end(&written, &more).await;
         if let Err(StoreError::InDoubt(doubt)) = &written {
-            tokio::spawn(self.clone().apply_if_committed(doubt.clone(), accounts.to_vec()));
+            tokio::spawn(
+                self.clone()
+                    .apply_if_committed(doubt.clone(), accounts.to_vec()),
+            );
             for account in accounts {
                 // If it was committed, the sessions get it as a missed push.
                 self.refresh_sessions(account).await;
@@ -75,7 +86,9 @@ impl Router {
 
     /// A retry of a subscription that was committed changes nothing, and so notifies nobody.
     async fn apply_if_committed(self: Arc<Self>, doubt: Doubt, accounts: Vec<BareJid>) {
-        let Some(Written::Effects(effects, standings)) = doubt.written().await else { return };
+        let Some(Written::Effects(effects, standings)) = doubt.written().await else {
+            return;
+        };
         let _turn = self.lock_accounts(&accounts).await;
         for standing in standings {
             // If the read fails, a repeated notification does less harm than a lost one.
@@ -83,17 +96,29 @@ impl Router {
                 return;
             }
         }
-        accounts.iter().for_each(|account| self.accounts.forget(account));
-        let is_push = |effect: &&Effect| matches!(effect, Effect::Push { .. } | Effect::PushRemoved { .. });
-        let effects: Vec<Effect> = effects.iter().filter(|effect| !is_push(effect)).cloned().collect();
+        accounts
+            .iter()
+            .for_each(|account| self.accounts.forget(account));
+        let is_push =
+            |effect: &&Effect| matches!(effect, Effect::Push { .. } | Effect::PushRemoved { .. });
+        let effects: Vec<Effect> = effects
+            .iter()
+            .filter(|effect| !is_push(effect))
+            .cloned()
+            .collect();
         self.apply(&accounts, &effects).await;
     }
 
     /// Whether the subscription has not changed again, on another node.
     async fn still_stands(&self, standing: &Standing) -> Result<bool, StoreError> {
-        let Some(owner) = self.store.account(&standing.owner).await? else { return Ok(false) };
+        let Some(owner) = self.store.account(&standing.owner).await? else {
+            return Ok(false);
+        };
         let roster = self.store.roster(owner.number).await?;
-        let item = roster.items.iter().find(|item| item.listed && item.contact == standing.contact);
+        let item = roster
+            .items
+            .iter()
+            .find(|item| item.listed && item.contact == standing.contact);
         Ok(item.map(|item| (item.subscription, item.ask)) == standing.item)
     }
 
@@ -109,18 +134,33 @@ impl Router {
 
     async fn apply(self: &Arc<Self>, accounts: &[BareJid], effects: &[Effect]) {
         let named = accounts.iter().chain(effects.iter().flat_map(accounts_of));
-        let changed: BTreeSet<&BareJid> = named.filter(|jid| self.is_served(jid.domain())).collect();
+        let changed: BTreeSet<&BareJid> =
+            named.filter(|jid| self.is_served(jid.domain())).collect();
         for account in changed {
             self.refresh_sessions(account).await;
         }
         for effect in effects {
             match effect {
-                Effect::Push { owner, item, version } => self.push(owner, &item_element(item), *version),
-                Effect::PushRemoved { owner, contact, version } => {
+                Effect::Push {
+                    owner,
+                    item,
+                    version,
+                } => self.push(owner, &item_element(item), *version),
+                Effect::PushRemoved {
+                    owner,
+                    contact,
+                    version,
+                } => {
                     self.push(owner, &removed_element(contact), *version);
                 }
-                Effect::Deliver { from, to, verb, stanza } => {
-                    self.deliver_subscription(from, to, *verb, stanza.as_deref()).await;
+                Effect::Deliver {
+                    from,
+                    to,
+                    verb,
+                    stanza,
+                } => {
+                    self.deliver_subscription(from, to, *verb, stanza.as_deref())
+                        .await;
                 }
                 Effect::SendPresence { from, to } => {
                     self.show_all(from, to, true).await;
@@ -145,40 +185,53 @@ impl Router {
     /// is right, and mostly there.
     async fn refresh_sessions(&self, account: &BareJid) {
         // Of two at once the later one looks later, so that nobody is left with what was there before.
-        let _renewal = self.account_changes.refresh_locks.take(std::slice::from_ref(account)).await;
+        let _renewal = self
+            .account_changes
+            .refresh_locks
+            .take(std::slice::from_ref(account))
+            .await;
         let sessions = self.sessions_of(account);
         if sessions.is_empty() {
             return;
         }
         let info = self.info_now(account).await;
-        sessions.iter().for_each(|session| session.set_info(info.clone()));
+        sessions
+            .iter()
+            .for_each(|session| session.set_info(info.clone()));
     }
 
     /// Gives a session that was bound what its account is.
     pub async fn refresh_session(&self, session: &Session) {
         let account = session.jid.bare();
         let _turn = self.lock_accounts(std::slice::from_ref(&account)).await;
-        let _renewal = self.account_changes.refresh_locks.take(std::slice::from_ref(&account)).await;
+        let _renewal = self
+            .account_changes
+            .refresh_locks
+            .take(std::slice::from_ref(&account))
+            .await;
         let info = self.info_now(&account).await;
         session.set_info(info);
     }
 
     /// None: it is gone, or the store cannot say, and then nobody is shown anything by mistake.
     async fn info_now(&self, account: &BareJid) -> Option<Arc<AccountInfo>> {
-        self.accounts.find(account).get().await.unwrap_or_else(|error| {
-            tracing::warn!(%account, %error, "an account that changed could not be read");
-            self.account_changes.missed_pushes.check_later(account);
-            None
-        })
+        self.accounts
+            .find(account)
+            .get()
+            .await
+            .unwrap_or_else(|error| {
+                tracing::warn!(%account, %error, "an account that changed could not be read");
+                self.account_changes.missed_pushes.check_later(account);
+                None
+            })
     }
 
     /// A roster push to the owner's interested sessions, to each with an id of its own (RFC 6121
     /// section 2.1.6). Nobody waits for an answer.
     fn push(&self, owner: &BareJid, item: &Element, version: RosterVersion) {
-        self.modules()
-            .remote
-            .iter()
-            .for_each(|(_, hook)| hook.on_roster_push(owner, &|| push_payload(item, version), self));
+        self.modules().remote.iter().for_each(|(_, hook)| {
+            hook.on_roster_push(owner, &|| push_payload(item, version), self)
+        });
         if !self.cluster.find(owner).is_empty() {
             self.push_to_all(owner, Step::Roster(version), &push_payload(item, version));
         }
@@ -189,7 +242,11 @@ impl Router {
         for node in self.nodes_of(owner) {
             self.send_or_queue(
                 node,
-                &PeerMessage::Push { owner: owner.clone(), step, payload: payload.clone() },
+                &PeerMessage::Push {
+                    owner: owner.clone(),
+                    step,
+                    payload: payload.clone(),
+                },
             );
         }
         self.push_to_local(owner, step, payload);
@@ -211,8 +268,13 @@ impl Router {
 
     /// An IQ of the account's own to one of its sessions, which tells it of a change.
     pub fn push_to(&self, session: &Session, payload: Payload) -> Arc<Delivery> {
-        let id = format!("push-{:x}", self.account_changes.pushes.fetch_add(1, Ordering::Relaxed));
-        let iq = Stanza::iq(Type::Set, &id).with_from(session.jid.to_bare()).with_to(session.jid.clone());
+        let id = format!(
+            "push-{:x}",
+            self.account_changes.pushes.fetch_add(1, Ordering::Relaxed)
+        );
+        let iq = Stanza::iq(Type::Set, &id)
+            .with_from(session.jid.to_bare())
+            .with_to(session.jid.clone());
         Arc::new(Delivery::new(Stanza { payload, ..iq }, self.now()))
     }
 
@@ -226,7 +288,9 @@ impl Router {
         sent: Option<&[u8]>,
     ) {
         let is_remote = !self.is_served(to.domain());
-        let Some(stanza) = subscription_stanza(from, to, verb, sent) else { return };
+        let Some(stanza) = subscription_stanza(from, to, verb, sent) else {
+            return;
+        };
         if !is_remote && verb == Verb::Subscribe {
             for (_, hook) in &self.modules().delivered {
                 hook.on_unattended(&stanza, None, std::slice::from_ref(to), self);
@@ -243,17 +307,30 @@ impl Router {
             return Box::pin(self.send_subscription(stanza, to.jid())).await;
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
-        let is_blocked =
-            |session: &Session| session.info.load().as_deref().is_none_or(|info| info.blocks(&from.jid()));
+        let is_blocked = |session: &Session| {
+            session
+                .info
+                .load()
+                .as_deref()
+                .is_none_or(|info| info.blocks(&from.jid()))
+        };
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(to);
         match verb {
             Verb::Subscribe => {
-                let mut available = entries.iter().filter(|entry| entry.presence != Presence::None);
-                self.put_everywhere(&mut available, &delivery, |s| !is_blocked(s), Audience::NotBlocking);
+                let mut available = entries
+                    .iter()
+                    .filter(|entry| entry.presence != Presence::None);
+                self.put_everywhere(
+                    &mut available,
+                    &delivery,
+                    |s| !is_blocked(s),
+                    Audience::NotBlocking,
+                );
             }
             _ => {
-                let is_for = |session: &Session| session.wants(Wants::Roster) && !is_blocked(session);
+                let is_for =
+                    |session: &Session| session.wants(Wants::Roster) && !is_blocked(session);
                 self.put_everywhere(&mut entries.iter(), &delivery, is_for, Audience::Interested);
             }
         }
@@ -271,7 +348,10 @@ pub fn push_payload(item: &Element, version: RosterVersion) -> Payload {
 
 /// A roster item as a client sees it (RFC 6121 section 2.1.2).
 pub fn item_element(item: &RosterItem) -> Element {
-    let groups = item.groups.iter().map(|group| Element::new("group", ns::ROSTER).text(group));
+    let groups = item
+        .groups
+        .iter()
+        .map(|group| Element::new("group", ns::ROSTER).text(group));
     Element::new("item", ns::ROSTER)
         .attr("jid", &item.contact)
         .attr_opt("name", (!item.name.is_empty()).then_some(&item.name))
@@ -282,15 +362,24 @@ pub fn item_element(item: &RosterItem) -> Element {
 }
 
 pub fn removed_element(contact: &BareJid) -> Element {
-    Element::new("item", ns::ROSTER).attr("jid", contact).attr("subscription", "remove")
+    Element::new("item", ns::ROSTER)
+        .attr("jid", contact)
+        .attr("subscription", "remove")
 }
 
 /// Presence of a subscription type always has bare addresses (RFC 6121 section 3.1.2). It is delivered as it was sent,
 /// unless the server generates it.
-fn subscription_stanza(from: &BareJid, to: &BareJid, verb: Verb, sent: Option<&[u8]>) -> Option<Stanza> {
+fn subscription_stanza(
+    from: &BareJid,
+    to: &BareJid,
+    verb: Verb,
+    sent: Option<&[u8]>,
+) -> Option<Stanza> {
     if let Some(sent) = sent {
         return Stanza::read(sent)
-            .inspect_err(|error| tracing::error!(%from, %to, ?error, "a kept request cannot be read"))
+            .inspect_err(
+                |error| tracing::error!(%from, %to, ?error, "a kept request cannot be read"),
+            )
             .ok();
     }
     let type_ = match verb {
@@ -299,14 +388,18 @@ fn subscription_stanza(from: &BareJid, to: &BareJid, verb: Verb, sent: Option<&[
         Verb::Unsubscribe => Type::Unsubscribe,
         Verb::Unsubscribed => Type::Unsubscribed,
     };
-    Some(Stanza::presence(type_).with_from(from.jid()).with_to(to.jid()))
+    Some(
+        Stanza::presence(type_)
+            .with_from(from.jid())
+            .with_to(to.jid()),
+    )
 }
 
 fn accounts_of(effect: &Effect) -> [&BareJid; 2] {
     match effect {
-        Effect::Push { owner, .. } | Effect::PushRemoved { owner, .. } | Effect::NoRoom { owner } => {
-            [owner, owner]
-        }
+        Effect::Push { owner, .. }
+        | Effect::PushRemoved { owner, .. }
+        | Effect::NoRoom { owner } => [owner, owner],
         Effect::Deliver { from, to, .. }
         | Effect::SendPresence { from, to }
         | Effect::SendUnavailable { from, to } => [from, to],

@@ -21,7 +21,10 @@ pub struct AccountGuard<'a> {
 
 impl Default for AccountLocks {
     fn default() -> AccountLocks {
-        AccountLocks { places: (0..PLACES).map(|_| Mutex::default()).collect(), hasher: RandomState::new() }
+        AccountLocks {
+            places: (0..PLACES).map(|_| Mutex::default()).collect(),
+            hasher: RandomState::new(),
+        }
     }
 }
 
@@ -36,7 +39,10 @@ impl AccountLocks {
         wanted.sort_unstable();
         wanted.dedup();
         let mut kept = SmallVec::with_capacity(wanted.len());
-        for place in wanted.into_iter().filter_map(|place| self.places.get(place)) {
+        for place in wanted
+            .into_iter()
+            .filter_map(|place| self.places.get(place))
+        {
             kept.push(place.lock().await);
         }
         AccountGuard { _kept: kept }

@@ -40,7 +40,13 @@ impl OfflineCursor {
     ) -> Result<OfflineCursor, StoreError> {
         let left = router.store.count_waiting(owner).await? as usize;
         let held_elsewhere = router.unacknowledged_elsewhere(&account).await;
-        Ok(OfflineCursor { account, owner, held_elsewhere, after: MessageId(0), left })
+        Ok(OfflineCursor {
+            account,
+            owner,
+            held_elsewhere,
+            after: MessageId(0),
+            left,
+        })
     }
 
     /// `None` at the end. A page before that may be empty.
@@ -48,8 +54,13 @@ impl OfflineCursor {
         if self.left == 0 {
             return Ok(None);
         }
-        let mut page = router.store.waiting(self.owner, self.after, PAGE.min(self.left)).await?;
-        let Some(last) = page.last() else { return Ok(None) };
+        let mut page = router
+            .store
+            .waiting(self.owner, self.after, PAGE.min(self.left))
+            .await?;
+        let Some(last) = page.last() else {
+            return Ok(None);
+        };
         (self.after, self.left) = (last.id, self.left.saturating_sub(page.len()));
         let sessions = router.sessions_of(&self.account);
         page.retain(|Saved { id, .. }| {
@@ -92,7 +103,9 @@ impl Router {
                 session.suspend_backlog();
                 tokio::time::sleep(READ_AGAIN).await;
                 session.resume_backlog();
-                let is_willing = session.presence().is_some_and(|presence| presence.priority >= 0);
+                let is_willing = session
+                    .presence()
+                    .is_some_and(|presence| presence.priority >= 0);
                 if session.ended().is_some() || !is_willing {
                     while !session.end_backlog() {}
                     return;
@@ -107,7 +120,9 @@ impl Router {
         let held_elsewhere = self.unacknowledged_elsewhere(&account).await;
         loop {
             let page = self.store.waiting(session.account, after, PAGE).await?;
-            let Some(last) = page.last() else { return Ok(()) };
+            let Some(last) = page.last() else {
+                return Ok(());
+            };
             after = last.id;
             let info = self.accounts.find(&account).get().await?;
             for waiting in page {
@@ -120,7 +135,8 @@ impl Router {
                         .iter()
                         .any(|s| s.id != session.id && s.has_unacknowledged(waiting.id));
                 // XEP-0013 section 2.2. Newer messages may be live ones that found no room in the mailbox.
-                let is_left_to_client = session.retrieves_offline() && waiting.time <= session.opened;
+                let is_left_to_client =
+                    session.retrieves_offline() && waiting.time <= session.opened;
                 if held || is_left_to_client || session.was_delivered(waiting.id) {
                     continue;
                 }
@@ -138,7 +154,8 @@ impl Router {
                     continue;
                 }
                 let trace = self.tracer.context(&stanza, waiting.time);
-                let delivery = Delivery::saved(stanza, waiting.time, Some(waiting.id)).traced(trace);
+                let delivery =
+                    Delivery::saved(stanza, waiting.time, Some(waiting.id)).traced(trace);
                 if session.put_waiting(Arc::new(delivery)).await == Put::Gone {
                     return Ok(());
                 }
@@ -154,7 +171,13 @@ impl Router {
             return HashSet::default();
         }
         let told = self
-            .request_from_all(&nodes, &PeerRequest::Unacknowledged { account: account.clone() }, HELD)
+            .request_from_all(
+                &nodes,
+                &PeerRequest::Unacknowledged {
+                    account: account.clone(),
+                },
+                HELD,
+            )
             .await;
         let held = told.into_iter().filter_map(|told| match told {
             PeerReply::Unacknowledged(ids) => Some(ids),
@@ -190,6 +213,8 @@ pub fn add_delay(stanza: &mut Stanza, domain: &str, time: u64) {
     if stanza.payload.children().any(|child| ours(&child)) {
         return;
     }
-    let delay = Element::new("delay", ns::DELAY).attr("from", domain).attr("stamp", date::format_utc(time));
+    let delay = Element::new("delay", ns::DELAY)
+        .attr("from", domain)
+        .attr("stamp", date::format_utc(time));
     stanza.payload.push(&delay);
 }

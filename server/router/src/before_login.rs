@@ -25,7 +25,10 @@ impl Router {
             (Kind::Iq, Type::Get) => false,
             _ => return None,
         };
-        let to_domain = stanza.to.as_ref().is_none_or(|to| to.is_domain() && to.domain() == domain);
+        let to_domain = stanza
+            .to
+            .as_ref()
+            .is_none_or(|to| to.is_domain() && to.domain() == domain);
         let query = stanza
             .payload
             .get("query", ns::REGISTER)
@@ -34,14 +37,25 @@ impl Router {
         let answer = match &self.modules().register {
             None => Err(unavailable()),
             Some((_, hook)) => {
-                let registrant = Registrant { domain, address, is_set, query, state };
+                let registrant = Registrant {
+                    domain,
+                    address,
+                    is_set,
+                    query,
+                    state,
+                };
                 hook.register(registrant, self).await
             }
         };
         let mut reply = match answer {
             Ok(element) => {
-                let payload = element.as_ref().map_or_else(Payload::empty, Payload::from_element);
-                Stanza { payload, ..stanza.result() }
+                let payload = element
+                    .as_ref()
+                    .map_or_else(Payload::empty, Payload::from_element);
+                Stanza {
+                    payload,
+                    ..stanza.result()
+                }
             }
             Err(error) => stanza.error_reply(&error)?,
         };

@@ -79,12 +79,17 @@ impl Router {
         };
         let is_given = |entry: &&&Entry| match self.locate(entry.session) {
             SessionLocation::Local(session) => {
-                !session.privacy_list_denies(&delivery.stanza) && session.put(delivery.clone()) == Put::Put
+                !session.privacy_list_denies(&delivery.stanza)
+                    && session.put(delivery.clone()) == Put::Put
             }
             SessionLocation::Remote(_) => true,
             SessionLocation::Gone => false,
         };
-        targets.iter().filter(is_given).map(|entry| Given::of(entry)).collect()
+        targets
+            .iter()
+            .filter(is_given)
+            .map(|entry| Given::of(entry))
+            .collect()
     }
 
     /// Passes it on to other nodes and calls the modules. `entries` are the sessions of the address it went to.
@@ -105,9 +110,14 @@ impl Router {
             recipient: RecipientSide {
                 account: routed.recipient.as_ref().map(|recipient| &recipient.jid),
                 sessions: entries,
-                with_push: routed.recipient.as_deref().filter(|account| !account.push.is_empty()),
+                with_push: routed
+                    .recipient
+                    .as_deref()
+                    .filter(|account| !account.push.is_empty()),
                 owner: routed.recipient.as_ref().map(|recipient| recipient.number),
-                shows_id: routed.recipients().is_some_and(|owner| self.shows_id(owner.role.archived)),
+                shows_id: routed
+                    .recipients()
+                    .is_some_and(|owner| self.shows_id(owner.role.archived)),
             },
             sender: SenderSide {
                 session: sender,
@@ -120,16 +130,27 @@ impl Router {
         };
         let unreached = self.send_to_peers(&delivered);
         if !unreached.is_empty() {
-            reached.extend(given.iter().filter(|given| !unreached.contains(&given.session.node)).cloned());
+            reached.extend(
+                given
+                    .iter()
+                    .filter(|given| !unreached.contains(&given.session.node))
+                    .cloned(),
+            );
             delivered.given = &reached;
             if reached.is_empty() && delivery.saved.is_none() {
                 return false;
             }
         }
         self.acknowledge_if_remote(delivery, delivered.given.iter().map(|given| given.session));
-        self.modules().delivered.iter().for_each(|(_, hook)| hook.on_delivered(&delivered, self));
+        self.modules()
+            .delivered
+            .iter()
+            .for_each(|(_, hook)| hook.on_delivered(&delivered, self));
         if delivered.given.is_empty() {
-            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(delivery, self));
+            self.modules()
+                .offline
+                .iter()
+                .for_each(|(_, hook)| hook.on_offline(delivery, self));
         }
         true
     }
@@ -172,7 +193,10 @@ impl Router {
                     sessions: &self.cluster.find(&account),
                     ..RecipientSide::default()
                 },
-                given: &[Given { session: session.id, jid: session.jid.clone() }],
+                given: &[Given {
+                    session: session.id,
+                    jid: session.jid.clone(),
+                }],
                 ..Delivered::new(&error.stanza, error.time)
             });
         }
@@ -182,7 +206,10 @@ impl Router {
     fn call_delivered_hooks(self: &Arc<Self>, delivered: Delivered<'_>) {
         // Copies are nobody's loss: a link that does not take them need not be known.
         self.send_to_peers(&delivered);
-        self.modules().delivered.iter().for_each(|(_, hook)| hook.on_delivered(&delivered, self));
+        self.modules()
+            .delivered
+            .iter()
+            .for_each(|(_, hook)| hook.on_delivered(&delivered, self));
     }
 
     /// All those of its account.
@@ -205,7 +232,9 @@ impl Router {
         id: MessageId,
     ) -> Stanza {
         let mut stanza = stanza.clone();
-        stanza.payload.push_raw(&self.stanza_ids.element(by, owner, id));
+        stanza
+            .payload
+            .push_raw(&self.stanza_ids.element(by, owner, id));
         stanza
     }
 }

@@ -80,8 +80,14 @@ impl RoutedStanza {
 
     /// The answer to a stanza that the database could not be consulted for. If it is a retry, its original may be saved.
     pub fn refusal_if_unchecked(&self) -> StanzaError {
-        let is_managed = self.session().is_some_and(|session| session.inbound.is_managed());
-        if is_managed && self.may_be_retry() { in_doubt() } else { wait() }
+        let is_managed = self
+            .session()
+            .is_some_and(|session| session.inbound.is_managed());
+        if is_managed && self.may_be_retry() {
+            in_doubt()
+        } else {
+            wait()
+        }
     }
 }
 
@@ -97,7 +103,9 @@ impl Router {
     /// Makes the client send its uncounted stanzas again: after resuming if it can, or else on a new session.
     pub(crate) fn disconnect(&self, session: &Session) {
         match session.sm_id.get() {
-            Some(_) => session.control.signal(session, |signals| signals.disconnect = true),
+            Some(_) => session
+                .control
+                .signal(session, |signals| signals.disconnect = true),
             None => self.abandon_session(session),
         }
     }
@@ -105,12 +113,17 @@ impl Router {
     /// Records that the session is making progress, and which other sessions its account has.
     pub fn checkpoint(&self, session: &Session) {
         if session.inbound.is_managed() {
-            session.inbound.set_checkpoint(self.now(), self.siblings(session));
+            session
+                .inbound
+                .set_checkpoint(self.now(), self.siblings(session));
         }
     }
 
     pub fn has_stalled(&self, session: &Session) -> bool {
-        session.inbound.checkpoint_age(|| self.now()).is_some_and(|age| age >= STALLED)
+        session
+            .inbound
+            .checkpoint_age(|| self.now())
+            .is_some_and(|age| age >= STALLED)
     }
 
     /// Whether the session has stalled and its account has bound another one meanwhile. Its client has probably given up
@@ -123,7 +136,9 @@ impl Router {
     fn siblings(&self, session: &Session) -> Vec<u64> {
         let entries = self.cluster.find(&session.jid.bare());
         let others = entries.iter().filter(|entry| entry.session != session.id);
-        others.map(|entry| HASHER.hash_one(entry.jid.as_str())).collect()
+        others
+            .map(|entry| HASHER.hash_one(entry.jid.as_str()))
+            .collect()
     }
 
     /// Returns when the saves that were under way on this and on other nodes are visible or have failed, so that a read
@@ -146,7 +161,8 @@ mod tests {
     use super::*;
 
     fn fingerprint(id: &str, children: &str) -> Option<u64> {
-        let xml = format!("<message to='juliet@localhost' type='chat' id='{id}'>{children}</message>");
+        let xml =
+            format!("<message to='juliet@localhost' type='chat' id='{id}'>{children}</message>");
         retry_fingerprint(&Stanza::read(xml.as_bytes()).expect("a stanza"))
     }
 
@@ -156,11 +172,20 @@ mod tests {
         const DELAY: &str = "<delay xmlns='urn:xmpp:delay' stamp='2026-01-01T00:00:00Z'/>";
         let with_origin = "<body>a</body><origin-id xmlns='urn:xmpp:sid:0' id='x'/>";
         assert!(fingerprint("1", with_origin).is_some());
-        assert_eq!(fingerprint("1", with_origin), fingerprint("2", &format!("{with_origin}{DELAY}")));
-        assert_ne!(fingerprint("1", with_origin), fingerprint("1", &with_origin.replace(">a<", ">b<")));
+        assert_eq!(
+            fingerprint("1", with_origin),
+            fingerprint("2", &format!("{with_origin}{DELAY}"))
+        );
+        assert_ne!(
+            fingerprint("1", with_origin),
+            fingerprint("1", &with_origin.replace(">a<", ">b<"))
+        );
 
         assert!(fingerprint(UUID, "<body>a</body>").is_some());
-        assert_eq!(fingerprint(UUID, "<body>a</body>"), fingerprint(UUID, &format!("<body>a</body>{DELAY}")));
+        assert_eq!(
+            fingerprint(UUID, "<body>a</body>"),
+            fingerprint(UUID, &format!("<body>a</body>{DELAY}"))
+        );
         assert_ne!(
             fingerprint(UUID, "<body>a</body>"),
             fingerprint(&UUID.replace('f', "e"), "<body>a</body>")
@@ -169,6 +194,9 @@ mod tests {
 
         let encrypted =
             |text| format!("<encrypted xmlns='eu.siacs.conversations.axolotl'>{text}</encrypted>");
-        assert_eq!(fingerprint(UUID, &encrypted("a")), fingerprint(UUID, &encrypted("b")));
+        assert_eq!(
+            fingerprint(UUID, &encrypted("a")),
+            fingerprint(UUID, &encrypted("b"))
+        );
     }
 }

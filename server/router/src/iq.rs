@@ -44,8 +44,12 @@ impl Router {
     pub async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
         match result {
             Ok(element) => {
-                let payload = element.map_or_else(Payload::empty, |element| Payload::from_element(&element));
-                let reply = Stanza { payload, ..routed.stanza.result() };
+                let payload =
+                    element.map_or_else(Payload::empty, |element| Payload::from_element(&element));
+                let reply = Stanza {
+                    payload,
+                    ..routed.stanza.result()
+                };
                 match &routed.sender {
                     // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
                     Sender::Session(session) => {
@@ -62,12 +66,23 @@ impl Router {
         }
     }
 
-    fn iq_to_session(self: &Arc<Self>, routed: RoutedStanza, to: &Jid, is_request: bool) -> Handled {
+    fn iq_to_session(
+        self: &Arc<Self>,
+        routed: RoutedStanza,
+        to: &Jid,
+        is_request: bool,
+    ) -> Handled {
         let _fence = self.peers.fence.hold();
-        let audience = if is_request { self.who_may_be_asked(&routed, to) } else { Some(Audience::All) };
+        let audience = if is_request {
+            self.who_may_be_asked(&routed, to)
+        } else {
+            Some(Audience::All)
+        };
         let is_answered = match (audience, self.locate_jid(to)) {
             (None, _) | (_, SessionLocation::Gone) => false,
-            (Some(audience), SessionLocation::Local(session)) => put_iq(&routed, &session, audience),
+            (Some(audience), SessionLocation::Local(session)) => {
+                put_iq(&routed, &session, audience)
+            }
             (Some(audience), SessionLocation::Remote(session)) => {
                 self.send_iq(&routed, session, audience, is_request)
             }
@@ -79,10 +94,21 @@ impl Router {
     }
 
     /// To a session of another node. False: nobody else will answer it.
-    fn send_iq(&self, routed: &RoutedStanza, to: SessionId, audience: Audience, is_request: bool) -> bool {
+    fn send_iq(
+        &self,
+        routed: &RoutedStanza,
+        to: SessionId,
+        audience: Audience,
+        is_request: bool,
+    ) -> bool {
         let stanza = &routed.stanza;
         let (time, numbers) = (routed.time, vec![to.number]);
-        let message = PeerMessage::Stanza { stanza: stanza.clone(), time, to: numbers, audience };
+        let message = PeerMessage::Stanza {
+            stanza: stanza.clone(),
+            time,
+            to: numbers,
+            audience,
+        };
         // The answer to a remote asker does not pass this node, which hence cannot know that there was none.
         if !is_request || self.is_from_remote(stanza) {
             return self.send_or_queue(to.node, &message);
@@ -99,11 +125,19 @@ impl Router {
     /// (RFC 6121 section 8.5.3.1): all of them, or those that directed presence to the asker.
     fn who_may_be_asked(&self, routed: &RoutedStanza, to: &Jid) -> Option<Audience> {
         let domains = self.domains.load();
-        if !domains.by_name.get(to.domain()).is_some_and(|d| d.strict_iq) {
+        if !domains
+            .by_name
+            .get(to.domain())
+            .is_some_and(|d| d.strict_iq)
+        {
             return Some(Audience::All);
         }
         let (from, recipient) = (routed.stanza.from.as_ref()?, routed.recipient.as_ref()?);
-        Some(if recipient.shows_presence_to(&from.bare()) { Audience::All } else { Audience::Directed })
+        Some(if recipient.shows_presence_to(&from.bare()) {
+            Audience::All
+        } else {
+            Audience::Directed
+        })
     }
 
     async fn answer(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) -> Answered {
@@ -134,20 +168,39 @@ impl Router {
             _ => host.account_iq.get(child.ns).map(|(_, hook)| hook),
         };
         // Never silence (delivery: iq-always-answered).
-        let Some(hook) = hook else { return Answered::at_once(Err(unavailable())) };
+        let Some(hook) = hook else {
+            return Answered::at_once(Err(unavailable()));
+        };
         let is_set = stanza.type_ == Type::Set;
         let (query, session) = (child.element(), routed.session());
         let (behind, later) = (Mutex::default(), Mutex::default());
-        let iq = Iq { stanza, from, target, is_set, query, session, after_reply: behind, slow_reply: later };
+        let iq = Iq {
+            stanza,
+            from,
+            target,
+            is_set,
+            query,
+            session,
+            after_reply: behind,
+            slow_reply: later,
+        };
         let result = hook.answer(&iq, self).get().await;
-        Answered { result, behind: iq.after_reply.into_inner(), later: iq.slow_reply.into_inner() }
+        Answered {
+            result,
+            behind: iq.after_reply.into_inner(),
+            later: iq.slow_reply.into_inner(),
+        }
     }
 }
 
 /// To a session of this node.
 fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool {
     let may_ask = audience == Audience::All
-        || routed.stanza.from.as_ref().is_some_and(|from| session.has_directed(from));
+        || routed
+            .stanza
+            .from
+            .as_ref()
+            .is_some_and(|from| session.has_directed(from));
     may_ask && session.put(routed.delivery()) == Put::Put
 }
 
@@ -161,6 +214,10 @@ struct Answered {
 
 impl Answered {
     fn at_once(result: IqResult) -> Answered {
-        Answered { result, behind: None, later: None }
+        Answered {
+            result,
+            behind: None,
+            later: None,
+        }
     }
 }

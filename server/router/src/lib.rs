@@ -186,18 +186,25 @@ impl Router {
     /// The services and components of a served domain: address and name.
     pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
         let services = self.modules().services.iter();
-        let mut services: Vec<_> =
-            services.map(|(label, service)| (format!("{label}.{domain}"), Some(service.name))).collect();
+        let mut services: Vec<_> = services
+            .map(|(label, service)| (format!("{label}.{domain}"), Some(service.name)))
+            .collect();
         // Of one that is a domain of its own that domain tells.
         services.retain(|(address, _)| self.service(address).is_some());
         let config = self.routes.config.load();
-        services.extend(config.components_of(domain).map(|component| (component.name.to_string(), None)));
+        services.extend(
+            config
+                .components_of(domain)
+                .map(|component| (component.name.to_string(), None)),
+        );
         services.sort_unstable();
         services
     }
 
     pub fn modules(&self) -> &ModuleRegistry {
-        self.modules.get().expect("node.rs installs the modules before it listens")
+        self.modules
+            .get()
+            .expect("node.rs installs the modules before it listens")
     }
 
     pub fn now(&self) -> Millis {
@@ -211,7 +218,14 @@ impl Router {
     /// A stanza of a client, its `from` already stamped with the session's full address.
     pub async fn submit(self: &Arc<Self>, session: &Arc<Session>, stanza: Stanza) -> Handled {
         let came = Instant::now();
-        let handled = self.sent(Sender::Session(session.clone()), &session.jid.bare(), stanza, came).await;
+        let handled = self
+            .sent(
+                Sender::Session(session.clone()),
+                &session.jid.bare(),
+                stanza,
+                came,
+            )
+            .await;
         if handled == Handled::Now {
             self.metrics.routed(came.elapsed());
         }
@@ -221,7 +235,12 @@ impl Router {
     /// A stanza of the operator's: in the name of an account, as if one of its clients had sent it, or in that of a
     /// domain. Returns when it is saved, passed on or refused (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        match stanza.from.as_ref().filter(|from| from.local().is_some()).map(Jid::bare) {
+        match stanza
+            .from
+            .as_ref()
+            .filter(|from| from.local().is_some())
+            .map(Jid::bare)
+        {
             Some(account) => {
                 until_handled(|sender| self.sent(sender, &account, stanza, Instant::now())).await
             }
@@ -264,7 +283,10 @@ impl Router {
                 Verdict::Refuse(error) => return self.refuse(&routed, &error),
             }
         }
-        if matches!((routed.stanza.type_, routed.stanza.kind), (Type::None | Type::Normal, Kind::Message)) {
+        if matches!(
+            (routed.stanza.type_, routed.stanza.kind),
+            (Type::None | Type::Normal, Kind::Message)
+        ) {
             for hook in &self.modules().sent_normal {
                 let _ = hook.on_sent(&mut routed, self).get().await;
             }
@@ -331,7 +353,12 @@ impl Router {
     /// Tells the sender. No error answers an error, an IQ result, groupchat or presence that is not
     /// a subscription's (RFC 6120 section 8.3.1).
     fn refuse(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
-        let RoutedStanza { sender, stanza, span, .. } = routed;
+        let RoutedStanza {
+            sender,
+            stanza,
+            span,
+            ..
+        } = routed;
         span.fail(&error.condition.as_str());
         match sender {
             // The operator may have stopped waiting.
@@ -339,7 +366,11 @@ impl Router {
             Sender::Session(session) if is_in_doubt(error) => self.abandon_session(session),
             Sender::Remote(receipt) if is_in_doubt(error) => receipt.abandon(),
             Sender::Remote(receipt) => self.refuse_remote(receipt, stanza, error),
-            Sender::Server => _ = stanza.error_reply(error).map(|reply| self.take_answer(&reply)),
+            Sender::Server => {
+                _ = stanza
+                    .error_reply(error)
+                    .map(|reply| self.take_answer(&reply))
+            }
             Sender::Session(session) => {
                 if let Some(reply) = stanza.error_reply(error) {
                     self.metrics.stanza_error(error.condition);
@@ -360,19 +391,27 @@ impl Router {
     /// The account's sessions on this node.
     pub fn sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
         let entries = self.cluster.find(account);
-        entries.iter().filter_map(|e| self.sessions.find(e.session)).collect()
+        entries
+            .iter()
+            .filter_map(|e| self.sessions.find(e.session))
+            .collect()
     }
 
     /// On which node the table has an available session of a full address.
     pub fn shown_at(&self, jid: &Jid) -> Option<NodeId> {
         let entries = self.cluster.find(&jid.bare());
-        let shown = entries.iter().find(|e| e.jid == *jid && e.presence != cluster::Presence::None);
+        let shown = entries
+            .iter()
+            .find(|e| e.jid == *jid && e.presence != cluster::Presence::None);
         shown.map(|entry| entry.session.node)
     }
 
     /// Does another session, on another node, show itself under this one's address by now?
     pub fn record_if_shown_elsewhere(&self, session: &Session) -> bool {
-        match self.shown_at(&session.jid).filter(|node| *node != self.node) {
+        match self
+            .shown_at(&session.jid)
+            .filter(|node| *node != self.node)
+        {
             // Nobody is told here that this one goes, so the end of that one is to be told.
             Some(node) => {
                 self.peers.presence.set_node(&session.jid, node);

@@ -36,13 +36,19 @@ impl Router {
         let Some(_) = routed.recipient else {
             // RFC 6121 section 8.5.1: no such account. No error answers a headline or an error.
             let quiet = matches!(routed.stanza.type_, Type::Error | Type::Headline);
-            let verdict = if quiet { Verdict::Drop } else { Verdict::Refuse(unavailable()) };
+            let verdict = if quiet {
+                Verdict::Drop
+            } else {
+                Verdict::Refuse(unavailable())
+            };
             return self.archive_for_sender(routed, verdict).await;
         };
         match self.deliver_or_decide(routed, &to) {
             Next::Done => Handled::Now,
             Next::Commit(routed) => self.commit(Pending::new(routed, to)).await,
-            Next::ArchiveForSender(routed, verdict) => self.archive_for_sender(routed, verdict).await,
+            Next::ArchiveForSender(routed, verdict) => {
+                self.archive_for_sender(routed, verdict).await
+            }
         }
     }
 
@@ -51,7 +57,9 @@ impl Router {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(&to.bare());
         match targets(&routed.stanza, to, &entries) {
-            Targets::Refuse => return Next::ArchiveForSender(routed, Verdict::Refuse(unavailable())),
+            Targets::Refuse => {
+                return Next::ArchiveForSender(routed, Verdict::Refuse(unavailable()));
+            }
             Targets::Drop => {
                 self.copy_undelivered(&routed);
                 return Next::ArchiveForSender(routed, Verdict::Drop);
@@ -66,7 +74,8 @@ impl Router {
         if !routed.is_in_order() || (!routed.owners.is_empty() && save_first) {
             return Next::Commit(routed);
         }
-        self.deliver_unsaved(routed, to, &entries).map_or(Next::Done, Next::Commit)
+        self.deliver_unsaved(routed, to, &entries)
+            .map_or(Next::Done, Next::Commit)
     }
 
     /// An archive's message is always saved first (delivery: save-mode). So is one for an account with sessions on
@@ -76,8 +85,13 @@ impl Router {
             return true;
         }
         let domains = self.domains.load();
-        domains.by_name.get(to.domain()).is_none_or(|d| d.save == Save::Always)
-            || entries.windows(2).any(|two| two[0].session.node != two[1].session.node)
+        domains
+            .by_name
+            .get(to.domain())
+            .is_none_or(|d| d.save == Save::Always)
+            || entries
+                .windows(2)
+                .any(|two| two[0].session.node != two[1].session.node)
     }
 
     /// A message ends here, and its recipient never has it. What its sender's archive keeps is saved all
@@ -88,7 +102,10 @@ impl Router {
         verdict: Verdict,
     ) -> Handled {
         routed.owners.retain(|owner| owner.role.sent);
-        routed.owners.iter_mut().for_each(|owner| owner.role.waits = false);
+        routed
+            .owners
+            .iter_mut()
+            .for_each(|owner| owner.role.waits = false);
         let again = matches!(&verdict, Verdict::Refuse(error) if error.type_ == ErrorType::Wait);
         if routed.owners.is_empty() || again {
             return self.apply_verdict(&routed, verdict);
@@ -130,7 +147,10 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
         Type::Error => return Targets::Drop,
         _ => {}
     }
-    let willing: SmallVec<[&Entry; 4]> = entries.iter().filter(|e| e.presence == Presence::Willing).collect();
+    let willing: SmallVec<[&Entry; 4]> = entries
+        .iter()
+        .filter(|e| e.presence == Presence::Willing)
+        .collect();
     match willing.is_empty() {
         false => Targets::Sessions(willing),
         true if type_ == Type::Headline => Targets::Drop,

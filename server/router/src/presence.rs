@@ -20,10 +20,9 @@ impl Router {
         if let (Sender::Remote(_), Some(from)) = (&routed.sender, &routed.stanza.from)
             && account.contact(&from.bare()).is_some()
         {
-            self.modules()
-                .remote
-                .iter()
-                .for_each(|(_, hook)| hook.on_contact_presence(from, &account.jid, &routed.stanza, self));
+            self.modules().remote.iter().for_each(|(_, hook)| {
+                hook.on_contact_presence(from, &account.jid, &routed.stanza, self)
+            });
         }
         match routed.stanza.type_ {
             Type::None | Type::Unavailable | Type::Error if to.is_full() => {
@@ -50,7 +49,10 @@ impl Router {
         match self.locate_jid(session) {
             SessionLocation::Local(session) => _ = session.set_directed(to, false, 0),
             SessionLocation::Remote(there) => {
-                let peer_message = PeerMessage::ForgetDirected { session: there.number, to: to.clone() };
+                let peer_message = PeerMessage::ForgetDirected {
+                    session: there.number,
+                    to: to.clone(),
+                };
                 self.send_or_queue(there.node, &peer_message);
             }
             SessionLocation::Gone => {}

@@ -14,7 +14,9 @@ use xmpp_core::{BareJid, Jid, Stanza, Type};
 use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::account_cache::privacy::Traffic;
-use crate::peers::{ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation};
+use crate::peers::{
+    ANSWERED, PeerMessage, PeerReply, PeerRequest, RemoteSessions, SessionLocation,
+};
 use crate::session::{Delivery, Put, Session};
 
 /// Contacts whose presence is asked of another node at one time.
@@ -41,7 +43,12 @@ impl PresenceBroadcast<'_> {
     }
 
     /// To those of this node for whom it is, and to nobody else.
-    pub(crate) fn to_local_sessions(&self, to: &BareJid, router: &Router, is_for: impl Fn(&Session) -> bool) {
+    pub(crate) fn to_local_sessions(
+        &self,
+        to: &BareJid,
+        router: &Router,
+        is_for: impl Fn(&Session) -> bool,
+    ) {
         for session in router.sessions_of(to) {
             if session.is_available() && self.is_for(&session) && is_for(&session) {
                 session.put(self.addressed(to.jid()));
@@ -52,7 +59,10 @@ impl PresenceBroadcast<'_> {
     /// To a contact on another server, or at a component.
     pub fn to_remote(&self, to: &BareJid, router: &Router) {
         if self.is_shown_to(&to.jid()) {
-            router.notify_remote(Stanza { to: Some(to.jid()), ..self.stanza.clone() });
+            router.notify_remote(Stanza {
+                to: Some(to.jid()),
+                ..self.stanza.clone()
+            });
         }
     }
 
@@ -63,14 +73,20 @@ impl PresenceBroadcast<'_> {
         }
         let entries = router.cluster.find(to);
         let mut shared: Option<Arc<Delivery>> = None;
-        for entry in entries.iter().filter(|entry| entry.presence != Presence::None) {
+        for entry in entries
+            .iter()
+            .filter(|entry| entry.presence != Presence::None)
+        {
             match router.locate(entry.session) {
                 SessionLocation::Local(session) if self.is_for(&session) => {
                     let delivery = shared.get_or_insert_with(|| self.addressed(to.jid()));
                     session.put(delivery.clone());
                     // It need not be told of the end once more.
                     if self.stanza.type_ == Type::Unavailable {
-                        router.peers.presence.record_directed(&session, self.stanza, router.node);
+                        router
+                            .peers
+                            .presence
+                            .record_directed(&session, self.stanza, router.node);
                     }
                 }
                 SessionLocation::Remote(session) if self.is_shown_to(&entry.jid) => {
@@ -93,8 +109,19 @@ impl PresenceBroadcast<'_> {
 
     fn post(&self, elsewhere: RemoteSessions, is_end: bool, router: &Router) {
         for (node, to) in elsewhere {
-            let stanza = Stanza { to: None, ..self.stanza.clone() };
-            router.send_or_queue(node, &PeerMessage::Presence { stanza, time: self.time, to, is_end });
+            let stanza = Stanza {
+                to: None,
+                ..self.stanza.clone()
+            };
+            router.send_or_queue(
+                node,
+                &PeerMessage::Presence {
+                    stanza,
+                    time: self.time,
+                    to,
+                    is_end,
+                },
+            );
         }
     }
 
@@ -104,7 +131,9 @@ impl PresenceBroadcast<'_> {
         let mut elsewhere = RemoteSessions::default();
         for session in sessions {
             match router.locate(*session) {
-                SessionLocation::Local(session) if session.is_available() && self.is_for(&session) => {
+                SessionLocation::Local(session)
+                    if session.is_available() && self.is_for(&session) =>
+                {
                     session.put(self.addressed(session.jid.to_bare()));
                 }
                 SessionLocation::Remote(session) => elsewhere.add(session),
@@ -116,16 +145,26 @@ impl PresenceBroadcast<'_> {
 
     fn is_for(&self, session: &Session) -> bool {
         let info = session.info.load();
-        let Some(info) = info.as_deref() else { return false };
-        !denies(info, &session.jid, Traffic::PresenceIn, self.from) && self.is_shown_to(&session.jid)
+        let Some(info) = info.as_deref() else {
+            return false;
+        };
+        !denies(info, &session.jid, Traffic::PresenceIn, self.from)
+            && self.is_shown_to(&session.jid)
     }
 
     fn is_shown_to(&self, viewer: &Jid) -> bool {
-        self.own.is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
+        self.own
+            .is_none_or(|own| !denies(own, self.from, Traffic::PresenceOut, viewer))
     }
 
     fn addressed(&self, to: Jid) -> Arc<Delivery> {
-        Arc::new(Delivery::new(Stanza { to: Some(to), ..self.stanza.clone() }, self.time))
+        Arc::new(Delivery::new(
+            Stanza {
+                to: Some(to),
+                ..self.stanza.clone()
+            },
+            self.time,
+        ))
     }
 }
 
@@ -137,7 +176,12 @@ impl Router {
             self.peers.presence.set_local(&session.jid);
         }
         let _fence = self.peers.fence.hold();
-        let showing = PresenceBroadcast { stanza, from: &session.jid, own: info, time: self.now() };
+        let showing = PresenceBroadcast {
+            stanza,
+            from: &session.jid,
+            own: info,
+            time: self.now(),
+        };
         let mut elsewhere = RemoteSessions::default();
         let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
         for contact in contacts.filter(|contact| contact.subscription.from()) {
@@ -151,31 +195,63 @@ impl Router {
     }
 
     /// As `broadcast`, to other nodes and other servers only.
-    pub(crate) fn broadcast_to_peers(&self, stanza: &Stanza, session: &Session, info: &AccountInfo) {
+    pub(crate) fn broadcast_to_peers(
+        &self,
+        stanza: &Stanza,
+        session: &Session,
+        info: &AccountInfo,
+    ) {
         let _fence = self.peers.fence.hold();
-        let showing = PresenceBroadcast { stanza, from: &session.jid, own: Some(info), time: self.now() };
-        let viewers = info.contacts().iter().filter(|contact| contact.subscription.from());
+        let showing = PresenceBroadcast {
+            stanza,
+            from: &session.jid,
+            own: Some(info),
+            time: self.now(),
+        };
+        let viewers = info
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.from());
         viewers
             .filter(|contact| !self.is_served(contact.jid.domain()))
             .for_each(|contact| showing.to_remote(&contact.jid, self));
-        for node in self.cluster.nodes().iter().filter(|node| **node != self.node) {
+        for node in self
+            .cluster
+            .nodes()
+            .iter()
+            .filter(|node| **node != self.node)
+        {
             let mut elsewhere = RemoteSessions::default();
             let to = self.viewers_on(*node, &session.jid, Some(info));
-            to.into_iter().for_each(|number| elsewhere.add(SessionId { node: *node, number }));
+            to.into_iter().for_each(|number| {
+                elsewhere.add(SessionId {
+                    node: *node,
+                    number,
+                })
+            });
             showing.all_to_others(elsewhere, self);
         }
     }
 
     /// The sessions of a node that see a session's presence.
-    pub(crate) fn viewers_on(&self, node: NodeId, jid: &Jid, info: Option<&AccountInfo>) -> Vec<u64> {
+    pub(crate) fn viewers_on(
+        &self,
+        node: NodeId,
+        jid: &Jid,
+        info: Option<&AccountInfo>,
+    ) -> Vec<u64> {
         let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
-        let contacts = contacts.filter(|contact| contact.subscription.from()).map(|contact| &contact.jid);
+        let contacts = contacts
+            .filter(|contact| contact.subscription.from())
+            .map(|contact| &contact.jid);
         let own = jid.bare();
         let mut viewers = Vec::new();
         for account in contacts.filter(|contact| **contact != own).chain([&own]) {
             for entry in self.cluster.find(account).iter() {
                 let is_shown = entry.session.node == node && entry.presence != Presence::None;
-                if is_shown && info.is_none_or(|info| !denies(info, jid, Traffic::PresenceOut, &entry.jid)) {
+                if is_shown
+                    && info.is_none_or(|info| !denies(info, jid, Traffic::PresenceOut, &entry.jid))
+                {
                     viewers.push(entry.session.number);
                 }
             }
@@ -188,7 +264,11 @@ impl Router {
     pub async fn show_all(&self, from: &BareJid, to: &BareJid, available: bool) {
         let nodes = self.nodes_of(from);
         if !nodes.is_empty() {
-            let ask = PeerRequest::ShowPresence { from: from.clone(), to: to.clone(), available };
+            let ask = PeerRequest::ShowPresence {
+                from: from.clone(),
+                to: to.clone(),
+                available,
+            };
             self.request_from_all(&nodes, &ask, ANSWERED).await;
         }
         self.show_all_local(from, to, available).await;
@@ -200,7 +280,9 @@ impl Router {
         let own = self.accounts.find(from).get().await.ok().flatten();
         for session in self.sessions_of(from) {
             let _turn = session.presence_lock.lock();
-            let Some(presence) = session.presence() else { continue };
+            let Some(presence) = session.presence() else {
+                continue;
+            };
             let unavailable;
             let stanza = match available {
                 true => &*presence.stanza,
@@ -209,8 +291,12 @@ impl Router {
                     &unavailable
                 }
             };
-            let showing =
-                PresenceBroadcast { stanza, from: &session.jid, own: own.as_deref(), time: self.now() };
+            let showing = PresenceBroadcast {
+                stanza,
+                from: &session.jid,
+                own: own.as_deref(),
+                time: self.now(),
+            };
             showing.to_account(to, self);
         }
     }
@@ -221,7 +307,11 @@ impl Router {
         let mut presences = self.local_presences(to, prober, subscribed);
         let nodes = self.nodes_of(&to.bare());
         if !nodes.is_empty() {
-            let ask = PeerRequest::Presences { to: to.clone(), from: prober.clone(), subscribed };
+            let ask = PeerRequest::Presences {
+                to: to.clone(),
+                from: prober.clone(),
+                subscribed,
+            };
             let told = self.request_from_all(&nodes, &ask, ANSWERED).await;
             presences.extend(told.into_iter().flat_map(|told| match told {
                 PeerReply::Stanzas(stanzas) => stanzas,
@@ -235,17 +325,25 @@ impl Router {
         let mut sessions = self.sessions_of(&to.bare());
         sessions.retain(|session| {
             let info = session.info.load();
-            info.as_deref().is_none_or(|info| !denies(info, &session.jid, Traffic::PresenceOut, prober))
+            info.as_deref()
+                .is_none_or(|info| !denies(info, &session.jid, Traffic::PresenceOut, prober))
         });
         if !to.is_full() {
-            return sessions.iter().filter_map(|s| Some(s.presence()?.stanza.as_ref().clone())).collect();
+            return sessions
+                .iter()
+                .filter_map(|s| Some(s.presence()?.stanza.as_ref().clone()))
+                .collect();
         }
         let is_shown = |session: &Session| match subscribed {
             true => session.is_available(),
             false => session.has_directed(prober) || session.has_directed(&prober.to_bare()),
         };
-        let named = sessions.iter().filter(|session| session.jid == *to && is_shown(session));
-        named.map(|_| Stanza::presence(Type::None).with_from(to.clone())).collect()
+        let named = sessions
+            .iter()
+            .filter(|session| session.jid == *to && is_shown(session));
+        named
+            .map(|_| Stanza::presence(Type::None).with_from(to.clone()))
+            .collect()
     }
 
     /// The probes of a session that has become available (section 4.3): it is given the presence of the accounts'
@@ -269,7 +367,11 @@ impl Router {
     /// Asks a contact's server for its presence (section 4.3.1).
     pub fn probe(&self, own: &AccountInfo, contact: &BareJid) {
         if !own.blocks(&contact.jid()) {
-            self.notify_remote(Stanza::presence(Type::Probe).with_from(own.jid.jid()).with_to(contact.jid()));
+            self.notify_remote(
+                Stanza::presence(Type::Probe)
+                    .with_from(own.jid.jid())
+                    .with_to(contact.jid()),
+            );
         }
     }
 
@@ -278,7 +380,10 @@ impl Router {
         let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
         for contact in contacts {
             for node in self.nodes_of(contact) {
-                let at = elsewhere.iter().position(|(known, _)| *known == node).unwrap_or(elsewhere.len());
+                let at = elsewhere
+                    .iter()
+                    .position(|(known, _)| *known == node)
+                    .unwrap_or(elsewhere.len());
                 if at == elsewhere.len() {
                     elsewhere.push((node, Vec::new()));
                 }
@@ -294,7 +399,11 @@ impl Router {
                     return Put::Gone;
                 }
                 let (viewer, jid) = (viewer.id, viewer.jid.clone());
-                let ask = PeerRequest::ShowContacts { viewer, jid, contacts: contacts.to_vec() };
+                let ask = PeerRequest::ShowContacts {
+                    viewer,
+                    jid,
+                    contacts: contacts.to_vec(),
+                };
                 self.request_from(node, ask, ANSWERED).await;
             }
         }
@@ -332,13 +441,18 @@ impl Router {
     ) -> Option<Stanza> {
         let presence = session.presence()?;
         let info = session.info.load();
-        let info = info.as_deref().filter(|info| info.shows_presence_to(&viewer_info.jid))?;
+        let info = info
+            .as_deref()
+            .filter(|info| info.shows_presence_to(&viewer_info.jid))?;
         if denies(info, &session.jid, Traffic::PresenceOut, viewer)
             || denies(viewer_info, viewer, Traffic::PresenceIn, &session.jid)
         {
             return None;
         }
-        Some(Stanza { to: Some(viewer_info.jid.jid()), ..presence.stanza.as_ref().clone() })
+        Some(Stanza {
+            to: Some(viewer_info.jid.jid()),
+            ..presence.stanza.as_ref().clone()
+        })
     }
 }
 

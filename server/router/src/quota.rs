@@ -72,7 +72,12 @@ impl OfflineQuota {
                 return Ok(None);
             }
             match asking.take(waiting, limit, given_back) {
-                Outcome::Taken => return Ok(Some(QuotaSlot { places: self.clone(), owner })),
+                Outcome::Taken => {
+                    return Ok(Some(QuotaSlot {
+                        places: self.clone(),
+                        owner,
+                    }));
+                }
                 Outcome::OutOfDate => {}
                 Outcome::Uncertain => changed.await,
             }

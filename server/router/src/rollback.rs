@@ -21,10 +21,16 @@ impl Router {
             self.send_missed_pushes(sessions);
         }
         for route in self.routes.all() {
-            let Some(known) = route.account.get() else { continue };
+            let Some(known) = route.account.get() else {
+                continue;
+            };
             let account = self.store.account(&route.address.bare()).await?;
             let is_same = account.is_some_and(|account| account.number == *known);
-            route.signal(if is_same { Signal::Recheck } else { Signal::End });
+            route.signal(if is_same {
+                Signal::Recheck
+            } else {
+                Signal::End
+            });
         }
         Ok(())
     }

@@ -47,7 +47,11 @@ impl ServerIqs {
         }
         let (key, (sender, answer)): (Key, _) = ((whom.clone(), id.into()), oneshot::channel());
         waiting.insert(key.clone(), sender);
-        Some(ExpectedAnswer { iqs: self.clone(), key, answer })
+        Some(ExpectedAnswer {
+            iqs: self.clone(),
+            key,
+            answer,
+        })
     }
 
     /// Gives an answer to whoever waits for it on this node.
@@ -96,8 +100,10 @@ impl Router {
     ) -> Option<Stanza> {
         let id = format!("q{}", self.server_iqs.next.fetch_add(1, Ordering::Relaxed));
         let answer = self.server_iqs.expect(&session.jid, id)?;
-        let iq =
-            Stanza::iq(type_, answer.id()).with_from(from).with_to(session.jid.clone()).with_child(query);
+        let iq = Stanza::iq(type_, answer.id())
+            .with_from(from)
+            .with_to(session.jid.clone())
+            .with_child(query);
         match session.put(Arc::new(Delivery::new(iq, self.now()))) {
             Put::Put => answer.in_time().await,
             Put::Gone | Put::Full => None,
@@ -113,8 +119,14 @@ impl Router {
 
     /// `None`: too many requests wait. No process gives an id that an earlier one gave, whose answer may come late.
     pub fn expect_answer(&self, whom: &Jid) -> Option<ExpectedAnswer> {
-        self.server_iqs
-            .expect(whom, format!("{PREFIX}{}-{}", self.node.0, self.cluster.next_session().number))
+        self.server_iqs.expect(
+            whom,
+            format!(
+                "{PREFIX}{}-{}",
+                self.node.0,
+                self.cluster.next_session().number
+            ),
+        )
     }
 
     /// Brings the answer to a request of `expect_answer` to its node. False for every other stanza.
@@ -122,14 +134,23 @@ impl Router {
         if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
             return false;
         }
-        let node =
-            stanza.id.as_deref().and_then(|id| id.strip_prefix(PREFIX)?.split_once('-')?.0.parse().ok());
+        let node = stanza
+            .id
+            .as_deref()
+            .and_then(|id| id.strip_prefix(PREFIX)?.split_once('-')?.0.parse().ok());
         match node.map(NodeId) {
             None => return false,
             Some(node) if node == self.node || self.cluster.version() < WIRE_VERSION => {
                 self.server_iqs.answer(stanza)
             }
-            Some(node) => _ = self.send_or_queue(node, &PeerMessage::IqAnswer { stanza: stanza.clone() }),
+            Some(node) => {
+                _ = self.send_or_queue(
+                    node,
+                    &PeerMessage::IqAnswer {
+                        stanza: stanza.clone(),
+                    },
+                )
+            }
         }
         true
     }

@@ -59,7 +59,8 @@ impl Router {
     }
 
     pub fn has_rooms_at(&self, domain: &str) -> bool {
-        self.service(domain).is_some_and(|(service, _)| service.has_rooms)
+        self.service(domain)
+            .is_some_and(|(service, _)| service.has_rooms)
     }
 
     pub(crate) async fn to_service(
@@ -68,7 +69,10 @@ impl Router {
         mut routed: RoutedStanza,
         to: Jid,
     ) -> Handled {
-        match (routed.stanza.kind, self.modules().rooms.as_ref().filter(|_| service.has_rooms)) {
+        match (
+            routed.stanza.kind,
+            self.modules().rooms.as_ref().filter(|_| service.has_rooms),
+        ) {
             _ if self.take_answer(&routed.stanza) => Handled::Now,
             (_, Some(rooms)) => rooms.on_stanza(routed, self).await,
             (Kind::Iq, _) if to.is_domain() => self.iq(routed, to).await,
@@ -80,24 +84,40 @@ impl Router {
                 };
                 self.apply_verdict(
                     &routed,
-                    if let Verdict::Pass = verdict { Verdict::Refuse(unavailable()) } else { verdict },
+                    if let Verdict::Pass = verdict {
+                        Verdict::Refuse(unavailable())
+                    } else {
+                        verdict
+                    },
                 )
             }
         }
     }
 
     /// A service has decided a stanza. Its sender's archive and other sessions get it as they get any.
-    pub async fn finish(self: &Arc<Self>, routed: RoutedStanza, refusal: Option<StanzaError>) -> Handled {
+    pub async fn finish(
+        self: &Arc<Self>,
+        routed: RoutedStanza,
+        refusal: Option<StanzaError>,
+    ) -> Handled {
         match refusal {
-            Some(error) => self.archive_for_sender(routed, Verdict::Refuse(error)).await,
-            None if routed.stanza.kind == Kind::Message => self.commit(Pending::for_copies(routed)).await,
+            Some(error) => {
+                self.archive_for_sender(routed, Verdict::Refuse(error))
+                    .await
+            }
+            None if routed.stanza.kind == Kind::Message => {
+                self.commit(Pending::for_copies(routed)).await
+            }
             None => Handled::Now,
         }
     }
 
     /// As [`Router::send`]. Returns when the stanza is saved, passed on or refused.
     pub async fn send_until_handled(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        Box::pin(until_handled(|sender| self.receive(self.begin(stanza, sender)))).await
+        Box::pin(until_handled(|sender| {
+            self.receive(self.begin(stanza, sender))
+        }))
+        .await
     }
 
     /// The *received* hooks and the save of a message for an account of ours, which the caller delivers. Gives it as the
@@ -108,7 +128,12 @@ impl Router {
         to: &Jid,
     ) -> Result<(Stanza, Option<MessageId>), StanzaError> {
         let mut routed = self.begin(stanza.with_to(to.clone()), Sender::Server);
-        routed.recipient = self.accounts.find(&to.bare()).get().await.map_err(|_| wait())?;
+        routed.recipient = self
+            .accounts
+            .find(&to.bare())
+            .get()
+            .await
+            .map_err(|_| wait())?;
         for (_, hook) in &self.modules().received {
             match hook.on_received(&mut routed, self).get().await {
                 Verdict::Pass => {}
@@ -135,7 +160,10 @@ impl Router {
             Err(_) => return Err(wait()),
         };
         match self.shows_id(owner.role.archived) {
-            true => Ok((self.with_stanza_id(&stanza, &to.bare(), owner.account, id), Some(id))),
+            true => Ok((
+                self.with_stanza_id(&stanza, &to.bare(), owner.account, id),
+                Some(id),
+            )),
             false => Ok((stanza, Some(id))),
         }
     }

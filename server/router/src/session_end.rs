@@ -17,7 +17,12 @@ use crate::session::{Delivery, End, Session};
 
 impl Router {
     /// Takes an ended session out of the world. `left`: what its client did not take, in order.
-    pub async fn close_session(self: &Arc<Self>, session: &Arc<Session>, end: End, left: Vec<Arc<Delivery>>) {
+    pub async fn close_session(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        end: End,
+        left: Vec<Arc<Delivery>>,
+    ) {
         for (_, hook) in &self.modules().session {
             hook.on_ending(session, self).get().await;
         }
@@ -65,7 +70,11 @@ impl Router {
                 let _ = tokio::time::timeout(limit, session.control.until_finished()).await;
             }
             SessionLocation::Remote(session) => {
-                let ask = PeerRequest::EndSession { session: session.number, why, reason: None };
+                let ask = PeerRequest::EndSession {
+                    session: session.number,
+                    why,
+                    reason: None,
+                };
                 self.request_from(session.node, ask, limit).await;
             }
             SessionLocation::Gone => {}
@@ -74,10 +83,14 @@ impl Router {
 
     /// Nobody is there any more for messages that a session did not take.
     fn is_with_nobody(self: &Arc<Self>, left: &[Arc<Delivery>]) {
-        for delivery in
-            left.iter().filter(|left| left.saved.is_some() && !left.copy && !left.is_acknowledged())
+        for delivery in left
+            .iter()
+            .filter(|left| left.saved.is_some() && !left.copy && !left.is_acknowledged())
         {
-            self.modules().offline.iter().for_each(|(_, hook)| hook.on_offline(delivery, self));
+            self.modules()
+                .offline
+                .iter()
+                .for_each(|(_, hook)| hook.on_offline(delivery, self));
         }
     }
 
@@ -89,15 +102,22 @@ impl Router {
     /// Under `unless-delivered`: nobody took it, so it is saved now, and waits or goes to another
     /// session of the account.
     pub(crate) async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
-        let Ok(Some(recipient)) = self.accounts.find(account).get().await else { return };
+        let Ok(Some(recipient)) = self.accounts.find(account).get().await else {
+            return;
+        };
         if recipient.is_guest() {
-            return self.bounce(&delivery.stanza, &StanzaError::service_unavailable()).await;
+            return self
+                .bounce(&delivery.stanza, &StanzaError::service_unavailable())
+                .await;
         }
         let mut stanza = delivery.stanza.clone();
         // Another session is given it at once, but it came long ago.
         add_delay(&mut stanza, account.domain(), delivery.time);
         let mut routed = RoutedStanza::new(stanza, Sender::Server, delivery.time);
-        routed.span = self.tracer.context(&routed.stanza, routed.time).span("requeue");
+        routed.span = self
+            .tracer
+            .context(&routed.stanza, routed.time)
+            .span("requeue");
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
         // Not to the full address: that session is gone.

@@ -57,7 +57,9 @@ impl StanzaIds {
 }
 
 fn u64_at(bytes: &[u8], at: usize) -> u64 {
-    bytes[at..at + 8].iter().fold(0, |n, byte| n << 8 | u64::from(*byte))
+    bytes[at..at + 8]
+        .iter()
+        .fold(0, |n, byte| n << 8 | u64::from(*byte))
 }
 
 #[cfg(test)]
@@ -73,8 +75,15 @@ mod tests {
         assert_eq!(ids.decode(AccountNumber(4), &text), None);
         assert_eq!(ids.decode(AccountNumber(3), "nonsense"), None);
         assert_ne!(ids.encode(AccountNumber(3), MessageId(43)), text);
-        let element = ids.element(&BareJid::parse("a@b").unwrap(), AccountNumber(3), MessageId(42));
+        let element = ids.element(
+            &BareJid::parse("a@b").unwrap(),
+            AccountNumber(3),
+            MessageId(42),
+        );
         let element = String::from_utf8(element).unwrap();
-        assert_eq!(element, format!("<stanza-id xmlns='urn:xmpp:sid:0' by='a@b' id='{text}'/>"));
+        assert_eq!(
+            element,
+            format!("<stanza-id xmlns='urn:xmpp:sid:0' by='a@b' id='{text}'/>")
+        );
     }
 }

@@ -12,8 +12,8 @@ pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 /// Every normal and chat message, but those marked `no-store` (XEP-0334 section 4.2) and those that
 /// say nothing: only chat states, a thread, an origin-id, hints.
 pub fn is_queued(stanza: &Stanza) -> bool {
-    let of_the_kind =
-        stanza.kind == Kind::Message && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
+    let of_the_kind = stanza.kind == Kind::Message
+        && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
     if !of_the_kind || forbids_storing(stanza) {
         return false;
     }
@@ -33,15 +33,20 @@ pub fn is_queued(stanza: &Stanza) -> bool {
 /// What an archive keeps: messages that somebody will want to read again, unless a hint says no
 /// (XEP-0313 section 6.1.1, XEP-0334 section 4).
 pub fn is_archived(stanza: &Stanza) -> bool {
-    let of_the_kind =
-        stanza.kind == Kind::Message && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
+    let of_the_kind = stanza.kind == Kind::Message
+        && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
     of_the_kind && is_worth_archiving(stanza)
 }
 
 /// The same, whatever its type.
 pub fn is_worth_archiving(stanza: &Stanza) -> bool {
-    let is_forbidden = forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
-    !is_forbidden && stanza.payload.children().any(|child| says_something(child.name, child.ns))
+    let is_forbidden =
+        forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
+    !is_forbidden
+        && stanza
+            .payload
+            .children()
+            .any(|child| says_something(child.name, child.ns))
 }
 
 fn says_something(name: &str, of: &str) -> bool {
@@ -100,12 +105,24 @@ mod tests {
         for payload in says_something {
             for type_ in ["normal", "chat", "unheard-of"] {
                 assert!(queued(type_, payload), "{type_} {payload}");
-                assert!(queued(type_, &[STATE, THREAD, payload, NO_PERMANENT_STORE].concat()), "{payload}");
+                assert!(
+                    queued(
+                        type_,
+                        &[STATE, THREAD, payload, NO_PERMANENT_STORE].concat()
+                    ),
+                    "{payload}"
+                );
                 assert!(!queued(type_, &[payload, NO_STORE].concat()), "{payload}");
-                assert!(!queued(type_, &[payload, STORE, NO_STORE].concat()), "{payload}");
+                assert!(
+                    !queued(type_, &[payload, STORE, NO_STORE].concat()),
+                    "{payload}"
+                );
             }
             for type_ in ["headline", "groupchat", "error"] {
-                assert!(!queued(type_, &[payload, STORE].concat()), "{type_} {payload}");
+                assert!(
+                    !queued(type_, &[payload, STORE].concat()),
+                    "{type_} {payload}"
+                );
             }
         }
     }
@@ -126,10 +143,16 @@ mod tests {
             "<retract xmlns='urn:xmpp:message-retract:1' id='1'/>",
         ];
         for payload in kept {
-            assert!(archived("chat", payload) && archived("normal", payload), "{payload}");
+            assert!(
+                archived("chat", payload) && archived("normal", payload),
+                "{payload}"
+            );
             assert!(archived("chat", &[payload, STATE].concat()), "{payload}");
             for hint in [NO_STORE, NO_PERMANENT_STORE] {
-                assert!(!archived("chat", &[payload, hint].concat()), "{payload} {hint}");
+                assert!(
+                    !archived("chat", &[payload, hint].concat()),
+                    "{payload} {hint}"
+                );
             }
             for type_ in ["headline", "groupchat", "error"] {
                 assert!(!archived(type_, payload), "{type_} {payload}");
@@ -137,16 +160,29 @@ mod tests {
         }
         let request = "<request xmlns='urn:xmpp:receipts'/>";
         let markable = "<markable xmlns='urn:xmpp:chat-markers:0'/>";
-        for payload in ["", STATE, ORIGIN, THREAD, "<subject>x</subject>", request, markable] {
+        for payload in [
+            "",
+            STATE,
+            ORIGIN,
+            THREAD,
+            "<subject>x</subject>",
+            request,
+            markable,
+        ] {
             assert!(!archived("chat", payload), "{payload}");
         }
     }
 
     #[test]
     fn what_says_nothing_does_not_wait() {
-        for payload in
-            ["", STATE, THREAD, ORIGIN, STORE, &[STATE, THREAD, ORIGIN, NO_PERMANENT_STORE].concat()]
-        {
+        for payload in [
+            "",
+            STATE,
+            THREAD,
+            ORIGIN,
+            STORE,
+            &[STATE, THREAD, ORIGIN, NO_PERMANENT_STORE].concat(),
+        ] {
             assert!(!queued("chat", payload), "{payload}");
         }
     }

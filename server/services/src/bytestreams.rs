@@ -66,8 +66,21 @@ impl Proxy {
     /// The host and the port at which clients reach this node.
     pub fn place(&self, domain: &str) -> Option<(String, u16)> {
         let address = self.address.get()?;
-        let usual = if address.ip().is_unspecified() { domain.to_owned() } else { address.ip().to_string() };
-        Some((self.config.load().modules.proxy.host.clone().unwrap_or(usual), address.port()))
+        let usual = if address.ip().is_unspecified() {
+            domain.to_owned()
+        } else {
+            address.ip().to_string()
+        };
+        Some((
+            self.config
+                .load()
+                .modules
+                .proxy
+                .host
+                .clone()
+                .unwrap_or(usual),
+            address.port(),
+        ))
     }
 
     /// Holds a connection until its stream is activated or expires. `name` is the address and port of its CONNECT request;
@@ -84,7 +97,11 @@ impl Proxy {
                 return drop(stream.try_write(&REFUSED));
             }
             let _ = stream.try_write(&[&[5, 0, 0, 3, 40][..], &name].concat());
-            sides.push(Side { stream, until, _permit: permit });
+            sides.push(Side {
+                stream,
+                until,
+                _permit: permit,
+            });
         }
         sleep_until(until).await;
         let mut waiting = self.waiting.lock();
@@ -97,8 +114,11 @@ impl Proxy {
         let settings = self.config.load().modules.proxy.clone();
         let mut waiting = self.waiting.lock();
         let mut active = self.active.lock();
-        let Some(sides) = waiting.get_mut(hash) else { return Activation::Unknown };
-        if active.iter().filter(|other| **other == requester).count() >= settings.streams_per_account as usize
+        let Some(sides) = waiting.get_mut(hash) else {
+            return Activation::Unknown;
+        };
+        if active.iter().filter(|other| **other == requester).count()
+            >= settings.streams_per_account as usize
         {
             self.metrics.refused(Bound::StreamsPerAccount);
             return Activation::TooMany;
@@ -115,7 +135,11 @@ impl Proxy {
         let proxy = self.clone();
         tokio::spawn(async move {
             join(one, other, settings.bytes_per_second.at_most()).await;
-            proxy.active.lock().extract_if(.., |other| *other == requester).next();
+            proxy
+                .active
+                .lock()
+                .extract_if(.., |other| *other == requester)
+                .next();
         });
         Activation::Done
     }
@@ -124,9 +148,10 @@ impl Proxy {
 impl Side {
     /// Bytes before the activation are nobody's. False: it has closed, and may come again.
     fn discard_input(&self) -> bool {
-        self.stream
-            .try_read(&mut [0; 512])
-            .map_or_else(|error| error.kind() == ErrorKind::WouldBlock, |read| read > 0)
+        self.stream.try_read(&mut [0; 512]).map_or_else(
+            |error| error.kind() == ErrorKind::WouldBlock,
+            |read| read > 0,
+        )
     }
 }
 
@@ -135,7 +160,10 @@ async fn join(mut one: Side, mut other: Side, rate: Option<u64>) {
     let (from_other, to_other) = other.stream.split();
     let moved = Notify::new();
     let both = async {
-        tokio::try_join!(pass(from_one, to_other, rate, &moved), pass(from_other, to_one, rate, &moved))
+        tokio::try_join!(
+            pass(from_one, to_other, rate, &moved),
+            pass(from_other, to_one, rate, &moved)
+        )
     };
     tokio::select! {
         _ = both => {}

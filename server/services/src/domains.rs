@@ -44,22 +44,45 @@ pub struct SealedPair {
 }
 
 pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
-    let Some(account) = store.account(&account()).await? else { return Ok(StoredDomains::new()) };
+    let Some(account) = store.account(&account()).await? else {
+        return Ok(StoredDomains::new());
+    };
     let parse = |(name, value): (String, bytes::Bytes)| match serde_json::from_slice(&value) {
         Ok(domain) => Ok((name, domain)),
-        Err(error) => Err(StoreError::Damaged(format!("the domain {name} cannot be read: {error}"))),
+        Err(error) => Err(StoreError::Damaged(format!(
+            "the domain {name} cannot be read: {error}"
+        ))),
     };
-    store.items(account.number, COLLECTION).await?.into_iter().map(parse).collect()
+    store
+        .items(account.number, COLLECTION)
+        .await?
+        .into_iter()
+        .map(parse)
+        .collect()
 }
 
 /// Stores a domain, or with `None` forgets it.
-pub async fn write(router: &Router, name: &str, domain: Option<&StoredDomain>) -> Result<(), StoreError> {
+pub async fn write(
+    router: &Router,
+    name: &str,
+    domain: Option<&StoredDomain>,
+) -> Result<(), StoreError> {
     let owner = router.reserved_account(&account()).await?;
     let collection = COLLECTION.to_owned();
     let key = name.to_owned();
     let write = match domain.map(|domain| serde_json::json!(domain).to_string()) {
-        Some(value) => Write::SetItem { owner, collection, key, value: value.into(), limit_bytes: MAX_BYTES },
-        None => Write::RemoveItem { owner, collection, key },
+        Some(value) => Write::SetItem {
+            owner,
+            collection,
+            key,
+            value: value.into(),
+            limit_bytes: MAX_BYTES,
+        },
+        None => Write::RemoveItem {
+            owner,
+            collection,
+            key,
+        },
     };
     router.store.write(write).await.map(drop)
 }
@@ -72,11 +95,21 @@ impl SealedPair {
     /// Of `pem` only the certificates are kept: many files have the key in them too.
     pub fn seal(pem: &str, key: &str, secret: &Secret) -> Option<SealedPair> {
         const END: &str = "-----END CERTIFICATE-----";
-        let sections = pem.split_inclusive(END).filter(|section| section.ends_with(END));
+        let sections = pem
+            .split_inclusive(END)
+            .filter(|section| section.ends_with(END));
         let chain = sections
-            .filter_map(|section| Some(format!("{}\n", &section[section.rfind("-----BEGIN CERTIFICATE")?..])))
+            .filter_map(|section| {
+                Some(format!(
+                    "{}\n",
+                    &section[section.rfind("-----BEGIN CERTIFICATE")?..]
+                ))
+            })
             .collect();
-        Some(SealedPair { chain, sealed_key: Sealed::new(key.as_bytes(), secret)? })
+        Some(SealedPair {
+            chain,
+            sealed_key: Sealed::new(key.as_bytes(), secret)?,
+        })
     }
 
     /// `None`: it was sealed with another secret.

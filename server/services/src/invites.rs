@@ -39,7 +39,11 @@ pub struct Link {
 }
 
 impl Invites {
-    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>, uploads: Arc<Uploads>) -> Invites {
+    pub fn new(
+        router: &Arc<Router>,
+        config: Arc<ArcSwap<Config>>,
+        uploads: Arc<Uploads>,
+    ) -> Invites {
         Invites {
             router: Arc::downgrade(router),
             store: router.store.clone(),
@@ -62,15 +66,28 @@ impl Invites {
         invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
         let token = random_id();
         let owner = router.reserved_account(&account()).await.map_err(failed)?;
-        Collection { store: &*self.store, owner, name: COLLECTION }
-            .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
-            .await
-            .map_err(failed)?;
-        if invite.registers {
-            router.command_all(&NodeCommand::ReadInvites, ANNOUNCED).await;
+        Collection {
+            store: &*self.store,
+            owner,
+            name: COLLECTION,
         }
-        let page = self.uploads.http_url(&invite.domain).map(|base| format!("{base}/invite/#{token}"));
-        Ok(Link { uri: invite.uri(&token), page, expires: invite.expires })
+        .update(&id_of(&token), |stored| *stored = Some(invite.clone()))
+        .await
+        .map_err(failed)?;
+        if invite.registers {
+            router
+                .command_all(&NodeCommand::ReadInvites, ANNOUNCED)
+                .await;
+        }
+        let page = self
+            .uploads
+            .http_url(&invite.domain)
+            .map(|base| format!("{base}/invite/#{token}"));
+        Ok(Link {
+            uri: invite.uri(&token),
+            page,
+            expires: invite.expires,
+        })
     }
 
     /// Prepares its username too.
@@ -79,8 +96,10 @@ impl Invites {
         let domain = &invite.domain;
         let failed = |error: StoreError| stanza_error(&error);
         let open = self.list().await.map_err(failed)?;
-        let is_counted =
-            invite.inviter.as_ref().is_some_and(|inviter| !config.general.admins.contains(inviter));
+        let is_counted = invite
+            .inviter
+            .as_ref()
+            .is_some_and(|inviter| !config.general.admins.contains(inviter));
         let refuse = |why: String| Err(StanzaError::not_allowed().with_text(why));
         if !settings.enabled {
             return refuse("modules.invites is not enabled".to_owned());
@@ -92,13 +111,20 @@ impl Invites {
             return refuse(format!("the accounts of {domain} are not made here"));
         }
         if is_counted
-            && open.iter().filter(|(_, other)| other.inviter == invite.inviter).count()
+            && open
+                .iter()
+                .filter(|(_, other)| other.inviter == invite.inviter)
+                .count()
                 >= settings.per_account as usize
         {
-            return Err(StanzaError::resource_constraint_wait()
-                .with_text(format!("an account has at most {} open invitations", settings.per_account)));
+            return Err(StanzaError::resource_constraint_wait().with_text(format!(
+                "an account has at most {} open invitations",
+                settings.per_account
+            )));
         }
-        let Some(name) = &invite.username else { return Ok(()) };
+        let Some(name) = &invite.username else {
+            return Ok(());
+        };
         let jid = BareJid::new(Some(name), domain).map_err(|_| {
             StanzaError::jid_malformed().with_text(format!("{name} cannot stand in front of an @"))
         })?;
@@ -113,28 +139,47 @@ impl Invites {
 
     /// `None` unless it is open, and its inviter is not banned.
     pub async fn find(&self, token: &str) -> Result<Option<Invite>, StoreError> {
-        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else { return Ok(None) };
-        let invite = all.read::<Invite>(&id_of(token)).await?.filter(|invite| invite.is_open(now));
+        let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
+            return Ok(None);
+        };
+        let invite = all
+            .read::<Invite>(&id_of(token))
+            .await?
+            .filter(|invite| invite.is_open(now));
         let Some(inviter) = invite.as_ref().and_then(|invite| invite.inviter.as_ref()) else {
             return Ok(invite);
         };
-        Ok(self.store.account(inviter).await?.filter(|inviter| inviter.banned.is_none()).and(invite))
+        Ok(self
+            .store
+            .account(inviter)
+            .await?
+            .filter(|inviter| inviter.banned.is_none())
+            .and(invite))
     }
 
     /// Takes a use with -1, and gives it back with 1. False: none was left; of two who want the last, one has it.
     pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
-        let Some(all) = self.collection().await? else { return Ok(false) };
+        let Some(all) = self.collection().await? else {
+            return Ok(false);
+        };
         let change = |invite: &mut Option<Invite>| {
-            invite
-                .as_mut()
-                .and_then(|invite| invite.uses.checked_add_signed(by).map(|left| invite.uses = left))
+            invite.as_mut().and_then(|invite| {
+                invite
+                    .uses
+                    .checked_add_signed(by)
+                    .map(|left| invite.uses = left)
+            })
         };
         Ok(all.update(&id_of(token), change).await?.is_some())
     }
 
     pub async fn is_reserved(&self, jid: &BareJid) -> Result<bool, StoreError> {
         Ok(self.expects_somebody(self.router()?.now())
-            && self.list().await?.iter().any(|(_, invite)| invite.reserves(jid)))
+            && self
+                .list()
+                .await?
+                .iter()
+                .any(|(_, invite)| invite.reserves(jid)))
     }
 
     /// The open ones, by their ids.
@@ -144,14 +189,20 @@ impl Invites {
         };
         let mut open = all.read_all::<Invite>().await?;
         open.retain(|(_, invite)| invite.is_open(now));
-        let ends = open.iter().filter(|(_, invite)| invite.registers).map(|(_, invite)| invite.expires);
-        self.open_until.store(ends.max().unwrap_or_default(), Ordering::Relaxed);
+        let ends = open
+            .iter()
+            .filter(|(_, invite)| invite.registers)
+            .map(|(_, invite)| invite.expires);
+        self.open_until
+            .store(ends.max().unwrap_or_default(), Ordering::Relaxed);
         Ok(open)
     }
 
     /// Gives their number.
     pub async fn remove(&self, goes: impl Fn(&str, &Invite) -> bool) -> Result<usize, StoreError> {
-        let Some(all) = self.collection().await? else { return Ok(0) };
+        let Some(all) = self.collection().await? else {
+            return Ok(0);
+        };
         let mut going = all.read_all().await?;
         going.retain(|(id, invite)| goes(id, invite));
         for (id, _) in &going {
@@ -190,8 +241,10 @@ impl Invites {
             .ok()?
             .filter(|account| !account.blocks(from) && !account.shows_presence_to(&from.bare()))?;
         if self.change_uses(token, -1).await.ok()? {
-            self.subscribe(Verb::Subscribed, &inviter, &from.bare(), router).await;
-            self.subscribe(Verb::Subscribe, &inviter, &from.bare(), router).await;
+            self.subscribe(Verb::Subscribed, &inviter, &from.bare(), router)
+                .await;
+            self.subscribe(Verb::Subscribe, &inviter, &from.bare(), router)
+                .await;
         }
         Some(())
     }
@@ -201,7 +254,10 @@ impl Invites {
         let (config, mut request) = (self.config.load_full(), Vec::new());
         // Only a request is stored. Without a stanza, the router generates the presence of the verb's type.
         if verb == Verb::Subscribe {
-            Stanza::presence(Type::Subscribe).with_from(from.jid()).with_to(to.jid()).write(&mut request);
+            Stanza::presence(Type::Subscribe)
+                .with_from(from.jid())
+                .with_to(to.jid())
+                .write(&mut request);
         }
         let write = Write::Subscribe {
             from_is_local: true,
@@ -215,7 +271,9 @@ impl Invites {
                 requests: config.limits.subscription_requests,
             },
         };
-        if let Err(error) = Box::pin(router.change_rosters(&[from.clone(), to.clone()], write)).await {
+        if let Err(error) =
+            Box::pin(router.change_rosters(&[from.clone(), to.clone()], write)).await
+        {
             tracing::info!(%from, %to, %error, "an invitation has made no contact");
         }
     }

@@ -16,7 +16,9 @@ impl Sealed {
     pub fn new(plaintext: &[u8], secret: &Secret) -> Option<Sealed> {
         let nonce = rand::random::<[u8; NONCE_LEN]>();
         let mut sealed = plaintext.to_vec();
-        cipher(secret)?.seal_in_place_append_tag(Nonce::from(&nonce), Aad::empty(), &mut sealed).ok()?;
+        cipher(secret)?
+            .seal_in_place_append_tag(Nonce::from(&nonce), Aad::empty(), &mut sealed)
+            .ok()?;
         Some(Sealed(STANDARD.encode([&nonce[..], &sealed].concat())))
     }
 
@@ -24,10 +26,17 @@ impl Sealed {
     pub fn open(&self, secret: &Secret) -> Option<Vec<u8>> {
         let mut bytes = STANDARD.decode(&self.0).ok()?;
         let (nonce, sealed) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
-        Some(cipher(secret)?.open_in_place(Nonce::from(&*nonce), Aad::empty(), sealed).ok()?.to_vec())
+        Some(
+            cipher(secret)?
+                .open_in_place(Nonce::from(&*nonce), Aad::empty(), sealed)
+                .ok()?
+                .to_vec(),
+        )
     }
 }
 
 fn cipher(secret: &Secret) -> Option<LessSafeKey> {
-    UnboundKey::new(&AES_256_GCM, &Sha256::digest(secret.reveal())).ok().map(LessSafeKey::new)
+    UnboundKey::new(&AES_256_GCM, &Sha256::digest(secret.reveal()))
+        .ok()
+        .map(LessSafeKey::new)
 }

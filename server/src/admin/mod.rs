@@ -114,7 +114,13 @@ impl Admin {
         config_option: Option<PathBuf>,
         data_option: Option<PathBuf>,
     ) -> Arc<Admin> {
-        let admin = Arc::new(Admin { node, logging, listening, config_option, data_option });
+        let admin = Arc::new(Admin {
+            node,
+            logging,
+            listening,
+            config_option,
+            data_option,
+        });
         let _ = admin
             .node
             .router
@@ -179,18 +185,18 @@ impl Command {
         matches!(
             self,
             Command::Server(commands::server::ServerCommand::Stop {})
-                | Command::Cluster(commands::cluster::ClusterCommand::Drain(commands::cluster::DrainNode {
-                    stop: true,
-                    ..
-                }))
+                | Command::Cluster(commands::cluster::ClusterCommand::Drain(
+                    commands::cluster::DrainNode { stop: true, .. }
+                ))
         )
     }
 }
 
 /// A result that is there.
 fn done(result: impl Serialize) -> Answer {
-    let no_json =
-        |error: serde_json::Error| Refusal::new(socket::protocol::Code::Unavailable, error.to_string());
+    let no_json = |error: serde_json::Error| {
+        Refusal::new(socket::protocol::Code::Unavailable, error.to_string())
+    };
     serde_json::to_value(result).map(Some).map_err(no_json)
 }
 

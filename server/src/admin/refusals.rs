@@ -17,7 +17,12 @@ pub fn of_stanza_error(error: StanzaError) -> Refusal {
         Condition::JidMalformed => Code::BadAddress,
         _ => Code::BadRequest,
     };
-    Refusal::new(code, error.text.unwrap_or_else(|| error.condition.as_str().to_owned()))
+    Refusal::new(
+        code,
+        error
+            .text
+            .unwrap_or_else(|| error.condition.as_str().to_owned()),
+    )
 }
 
 impl From<DirectoryError> for Refusal {
@@ -56,8 +61,14 @@ impl From<StanzaError> for Refusal {
             ErrorType::Wait => (Code::Unavailable, "was not sent, and may be tried again"),
             _ => (Code::BadStanza, "was refused"),
         };
-        let text = error.text.map(|text| format!(", {text}")).unwrap_or_default();
-        Refusal::new(code, format!("the stanza {outcome}: {}{text}", error.condition.as_str()))
+        let text = error
+            .text
+            .map(|text| format!(", {text}"))
+            .unwrap_or_default();
+        Refusal::new(
+            code,
+            format!("the stanza {outcome}: {}{text}", error.condition.as_str()),
+        )
     }
 }
 
@@ -67,8 +78,14 @@ pub(super) fn account(text: &str) -> Result<BareJid, Refusal> {
     match (jid.local(), jid.resource()) {
         _ if cluster::is_claim(&jid) => Err(bad(text, "is an address of the server's own")),
         (Some(_), None) => Ok(jid.bare()),
-        (None, _) => Err(bad(text, "is not the address of an account: it has no local part")),
-        (_, Some(_)) => Err(bad(text, "is the address of a session; an account's has no resource")),
+        (None, _) => Err(bad(
+            text,
+            "is not the address of an account: it has no local part",
+        )),
+        (_, Some(_)) => Err(bad(
+            text,
+            "is the address of a session; an account's has no resource",
+        )),
     }
 }
 
@@ -86,7 +103,10 @@ pub(super) fn session(text: &str) -> Result<Jid, Refusal> {
     let jid = address(text)?;
     match (jid.local(), jid.resource()) {
         (Some(_), Some(_)) => Ok(jid),
-        _ => Err(bad(text, "is not the address of a session, user@domain/resource")),
+        _ => Err(bad(
+            text,
+            "is not the address of a session, user@domain/resource",
+        )),
     }
 }
 

@@ -25,12 +25,17 @@ impl Admin {
             self.data_option.as_deref(),
             &environment,
         );
-        let mut new = meerkat_config::load(file.as_deref(), &environment).inspect_err(|problems| {
-            for problem in &problems.0 {
-                tracing::error!("the configuration is not reloaded: {problem}");
-            }
-        })?;
-        new.settle(meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new));
+        let mut new =
+            meerkat_config::load(file.as_deref(), &environment).inspect_err(|problems| {
+                for problem in &problems.0 {
+                    tracing::error!("the configuration is not reloaded: {problem}");
+                }
+            })?;
+        new.settle(meerkat_config::data_dir(
+            self.data_option.as_deref(),
+            &environment,
+            &new,
+        ));
         let level = self.logging.level();
         self.logging.apply(&new.general);
         let set_back = Change {
@@ -45,8 +50,17 @@ impl Admin {
             changes.insert(0, set_back);
         }
         let refused = refused.iter().map(|error| error.to_string()).collect();
-        let mut reloaded = Reloaded { refused, ..Reloaded::default() };
-        for Change { key, old, new, applies } in changes {
+        let mut reloaded = Reloaded {
+            refused,
+            ..Reloaded::default()
+        };
+        for Change {
+            key,
+            old,
+            new,
+            applies,
+        } in changes
+        {
             let (changed, what) = match applies {
                 Applies::Now => (&mut reloaded.applied, "applied"),
                 Applies::New => (&mut reloaded.new_connections, "applied to new connections"),

@@ -23,7 +23,8 @@ pub fn certificate(
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let lines = make(arguments).map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?;
+    let lines =
+        make(arguments).map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?;
     match as_json {
         true => json::done(out, path, &json!({ "message": lines.join("\n") })),
         false => lines.iter().try_for_each(|line| writeln!(out, "{line}")),
@@ -33,10 +34,15 @@ pub fn certificate(
 }
 
 fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>, String> {
-    let name: NodeName =
-        node.parse().map_err(|()| format!("{node:?} is no node's name, as meerkat@meerkat-0"))?;
-    let (folder, now) =
-        (FilePath::new(folder), SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default());
+    let name: NodeName = node
+        .parse()
+        .map_err(|()| format!("{node:?} is no node's name, as meerkat@meerkat-0"))?;
+    let (folder, now) = (
+        FilePath::new(folder),
+        SystemTime::now()
+            .duration_since(UNIX_EPOCH)
+            .unwrap_or_default(),
+    );
     let valid = Duration::from_secs(u64::from(*days) * 86_400);
     std::fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let file = |name: &str| folder.join(name);
@@ -64,8 +70,12 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
             ));
         }
     };
-    let made = make_certificate(&authority, name.as_str(), now, valid).map_err(|error| error.to_string())?;
-    let (certificate, key) = (file(&format!("{}.crt", name.host())), file(&format!("{}.key", name.host())));
+    let made = make_certificate(&authority, name.as_str(), now, valid)
+        .map_err(|error| error.to_string())?;
+    let (certificate, key) = (
+        file(&format!("{}.crt", name.host())),
+        file(&format!("{}.key", name.host())),
+    );
     write(&key, &made.key, 0o600)?;
     write(&certificate, &made.certificate, 0o644)?;
     lines.push(format!(
@@ -82,7 +92,11 @@ fn read(file: &FilePath, content: PemContent) -> Result<String, String> {
 
 /// What is there already is never written over.
 fn write(file: &FilePath, text: &str, mode: u32) -> Result<(), String> {
-    let opened = std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(file);
+    let opened = std::fs::OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(mode)
+        .open(file);
     let written = opened.and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| format!("{}: {error}", file.display()))
 }

@@ -27,9 +27,14 @@ struct Request<'a> {
 
 impl Connection {
     pub fn open(socket: &Path) -> Result<Connection, Failure> {
-        let stream = UnixStream::connect(socket)
-            .map_err(|error| Failure::NoServer { socket: socket.to_owned(), error })?;
-        Ok(Connection { socket: socket.to_owned(), stream: BufReader::new(stream) })
+        let stream = UnixStream::connect(socket).map_err(|error| Failure::NoServer {
+            socket: socket.to_owned(),
+            error,
+        })?;
+        Ok(Connection {
+            socket: socket.to_owned(),
+            stream: BufReader::new(stream),
+        })
     }
 
     /// Waits no longer for a line than this.
@@ -39,13 +44,17 @@ impl Connection {
     }
 
     pub fn send(&mut self, command: &Command) -> Result<(), Failure> {
-        let request = encode(command)
-            .ok_or_else(|| Failure::Usage(format!("a command has at most {MAX_LINE_BYTES} bytes")))?;
+        let request = encode(command).ok_or_else(|| {
+            Failure::Usage(format!("a command has at most {MAX_LINE_BYTES} bytes"))
+        })?;
         match self.stream.get_mut().write_all(&request) {
             Ok(()) => Ok(()),
             // It may have said why before it left; that is read next.
             Err(error)
-                if matches!(error.kind(), io::ErrorKind::BrokenPipe | io::ErrorKind::ConnectionReset) =>
+                if matches!(
+                    error.kind(),
+                    io::ErrorKind::BrokenPipe | io::ErrorKind::ConnectionReset
+                ) =>
             {
                 Ok(())
             }
@@ -56,10 +65,14 @@ impl Connection {
     /// The next line of the answer.
     pub fn next(&mut self) -> Result<Line, Failure> {
         let mut line = Vec::new();
-        let read = (&mut self.stream).take(MAX_ANSWER_BYTES).read_until(b'\n', &mut line);
+        let read = (&mut self.stream)
+            .take(MAX_ANSWER_BYTES)
+            .read_until(b'\n', &mut line);
         match read {
             Ok(_) if line.ends_with(b"\n") => serde_json::from_slice(&line).map_err(|_| {
-                Failure::Silence("the server's answer is of another version than this tool".to_owned())
+                Failure::Silence(
+                    "the server's answer is of another version than this tool".to_owned(),
+                )
             }),
             Ok(_) => Err(self.gone(io::ErrorKind::UnexpectedEof.into())),
             Err(error) => Err(self.gone(error)),
@@ -85,7 +98,11 @@ impl Connection {
 
 /// A request, with its line break; nothing when it is longer than a request may be.
 pub fn encode(command: &Command) -> Option<Vec<u8>> {
-    let mut request = serde_json::to_vec(&Request { version: VERSION, command }).ok()?;
+    let mut request = serde_json::to_vec(&Request {
+        version: VERSION,
+        command,
+    })
+    .ok()?;
     request.push(b'\n');
     (request.len() <= MAX_LINE_BYTES).then_some(request)
 }

@@ -27,20 +27,36 @@ pub fn run(
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
     let report = match ask(socket) {
-        Err(Failure::NoServer { error, .. }) if is_absent(&error) => doctor::of_configuration(place)
-            .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?,
+        Err(Failure::NoServer { error, .. }) if is_absent(&error) => {
+            doctor::of_configuration(place)
+                .map_err(|why| Failure::Refused(Refusal::new(Code::Unavailable, why)))?
+        }
         asked => asked?,
     };
     match as_json {
-        true => json::done(out, path, &serde_json::to_value(&report).unwrap_or_default()),
-        false => report.lines().iter().try_for_each(|line| writeln!(out, "{line}")),
+        true => json::done(
+            out,
+            path,
+            &serde_json::to_value(&report).unwrap_or_default(),
+        ),
+        false => report
+            .lines()
+            .iter()
+            .try_for_each(|line| writeln!(out, "{line}")),
     }
     .map_err(Failure::Output)?;
-    Ok(if report.failed > 0 { failure::REFUSED.into() } else { ExitCode::SUCCESS })
+    Ok(if report.failed > 0 {
+        failure::REFUSED.into()
+    } else {
+        ExitCode::SUCCESS
+    })
 }
 
 fn is_absent(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused)
+    matches!(
+        error.kind(),
+        io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused
+    )
 }
 
 fn ask(socket: &FilePath) -> Result<Report, Failure> {
@@ -48,11 +64,12 @@ fn ask(socket: &FilePath) -> Result<Report, Failure> {
     connection.set_patience(PATIENCE);
     connection.send(&Command::Server(ServerCommand::Doctor {}))?;
     match connection.next()? {
-        Line::Done(value) => Report::deserialize(&value)
-            .map_err(|_| Failure::Silence("the server's findings are of another version".to_owned())),
+        Line::Done(value) => Report::deserialize(&value).map_err(|_| {
+            Failure::Silence("the server's findings are of another version".to_owned())
+        }),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => {
-            Err(Failure::Silence("the server answered something else than it was asked".to_owned()))
-        }
+        Line::Item(_) | Line::End(_) => Err(Failure::Silence(
+            "the server answered something else than it was asked".to_owned(),
+        )),
     }
 }

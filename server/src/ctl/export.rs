@@ -43,7 +43,10 @@ pub fn export(
     let written = create(&file).and_then(|created| {
         let mut document = Document::new(BufWriter::new(created), String::new());
         document.read(&mut connection, first)?;
-        let finished = document.out.write_all(b"\n").and_then(|()| document.out.flush());
+        let finished = document
+            .out
+            .write_all(b"\n")
+            .and_then(|()| document.out.flush());
         finished.map_err(Failure::Output)
     });
     written.inspect_err(|failure| {
@@ -63,7 +66,11 @@ pub fn export(
 
 /// For nobody else's eyes, and over nothing that is there.
 fn create(file: &FilePath) -> Result<File, Failure> {
-    let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
+    let created = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(file);
     created.map_err(|error| Failure::Usage(format!("{} cannot be made: {error}", file.display())))
 }
 
@@ -80,7 +87,13 @@ struct Document<W: Write> {
 impl<W: Write> Document<W> {
     fn new(out: W, before: String) -> Document<W> {
         let between = if before.is_empty() { "\n" } else { "" };
-        Document { out, before, between, part: None, items: 0 }
+        Document {
+            out,
+            before,
+            between,
+            part: None,
+            items: 0,
+        }
     }
 
     fn read(&mut self, connection: &mut Connection, first: Line) -> Result<(), Failure> {
@@ -101,7 +114,9 @@ impl<W: Write> Document<W> {
         if self.part.as_ref() != Some(&part) {
             self.begin(part).map_err(Failure::Output)?;
         }
-        value.map_or(Ok(()), |value| self.put(&value)).map_err(Failure::Output)
+        value
+            .map_or(Ok(()), |value| self.put(&value))
+            .map_err(Failure::Output)
     }
 
     fn begin(&mut self, part: String) -> io::Result<()> {
@@ -130,7 +145,11 @@ impl<W: Write> Document<W> {
     }
 
     fn close(&mut self) -> io::Result<()> {
-        if self.part.as_deref() == Some("account") { Ok(()) } else { write!(self.out, "]") }
+        if self.part.as_deref() == Some("account") {
+            Ok(())
+        } else {
+            write!(self.out, "]")
+        }
     }
 
     fn end(&mut self) -> io::Result<()> {

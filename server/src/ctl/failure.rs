@@ -45,7 +45,10 @@ impl Failure {
             Failure::Usage(what) => what.clone(),
             Failure::NoServer { socket, error } => match error.kind() {
                 io::ErrorKind::PermissionDenied => {
-                    format!("{} belongs to another user, who alone may command this server", socket.display())
+                    format!(
+                        "{} belongs to another user, who alone may command this server",
+                        socket.display()
+                    )
                 }
                 io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => format!(
                     "no server answers on {}: start one, or name another socket by --socket",

@@ -31,33 +31,60 @@ pub fn import(
     path: &Path,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let AccountList { csv, has_keys, ambiguous_lines } = read(file)?;
+    let AccountList {
+        csv,
+        has_keys,
+        ambiguous_lines,
+    } = read(file)?;
     let mut connection = Connection::open(socket)?;
-    let mut bar = if json { None } else { Bar::on_terminal(csv.len()) };
+    let mut bar = if json {
+        None
+    } else {
+        Bar::on_terminal(csv.len())
+    };
     let mut imported = Imported::default();
     let (mut left, mut bytes) = (ListParts::new(&csv), FIRST_PART_BYTES);
     while let Some((first_line, part)) = left.take(bytes) {
-        let arguments = ImportUsers { filename: file.to_owned(), csv: part.to_owned(), first_line, has_keys };
+        let arguments = ImportUsers {
+            filename: file.to_owned(),
+            csv: part.to_owned(),
+            first_line,
+            has_keys,
+        };
         let command = Command::Account(AccountCommand::ImportUsers(arguments));
         if encode(&command).is_none() {
             let message = "this row is too long".to_owned();
-            imported.refused.push(RefusedRow { line: first_line, message });
+            imported.refused.push(RefusedRow {
+                line: first_line,
+                message,
+            });
             continue;
         }
         let sent = Instant::now();
         let done = send(&mut connection, &command).inspect_err(|_| {
             bar = None;
-            eprintln!("behind line {} nothing is known: {} accounts were made", first_line, imported.created);
+            eprintln!(
+                "behind line {} nothing is known: {} accounts were made",
+                first_line, imported.created
+            );
         })?;
         bytes = next_bytes(bytes, sent.elapsed());
         imported.add(done);
         if let Some(bar) = &mut bar {
-            bar.advance(part.len(), &counted(imported.created, "account", "accounts"));
+            bar.advance(
+                part.len(),
+                &counted(imported.created, "account", "accounts"),
+            );
         }
     }
     drop(bar);
-    let ambiguous = |line| RefusedRow { line, message: AMBIGUOUS_PASSWORD.to_owned() };
-    imported.refused.extend(ambiguous_lines.into_iter().map(ambiguous));
+    let ambiguous = |line| RefusedRow {
+        line,
+        message: AMBIGUOUS_PASSWORD.to_owned(),
+    };
+    imported
+        .refused
+        .extend(ambiguous_lines.into_iter().map(ambiguous));
     imported.refused.sort_by_key(|row| row.line);
     finish(&imported, json, path, out)
 }
@@ -81,7 +108,12 @@ impl Imported {
     }
 }
 
-fn finish(imported: &Imported, json: bool, path: &Path, out: &mut impl Write) -> Result<ExitCode, Failure> {
+fn finish(
+    imported: &Imported,
+    json: bool,
+    path: &Path,
+    out: &mut impl Write,
+) -> Result<ExitCode, Failure> {
     let status = match imported.refused.is_empty() {
         true => "Completed",
         false => "Completed with errors",
@@ -89,18 +121,27 @@ fn finish(imported: &Imported, json: bool, path: &Path, out: &mut impl Write) ->
     let printed = match json {
         true => {
             let refused = serde_json::to_value(&imported.refused).unwrap_or_default();
-            let mut result = json!({ "status": status, "created": imported.created, "refused": refused });
+            let mut result =
+                json!({ "status": status, "created": imported.created, "refused": refused });
             if !imported.without_keys.is_empty() {
                 result["withoutKeys"] = json!(imported.without_keys);
             }
             json::done(out, path, &result)
         }
-        false => writeln!(out, "{}", counted(imported.created, "account was made", "accounts were made")),
+        false => writeln!(
+            out,
+            "{}",
+            counted(imported.created, "account was made", "accounts were made")
+        ),
     };
-    printed.and_then(|()| out.flush()).map_err(Failure::Output)?;
+    printed
+        .and_then(|()| out.flush())
+        .map_err(Failure::Output)?;
     for (hash, accounts) in &imported.without_keys {
         let accounts = counted(*accounts, "account has", "accounts have");
-        eprintln!("{accounts} no keys for SCRAM-{hash}, which the domain offers: see auth.mechanisms");
+        eprintln!(
+            "{accounts} no keys for SCRAM-{hash}, which the domain offers: see auth.mechanisms"
+        );
     }
     if imported.refused.is_empty() {
         return Ok(ExitCode::SUCCESS);
@@ -108,13 +149,21 @@ fn finish(imported: &Imported, json: bool, path: &Path, out: &mut impl Write) ->
     for RefusedRow { line, message } in &imported.refused {
         eprintln!("line {line}: {message}");
     }
-    eprintln!("{}", counted(imported.refused.len(), "line was refused", "lines were refused"));
+    eprintln!(
+        "{}",
+        counted(
+            imported.refused.len(),
+            "line was refused",
+            "lines were refused"
+        )
+    );
     Ok(REFUSED.into())
 }
 
 fn send(connection: &mut Connection, command: &Command) -> Result<Imported, Failure> {
     connection.send(command)?;
-    let other = || Failure::Silence("the server answered something else than it was asked".to_owned());
+    let other =
+        || Failure::Silence("the server answered something else than it was asked".to_owned());
     match connection.next()? {
         Line::Done(value) => Imported::deserialize(&value).map_err(|_| other()),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),

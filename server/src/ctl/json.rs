@@ -17,7 +17,10 @@ pub struct Path {
 
 impl Path {
     pub fn new(category: &str, name: &str) -> Path {
-        Path { category: category.to_owned(), name: name.to_owned() }
+        Path {
+            category: category.to_owned(),
+            name: name.to_owned(),
+        }
     }
 
     pub fn open(&self) -> String {
@@ -32,7 +35,10 @@ pub fn path(command: &Command) -> Path {
     }
     let value = serde_json::to_value(command).unwrap_or_default();
     let names = key(&value).and_then(|(category, inside)| Some((category, key(inside)?.0)));
-    names.map_or_else(|| Path::new("", ""), |(category, name)| Path::new(category, name))
+    names.map_or_else(
+        || Path::new("", ""),
+        |(category, name)| Path::new(category, name),
+    )
 }
 
 pub fn done(out: &mut impl Write, path: &Path, result: &Value) -> io::Result<()> {
@@ -73,6 +79,7 @@ pub fn failure(out: &mut impl Write, path: &Path, failure: &Failure) -> io::Resu
 
 /// A command line that names no command, or not rightly.
 pub fn usage(out: &mut impl Write, message: &str) -> io::Result<()> {
-    let error = json!({ "message": message.trim_end(), "path": [], "extensions": { "code": "usage" } });
+    let error =
+        json!({ "message": message.trim_end(), "path": [], "extensions": { "code": "usage" } });
     writeln!(out, "{}", json!({ "errors": [error] }))
 }

@@ -136,9 +136,9 @@ pub fn tell(connection: &mut Connection, command: &Command) -> Result<Value, Fai
     match connection.next()? {
         Line::Done(value) => Ok(value),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Item(_) | Line::End(_) => {
-            Err(Failure::Silence("the server answered something else than it was asked".to_owned()))
-        }
+        Line::Item(_) | Line::End(_) => Err(Failure::Silence(
+            "the server answered something else than it was asked".to_owned(),
+        )),
     }
 }
 
@@ -168,7 +168,9 @@ mod tests {
             }
         });
         let path = Path::new("server", "started");
-        let failure = started(&socket, 1, false, &path, &mut Vec::new()).err().unwrap();
+        let failure = started(&socket, 1, false, &path, &mut Vec::new())
+            .err()
+            .unwrap();
         assert_eq!(failure.message(), "it has left the cluster");
     }
 }

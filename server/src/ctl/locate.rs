@@ -12,11 +12,14 @@ pub fn socket() -> PathBuf {
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(None, None, &environment);
     // A configuration that this user may not read, or with faults: the server knows it better.
-    let config = meerkat_config::load(file.as_deref(), &environment).unwrap_or_else(|_| Config::default());
+    let config =
+        meerkat_config::load(file.as_deref(), &environment).unwrap_or_else(|_| Config::default());
     let socket = meerkat_config::data_dir(None, &environment, &config).join(SOCKET_NAME);
     if socket.exists() {
         return socket;
     }
-    let mut usual = meerkat_config::usual_data_dirs().into_iter().map(|folder| folder.join(SOCKET_NAME));
+    let mut usual = meerkat_config::usual_data_dirs()
+        .into_iter()
+        .map(|folder| folder.join(SOCKET_NAME));
     usual.find(|socket| socket.exists()).unwrap_or(socket)
 }

@@ -23,8 +23,14 @@ const SERVER: &[Section] = &[
     (
         "SIGNALS",
         &[
-            ("SIGTERM, SIGINT", "Stops the server: streams end, what is due is written."),
-            ("SIGHUP", "Reads the configuration again, as meerkatctl server reload does."),
+            (
+                "SIGTERM, SIGINT",
+                "Stops the server: streams end, what is due is written.",
+            ),
+            (
+                "SIGHUP",
+                "Reads the configuration again, as meerkatctl server reload does.",
+            ),
         ],
     ),
     (
@@ -35,7 +41,10 @@ const SERVER: &[Section] = &[
                 "1",
                 "It failed, and the reason is on standard error; with --check: the configuration has faults.",
             ),
-            ("2", "Wrong usage, or its cluster refuses this node: starting it again does not help."),
+            (
+                "2",
+                "Wrong usage, or its cluster refuses this node: starting it again does not help.",
+            ),
         ],
     ),
     (
@@ -59,7 +68,10 @@ const TOOL: &[Section] = &[
         "EXIT STATUS",
         &[
             ("0", "Done, or the answer is yes."),
-            ("1", "Refused, and the reason is on standard error; or the answer is no."),
+            (
+                "1",
+                "Refused, and the reason is on standard error; or the answer is no.",
+            ),
             ("2", "Wrong usage."),
             ("3", "No server answers there."),
         ],
@@ -99,13 +111,20 @@ fn program(mut command: clap::Command, out: &mut dyn Write) -> io::Result<()> {
     let page = Man::new(command).manual("Meerkat");
     page.render_title(out)?;
     page.render_name_section(out)?;
-    Roff::new().control("SH", ["SYNOPSIS"]).text([roman(usage)]).to_writer(out)?;
+    Roff::new()
+        .control("SH", ["SYNOPSIS"])
+        .text([roman(usage)])
+        .to_writer(out)?;
     page.render_description_section(out)?;
     page.render_options_section(out)
 }
 
 fn usage(command: &mut clap::Command) -> String {
-    command.render_usage().to_string().trim_start_matches("Usage: ").to_owned()
+    command
+        .render_usage()
+        .to_string()
+        .trim_start_matches("Usage: ")
+        .to_owned()
 }
 
 /// All commands below one, each with its usage and its own options.
@@ -118,7 +137,10 @@ fn commands(parent: &clap::Command, before: &str, out: &mut dyn Write) -> io::Re
         }
         let mut command = command.clone().disable_help_flag(true).bin_name(&name);
         let usage = usage(&mut command);
-        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+        let about = command
+            .get_about()
+            .map(ToString::to_string)
+            .unwrap_or_default();
         let mut heading = Roff::new();
         heading.control("SS", [usage.as_str()]).text([roman(about)]);
         heading.to_writer(out)?;
@@ -140,7 +162,10 @@ fn sections(sections: &[Section]) -> Roff {
         for (term, meaning) in *entries {
             match meaning.is_empty() {
                 true => page.text([roman(*term)]),
-                false => page.control("TP", []).text([bold(*term)]).text([roman(*meaning)]),
+                false => page
+                    .control("TP", [])
+                    .text([bold(*term)])
+                    .text([roman(*meaning)]),
             };
         }
     }
@@ -151,7 +176,9 @@ fn sections(sections: &[Section]) -> Roff {
 fn configuration() -> Roff {
     let mut page = Roff::new();
     page.control("TH", ["meerkat.toml", "5", "", "", "Meerkat"]);
-    page.control("SH", ["NAME"]).text([roman("meerkat.toml - the configuration of the XMPP server meerkat")]);
+    page.control("SH", ["NAME"]).text([roman(
+        "meerkat.toml - the configuration of the XMPP server meerkat",
+    )]);
     page.control("SH", ["DESCRIPTION"]);
     let mut sentences = Vec::new();
     let mut is_below_tables = false;
@@ -177,7 +204,8 @@ fn configuration() -> Roff {
             }
         }
     }
-    page.control("SH", ["SEE ALSO"]).text([roman("meerkat(1), meerkatctl(1)")]);
+    page.control("SH", ["SEE ALSO"])
+        .text([roman("meerkat(1), meerkatctl(1)")]);
     page
 }
 
@@ -194,28 +222,49 @@ mod tests {
 
     /// As `man` prints it, without its markup.
     fn text(page: ManualPage) -> String {
-        super::page(page).unwrap().replace("\\-", "-").replace("\\fB", "").replace("\\fR", "")
+        super::page(page)
+            .unwrap()
+            .replace("\\-", "-")
+            .replace("\\fB", "")
+            .replace("\\fR", "")
     }
 
     #[test]
     fn all_commands_and_options_are_there() {
         fn check(command: &clap::Command, name: &str, page: &str) {
             assert!(page.contains(name), "{name} is missing");
-            for option in command.get_arguments().filter_map(|argument| argument.get_long()) {
-                assert!(page.contains(&format!("--{option}")), "--{option} of {name} is missing");
+            for option in command
+                .get_arguments()
+                .filter_map(|argument| argument.get_long())
+            {
+                assert!(
+                    page.contains(&format!("--{option}")),
+                    "--{option} of {name} is missing"
+                );
             }
             for below in command.get_subcommands() {
                 check(below, below.get_name(), page);
             }
         }
-        check(&crate::daemon::command(), "meerkat", &text(ManualPage::Meerkat));
-        check(&crate::ctl::Arguments::command(), "meerkatctl", &text(ManualPage::Meerkatctl));
+        check(
+            &crate::daemon::command(),
+            "meerkat",
+            &text(ManualPage::Meerkat),
+        );
+        check(
+            &crate::ctl::Arguments::command(),
+            "meerkatctl",
+            &text(ManualPage::Meerkatctl),
+        );
     }
 
     #[test]
     fn all_keys_are_there() {
         let page = text(ManualPage::Configuration);
-        for line in reference_toml().lines().filter(|line| !line.starts_with("# ") && *line != "#") {
+        for line in reference_toml()
+            .lines()
+            .filter(|line| !line.starts_with("# ") && *line != "#")
+        {
             assert!(page.contains(line), "{line} is missing");
         }
     }

@@ -43,7 +43,13 @@ use manual::ManualPage;
 #[command(name = "meerkatctl", version, after_help = AFTER_HELP, arg_required_else_help = true)]
 pub struct Arguments {
     /// The server's control socket [default: ctl.sock in the data folder]
-    #[arg(long, global = true, value_name = "PATH", env = "MEERKAT_CTL", display_order = 1000)]
+    #[arg(
+        long,
+        global = true,
+        value_name = "PATH",
+        env = "MEERKAT_CTL",
+        display_order = 1000
+    )]
     socket: Option<PathBuf>,
     /// Print JSON: {"data":{CATEGORY:{COMMAND:RESULT}}}, or {"errors":[...]}
     #[arg(long, global = true, display_order = 1001)]
@@ -138,7 +144,11 @@ pub fn main() -> ExitCode {
             error.exit()
         }
     };
-    let socket = arguments.socket.clone().or_else(|| arguments.task.socket()).unwrap_or_else(locate::socket);
+    let socket = arguments
+        .socket
+        .clone()
+        .or_else(|| arguments.task.socket())
+        .unwrap_or_else(locate::socket);
     let path = arguments.task.path();
     let mut out = io::BufWriter::new(io::stdout().lock());
     let outcome = perform(arguments.task, &socket, arguments.json, &mut out);
@@ -168,10 +178,16 @@ fn perform(
         Task::Status => ask(Command::Server(ServerCommand::Status {}), socket, json, out),
         Task::Version => {
             if !json {
-                writeln!(out, "meerkatctl {}", env!("CARGO_PKG_VERSION")).map_err(Failure::Output)?;
+                writeln!(out, "meerkatctl {}", env!("CARGO_PKG_VERSION"))
+                    .map_err(Failure::Output)?;
                 out.flush().map_err(Failure::Output)?;
             }
-            ask(Command::Server(ServerCommand::Version {}), socket, json, out)
+            ask(
+                Command::Server(ServerCommand::Version {}),
+                socket,
+                json,
+                out,
+            )
         }
         Task::Ask(Command::Account(AccountCommand::ImportUsers(arguments))) => {
             import::import(&arguments.filename, socket, json, &path, out)
@@ -201,15 +217,29 @@ fn perform(
             cluster::certificate(&arguments, json, &path, out)
         }
         Task::Ask(command) => ask(command, socket, json, out),
-        Task::JoinCluster(arguments) => {
-            ask(Command::Cluster(ClusterCommand::Join(arguments)), socket, json, out)
-        }
-        Task::LeaveCluster(arguments) => {
-            ask(Command::Cluster(ClusterCommand::Leave(arguments)), socket, json, out)
-        }
+        Task::JoinCluster(arguments) => ask(
+            Command::Cluster(ClusterCommand::Join(arguments)),
+            socket,
+            json,
+            out,
+        ),
+        Task::LeaveCluster(arguments) => ask(
+            Command::Cluster(ClusterCommand::Leave(arguments)),
+            socket,
+            json,
+            out,
+        ),
         Task::RemoveFromCluster(arguments) => {
-            let remove = Remove { force: true, ..arguments };
-            ask(Command::Cluster(ClusterCommand::Remove(remove)), socket, json, out)
+            let remove = Remove {
+                force: true,
+                ..arguments
+            };
+            ask(
+                Command::Cluster(ClusterCommand::Remove(remove)),
+                socket,
+                json,
+                out,
+            )
         }
         Task::Setup(options) => setup::run(&options, socket, json, &path, out),
         Task::Db(command) => db::output::run(command, socket, json, &path, out),
@@ -300,7 +330,9 @@ impl Task {
             Task::Db(command) => command.place().socket(),
             Task::Doctor(place) => place.socket(),
             Task::Setup(options) => options.place.socket(),
-            Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments))) => arguments.place.socket(),
+            Task::Ask(Command::Cluster(ClusterCommand::Bootstrap(arguments))) => {
+                arguments.place.socket()
+            }
             _ => None,
         }
     }

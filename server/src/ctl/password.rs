@@ -14,7 +14,9 @@ const MAX_LINE_BYTES: u64 = 64 * 1024;
 
 /// Gives a command the password that it lacks.
 pub fn fill(command: &mut Command) -> Result<(), Failure> {
-    let Command::Account(command) = command else { return Ok(()) };
+    let Command::Account(command) = command else {
+        return Ok(());
+    };
     let (password, from_stdin, is_new) = match command {
         AccountCommand::RegisterUser(it) => (&mut it.password, it.password_stdin, true),
         AccountCommand::ChangeUserPassword(it) => (&mut it.new_password, it.password_stdin, true),
@@ -56,7 +58,9 @@ fn ask(is_new: bool) -> Result<Password, Failure> {
     };
     let password = prompt("Password: ")?;
     if is_new && prompt("Once more: ")? != password {
-        return Err(Failure::Usage("the two passwords are not the same".to_owned()));
+        return Err(Failure::Usage(
+            "the two passwords are not the same".to_owned(),
+        ));
     }
     Ok(Password::new(password))
 }
@@ -68,7 +72,10 @@ mod tests {
     #[test]
     fn the_first_line_is_the_password() {
         let password = |input: &str| read(input.as_bytes()).ok().map(|it| it.as_str().to_owned());
-        assert_eq!(password("wherefore art\r\nthou\n").as_deref(), Some("wherefore art"));
+        assert_eq!(
+            password("wherefore art\r\nthou\n").as_deref(),
+            Some("wherefore art")
+        );
         assert_eq!(password(" \t").as_deref(), Some(" \t"));
         assert_eq!(password("\u{feff}thou\r\n").as_deref(), Some("thou"));
         assert_eq!(password(""), None);

@@ -14,14 +14,21 @@ pub struct Bar {
 impl Bar {
     /// Full when `advance` has counted up to `all`. `None` where nobody would see it.
     pub fn on_terminal(all: usize) -> Option<Bar> {
-        io::stderr().is_terminal().then(|| Bar { all, done: 0, began: Instant::now() })
+        io::stderr().is_terminal().then(|| Bar {
+            all,
+            done: 0,
+            began: Instant::now(),
+        })
     }
 
     /// So much more is done, which comes to `what` in all.
     pub fn advance(&mut self, by: usize, what: &str) {
         self.done += by;
         // What a longer line before has left behind it goes too.
-        eprint!("\r{}\x1b[K", line((self.done, self.all), self.began.elapsed(), what));
+        eprint!(
+            "\r{}\x1b[K",
+            line((self.done, self.all), self.began.elapsed(), what)
+        );
     }
 }
 
@@ -35,7 +42,12 @@ impl Drop for Bar {
 fn line((done, all): (usize, usize), elapsed: Duration, what: &str) -> String {
     let (done, all) = (done.min(all), all.max(1));
     let full = WIDTH * done / all;
-    let bar = format!("[{}{}] {:3} %  {what}", "#".repeat(full), " ".repeat(WIDTH - full), 100 * done / all);
+    let bar = format!(
+        "[{}{}] {:3} %  {what}",
+        "#".repeat(full),
+        " ".repeat(WIDTH - full),
+        100 * done / all
+    );
     // The first moments say nothing about the others.
     if done == 0 || elapsed < Duration::from_secs(1) {
         return bar;
@@ -55,16 +67,33 @@ mod tests {
     fn a_bar_says_how_much_is_done_and_how_long_the_rest_takes() {
         let at = |done, seconds| line((done, 400), Duration::from_secs(seconds), "7 accounts");
         assert_eq!(at(0, 5), format!("[{}]   0 %  7 accounts", " ".repeat(30)));
-        assert_eq!(at(100, 0), format!("[{}{}]  25 %  7 accounts", "#".repeat(7), " ".repeat(23)));
+        assert_eq!(
+            at(100, 0),
+            format!("[{}{}]  25 %  7 accounts", "#".repeat(7), " ".repeat(23))
+        );
         assert_eq!(
             at(100, 10),
-            format!("[{}{}]  25 %  7 accounts, 30 s left", "#".repeat(7), " ".repeat(23))
+            format!(
+                "[{}{}]  25 %  7 accounts, 30 s left",
+                "#".repeat(7),
+                " ".repeat(23)
+            )
         );
         assert_eq!(
             at(40, 60),
-            format!("[{}{}]  10 %  7 accounts, 9 min left", "#".repeat(3), " ".repeat(27))
+            format!(
+                "[{}{}]  10 %  7 accounts, 9 min left",
+                "#".repeat(3),
+                " ".repeat(27)
+            )
         );
-        assert_eq!(at(400, 60), format!("[{}] 100 %  7 accounts", "#".repeat(30)));
-        assert_eq!(line((0, 0), Duration::ZERO, ""), format!("[{}]   0 %  ", " ".repeat(30)));
+        assert_eq!(
+            at(400, 60),
+            format!("[{}] 100 %  7 accounts", "#".repeat(30))
+        );
+        assert_eq!(
+            line((0, 0), Duration::ZERO, ""),
+            format!("[{}]   0 %  ", " ".repeat(30))
+        );
     }
 }

@@ -49,16 +49,30 @@ fn the_commands_are_those_that_scripts_know() {
 /// `docs/reference/meerkatctl.md` names every command and every option of it.
 #[test]
 fn the_document_is_complete() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/meerkatctl.md");
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../docs/reference/meerkatctl.md"
+    );
     let document = std::fs::read_to_string(file).expect("the document");
     for command in commands() {
-        let row = document.lines().find(|line| line.starts_with(&format!("| `{command}` |")));
+        let row = document
+            .lines()
+            .find(|line| line.starts_with(&format!("| `{command}` |")));
         let row = row.unwrap_or_else(|| panic!("{command} is not in {file}"));
         let steps: Vec<&str> = command.split(' ').collect();
         let root = Arguments::command();
-        let found = steps.iter().try_fold(&root, |at, step| at.find_subcommand(step)).expect("a command");
-        for option in found.get_arguments().filter_map(|argument| argument.get_long()) {
-            assert!(row.contains(&format!("`--{option}")), "--{option} is not beside {command} in {file}");
+        let found = steps
+            .iter()
+            .try_fold(&root, |at, step| at.find_subcommand(step))
+            .expect("a command");
+        for option in found
+            .get_arguments()
+            .filter_map(|argument| argument.get_long())
+        {
+            assert!(
+                row.contains(&format!("`--{option}")),
+                "--{option} is not beside {command} in {file}"
+            );
         }
     }
 }
@@ -67,7 +81,9 @@ fn the_document_is_complete() {
 fn what_is_typed_is_what_is_sent() {
     let parse = |line: &str| {
         let arguments = Arguments::try_parse_from(line.split(' ')).expect("right usage");
-        let Task::Ask(command) = arguments.task else { panic!("not a command of the server") };
+        let Task::Ask(command) = arguments.task else {
+            panic!("not a command of the server")
+        };
         serde_json::to_string(&command).expect("JSON")
     };
     assert_eq!(
@@ -82,7 +98,10 @@ fn what_is_typed_is_what_is_sent() {
         parse("meerkatctl server setLoglevel --level DEBUG"),
         r#"{"server":{"setLoglevel":{"level":"DEBUG"}}}"#
     );
-    assert_eq!(parse("meerkatctl --json server reload"), r#"{"server":{"reload":{}}}"#);
+    assert_eq!(
+        parse("meerkatctl --json server reload"),
+        r#"{"server":{"reload":{}}}"#
+    );
 }
 
 #[test]
@@ -93,7 +112,8 @@ fn what_is_sent_is_understood() {
         r#"{"version":1,"command":{"session":{"listSessions":{"domain":null}}}}"#,
     ];
     for line in lines {
-        let request: crate::admin::socket::protocol::Request = serde_json::from_str(line).expect(line);
+        let request: crate::admin::socket::protocol::Request =
+            serde_json::from_str(line).expect(line);
         let again = serde_json::to_string(&request).expect("JSON");
         assert_eq!(again, line);
     }
@@ -116,7 +136,10 @@ fn json_says_where_a_result_belongs() {
         })
     };
     assert_eq!(list(&[]), "{\"data\":{\"account\":{\"listUsers\":[]}}}\n");
-    assert_eq!(list(&["a", "b"]), "{\"data\":{\"account\":{\"listUsers\":[\"a\",\"b\"]}}}\n");
+    assert_eq!(
+        list(&["a", "b"]),
+        "{\"data\":{\"account\":{\"listUsers\":[\"a\",\"b\"]}}}\n"
+    );
     let one = printed(&|out| json::done(out, &path, &Value::from(2)).expect("written"));
     assert_eq!(one, "{\"data\":{\"account\":{\"listUsers\":2}}}\n");
     let failure = Failure::Usage("no".to_owned());
@@ -130,8 +153,16 @@ fn json_says_where_a_result_belongs() {
 
 #[test]
 fn a_certificate_is_valid_for_a_time_that_a_calendar_has() {
-    let days =
-        |days| Arguments::try_parse_from(["meerkatctl", "cluster", "certificate", "a@b", "--days", days]);
+    let days = |days| {
+        Arguments::try_parse_from([
+            "meerkatctl",
+            "cluster",
+            "certificate",
+            "a@b",
+            "--days",
+            days,
+        ])
+    };
     assert!(days("1").is_ok() && days("36500").is_ok());
     assert!(days("0").is_err() && days("4000000").is_err());
 }

@@ -8,12 +8,23 @@ use meerkat_config::{Change, Config};
 /// A terminal gets the changed settings. A script gets every key as TOML, with the warnings and the verdict as comments.
 /// Warnings do not affect the exit code: the check may run as another user, or on another machine, than the server.
 pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Result<()> {
-    let mut warnings: Vec<String> =
-        meerkat_config::unreadable_files(config).iter().map(ToString::to_string).collect();
-    warnings.extend(config.storage.ignored_postgres_url(data_dir).map(|ignored| ignored.to_string()));
+    let mut warnings: Vec<String> = meerkat_config::unreadable_files(config)
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    warnings.extend(
+        config
+            .storage
+            .ignored_postgres_url(data_dir)
+            .map(|ignored| ignored.to_string()),
+    );
     let mut out = io::stdout().lock();
     let is_terminal = out.is_terminal();
-    let settings = if is_terminal { changed_settings(config) } else { meerkat_config::resolved_toml(config) };
+    let settings = if is_terminal {
+        changed_settings(config)
+    } else {
+        meerkat_config::resolved_toml(config)
+    };
     let name = file.map_or_else(|| "no file".to_owned(), |file| file.display().to_string());
     let verdict = match warnings.len() {
         0 => format!("The configuration ({name}) is valid."),
@@ -22,7 +33,10 @@ pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Resu
     };
     writeln!(out, "{settings}")?;
     let prefix = if is_terminal { "" } else { "# " };
-    let remarks = warnings.iter().map(|warning| format!("warning: {warning}")).chain([verdict]);
+    let remarks = warnings
+        .iter()
+        .map(|warning| format!("warning: {warning}"))
+        .chain([verdict]);
     for remark in remarks {
         // A file name must not end the comment.
         writeln!(out, "{prefix}{}", remark.replace(char::is_control, " "))?;
@@ -35,9 +49,14 @@ fn changed_settings(config: &Config) -> String {
         Some(value) => format!("  {key} = {value}\n"),
         None => format!("  {key} is removed\n"),
     };
-    let lines: Vec<String> = meerkat_config::diff(&Config::default(), config).into_iter().map(line).collect();
+    let lines: Vec<String> = meerkat_config::diff(&Config::default(), config)
+        .into_iter()
+        .map(line)
+        .collect();
     match lines.is_empty() {
-        true => "All settings have their defaults (`meerkat --check | cat` prints them).\n".to_owned(),
+        true => {
+            "All settings have their defaults (`meerkat --check | cat` prints them).\n".to_owned()
+        }
         false => format!(
             "Settings that differ from the defaults (`meerkat --check | cat` prints all):\n{}",
             lines.concat()

@@ -51,8 +51,11 @@ pub fn main() -> ExitCode {
     // The one TLS provider; whoever asks for the default gets this one.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let environment = meerkat_config::environment();
-    let file =
-        meerkat_config::config_file(arguments.config.as_deref(), arguments.data.as_deref(), &environment);
+    let file = meerkat_config::config_file(
+        arguments.config.as_deref(),
+        arguments.data.as_deref(),
+        &environment,
+    );
     let mut config = match meerkat_config::load(file.as_deref(), &environment) {
         Ok(config) => config,
         Err(problems) => {
@@ -61,7 +64,10 @@ pub fn main() -> ExitCode {
         }
     };
     let data_dir = meerkat_config::data_dir(arguments.data.as_deref(), &environment, &config);
-    config.storage.choose_main(&data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
+    config.storage.choose_main(
+        &data_dir,
+        meerkat_backends::maintenance::status::sqlite_has_data,
+    );
     if arguments.check {
         return match check::report(&config, file.as_deref(), &data_dir) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -84,7 +90,10 @@ pub fn main() -> ExitCode {
     if let Some(denied) = &denied {
         tracing::warn!("{denied}: {}", denied.advice());
     }
-    let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
+    let runtime = match tokio::runtime::Builder::new_multi_thread()
+        .enable_all()
+        .build()
+    {
         Ok(runtime) => runtime,
         Err(error) => {
             eprintln!("meerkat: no threads: {error}");
@@ -142,7 +151,9 @@ const REFUSED: u8 = 2;
 fn begin_anew() -> ExitCode {
     use std::os::unix::process::CommandExt;
     let error = match std::env::current_exe() {
-        Ok(found) => std::process::Command::new(program(found)).args(std::env::args_os().skip(1)).exec(),
+        Ok(found) => std::process::Command::new(program(found))
+            .args(std::env::args_os().skip(1))
+            .exec(),
         Err(error) => error,
     };
     eprintln!("meerkat: it cannot start once more: {error}");
@@ -151,7 +162,10 @@ fn begin_anew() -> ExitCode {
 
 /// After an upgrade the system says of the file that it is deleted: then the one that has taken its place is started.
 fn program(found: PathBuf) -> PathBuf {
-    let before = found.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);
+    let before = found
+        .to_str()
+        .and_then(|path| path.strip_suffix(" (deleted)"))
+        .map(PathBuf::from);
     match before {
         Some(path) if path.exists() => path,
         // Nothing is there any more: the file lives on for as long as this process does.
@@ -162,7 +176,10 @@ fn program(found: PathBuf) -> PathBuf {
 
 /// Before the store is opened, which may wait for a database.
 fn log_store(config: &Config, data_dir: &Path) {
-    tracing::info!("the main store is {}", config.storage.describe_main(data_dir));
+    tracing::info!(
+        "the main store is {}",
+        config.storage.describe_main(data_dir)
+    );
     if let Some(ignored) = config.storage.ignored_postgres_url(data_dir) {
         tracing::warn!("{ignored}");
     }
@@ -188,9 +205,18 @@ async fn serve(
     let socket = ControlSocket::bind(&data_dir.join(admin::SOCKET_NAME))?;
     let listening = node.listen()?;
     // Somebody who does not listen to it wants the server all the same.
-    let _ = write!(std::io::stdout(), "{}", banner::welcome(&node, &listening, socket.path()));
-    let admin =
-        Admin::new(node.clone(), logging, listening, arguments.config.clone(), arguments.data.clone());
+    let _ = write!(
+        std::io::stdout(),
+        "{}",
+        banner::welcome(&node, &listening, socket.path())
+    );
+    let admin = Admin::new(
+        node.clone(),
+        logging,
+        listening,
+        arguments.config.clone(),
+        arguments.data.clone(),
+    );
     let commands = tokio::spawn(admin.clone().serve(socket));
     let mut ended = Ended::Stopped;
     loop {

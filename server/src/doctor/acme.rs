@@ -14,7 +14,11 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
     }
     let Some(node) = node else {
         let seen = "the certificates are in the database, and only a running server checks them";
-        return vec![Finding::warning(CHECK, seen, "start the server, and run doctor again")];
+        return vec![Finding::warning(
+            CHECK,
+            seen,
+            "start the server, and run doctor again",
+        )];
     };
     match node.acme.status().await {
         Ok(all) if all.is_empty() => vec![Finding::warning(
@@ -44,7 +48,11 @@ fn findings(status: &OrderStatus) -> Vec<Finding> {
         _ => Finding::failed(&check, summary, &advice),
     }];
     for (name, reason) in &status.omitted {
-        findings.push(Finding::warning(&check, format!("the certificate lacks {name}: {reason}"), &advice));
+        findings.push(Finding::warning(
+            &check,
+            format!("the certificate lacks {name}: {reason}"),
+            &advice,
+        ));
     }
     findings
 }

@@ -12,15 +12,20 @@ const MAX_ADMINS: usize = 32;
 pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
     let general = &config.general;
     if general.admins.is_empty() {
-        let public = general.hosts.iter().find(|host| !is_local_name(host.as_str()));
-        return vec![match public.filter(|_| general.environment == Environment::Production) {
-            Some(domain) => Finding::warning(
-                CHECK,
-                "none is configured, so no client can administer the server or receives spam reports",
-                format!("set general.admins = [\"admin@{domain}\"], and create that account"),
-            ),
-            None => Finding::ok(CHECK, "none is configured; a server for tests needs none"),
-        }];
+        let public = general
+            .hosts
+            .iter()
+            .find(|host| !is_local_name(host.as_str()));
+        return vec![
+            match public.filter(|_| general.environment == Environment::Production) {
+                Some(domain) => Finding::warning(
+                    CHECK,
+                    "none is configured, so no client can administer the server or receives spam reports",
+                    format!("set general.admins = [\"admin@{domain}\"], and create that account"),
+                ),
+                None => Finding::ok(CHECK, "none is configured; a server for tests needs none"),
+            },
+        ];
     }
     let mut findings = Vec::new();
     for admin in general.admins.iter().take(MAX_ADMINS) {
@@ -30,7 +35,11 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
         };
         if !node.router.is_served(admin.domain()) {
             let seen = format!("{admin} is not on a served domain, so it cannot run commands");
-            findings.push(Finding::warning(CHECK, seen, "name a local account in general.admins"));
+            findings.push(Finding::warning(
+                CHECK,
+                seen,
+                "name a local account in general.admins",
+            ));
             continue;
         }
         let is_open = config.modules.register.enabled && config.modules.register.open;
@@ -41,7 +50,10 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
                 format!("{admin} has no account, and registration is open to anyone"),
                 "create the account with `meerkatctl account registerUser`",
             ),
-            Ok(None) => Finding::ok(CHECK, format!("{admin} is configured; the account is not created yet")),
+            Ok(None) => Finding::ok(
+                CHECK,
+                format!("{admin} is configured; the account is not created yet"),
+            ),
             // The check of the store reports the error.
             Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
         });

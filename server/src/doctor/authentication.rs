@@ -17,9 +17,16 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
     };
     let mut findings = Vec::new();
     for (kind, backend) in backends {
-        let host = config.general.hosts.iter().find(|host| config.directory(host.as_str()) == kind);
-        let Some(host) = host.filter(|_| kind != DirectoryKind::Jwt) else { continue };
-        let finding = tokio::time::timeout(2 * PATIENCE, query(kind, &*backend, host.as_str())).await;
+        let host = config
+            .general
+            .hosts
+            .iter()
+            .find(|host| config.directory(host.as_str()) == kind);
+        let Some(host) = host.filter(|_| kind != DirectoryKind::Jwt) else {
+            continue;
+        };
+        let finding =
+            tokio::time::timeout(2 * PATIENCE, query(kind, &*backend, host.as_str())).await;
         findings.push(finding.unwrap_or_else(|_| {
             Finding::failed(
                 CHECK,
@@ -33,12 +40,21 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
 
 async fn query(kind: DirectoryKind, backend: &dyn Authenticator, domain: &str) -> Finding {
     if let Err(error) = backend.exists(USER, domain).await {
-        return Finding::failed(CHECK, error.to_string(), format!("check the service and [auth.{kind}]"));
+        return Finding::failed(
+            CHECK,
+            error.to_string(),
+            format!("check the service and [auth.{kind}]"),
+        );
     }
     match backend.is_withdrawn(USER, domain).await {
-        Ok(_) => Finding::ok(CHECK, format!("the {kind} backend answers queries for {domain}")),
-        Err(error) => {
-            Finding::warning(CHECK, error.to_string(), "token logins fail for users that get this answer")
-        }
+        Ok(_) => Finding::ok(
+            CHECK,
+            format!("the {kind} backend answers queries for {domain}"),
+        ),
+        Err(error) => Finding::warning(
+            CHECK,
+            error.to_string(),
+            "token logins fail for users that get this answer",
+        ),
     }
 }

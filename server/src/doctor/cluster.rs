@@ -14,11 +14,19 @@ const CHECK: &str = "cluster";
 const REACHED: Duration = Duration::from_secs(2);
 
 pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
-    let plan = membership::read_environment(&meerkat_config::environment(), data_dir)
-        .and_then(|around| membership::plan(&around, &config.cluster).map_err(|error| error.to_string()));
+    let plan =
+        membership::read_environment(&meerkat_config::environment(), data_dir).and_then(|around| {
+            membership::plan(&around, &config.cluster).map_err(|error| error.to_string())
+        });
     let Plan { name, part, .. } = match plan {
         Ok(plan) => plan,
-        Err(why) => return vec![Finding::failed(CHECK, why, "correct it: a server does not start with it")],
+        Err(why) => {
+            return vec![Finding::failed(
+                CHECK,
+                why,
+                "correct it: a server does not start with it",
+            )];
+        }
     };
     let Some(part) = part else { return Vec::new() };
     let mut findings = Vec::new();
@@ -32,7 +40,9 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
     if config.storage.main != MainStore::Postgres {
         findings.push(Finding::warning(
             CHECK,
-            format!("{name} keeps its accounts for itself (storage.main), so that nobody can join it"),
+            format!(
+                "{name} keeps its accounts for itself (storage.main), so that nobody can join it"
+            ),
             "set storage.main = \"postgres\" and storage.postgres.url on all nodes",
         ));
     }
@@ -41,8 +51,10 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
         findings.extend(unreachable(&other).await);
     }
     if findings.is_empty() {
-        findings
-            .push(Finding::ok(CHECK, format!("{name} at {}: everybody it knows of answers", part.address)));
+        findings.push(Finding::ok(
+            CHECK,
+            format!("{name} at {}: everybody it knows of answers", part.address),
+        ));
     }
     findings
 }
@@ -54,12 +66,17 @@ async fn reachable(part: &Part) -> Option<Finding> {
         Err(error) => {
             return Some(Finding::warning(
                 CHECK,
-                format!("the address that others are told, {}, is not known here: {error}", part.address),
+                format!(
+                    "the address that others are told, {}, is not known here: {error}",
+                    part.address
+                ),
                 "set cluster.advertise (or NODE_HOST) to one that all nodes can resolve",
             ));
         }
     };
-    let is_here_alone = found.iter().all(|address| address.is_loopback() || address.is_unspecified());
+    let is_here_alone = found
+        .iter()
+        .all(|address| address.is_loopback() || address.is_unspecified());
     is_here_alone.then(|| {
         Finding::warning(
             CHECK,
@@ -81,8 +98,12 @@ fn others(part: &Part) -> Vec<Other> {
 }
 
 async fn unreachable(other: &Other) -> Option<Finding> {
-    let name = other.name.as_ref().map_or_else(|| other.address.clone(), ToString::to_string);
-    let connecting = async { TcpStream::connect(&*membership::lookup(&other.address).await?).await };
+    let name = other
+        .name
+        .as_ref()
+        .map_or_else(|| other.address.clone(), ToString::to_string);
+    let connecting =
+        async { TcpStream::connect(&*membership::lookup(&other.address).await?).await };
     let error = match tokio::time::timeout(REACHED, connecting).await {
         Ok(Ok(_)) => return None,
         Ok(Err(error)) => error.to_string(),

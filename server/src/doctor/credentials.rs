@@ -20,9 +20,11 @@ pub fn examine(config: &Config) -> Vec<Finding> {
             ),
             advice,
         ),
-        Environment::Production => {
-            Finding::failed("credentials", format!("{key} has a password that everybody knows"), advice)
-        }
+        Environment::Production => Finding::failed(
+            "credentials",
+            format!("{key} has a password that everybody knows"),
+            advice,
+        ),
     };
     keys.iter().map(finding).collect()
 }

@@ -28,7 +28,11 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
         Ok(resolver) => resolver,
         Err(error) => {
             let advice = "look at /etc/resolv.conf, or name servers by general.name_servers";
-            return vec![Finding::failed("dns", format!("there is no resolver: {error}"), advice)];
+            return vec![Finding::failed(
+                "dns",
+                format!("there is no resolver: {error}"),
+                advice,
+            )];
         }
     };
     let names = Names { resolver, config };
@@ -72,13 +76,16 @@ impl Names<'_> {
         };
         // A domain that is tried out need not be anybody's.
         if self.config.general.environment == Environment::Development {
-            findings.iter_mut().for_each(|finding| finding.level = finding.level.min(Level::Warning));
+            findings
+                .iter_mut()
+                .for_each(|finding| finding.level = finding.level.min(Level::Warning));
         }
         findings
     }
 
     async fn examine(&self, check: &str, host: &str) -> Result<Vec<Finding>, DnsError> {
-        let starttls = self.ports(|mode| matches!(mode, TlsMode::Starttls | TlsMode::StarttlsOptional));
+        let starttls =
+            self.ports(|mode| matches!(mode, TlsMode::Starttls | TlsMode::StarttlsOptional));
         let direct = self.ports(|mode| mode == TlsMode::Direct);
         let own = self.addresses(host).await?;
         let mut findings = Vec::new();
@@ -105,7 +112,13 @@ impl Names<'_> {
         }
         match self.service("_xmpps-client", host).await? {
             Service::At(targets) => findings.extend(
-                self.targets(check, "clients with TLS from the first byte", &targets, &direct).await?,
+                self.targets(
+                    check,
+                    "clients with TLS from the first byte",
+                    &targets,
+                    &direct,
+                )
+                .await?,
             ),
             Service::Unsaid | Service::Denied => {
                 if let Some(port) = direct.first() {
@@ -122,10 +135,20 @@ impl Names<'_> {
     }
 
     /// A domain that other servers do not find still serves its clients, so that is a warning.
-    async fn for_servers(&self, check: &str, host: &str, own: &[String]) -> Result<Vec<Finding>, DnsError> {
+    async fn for_servers(
+        &self,
+        check: &str,
+        host: &str,
+        own: &[String],
+    ) -> Result<Vec<Finding>, DnsError> {
         let listeners = &self.config.listen.s2s;
-        let ports =
-            |tls| listeners.iter().filter(|port| port.tls == tls).map(|port| port.port).collect::<Vec<_>>();
+        let ports = |tls| {
+            listeners
+                .iter()
+                .filter(|port| port.tls == tls)
+                .map(|port| port.port)
+                .collect::<Vec<_>>()
+        };
         let (mut findings, mut is_denied, mut unlisted_direct) = (Vec::new(), false, None);
         for (tls, whom) in [
             (S2sTls::Starttls, "other servers"),
@@ -162,13 +185,25 @@ impl Names<'_> {
         };
         let usual = S2sTls::Starttls.usual_port();
         if !is_denied && !own.is_empty() && ports(S2sTls::Starttls).contains(&usual) {
-            let seen =
-                format!("no SRV record for other servers: they go to {}, port {usual}", own.join(", "));
-            return Ok([Finding::ok(check, seen)].into_iter().chain(direct).collect());
+            let seen = format!(
+                "no SRV record for other servers: they go to {}, port {usual}",
+                own.join(", ")
+            );
+            return Ok([Finding::ok(check, seen)]
+                .into_iter()
+                .chain(direct)
+                .collect());
         }
-        let record =
-            format!("{}._tcp.{host}. 3600 IN SRV 0 5 {} THIS-MACHINE.", first.tls.service(), first.port);
-        Ok(vec![Finding::warning(check, "no other server finds it", format!("add to the zone: {record}"))])
+        let record = format!(
+            "{}._tcp.{host}. 3600 IN SRV 0 5 {} THIS-MACHINE.",
+            first.tls.service(),
+            first.port
+        );
+        Ok(vec![Finding::warning(
+            check,
+            "no other server finds it",
+            format!("add to the zone: {record}"),
+        )])
     }
 
     /// Has each target an address, and is its port one of ours?
@@ -197,7 +232,10 @@ impl Names<'_> {
             } else {
                 findings.push(Finding::ok(
                     check,
-                    format!("{whom} are sent to {target}:{port} ({})", addresses.join(", ")),
+                    format!(
+                        "{whom} are sent to {target}:{port} ({})",
+                        addresses.join(", ")
+                    ),
                 ));
             }
         }
@@ -209,9 +247,18 @@ impl Names<'_> {
         targets.sort();
         // RFC 2782: a single record with the target ".".
         if targets.iter().all(|target| target.host.is_empty()) {
-            return Ok(if targets.is_empty() { Service::Unsaid } else { Service::Denied });
+            return Ok(if targets.is_empty() {
+                Service::Unsaid
+            } else {
+                Service::Denied
+            });
         }
-        Ok(Service::At(targets.into_iter().map(|target| (target.host, target.port)).collect()))
+        Ok(Service::At(
+            targets
+                .into_iter()
+                .map(|target| (target.host, target.port))
+                .collect(),
+        ))
     }
 
     async fn addresses(&self, host: &str) -> Result<Vec<String>, DnsError> {
@@ -232,5 +279,9 @@ impl Names<'_> {
 }
 
 fn list(targets: &[(String, u16)]) -> String {
-    targets.iter().map(|(target, port)| format!("{target}:{port}")).collect::<Vec<_>>().join(", ")
+    targets
+        .iter()
+        .map(|(target, port)| format!("{target}:{port}"))
+        .collect::<Vec<_>>()
+        .join(", ")
 }

@@ -18,27 +18,64 @@ pub async fn examine(config: &Config, listening: Option<&Listening>) -> Vec<Find
 }
 
 async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
-    let host = config.general.hosts.first().map(|host| host.as_str()).unwrap_or("localhost");
+    let host = config
+        .general
+        .hosts
+        .first()
+        .map(|host| host.as_str())
+        .unwrap_or("localhost");
     let mut findings = Vec::new();
     for (index, (address, tls)) in listening.c2s.iter().enumerate() {
         let what = format!("c2s {address}");
         let asks_proxy = config.listen.c2s.get(index).is_some_and(|settings| {
-            settings.proxy_protocol_from.iter().any(|from| from.contains(own(*address).ip()))
+            settings
+                .proxy_protocol_from
+                .iter()
+                .any(|from| from.contains(own(*address).ip()))
         });
         if asks_proxy {
-            findings.push(Finding::ok(what, "it listens; it believes proxies only, so it was not spoken to"));
+            findings.push(Finding::ok(
+                what,
+                "it listens; it believes proxies only, so it was not spoken to",
+            ));
             continue;
         }
-        findings.push(found(what, &format!("listen.c2s[{index}]"), clients(own(*address), *tls, host)).await);
+        findings.push(
+            found(
+                what,
+                &format!("listen.c2s[{index}]"),
+                clients(own(*address), *tls, host),
+            )
+            .await,
+        );
     }
     findings.extend(super::s2s::examine(config, listening).await);
     for (index, (address, tls)) in listening.http.iter().enumerate() {
         let key = format!("listen.http[{index}]");
-        if config.listen.http.get(index).is_some_and(|listener| listener.redirect) {
-            findings.push(found(format!("http {address}"), &key, redirect(own(*address), host)).await);
+        if config
+            .listen
+            .http
+            .get(index)
+            .is_some_and(|listener| listener.redirect)
+        {
+            findings.push(
+                found(
+                    format!("http {address}"),
+                    &key,
+                    redirect(own(*address), host),
+                )
+                .await,
+            );
             continue;
         }
-        findings.push(found(format!("http {address}"), &key, http(own(*address), *tls, host)).await);
+        findings.push(
+            found(
+                format!("http {address}"),
+                &key,
+                http(own(*address), *tls, host),
+            )
+            .await,
+        );
     }
     for (index, address) in listening.metrics.iter().enumerate() {
         let key = format!("listen.metrics[{index}]");
@@ -54,14 +91,23 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
     findings
 }
 
-async fn found(check: String, key: &str, talking: impl Future<Output = io::Result<String>>) -> Finding {
+async fn found(
+    check: String,
+    key: &str,
+    talking: impl Future<Output = io::Result<String>>,
+) -> Finding {
     let begun = Instant::now();
     match talking.await {
-        Ok(seen) => Finding::ok(check, format!("{seen}, in {} ms", begun.elapsed().as_millis())),
+        Ok(seen) => Finding::ok(
+            check,
+            format!("{seen}, in {} ms", begun.elapsed().as_millis()),
+        ),
         Err(error) => Finding::failed(
             check,
             error.to_string(),
-            format!("look at the server's log and at {key}; is a firewall between this machine and itself?"),
+            format!(
+                "look at the server's log and at {key}; is a firewall between this machine and itself?"
+            ),
         ),
     }
 }
@@ -88,8 +134,12 @@ async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<S
             if !offered.contains("<starttls") {
                 return Err(io::Error::other("it offers no STARTTLS"));
             }
-            probe_client::ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed")
-                .await?;
+            probe_client::ask(
+                &mut stream,
+                "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
+                "<proceed",
+            )
+            .await?;
             let mut stream = probe_client::tls(stream, host).await?;
             probe_client::ask(&mut stream, &header, FEATURES).await?;
             Ok(format!("stream, STARTTLS, {}, stream", version(&stream)))
@@ -109,9 +159,16 @@ fn version(stream: &tokio_rustls::client::TlsStream<tokio::net::TcpStream>) -> S
 }
 
 async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
-    let request =
-        format!("GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n", meerkat_net::tls::ascii(host));
-    probe_client::ask(&mut probe_client::connect(address).await?, &request, "HTTP/1.1 307").await?;
+    let request = format!(
+        "GET / HTTP/1.1\r\nHost: {}\r\nConnection: close\r\n\r\n",
+        meerkat_net::tls::ascii(host)
+    );
+    probe_client::ask(
+        &mut probe_client::connect(address).await?,
+        &request,
+        "HTTP/1.1 307",
+    )
+    .await?;
     Ok("HTTP, redirects to HTTPS".to_owned())
 }
 
@@ -119,7 +176,8 @@ async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
 async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<String> {
     const META: &str = "http://docs.oasis-open.org/ns/xri/xrd-1.0";
     let stream = probe_client::connect(address).await?;
-    let request = format!("GET /.well-known/host-meta HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
+    let request =
+        format!("GET /.well-known/host-meta HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
     match tls {
         HttpTls::None => {
             let mut stream = stream;
@@ -136,19 +194,25 @@ async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<Strin
 }
 
 async fn metrics(address: SocketAddr) -> io::Result<String> {
-    let request = |path: &str| format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+    let request =
+        |path: &str| format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     probe_client::ask(
         &mut probe_client::connect(address).await?,
         &request("/metrics"),
         "meerkat_connections",
     )
     .await?;
-    let ready =
-        probe_client::ask(&mut probe_client::connect(address).await?, &request("/readyz"), "\r\n\r\n")
-            .await?;
+    let ready = probe_client::ask(
+        &mut probe_client::connect(address).await?,
+        &request("/readyz"),
+        "\r\n\r\n",
+    )
+    .await?;
     match ready.starts_with("HTTP/1.1 200") {
         true => Ok("metrics, ready".to_owned()),
-        false => Err(io::Error::other("the server is not ready: `meerkatctl status` says why")),
+        false => Err(io::Error::other(
+            "the server is not ready: `meerkatctl status` says why",
+        )),
     }
 }
 
@@ -166,22 +230,41 @@ pub(super) fn own(address: SocketAddr) -> SocketAddr {
 /// No server runs: would it be given its ports?
 fn of_configuration(config: &Config) -> Vec<Finding> {
     let listen = &config.listen;
-    let c2s = listen.c2s.iter().map(|listener| ("c2s", listener.ip, listener.port));
-    let http = listen.http.iter().map(|listener| ("http", listener.ip, listener.port));
-    let metrics = listen.metrics.iter().map(|at| (free("metrics", at.ip, at.port), at.is_optional()));
+    let c2s = listen
+        .c2s
+        .iter()
+        .map(|listener| ("c2s", listener.ip, listener.port));
+    let http = listen
+        .http
+        .iter()
+        .map(|listener| ("http", listener.ip, listener.port));
+    let metrics = listen
+        .metrics
+        .iter()
+        .map(|at| (free("metrics", at.ip, at.port), at.is_optional()));
     let needed = c2s.chain(http).map(|(kind, ip, port)| free(kind, ip, port));
     let default = Listen::default();
-    let s2s = listen.s2s.iter().map(|at| (free("s2s", at.ip, at.port), listen.s2s == default.s2s));
-    let components = listen
-        .component
+    let s2s = listen
+        .s2s
         .iter()
-        .map(|at| (free("component", at.ip, at.port), listen.component == default.component));
+        .map(|at| (free("s2s", at.ip, at.port), listen.s2s == default.s2s));
+    let components = listen.component.iter().map(|at| {
+        (
+            free("component", at.ip, at.port),
+            listen.component == default.component,
+        )
+    });
     // The server does without a default port that is taken.
     let lenient = |(finding, is_default): (Finding, bool)| match is_default {
-        true => Finding { level: finding.level.min(Level::Warning), ..finding },
+        true => Finding {
+            level: finding.level.min(Level::Warning),
+            ..finding
+        },
         false => finding,
     };
-    needed.chain(metrics.chain(s2s).chain(components).map(lenient)).collect()
+    needed
+        .chain(metrics.chain(s2s).chain(components).map(lenient))
+        .collect()
 }
 
 fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {
@@ -207,7 +290,10 @@ fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {
         }
         Err(_) => "take another address or port",
     };
-    let error = bound.err().map(|error| error.to_string()).unwrap_or_default();
+    let error = bound
+        .err()
+        .map(|error| error.to_string())
+        .unwrap_or_default();
     Finding::failed(check, error, format!("listen.{kind}: {advice}"))
 }
 

@@ -19,7 +19,8 @@ const OPEN_FILES_FAILED: u64 = 256;
 pub fn examine(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding> {
     let ignored = config.storage.ignored_postgres_url(data_dir);
     let mut findings = Vec::from_iter(
-        ignored.map(|ignored| Finding::warning("store", ignored.cause(), IgnoredPostgresUrl::ADVICE)),
+        ignored
+            .map(|ignored| Finding::warning("store", ignored.cause(), IgnoredPostgresUrl::ADVICE)),
     );
     findings.extend(disk(data_dir, permissions::audit(config, data_dir)));
     findings.extend(memory());
@@ -36,7 +37,11 @@ fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
             "name another data folder",
         )];
     };
-    let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
+    let folder = if folder.as_os_str().is_empty() {
+        Path::new(".")
+    } else {
+        folder
+    };
     let mut findings = vec![room(data_dir, folder)];
     if let Some(denied) = denied {
         findings.push(Finding::failed("disk", denied.to_string(), denied.advice()));
@@ -61,7 +66,10 @@ fn room(data_dir: &Path, folder: &Path) -> Finding {
             );
         }
     };
-    let (free, all) = (about.f_bavail * about.f_frsize, about.f_blocks * about.f_frsize);
+    let (free, all) = (
+        about.f_bavail * about.f_frsize,
+        about.f_blocks * about.f_frsize,
+    );
     // Some file systems make inodes as they need them, and say that there are none.
     let (inodes, all_inodes) = (about.f_favail, about.f_files);
     let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
@@ -119,15 +127,22 @@ fn memory() -> Option<Finding> {
 fn open_files(config: &Config, is_server: bool) -> Finding {
     let (budget, Limits { soft, hard }) = (Budget::of(config), Limits::current());
     // A starting server raises its soft limit to the hard one.
-    let (who, limit) =
-        if is_server { ("this server", soft) } else { ("a server that is started from here", hard) };
+    let (who, limit) = if is_server {
+        ("this server", soft)
+    } else {
+        ("a server that is started from here", hard)
+    };
     let seen = format!(
         "{who} may have {limit} files open, enough for about {} connections; limits.connections = {}",
         budget.capacity(limit),
         config.limits.connections
     );
     if is_server && budget.is_exhausted(limit) {
-        Finding::failed("limits", format!("{seen}; it is full, and refuses new connections"), budget.advice())
+        Finding::failed(
+            "limits",
+            format!("{seen}; it is full, and refuses new connections"),
+            budget.advice(),
+        )
     } else if limit < OPEN_FILES_FAILED {
         Finding::failed("limits", seen, budget.advice())
     } else if budget.fits(limit) {

@@ -63,7 +63,13 @@ pub async fn of_server(
 ) -> Report {
     let (config, configured, data_dir) = (&node.config(), &node.configured(), &node.data_dir);
     let mut findings = settings::of_server(configured, config_option, data_option);
-    let subject = Subject { config, configured, data_dir, listening: Some(listening), node: Some(node) };
+    let subject = Subject {
+        config,
+        configured,
+        data_dir,
+        listening: Some(listening),
+        node: Some(node),
+    };
     findings.extend(Box::pin(examine(&subject)).await);
     findings.extend(node.examine_shared_directories().await);
     Report::new(findings)
@@ -73,7 +79,9 @@ pub async fn of_server(
 pub fn of_configuration(place: &Place) -> Result<Report, String> {
     // The one TLS provider; whoever asks for the default gets this one.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build();
     let runtime = runtime.map_err(|error| error.to_string())?;
     let (config, mut findings) = settings::of_file(place);
     if let Some(config) = config {
@@ -93,15 +101,25 @@ pub fn of_configuration(place: &Place) -> Result<Report, String> {
 }
 
 async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
-    let Subject { config, configured, data_dir, listening, node } = subject;
-    let services = diagnose::all(config, data_dir).into_iter().map(|service| async {
-        let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
-        limited.unwrap_or_else(|_| {
-            let seen =
-                format!("a service did not let itself be examined within {} s", SERVICE_LIMIT.as_secs());
-            vec![Finding::failed("service", seen, "look whether it hangs")]
-        })
-    });
+    let Subject {
+        config,
+        configured,
+        data_dir,
+        listening,
+        node,
+    } = subject;
+    let services = diagnose::all(config, data_dir)
+        .into_iter()
+        .map(|service| async {
+            let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
+            limited.unwrap_or_else(|_| {
+                let seen = format!(
+                    "a service did not let itself be examined within {} s",
+                    SERVICE_LIMIT.as_secs()
+                );
+                vec![Finding::failed("service", seen, "look whether it hangs")]
+            })
+        });
     let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(
         dns::examine(config),
         listeners::examine(config, *listening),
@@ -112,10 +130,17 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(features::examine(subject)),
         Box::pin(administrator::examine(config, *node))
     );
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    let now = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default();
     let mut findings = credentials::examine(config);
     findings.extend(names);
-    findings.extend(tls::examine(&config.tls, &configured.general.hosts, data_dir, now));
+    findings.extend(tls::examine(
+        &config.tls,
+        &configured.general.hosts,
+        data_dir,
+        now,
+    ));
     findings.extend(acme::examine(config, *node).await);
     findings.extend(ports);
     findings.extend(features);
@@ -130,7 +155,12 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
 
 impl Report {
     fn new(findings: Vec<Finding>) -> Report {
-        let count = |level| findings.iter().filter(|finding| finding.level == level).count();
+        let count = |level| {
+            findings
+                .iter()
+                .filter(|finding| finding.level == level)
+                .count()
+        };
         Report {
             ok: count(Level::Ok),
             warnings: count(Level::Warning),
@@ -141,18 +171,36 @@ impl Report {
 
     /// For a person.
     pub fn lines(&self) -> Vec<String> {
-        let width = self.findings.iter().map(|finding| finding.check.chars().count()).max().unwrap_or(0);
+        let width = self
+            .findings
+            .iter()
+            .map(|finding| finding.check.chars().count())
+            .max()
+            .unwrap_or(0);
         let mut lines = Vec::new();
-        for Finding { check, level, seen, advice } in &self.findings {
+        for Finding {
+            check,
+            level,
+            seen,
+            advice,
+        } in &self.findings
+        {
             let level = match level {
                 Level::Ok => "ok",
                 Level::Warning => "warning",
                 Level::Failed => "FAILED",
             };
             lines.push(format!("{level:<8} {check:<width$}  {seen}"));
-            lines.extend(advice.iter().map(|advice| format!("{:<8} {:<width$}  -> {advice}", "", "")));
+            lines.extend(
+                advice
+                    .iter()
+                    .map(|advice| format!("{:<8} {:<width$}  -> {advice}", "", "")),
+            );
         }
-        lines.push(format!("{} ok, {} with a warning, {} failed", self.ok, self.warnings, self.failed));
+        lines.push(format!(
+            "{} ok, {} with a warning, {} failed",
+            self.ok, self.warnings, self.failed
+        ));
         lines
     }
 }

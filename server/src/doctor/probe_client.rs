@@ -37,7 +37,9 @@ pub struct Response {
 impl Response {
     pub fn header(&self, name: &str) -> Option<&str> {
         let mut headers = self.head.lines().filter_map(|line| line.split_once(':'));
-        headers.find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim())
+        headers
+            .find(|(key, _)| key.eq_ignore_ascii_case(name))
+            .map(|(_, value)| value.trim())
     }
 }
 
@@ -59,7 +61,12 @@ pub async fn xmpp_chain(
     let mut stream = connect(address).await?;
     if !is_direct_tls {
         ask(&mut stream, &header, FEATURES).await?;
-        ask(&mut stream, "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>", "<proceed").await?;
+        ask(
+            &mut stream,
+            "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
+            "<proceed",
+        )
+        .await?;
     }
     let mut stream = tls(stream, host).await?;
     ask(&mut stream, &header, FEATURES).await?;
@@ -81,18 +88,36 @@ pub async fn http_get(
     let (text, chain) = match tls_name {
         Some(name) => {
             let mut stream = tls(stream, name).await?;
-            (ask(&mut stream, &request, END_OF_HEAD).await?, Some(chain(&stream)))
+            (
+                ask(&mut stream, &request, END_OF_HEAD).await?,
+                Some(chain(&stream)),
+            )
         }
         None => (ask(&mut stream, &request, END_OF_HEAD).await?, None),
     };
-    let head = text.split(END_OF_HEAD).next().unwrap_or_default().to_owned();
-    let status = head.strip_prefix("HTTP/").and_then(|rest| rest.split_whitespace().nth(1)?.parse().ok());
+    let head = text
+        .split(END_OF_HEAD)
+        .next()
+        .unwrap_or_default()
+        .to_owned();
+    let status = head
+        .strip_prefix("HTTP/")
+        .and_then(|rest| rest.split_whitespace().nth(1)?.parse().ok());
     let status = status.ok_or_else(|| io::Error::other("the response is not HTTP"))?;
-    Ok(Response { status, head, chain })
+    Ok(Response {
+        status,
+        head,
+        chain,
+    })
 }
 
 pub fn chain(stream: &TlsStream<TcpStream>) -> Chain {
-    stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec()
+    stream
+        .get_ref()
+        .1
+        .peer_certificates()
+        .unwrap_or_default()
+        .to_vec()
 }
 
 pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
@@ -108,7 +133,8 @@ pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStrea
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(meerkat_net::tls::AnyCertificate(provider)))
         .with_no_client_auth();
-    let name = ServerName::try_from(meerkat_net::tls::ascii(host).into_owned()).map_err(io::Error::other)?;
+    let name = ServerName::try_from(meerkat_net::tls::ascii(host).into_owned())
+        .map_err(io::Error::other)?;
     within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
 }
 
@@ -130,13 +156,21 @@ pub async fn ask(
         }
         if read == 0 || answer.len() > ANSWER_MAX_BYTES {
             let said: String = text.chars().take(120).collect();
-            return Err(io::Error::other(format!("it answers {said:?}, without {wanted:?}")));
+            return Err(io::Error::other(format!(
+                "it answers {said:?}, without {wanted:?}"
+            )));
         }
     }
 }
 
 async fn within<T>(doing: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    let nothing =
-        || io::Error::new(io::ErrorKind::TimedOut, format!("nothing comes for {} s", PATIENCE.as_secs()));
-    tokio::time::timeout(PATIENCE, doing).await.unwrap_or_else(|_| Err(nothing()))
+    let nothing = || {
+        io::Error::new(
+            io::ErrorKind::TimedOut,
+            format!("nothing comes for {} s", PATIENCE.as_secs()),
+        )
+    };
+    tokio::time::timeout(PATIENCE, doing)
+        .await
+        .unwrap_or_else(|_| Err(nothing()))
 }

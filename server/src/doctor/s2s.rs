@@ -17,9 +17,16 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
     let lacks_s2s = listening.s2s.len() < config.listen.s2s.len();
     let lacks_component =
         listening.component.len() < config.listen.component.len() && !config.component.is_empty();
-    for (kind, _) in [("s2s", lacks_s2s), ("component", lacks_component)].iter().filter(|(_, lacks)| *lacks) {
+    for (kind, _) in [("s2s", lacks_s2s), ("component", lacks_component)]
+        .iter()
+        .filter(|(_, lacks)| *lacks)
+    {
         let advice = format!("stop the program that has it and restart, or set listen.{kind}");
-        findings.push(Finding::warning(*kind, "a default port was taken at the start", advice));
+        findings.push(Finding::warning(
+            *kind,
+            "a default port was taken at the start",
+            advice,
+        ));
     }
     if config.s2s.dane {
         findings.push(match dane_resolver(config) {
@@ -37,26 +44,39 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
     };
     for ((address, tls), settings) in listening.s2s.iter().zip(config.listen.s2s.iter()) {
         let (check, own) = (format!("s2s {address}"), listeners::own(*address));
-        if settings.proxy_protocol_from.iter().any(|from| from.contains(own.ip())) {
-            findings
-                .push(Finding::ok(check, "it listens; it believes proxies only, so it was not spoken to"));
+        if settings
+            .proxy_protocol_from
+            .iter()
+            .any(|from| from.contains(own.ip()))
+        {
+            findings.push(Finding::ok(
+                check,
+                "it listens; it believes proxies only, so it was not spoken to",
+            ));
             continue;
         }
         for host in &config.general.hosts {
             let check = check.as_str();
             findings.push(match certificate(own, *tls, host, &trust).await {
-                Ok(Ok(seen)) => Finding::ok(check, format!("{host}: other servers see a certificate {seen}")),
+                Ok(Ok(seen)) => Finding::ok(
+                    check,
+                    format!("{host}: other servers see a certificate {seen}"),
+                ),
                 Ok(Err(_)) if host.as_str() == "localhost" => {
                     Finding::ok(check, "it answers; localhost does not federate")
                 }
                 Ok(Err(distrust)) => Finding::warning(
                     check,
-                    format!("{host}: most servers will refuse it, since its certificate {distrust}"),
+                    format!(
+                        "{host}: most servers will refuse it, since its certificate {distrust}"
+                    ),
                     "use a certificate from a public CA, with its chain (docs/configure/tls.md)",
                 ),
-                Err(error) => {
-                    Finding::failed(check, format!("{host}: {error}"), "look at the log and at listen.s2s")
-                }
+                Err(error) => Finding::failed(
+                    check,
+                    format!("{host}: {error}"),
+                    "look at the log and at listen.s2s",
+                ),
             });
         }
     }
@@ -69,7 +89,8 @@ async fn certificate(
     host: &str,
     trust: &Trust,
 ) -> io::Result<Result<String, Distrust>> {
-    let chain = probe_client::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
+    let chain =
+        probe_client::xmpp_chain(address, Peer::Server, tls == S2sTls::Direct, host).await?;
     let shown = trust.examine(Some(&chain));
     Ok(shown.and_then(|shown| shown.check(host).map(|()| shown.description)))
 }

@@ -11,24 +11,41 @@ use crate::ctl::db::Place;
 const CHECK: &str = "configuration";
 
 /// The file as it is now, beside what the server runs with; both options are those that it was started with.
-pub fn of_server(running: &Config, option: Option<&Path>, data_option: Option<&Path>) -> Vec<Finding> {
+pub fn of_server(
+    running: &Config,
+    option: Option<&Path>,
+    data_option: Option<&Path>,
+) -> Vec<Finding> {
     let (file, config) = read(option, data_option);
     let name = name(file.as_deref());
     let mut now = match config {
         Ok(config) => config,
         Err(problems) => {
-            return faults(&problems, "the server goes on as it is: correct this before it is started again");
+            return faults(
+                &problems,
+                "the server goes on as it is: correct this before it is started again",
+            );
         }
     };
-    now.settle(meerkat_config::data_dir(data_option, &meerkat_config::environment(), &now));
+    now.settle(meerkat_config::data_dir(
+        data_option,
+        &meerkat_config::environment(),
+        &now,
+    ));
     let changes = meerkat_config::diff(running, &now);
     if changes.is_empty() {
-        return vec![Finding::ok(CHECK, format!("{name}: no fault, and the server runs with it"))];
+        return vec![Finding::ok(
+            CHECK,
+            format!("{name}: no fault, and the server runs with it"),
+        )];
     }
     let keys: Vec<&str> = changes.iter().map(|change| change.key.as_str()).collect();
     vec![Finding::warning(
         CHECK,
-        format!("{name}: no fault, and changed since the server read it: {}", keys.join(", ")),
+        format!(
+            "{name}: no fault, and changed since the server read it: {}",
+            keys.join(", ")
+        ),
         "`meerkatctl server reload` takes it up, and says what needs a restart",
     )]
 }
@@ -44,14 +61,24 @@ pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
             );
             (Some(config), vec![Finding::ok(CHECK, seen)])
         }
-        Err(problems) => (None, faults(&problems, "correct it: a server does not start with it")),
+        Err(problems) => (
+            None,
+            faults(&problems, "correct it: a server does not start with it"),
+        ),
     }
 }
 
 fn faults(problems: &meerkat_config::Problems, advice: &str) -> Vec<Finding> {
-    problems.0.iter().map(|problem| Finding::failed(CHECK, problem.to_string(), advice)).collect()
+    problems
+        .0
+        .iter()
+        .map(|problem| Finding::failed(CHECK, problem.to_string(), advice))
+        .collect()
 }
 
 fn name(file: Option<&Path>) -> String {
-    file.map_or_else(|| "no file, so the defaults".to_owned(), |file| file.display().to_string())
+    file.map_or_else(
+        || "no file, so the defaults".to_owned(),
+        |file| file.display().to_string(),
+    )
 }

@@ -7,7 +7,13 @@ use meerkat_telemetry::otlp::Collector;
 pub(super) async fn examine(settings: &Tracing) -> Option<Finding> {
     let collector = match Collector::of(settings) {
         Ok(collector) => collector?,
-        Err(error) => return Some(Finding::failed("tracing", error.to_string(), "correct tracing.ca")),
+        Err(error) => {
+            return Some(Finding::failed(
+                "tracing",
+                error.to_string(),
+                "correct tracing.ca",
+            ));
+        }
     };
     let url = &collector.url;
     Some(match collector.post(&Default::default()).await {

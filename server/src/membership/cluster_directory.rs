@@ -52,8 +52,12 @@ impl ClusterFolder {
     }
 
     pub fn read(&self) -> io::Result<Option<NodeFile>> {
-        let Some(text) = text(&self.0.join(NODE))? else { return Ok(None) };
-        serde_json::from_str(&text).map(Some).map_err(io::Error::other)
+        let Some(text) = text(&self.0.join(NODE))? else {
+            return Ok(None);
+        };
+        serde_json::from_str(&text)
+            .map(Some)
+            .map_err(io::Error::other)
     }
 
     /// On the disk when this returns.
@@ -85,7 +89,9 @@ impl ClusterFolder {
         };
         for entry in entries {
             let path = entry?.path();
-            let is_log = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("log-"));
+            let is_log = path
+                .file_name()
+                .is_some_and(|name| name.to_string_lossy().starts_with("log-"));
             if is_log && kept.as_ref() != Some(&path) {
                 std::fs::remove_dir_all(&path)?;
             }
@@ -108,7 +114,9 @@ impl ClusterFolder {
     /// The identity of the cluster that an operator told it to begin anew.
     pub fn anew(&self) -> io::Result<Option<String>> {
         let text = text(&self.0.join(ANEW))?;
-        Ok(text.map(|text| text.trim().to_owned()).filter(|text| !text.is_empty()))
+        Ok(text
+            .map(|text| text.trim().to_owned())
+            .filter(|text| !text.is_empty()))
     }
 
     pub fn set_anew(&self, identity: Option<&str>) -> io::Result<()> {
@@ -148,16 +156,26 @@ mod tests {
         let folder = tempfile::TempDir::new().unwrap();
         let place = ClusterFolder::of(folder.path());
         assert_eq!(place.read().unwrap(), None);
-        let marker =
-            NodeFile { id: 7, name: "a@b".into(), identity: "00ff".into(), state: JoinState::Joining };
+        let marker = NodeFile {
+            id: 7,
+            name: "a@b".into(),
+            identity: "00ff".into(),
+            state: JoinState::Joining,
+        };
         place.write(&marker).unwrap();
         std::fs::create_dir_all(place.log(6)).unwrap();
         std::fs::create_dir_all(place.log(7)).unwrap();
         place.clear_logs(Some(7)).unwrap();
         assert!(place.log(7).exists() && !place.log(6).exists());
-        let joined = NodeFile { state: JoinState::Member, ..marker };
+        let joined = NodeFile {
+            state: JoinState::Member,
+            ..marker
+        };
         place.write(&joined).unwrap();
-        assert_eq!(ClusterFolder::of(folder.path()).read().unwrap(), Some(joined));
+        assert_eq!(
+            ClusterFolder::of(folder.path()).read().unwrap(),
+            Some(joined)
+        );
         place.clear().unwrap();
         assert_eq!(place.read().unwrap(), None);
         assert!(!place.log(7).exists());

@@ -15,7 +15,10 @@ pub fn read_environment(
     environment: &[(OsString, OsString)],
     data_dir: &Path,
 ) -> Result<HostEnvironment, String> {
-    read_environment_with(environment, ClusterFolder::of(data_dir).with().ok().flatten())
+    read_environment_with(
+        environment,
+        ClusterFolder::of(data_dir).with().ok().flatten(),
+    )
 }
 
 /// The same, where an operator has told the node whom to join, or is about to.
@@ -24,11 +27,18 @@ pub(super) fn read_environment_with(
     with: Option<NodeName>,
 ) -> Result<HostEnvironment, String> {
     let text = |name: &str| {
-        let found = environment.iter().find(|(variable, _)| variable.to_str() == Some(name));
-        found.and_then(|(_, value)| value.to_str()).filter(|value| !value.is_empty()).map(str::to_owned)
+        let found = environment
+            .iter()
+            .find(|(variable, _)| variable.to_str() == Some(name));
+        found
+            .and_then(|(_, value)| value.to_str())
+            .filter(|value| !value.is_empty())
+            .map(str::to_owned)
     };
-    let mut variables: Vec<(String, String)> =
-        VARIABLES.iter().filter_map(|name| Some(((*name).to_owned(), text(name)?))).collect();
+    let mut variables: Vec<(String, String)> = VARIABLES
+        .iter()
+        .filter_map(|name| Some(((*name).to_owned(), text(name)?)))
+        .collect();
     if let Some(file) = text("CLUSTER_COOKIE_FILE") {
         let cookie = text_encoding::one_value(Path::new(&file))
             .map_err(|error| format!("CLUSTER_COOKIE_FILE: {file} cannot be read: {error}"))?;
@@ -40,10 +50,17 @@ pub(super) fn read_environment_with(
     {
         variables.push(("CLUSTER_WITH".to_owned(), with.to_string()));
     }
-    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname")
+        .unwrap_or_default()
+        .trim()
+        .to_owned();
     let hosts = std::fs::read_to_string("/etc/hosts").unwrap_or_default();
     let full_host = full_name(&host, &hosts).or_else(|| full_name(&host, &hosts_file::text()));
-    Ok(HostEnvironment { variables: variables.into_iter().collect(), host, full_host })
+    Ok(HostEnvironment {
+        variables: variables.into_iter().collect(),
+        host,
+        full_host,
+    })
 }
 
 /// The first name of the line that has the host's, as the resolver takes it; containers are given such a line.
@@ -69,22 +86,33 @@ mod tests {
                      10.0.0.7\tmeerkat-0.meerkat.default.svc.cluster.local\tmeerkat-0\n";
         let full = "meerkat-0.meerkat.default.svc.cluster.local";
         assert_eq!(full_name("meerkat-0", hosts).as_deref(), Some(full));
-        assert_eq!(full_name("chat.example.com", hosts).as_deref(), Some("chat.example.com"));
+        assert_eq!(
+            full_name("chat.example.com", hosts).as_deref(),
+            Some("chat.example.com")
+        );
         assert_eq!(full_name("localhost", hosts), None);
         assert_eq!(full_name("meerkat-1", hosts), None);
     }
 
     #[test]
     fn only_variables_that_concern_it_are_looked_at() {
-        let environment = [("PATH", "/bin"), ("NODE_NAME", "chat"), ("CLUSTER_COOKIE", "x")];
-        let environment: Vec<(OsString, OsString)> =
-            environment.iter().map(|(name, value)| (name.into(), value.into())).collect();
+        let environment = [
+            ("PATH", "/bin"),
+            ("NODE_NAME", "chat"),
+            ("CLUSTER_COOKIE", "x"),
+        ];
+        let environment: Vec<(OsString, OsString)> = environment
+            .iter()
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect();
         let folder = tempfile::TempDir::new().unwrap();
         let around = read_environment(&environment, folder.path()).unwrap();
         let names: Vec<&str> = around.variables.keys().map(String::as_str).collect();
         assert_eq!(names, ["CLUSTER_COOKIE", "NODE_NAME"]);
         let with = "meerkat@one".parse().unwrap();
-        ClusterFolder::of(folder.path()).set_with(Some(&with)).unwrap();
+        ClusterFolder::of(folder.path())
+            .set_with(Some(&with))
+            .unwrap();
         let around = read_environment(&environment, folder.path()).unwrap();
         assert_eq!(around.variables["CLUSTER_WITH"], "meerkat@one");
     }

@@ -59,7 +59,10 @@ mod tests {
              'meerkat@meerkat-1.meerkat.default.svc.cluster.local',\n \
              'meerkat@meerkat-0.meerkat.default.svc.cluster.local']\n"
         );
-        assert_eq!(running_db_nodes(&[], "meerkat@localhost"), "[meerkat@localhost]\n");
+        assert_eq!(
+            running_db_nodes(&[], "meerkat@localhost"),
+            "[meerkat@localhost]\n"
+        );
     }
 
     #[test]
@@ -97,13 +100,18 @@ mod tests {
             (&[50, 20, 50, 20, 50], &[2, 2, 1]),
         ];
         for (widths, lines) in cases {
-            let names: Vec<String> =
-                widths.iter().map(|width| format!("{}-a@b", "n".repeat(width - 4))).collect();
+            let names: Vec<String> = widths
+                .iter()
+                .map(|width| format!("{}-a@b", "n".repeat(width - 4)))
+                .collect();
             let names: Vec<&str> = names.iter().map(String::as_str).collect();
             let text = list(&names);
             let found: Vec<usize> = text.lines().map(|line| line.matches('@').count()).collect();
             assert_eq!(found, *lines, "{text}");
-            assert!(text.lines().skip(1).all(|line| line.starts_with(" '")), "{text}");
+            assert!(
+                text.lines().skip(1).all(|line| line.starts_with(" '")),
+                "{text}"
+            );
         }
     }
 }

@@ -33,7 +33,10 @@ impl Membership {
         let inner = match &self.kind {
             ClusterMode::In(inner) => inner,
             ClusterMode::Alone => {
-                return Err(ActError::Refused(format!("{} is a single node, in no cluster", self.name)));
+                return Err(ActError::Refused(format!(
+                    "{} is a single node, in no cluster",
+                    self.name
+                )));
             }
             ClusterMode::Out(out) => return Err(ActError::Refused(out.why.clone())),
         };
@@ -43,7 +46,9 @@ impl Membership {
             return Err(ActError::Refused(why.clone()));
         }
         let status = inner.member.status();
-        let leads = status.leader.map(|leader| super::status_report::name_of(&status, leader));
+        let leads = status
+            .leader
+            .map(|leader| super::status_report::name_of(&status, leader));
         if status.has_quorum {
             let leader = leads.unwrap_or_default();
             return Err(ActError::Refused(format!(
@@ -61,29 +66,45 @@ impl Membership {
         } else {
             inner.replace_cluster_by_order(force).await?;
         }
-        Ok(format!("{} begins the cluster anew, alone: it starts once more for that", self.name))
+        Ok(format!(
+            "{} begins the cluster anew, alone: it starts once more for that",
+            self.name
+        ))
     }
 }
 
 impl ClusterNode {
     async fn has_log(&self) -> bool {
         let member = self.member.clone();
-        self.thread.run(async move { member.is_in_cluster().await }).await != Some(false)
+        self.thread
+            .run(async move { member.is_in_cluster().await })
+            .await
+            != Some(false)
     }
 
     /// Whether the cluster is still the one of this identity.
     pub(super) async fn is_current_cluster(&self, identity: &str) -> Result<bool, StoreError> {
-        Ok(self.store.cluster().await?.is_some_and(|row| row.identity == identity))
+        Ok(self
+            .store
+            .cluster()
+            .await?
+            .is_some_and(|row| row.identity == identity))
     }
 
     /// Whether this node was taken in, and the cluster begun anew before that was noted.
     pub(super) async fn has_log_of_another(&self, identity: &str) -> Result<bool, StoreError> {
-        let marker = self.place.read().map_err(|error| StoreError::Unavailable(error.to_string()))?;
+        let marker = self
+            .place
+            .read()
+            .map_err(|error| StoreError::Unavailable(error.to_string()))?;
         Ok(marker.is_some_and(|marker| marker.identity != identity) && self.has_log().await)
     }
 
     /// Begins the cluster anew where nobody is left who was in it.
-    pub(super) async fn replace_abandoned_cluster(&self, cluster: &ClusterRow) -> Result<(), StoreError> {
+    pub(super) async fn replace_abandoned_cluster(
+        &self,
+        cluster: &ClusterRow,
+    ) -> Result<(), StoreError> {
         // As at the first time, one that is to join another does not begin.
         if matches!(self.part.role, Role::Joins(_)) || !self.is_deserted(cluster).await? {
             return Ok(());
@@ -112,7 +133,9 @@ impl ClusterNode {
     async fn replace_cluster_by_order(&self, force: bool) -> Result<(), ActError> {
         let unavailable = |error: StoreError| ActError::Unavailable(error.to_string());
         let Some(cluster) = self.store.cluster().await.map_err(unavailable)? else {
-            return Err(ActError::Refused("there is no cluster yet: its primary node begins it".to_owned()));
+            return Err(ActError::Refused(
+                "there is no cluster yet: its primary node begins it".to_owned(),
+            ));
         };
         let rows = self.store.nodes().await.map_err(unavailable)?;
         let is_other = |row: &&NodeRow| row.id != self.id.0 && row.state == NodeState::Member;
@@ -132,7 +155,11 @@ impl ClusterNode {
         if !force {
             return Err(would_remove(self.name.as_str(), &self.place, &others));
         }
-        match self.replace_cluster_identity(&cluster.identity).await.map_err(unavailable)? {
+        match self
+            .replace_cluster_identity(&cluster.identity)
+            .await
+            .map_err(unavailable)?
+        {
             true => Ok(()),
             false => Err(ActError::Refused(
                 "another node has begun the cluster anew: this one joins it".to_owned(),
@@ -145,7 +172,9 @@ impl ClusterNode {
         let identity = random_identity();
         // Before the row: whose it is must be known to who comes back after a crash.
         self.note(JoinState::Begins, &identity)?;
-        self.store.force_new_cluster(was, &identity, self.id.0).await
+        self.store
+            .force_new_cluster(was, &identity, self.id.0)
+            .await
     }
 }
 
@@ -158,11 +187,19 @@ pub async fn force_new_cluster(
 ) -> Done {
     let name = &plan.name;
     let Some(part) = &plan.part else {
-        return Err(ActError::Refused(format!("{name} is a single node, in no cluster")));
+        return Err(ActError::Refused(format!(
+            "{name} is a single node, in no cluster"
+        )));
     };
     let place = ClusterFolder::of(data_dir);
-    let others = store.nodes().await.map_err(|error| ActError::Unavailable(error.to_string()))?;
-    for other in others.iter().filter(|row| row.state == NodeState::Member && row.name != name.as_str()) {
+    let others = store
+        .nodes()
+        .await
+        .map_err(|error| ActError::Unavailable(error.to_string()))?;
+    for other in others
+        .iter()
+        .filter(|row| row.state == NodeState::Member && row.name != name.as_str())
+    {
         if is_answered(&other.address).await {
             return Err(ActError::Refused(format!(
                 "{} answers at {}, and a stopped server cannot ask it whether it has a leader: start this one and say it \
@@ -175,7 +212,9 @@ pub async fn force_new_cluster(
     finish_forced_cluster(&place, &part.address, store)
         .await
         .map_err(|error| ActError::Unavailable(error.to_string()))?;
-    Ok(format!("{name} has begun the cluster anew, alone: start it, and let the others join"))
+    Ok(format!(
+        "{name} has begun the cluster anew, alone: start it, and let the others join"
+    ))
 }
 
 /// Whether it may be, and that it is to be.
@@ -186,17 +225,22 @@ async fn record_forced_cluster(
     force: bool,
 ) -> Result<(), ActError> {
     let unavailable = |error: String| ActError::Unavailable(error);
-    let failed = |error: std::io::Error| unavailable(format!("{}: {error}", place.folder().display()));
+    let failed =
+        |error: std::io::Error| unavailable(format!("{}: {error}", place.folder().display()));
     let marker = place.read().map_err(failed)?;
     let marker = marker.filter(|marker| marker.state == JoinState::Member && marker.name == name);
-    let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists()) else {
+    let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists())
+    else {
         return Err(ActError::Refused(format!(
             "{} holds no log of {name}: it is begun anew on a node whose disk is not lost; where there is none, start this \
              server and say it again",
             place.folder().display()
         )));
     };
-    let cluster = store.cluster().await.map_err(|error| unavailable(error.to_string()))?;
+    let cluster = store
+        .cluster()
+        .await
+        .map_err(|error| unavailable(error.to_string()))?;
     if cluster.is_none_or(|row| row.identity != marker.identity) {
         return Err(ActError::Refused(format!(
             "the database has another cluster than {}, perhaps one that another node has begun anew: `meerkatctl cluster \
@@ -204,13 +248,25 @@ async fn record_forced_cluster(
             place.folder().display()
         )));
     }
-    let rows = store.nodes().await.map_err(|error| unavailable(error.to_string()))?;
-    if rows.iter().any(|row| row.id == marker.id && row.state == NodeState::Removed) {
-        return Err(ActError::Refused(format!("{name} was removed from the cluster")));
+    let rows = store
+        .nodes()
+        .await
+        .map_err(|error| unavailable(error.to_string()))?;
+    if rows
+        .iter()
+        .any(|row| row.id == marker.id && row.state == NodeState::Removed)
+    {
+        return Err(ActError::Refused(format!(
+            "{name} was removed from the cluster"
+        )));
     }
     if !force {
         let is_other = |row: &&NodeRow| row.id != marker.id && row.state == NodeState::Member;
-        return Err(would_remove(name, place, &rows.iter().filter(is_other).collect::<Vec<_>>()));
+        return Err(would_remove(
+            name,
+            place,
+            &rows.iter().filter(is_other).collect::<Vec<_>>(),
+        ));
     }
     place.set_anew(Some(&random_identity())).map_err(failed)
 }
@@ -223,7 +279,11 @@ fn would_remove(name: &str, place: &ClusterFolder, others: &[&NodeRow]) -> ActEr
          disks ({}): {}; accounts and messages are in the database and stay, sessions end; only where their disks are \
          lost, and with --force",
         place.folder().display(),
-        if names.is_empty() { "nobody".to_owned() } else { names.join(", ") }
+        if names.is_empty() {
+            "nobody".to_owned()
+        } else {
+            names.join(", ")
+        }
     ))
 }
 
@@ -234,16 +294,24 @@ pub(super) async fn finish_forced_cluster(
     store: &dyn Store,
 ) -> Result<(), OpenError> {
     let failed = |error: std::io::Error| OpenError::place(place, &error);
-    let Some(identity) = place.anew().map_err(failed)? else { return Ok(()) };
+    let Some(identity) = place.anew().map_err(failed)? else {
+        return Ok(());
+    };
     if let Some(marker) = place.read().map_err(failed)?
         && marker.identity != identity
     {
-        if !store.force_new_cluster(&marker.identity, &identity, marker.id).await? {
+        if !store
+            .force_new_cluster(&marker.identity, &identity, marker.id)
+            .await?
+        {
             tracing::error!("another node has begun the cluster anew: this one does not");
             return place.set_anew(None).map_err(failed);
         }
         let (disk, id) = (Disk::Folder(place.log(marker.id)), NodeId(marker.id));
-        let peer = NodeAddress { name: marker.name.clone(), address: address.to_owned() };
+        let peer = NodeAddress {
+            name: marker.name.clone(),
+            address: address.to_owned(),
+        };
         let begun = cluster::force_new_cluster(disk, id, peer).await;
         if !begun.map_err(|error| OpenError::Cluster(error.to_string()))? {
             let log = place.log(marker.id);
@@ -253,7 +321,12 @@ pub(super) async fn finish_forced_cluster(
                 place.folder().display()
             )));
         }
-        place.write(&NodeFile { identity, ..marker.clone() }).map_err(failed)?;
+        place
+            .write(&NodeFile {
+                identity,
+                ..marker.clone()
+            })
+            .map_err(failed)?;
         tracing::warn!(
             node = marker.name,
             id = marker.id,

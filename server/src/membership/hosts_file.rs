@@ -23,7 +23,8 @@ pub fn known_addresses(host: &str) -> Vec<IpAddr> {
 /// What the file says; nothing where there is none.
 pub fn text() -> String {
     let mut bytes = Vec::new();
-    let read = std::fs::File::open(FILE).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes));
+    let read =
+        std::fs::File::open(FILE).and_then(|file| file.take(LARGEST).read_to_end(&mut bytes));
     match (read, text_encoding::decoded(&bytes)) {
         (Ok(_), Ok(text)) => text,
         _ => String::new(),
@@ -34,7 +35,9 @@ fn addresses_in(text: &str, host: &str) -> Vec<IpAddr> {
     let address = |line: &str| {
         let mut words = line.split('#').next()?.split_whitespace();
         let address = words.next()?.parse().ok()?;
-        words.any(|name| name.eq_ignore_ascii_case(host)).then_some(address)
+        words
+            .any(|name| name.eq_ignore_ascii_case(host))
+            .then_some(address)
     };
     text.lines().filter_map(address).collect()
 }
@@ -47,7 +50,12 @@ mod tests {
     fn a_host_has_the_addresses_of_all_its_lines() {
         let text = "# nodes\r\n10.0.0.7\tMeerkat-1.example.com meerkat-1 # the first\r\n\r\n\
                     fd00::7 meerkat-1\nnonsense meerkat-1\n10.0.0.8 meerkat-2\n10.0.0.9 # meerkat-2\n";
-        let found = |host: &str| addresses_in(text, host).iter().map(ToString::to_string).collect::<Vec<_>>();
+        let found = |host: &str| {
+            addresses_in(text, host)
+                .iter()
+                .map(ToString::to_string)
+                .collect::<Vec<_>>()
+        };
         assert_eq!(found("meerkat-1"), ["10.0.0.7", "fd00::7"]);
         assert_eq!(found("meerkat-1.EXAMPLE.com"), ["10.0.0.7"]);
         assert_eq!(found("MEERKAT-2"), ["10.0.0.8"]);

@@ -77,9 +77,14 @@ async fn join(inner: &ClusterNode) -> Joined {
     let (mut pause, mut awaited) = (PAUSE.0, Awaited::default());
     loop {
         let members = members(inner).await.unwrap_or_default();
-        let addresses: Vec<String> =
-            others(inner, &members).await.into_iter().map(|other| other.address).collect();
-        awaited.look(addresses.iter().chain([&inner.part.address])).await;
+        let addresses: Vec<String> = others(inner, &members)
+            .await
+            .into_iter()
+            .map(|other| other.address)
+            .collect();
+        awaited
+            .look(addresses.iter().chain([&inner.part.address]))
+            .await;
         match attempt(inner).await {
             Ok(JoinAttempt::Joined) => return Joined::Yes,
             Ok(JoinAttempt::Refused(with, reason)) => {
@@ -95,7 +100,9 @@ async fn join(inner: &ClusterNode) -> Joined {
                 }
                 inner.condition.bad(why);
             }
-            Err(error) => inner.condition.bad(format!("it joins the cluster: {error}")),
+            Err(error) => inner
+                .condition
+                .bad(format!("it joins the cluster: {error}")),
         }
         tokio::time::sleep(pause).await;
         pause = (pause * 2).min(PAUSE.1);
@@ -163,8 +170,15 @@ async fn begin(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, Store
 }
 
 /// Everything that is to be noted once the node takes part.
-async fn record_joined(inner: &ClusterNode, identity: &str, with: &str) -> Result<JoinAttempt, StoreError> {
-    inner.store.note_node(inner.id.0, &inner.part.address, NodeState::Member).await?;
+async fn record_joined(
+    inner: &ClusterNode,
+    identity: &str,
+    with: &str,
+) -> Result<JoinAttempt, StoreError> {
+    inner
+        .store
+        .note_node(inner.id.0, &inner.part.address, NodeState::Member)
+        .await?;
     // Who begins the cluster anew removes those that are noted as members: this one may have come a moment later.
     if !inner.is_current_cluster(identity).await? {
         return Ok(JoinAttempt::Waiting);
@@ -183,7 +197,9 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
     for other in others(inner, &members).await {
         match inner.links.probe(&other.address, PROBE).await {
             Ok(ProbeReply { incarnation, .. }) if incarnation == inner.incarnation => {}
-            Ok(ProbeReply { id: Some(id), name, .. }) if members.iter().any(|row| row.id == id.0) => {
+            Ok(ProbeReply {
+                id: Some(id), name, ..
+            }) if members.iter().any(|row| row.id == id.0) => {
                 is_heard = true;
                 // What asks to be taken in must be known again after a crash.
                 inner.note(JoinState::Joining, identity)?;
@@ -191,7 +207,13 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
                 for row in &members {
                     inner.links.know(NodeId(row.id), &peer(row));
                 }
-                inner.links.know(id, &NodeAddress { name: name.clone(), address: other.address });
+                inner.links.know(
+                    id,
+                    &NodeAddress {
+                        name: name.clone(),
+                        address: other.address,
+                    },
+                );
                 if request_join(inner, id).await {
                     return record_joined(inner, identity, &name).await;
                 }
@@ -227,29 +249,44 @@ async fn members(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
 /// Whether another node of this database is in no cluster yet. Ask before probing: the node may join at any moment.
 async fn has_joining_nodes(inner: &ClusterNode) -> Result<bool, StoreError> {
     let rows = inner.store.nodes().await?;
-    Ok(rows.iter().any(|row| row.id != inner.id.0 && row.state == NodeState::Joining))
+    Ok(rows
+        .iter()
+        .any(|row| row.id != inner.id.0 && row.state == NodeState::Joining))
 }
 
 fn peer(row: &NodeRow) -> NodeAddress {
-    NodeAddress { name: row.name.clone(), address: row.address.clone() }
+    NodeAddress {
+        name: row.name.clone(),
+        address: row.address.clone(),
+    }
 }
 
 async fn request_join(inner: &ClusterNode, by: NodeId) -> bool {
     let member = inner.member.clone();
-    let joining = async move { member.join(by, TAKEN_IN).await && member.is_up_within(TAKEN_IN).await };
+    let joining =
+        async move { member.join(by, TAKEN_IN).await && member.is_up_within(TAKEN_IN).await };
     inner.thread.run(joining).await == Some(true)
 }
 
 /// A node that was in it waits for a majority, for as long as that takes.
 async fn rejoin(inner: &ClusterNode) {
-    inner.links.set_identity(inner.joined_as.identity.clone().into());
-    inner.condition.bad("it is coming back into the cluster: no majority of the nodes is there yet");
+    inner
+        .links
+        .set_identity(inner.joined_as.identity.clone().into());
+    inner
+        .condition
+        .bad("it is coming back into the cluster: no majority of the nodes is there yet");
     loop {
         if let Err(error) = sync_with_database(inner).await {
             tracing::debug!(%error, "the database does not say who the others are");
         }
         let member = inner.member.clone();
-        if inner.thread.run(async move { member.is_up_within(MISSED).await }).await == Some(true) {
+        if inner
+            .thread
+            .run(async move { member.is_up_within(MISSED).await })
+            .await
+            == Some(true)
+        {
             return inner.mark_up();
         }
         if let Err(error) = check_still_member(inner).await {
@@ -265,7 +302,9 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     for other in others(inner, &members(inner).await?).await {
         match inner.links.probe(&other.address, PROBE).await {
             Ok(met) => is_heard |= met.incarnation != inner.incarnation,
-            Err(ConnectError::Refused(Reason::Removed)) => inner.mark_removed("was removed from the cluster"),
+            Err(ConnectError::Refused(Reason::Removed)) => {
+                inner.mark_removed("was removed from the cluster")
+            }
             Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 refused.get_or_insert((told(&other), reason));
             }
@@ -283,7 +322,11 @@ async fn watch_membership(inner: &ClusterNode) {
     let (mut awaited, mut position) = (Awaited::default(), LogPosition::default());
     loop {
         match sync_with_database(inner).await {
-            Ok(rows) => awaited.look(name_resolution::joining(&rows, inner).iter()).await,
+            Ok(rows) => {
+                awaited
+                    .look(name_resolution::joining(&rows, inner).iter())
+                    .await
+            }
             Err(error) => tracing::debug!(%error, "the database does not say who the nodes are"),
         }
         position.record(inner).await;
@@ -305,7 +348,10 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
         return Ok(rows);
     }
     if own.is_some_and(|row| row.address != inner.part.address) {
-        inner.store.note_node(inner.id.0, &inner.part.address, NodeState::Member).await?;
+        inner
+            .store
+            .note_node(inner.id.0, &inner.part.address, NodeState::Member)
+            .await?;
     }
     let status = inner.member.status();
     for row in rows.iter().filter(|row| row.id != inner.id.0) {
@@ -316,9 +362,16 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
                 inner.links.know(id, &peer(row));
             }
             NodeState::Removed if is_member && status.leader == Some(inner.id) => {
-                tracing::info!(node = row.name, id = row.id, "it was removed, and goes from the cluster");
+                tracing::info!(
+                    node = row.name,
+                    id = row.id,
+                    "it was removed, and goes from the cluster"
+                );
                 let member = inner.member.clone();
-                inner.thread.run(async move { member.remove(id, TAKEN_IN).await }).await;
+                inner
+                    .thread
+                    .run(async move { member.remove(id, TAKEN_IN).await })
+                    .await;
             }
             NodeState::Removed if !is_member => inner.links.removed(id),
             _ => {}
@@ -334,14 +387,18 @@ async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
     if let Role::Joins(other) = &part.role {
         others.push(other.clone());
     }
-    others.extend(
-        members.iter().map(|row| Other { name: row.name.parse().ok(), address: row.address.clone() }),
-    );
+    others.extend(members.iter().map(|row| Other {
+        name: row.name.parse().ok(),
+        address: row.address.clone(),
+    }));
     others.extend(part.seeds.iter().cloned());
     if let Some(name) = &part.dns
         && let Ok(found) = lookup(name).await
     {
-        others.extend(found.into_iter().map(|address| Other { name: None, address: address.to_string() }));
+        others.extend(found.into_iter().map(|address| Other {
+            name: None,
+            address: address.to_string(),
+        }));
     }
     let mut seen = std::collections::BTreeSet::from([part.address.clone()]);
     others.retain(|other| seen.insert(other.address.clone()));
@@ -349,7 +406,10 @@ async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
 }
 
 pub(super) fn told(other: &Other) -> String {
-    other.name.as_ref().map_or_else(|| other.address.clone(), ToString::to_string)
+    other
+        .name
+        .as_ref()
+        .map_or_else(|| other.address.clone(), ToString::to_string)
 }
 
 /// Whether it will not change by itself. `is_forming`: another node of this database is in no cluster yet.
@@ -371,10 +431,16 @@ fn is_final(reason: Reason, is_forming: bool) -> bool {
 
 impl ClusterNode {
     pub(super) fn note(&self, state: JoinState, identity: &str) -> Result<(), StoreError> {
-        let marker =
-            NodeFile { id: self.id.0, name: self.name.to_string(), identity: identity.to_owned(), state };
+        let marker = NodeFile {
+            id: self.id.0,
+            name: self.name.to_string(),
+            identity: identity.to_owned(),
+            state,
+        };
         let place = self.place.folder().display();
-        self.place.write(&marker).map_err(|error| StoreError::Unavailable(format!("{place}: {error}")))
+        self.place
+            .write(&marker)
+            .map_err(|error| StoreError::Unavailable(format!("{place}: {error}")))
     }
 
     fn mark_up(&self) {
@@ -388,15 +454,23 @@ impl ClusterNode {
     async fn mark_refused(&self, with: &str, reason: Reason) {
         say(&format!("Failed clustering {} with {with}", self.name));
         if self.joined_as.state != JoinState::Member {
-            let forgotten = self.store.note_node(self.id.0, &self.part.address, NodeState::Removed).await;
+            let forgotten = self
+                .store
+                .note_node(self.id.0, &self.part.address, NodeState::Removed)
+                .await;
             let cleared = self.place.clear().and_then(|()| self.place.set_with(None));
-            if let Err(error) =
-                cleared.map_err(|error| error.to_string()).and(forgotten.map_err(|e| e.to_string()))
+            if let Err(error) = cleared
+                .map_err(|error| error.to_string())
+                .and(forgotten.map_err(|e| e.to_string()))
             {
                 tracing::warn!(error, "something stays of the attempt to join");
             }
         }
-        let why = format!("{} cannot be clustered with {with}: {reason}; {}", self.name, reason.check());
+        let why = format!(
+            "{} cannot be clustered with {with}: {reason}; {}",
+            self.name,
+            reason.check()
+        );
         self.condition.bad(&why);
         self.standing.send_replace(JoinProgress::Refused(why));
     }
@@ -408,7 +482,10 @@ impl ClusterNode {
             return;
         }
         let folder = self.place.folder().display();
-        let why = format!("{} takes no part in the cluster any more: its log in {folder} failed", self.name);
+        let why = format!(
+            "{} takes no part in the cluster any more: its log in {folder} failed",
+            self.name
+        );
         tracing::error!("{why}");
         self.condition.bad(&why);
         self.standing.send_replace(JoinProgress::Dead(why));
@@ -419,8 +496,10 @@ impl ClusterNode {
         if self.standing.borrow().is_over() {
             return;
         }
-        let why =
-            format!("{} {how} and stays out of it: `meerkatctl cluster join` takes it in again", self.name);
+        let why = format!(
+            "{} {how} and stays out of it: `meerkatctl cluster join` takes it in again",
+            self.name
+        );
         tracing::error!("{why}");
         self.condition.bad(&why);
         self.standing.send_replace(JoinProgress::Out(why));

@@ -50,19 +50,36 @@ pub async fn record_last(inner: &ClusterNode) {
 async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
     let (collection, key) = (COLLECTION.to_owned(), inner.id.0.to_string());
     let value = Bytes::from(position.to_string());
-    inner.store.write(Write::SetSharedItem { collection, key, value, limit: NODES }).await.map(drop)
+    inner
+        .store
+        .write(Write::SetSharedItem {
+            collection,
+            key,
+            value,
+            limit: NODES,
+        })
+        .await
+        .map(drop)
 }
 
 /// Whether a node's log is there, and no older than it was.
-pub async fn has_whole_log(store: &dyn Store, place: &ClusterFolder, id: u32) -> Result<bool, OpenError> {
+pub async fn has_whole_log(
+    store: &dyn Store,
+    place: &ClusterFolder,
+    id: u32,
+) -> Result<bool, OpenError> {
     let folder = place.log(id);
     if !folder.join("raft.redb").exists() {
         return Ok(false);
     }
     let recorded = store.shared_item(COLLECTION, &id.to_string()).await?;
     let recorded = recorded.and_then(|value| std::str::from_utf8(&value).ok()?.parse::<u64>().ok());
-    let Some(recorded) = recorded else { return Ok(true) };
-    let last = cluster::last_log(folder).await.map_err(|error| OpenError::Cluster(error.to_string()))?;
+    let Some(recorded) = recorded else {
+        return Ok(true);
+    };
+    let last = cluster::last_log(folder)
+        .await
+        .map_err(|error| OpenError::Cluster(error.to_string()))?;
     if last < recorded {
         tracing::warn!(
             id,

@@ -109,7 +109,10 @@ impl JoinProgress {
     fn is_over(&self) -> bool {
         matches!(
             self,
-            JoinProgress::Refused(_) | JoinProgress::Dead(_) | JoinProgress::Out(_) | JoinProgress::Stopped
+            JoinProgress::Refused(_)
+                | JoinProgress::Dead(_)
+                | JoinProgress::Out(_)
+                | JoinProgress::Stopped
         )
     }
 }
@@ -158,7 +161,9 @@ impl Membership {
     }
 
     async fn until(&self, pick: impl Fn(&JoinProgress) -> Option<String>) -> String {
-        let ClusterMode::In(inner) = &self.kind else { return std::future::pending().await };
+        let ClusterMode::In(inner) = &self.kind else {
+            return std::future::pending().await;
+        };
         let mut standing = inner.standing.subscribe();
         loop {
             if let Some(why) = pick(&standing.borrow_and_update()) {
@@ -172,7 +177,9 @@ impl Membership {
 
     /// Ends the agreement and the links. The others miss this node after a while.
     pub async fn stop(&self) {
-        let ClusterMode::In(inner) = &self.kind else { return };
+        let ClusterMode::In(inner) = &self.kind else {
+            return;
+        };
         if !inner.standing.borrow().is_over() {
             inner.standing.send_replace(JoinProgress::Stopped);
         }
@@ -185,12 +192,18 @@ impl Membership {
 
 impl ClusterNode {
     async fn until_over(&self) {
-        let _ = self.standing.subscribe().wait_for(JoinProgress::is_over).await;
+        let _ = self
+            .standing
+            .subscribe()
+            .wait_for(JoinProgress::is_over)
+            .await;
     }
 
     /// Terms that this node saw begin: not all of them got a leader.
     fn elections(&self, term: u64) -> u64 {
-        self.first_term.get().map_or(0, |first| term.saturating_sub(*first))
+        self.first_term
+            .get()
+            .map_or(0, |first| term.saturating_sub(*first))
     }
 
     /// Counts changes of leaders.
@@ -219,7 +232,10 @@ impl From<StoreError> for OpenError {
 
 impl OpenError {
     fn place(place: &ClusterFolder, error: &std::io::Error) -> OpenError {
-        OpenError::Cluster(format!("{} cannot be used: {error}", place.folder().display()))
+        OpenError::Cluster(format!(
+            "{} cannot be used: {error}",
+            place.folder().display()
+        ))
     }
 }
 

@@ -32,7 +32,10 @@ impl Awaited {
         let addresses: Vec<&String> = addresses.collect();
         self.0.retain(|known, _| addresses.contains(&known));
         for address in addresses {
-            let (since, is_told) = self.0.entry(address.clone()).or_insert((Instant::now(), false));
+            let (since, is_told) = self
+                .0
+                .entry(address.clone())
+                .or_insert((Instant::now(), false));
             if *is_told || since.elapsed() < PATIENCE {
                 continue;
             }
@@ -46,6 +49,8 @@ impl Awaited {
 
 /// Nodes that are about to join.
 pub fn joining(rows: &[NodeRow], inner: &ClusterNode) -> Vec<String> {
-    let rows = rows.iter().filter(|row| row.state == NodeState::Joining && row.id != inner.id.0);
+    let rows = rows
+        .iter()
+        .filter(|row| row.state == NodeState::Joining && row.id != inner.id.0);
     rows.map(|row| row.address.clone()).collect()
 }

@@ -24,21 +24,34 @@ pub fn decide_identity(
     nodes: &[NodeRow],
     name: &str,
 ) -> NodeIdentity {
-    let Some(marker) = marker else { return NodeIdentity::New { before: None } };
+    let Some(marker) = marker else {
+        return NodeIdentity::New { before: None };
+    };
     let is_of = |row: &ClusterRow| row.identity == marker.identity;
     let is_row = |row: &&NodeRow| row.id == marker.id && row.name == marker.name;
-    let known = |state| nodes.iter().find(is_row).is_some_and(|row| row.state == state);
+    let known = |state| {
+        nodes
+            .iter()
+            .find(is_row)
+            .is_some_and(|row| row.state == state)
+    };
     match (marker.state, cluster) {
         (JoinState::Begins, None) => return NodeIdentity::Known(marker.clone()),
         // Another node was quicker; this one has never been in any.
         (JoinState::Begins, Some(row)) if !is_of(row) => {
-            return NodeIdentity::New { before: Some(marker.id) };
+            return NodeIdentity::New {
+                before: Some(marker.id),
+            };
         }
         (_, Some(row)) if is_of(row) => {}
         // The cluster was begun anew by another of its nodes: who was in it was removed, who was not asks again.
-        (JoinState::Member, Some(_)) if known(NodeState::Removed) => return NodeIdentity::Removed(marker.id),
+        (JoinState::Member, Some(_)) if known(NodeState::Removed) => {
+            return NodeIdentity::Removed(marker.id);
+        }
         (JoinState::Joining, Some(_)) if known(NodeState::Joining) => {
-            return NodeIdentity::New { before: Some(marker.id) };
+            return NodeIdentity::New {
+                before: Some(marker.id),
+            };
         }
         _ => return NodeIdentity::OtherCluster,
     }
@@ -49,7 +62,9 @@ pub fn decide_identity(
     // A log that was lost must not be begun anew under the same id: what it had confirmed would be lost with it.
     let is_lost = marker.state == JoinState::Member && !has_log;
     match marker.name != name || is_lost {
-        true => NodeIdentity::New { before: Some(marker.id) },
+        true => NodeIdentity::New {
+            before: Some(marker.id),
+        },
         false => NodeIdentity::Known(marker.clone()),
     }
 }
@@ -60,17 +75,38 @@ mod tests {
 
     #[test]
     fn a_data_folder_says_who_it_is_and_the_database_whether_it_still_is() {
-        let marker = |state| NodeFile { id: 7, name: "a@b".into(), identity: "cafe".into(), state };
-        let row = |identity: &str| ClusterRow { identity: identity.into(), begun_by: 7, begun: 1 };
-        let node = |state| NodeRow { id: 7, name: "a@b".into(), address: String::new(), state, changed: 1 };
+        let marker = |state| NodeFile {
+            id: 7,
+            name: "a@b".into(),
+            identity: "cafe".into(),
+            state,
+        };
+        let row = |identity: &str| ClusterRow {
+            identity: identity.into(),
+            begun_by: 7,
+            begun: 1,
+        };
+        let node = |state| NodeRow {
+            id: 7,
+            name: "a@b".into(),
+            address: String::new(),
+            state,
+            changed: 1,
+        };
         let (ours, other) = (row("cafe"), row("beef"));
         let member = marker(JoinState::Member);
         let new = |before| NodeIdentity::New { before };
 
-        assert_eq!(decide_identity(None, false, Some(&ours), &[node(NodeState::Member)], "a@b"), new(None));
+        assert_eq!(
+            decide_identity(None, false, Some(&ours), &[node(NodeState::Member)], "a@b"),
+            new(None)
+        );
         let known = NodeIdentity::Known(member.clone());
         let members = [node(NodeState::Member)];
-        assert_eq!(decide_identity(Some(&member), true, Some(&ours), &members, "a@b"), known);
+        assert_eq!(
+            decide_identity(Some(&member), true, Some(&ours), &members, "a@b"),
+            known
+        );
         assert_eq!(
             decide_identity(Some(&member), false, Some(&ours), &members, "a@b"),
             new(Some(7)),
@@ -85,13 +121,19 @@ mod tests {
             decide_identity(Some(&member), true, Some(&other), &members, "a@b"),
             NodeIdentity::OtherCluster
         );
-        assert_eq!(decide_identity(Some(&member), true, None, &members, "a@b"), NodeIdentity::OtherCluster);
+        assert_eq!(
+            decide_identity(Some(&member), true, None, &members, "a@b"),
+            NodeIdentity::OtherCluster
+        );
         let removed = [node(NodeState::Removed)];
         assert_eq!(
             decide_identity(Some(&member), true, Some(&ours), &removed, "a@b"),
             NodeIdentity::Removed(7)
         );
-        assert_eq!(decide_identity(Some(&member), true, Some(&ours), &[], "a@b"), NodeIdentity::Removed(7));
+        assert_eq!(
+            decide_identity(Some(&member), true, Some(&ours), &[], "a@b"),
+            NodeIdentity::Removed(7)
+        );
 
         // It was begun anew by another node.
         assert_eq!(
@@ -108,12 +150,18 @@ mod tests {
             decide_identity(Some(&begins), false, Some(&ours), &joining, "a@b"),
             NodeIdentity::Known(begins.clone())
         );
-        assert_eq!(decide_identity(Some(&begins), false, Some(&other), &joining, "a@b"), new(Some(7)));
+        assert_eq!(
+            decide_identity(Some(&begins), false, Some(&other), &joining, "a@b"),
+            new(Some(7))
+        );
         assert_eq!(
             decide_identity(Some(&joins), false, Some(&ours), &joining, "a@b"),
             NodeIdentity::Known(joins.clone())
         );
-        assert_eq!(decide_identity(Some(&joins), false, Some(&other), &joining, "a@b"), new(Some(7)));
+        assert_eq!(
+            decide_identity(Some(&joins), false, Some(&other), &joining, "a@b"),
+            new(Some(7))
+        );
         assert_eq!(
             decide_identity(Some(&joins), false, Some(&other), &[], "a@b"),
             NodeIdentity::OtherCluster

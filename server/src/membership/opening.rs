@@ -7,7 +7,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use bytes::Bytes;
 use cluster::links::{self, Links, LinksParts};
 use cluster::{
-    Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable, SingleNode,
+    Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable,
+    SingleNode,
 };
 use meerkat_base::random::random_bytes;
 use meerkat_net::tls::pem::{self, PemContent};
@@ -24,7 +25,8 @@ use super::plan::{Part, Plan, Proof, Role};
 use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
 use super::{
-    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position, say, upgrading,
+    ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, joining, log_position, say,
+    upgrading,
 };
 
 /// How long somebody who has this node's name has to say so.
@@ -58,9 +60,17 @@ impl Membership {
     }
 
     async fn open_planned(opening: Opening<'_>) -> Result<Arc<Membership>, OpenError> {
-        let Plan { name, part, warnings } = opening.plan.clone();
-        warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        let Some(part) = part else { return Ok(Membership::alone(name)) };
+        let Plan {
+            name,
+            part,
+            warnings,
+        } = opening.plan.clone();
+        warnings
+            .iter()
+            .for_each(|warning| tracing::warn!("{warning}"));
+        let Some(part) = part else {
+            return Ok(Membership::alone(name));
+        };
         if !opening.store.is_shared() {
             return without_database(&opening.plan, &part);
         }
@@ -70,7 +80,9 @@ impl Membership {
         let known = identify(&opening, &part, &place).await?;
         let kind = match known {
             Known::Out(id) => ClusterMode::Out(outside(&name, id, &condition)),
-            Known::In(marker) => ClusterMode::In(open(&opening, part, place, marker, condition).await?),
+            Known::In(marker) => {
+                ClusterMode::In(open(&opening, part, place, marker, condition).await?)
+            }
             Known::Beside(members) => {
                 tracing::warn!(
                     "JOIN_CLUSTER is false, and the database is that of a cluster ({members}): {name} stands beside it, so \
@@ -88,7 +100,11 @@ impl Membership {
             tokio::spawn(joining::run(inner.clone()));
             tokio::spawn(upgrading::run(inner.clone()));
         }
-        Ok(Arc::new(Membership { name, cluster, kind }))
+        Ok(Arc::new(Membership {
+            name,
+            cluster,
+            kind,
+        }))
     }
 
     /// A single node.
@@ -97,8 +113,15 @@ impl Membership {
     }
 
     /// A node whose table is seen to by somebody else.
-    pub fn beside(name: meerkat_config::NodeName, cluster: Arc<dyn cluster::Cluster>) -> Arc<Membership> {
-        Arc::new(Membership { name, cluster, kind: ClusterMode::Alone })
+    pub fn beside(
+        name: meerkat_config::NodeName,
+        cluster: Arc<dyn cluster::Cluster>,
+    ) -> Arc<Membership> {
+        Arc::new(Membership {
+            name,
+            cluster,
+            kind: ClusterMode::Alone,
+        })
     }
 }
 
@@ -148,16 +171,28 @@ enum Known {
     Beside(String),
 }
 
-async fn identify(opening: &Opening<'_>, part: &Part, place: &ClusterFolder) -> Result<Known, OpenError> {
+async fn identify(
+    opening: &Opening<'_>,
+    part: &Part,
+    place: &ClusterFolder,
+) -> Result<Known, OpenError> {
     let (name, store) = (&opening.plan.name, &opening.store);
     super::force_new_cluster::finish_forced_cluster(place, &part.address, &**store).await?;
-    let marker = place.read().map_err(|error| OpenError::place(place, &error))?;
+    let marker = place
+        .read()
+        .map_err(|error| OpenError::place(place, &error))?;
     let (cluster, nodes) = (store.cluster().await?, store.nodes().await?);
     let has_log = match &marker {
         Some(marker) => log_position::has_whole_log(&**store, place, marker.id).await?,
         None => false,
     };
-    let before = match decide_identity(marker.as_ref(), has_log, cluster.as_ref(), &nodes, name.as_str()) {
+    let before = match decide_identity(
+        marker.as_ref(),
+        has_log,
+        cluster.as_ref(),
+        &nodes,
+        name.as_str(),
+    ) {
         NodeIdentity::Known(marker) => return Ok(Known::In(marker)),
         NodeIdentity::Removed(id) => return Ok(Known::Out(id)),
         NodeIdentity::OtherCluster => {
@@ -169,12 +204,16 @@ async fn identify(opening: &Opening<'_>, part: &Part, place: &ClusterFolder) -> 
         }
         NodeIdentity::New { before } => before,
     };
-    let members = nodes.iter().filter(|row| row.state == NodeState::Member && row.name != name.as_str());
+    let members = nodes
+        .iter()
+        .filter(|row| row.state == NodeState::Member && row.name != name.as_str());
     let members: Vec<&str> = members.map(|row| row.name.as_str()).collect();
     if part.role == Role::JoinsNobody && !members.is_empty() {
         return Ok(Known::Beside(members.join(", ")));
     }
-    let of_name = nodes.iter().find(|row| row.name == name.as_str() && row.state == NodeState::Member);
+    let of_name = nodes
+        .iter()
+        .find(|row| row.name == name.as_str() && row.state == NodeState::Member);
     if let Some(twin) = of_name
         && is_answered(&twin.address).await
     {
@@ -186,10 +225,17 @@ async fn identify(opening: &Opening<'_>, part: &Part, place: &ClusterFolder) -> 
     if let Some(before) = before {
         store.note_node(before, "", NodeState::Removed).await?;
     }
-    place.clear_logs(None).map_err(|error| OpenError::place(place, &error))?;
+    place
+        .clear_logs(None)
+        .map_err(|error| OpenError::place(place, &error))?;
     let id = store.draw_node(name.as_str(), &part.address).await?;
     let identity = cluster.map(|row| row.identity).unwrap_or_default();
-    Ok(Known::In(NodeFile { id, name: name.to_string(), identity, state: JoinState::Joining }))
+    Ok(Known::In(NodeFile {
+        id,
+        name: name.to_string(),
+        identity,
+        state: JoinState::Joining,
+    }))
 }
 
 /// Is somebody there? Not this node: its own port is not open yet.
@@ -215,10 +261,17 @@ async fn open(
     marker: NodeFile,
     condition: Condition,
 ) -> Result<Arc<ClusterNode>, OpenError> {
-    let Opening { plan, config, store, events, receives, .. } = opening;
+    let Opening {
+        plan,
+        config,
+        store,
+        events,
+        receives,
+        ..
+    } = opening;
     let (id, incarnation) = (NodeId(marker.id), micros());
-    let thread =
-        RaftThread::start().map_err(|error| OpenError::Cluster(format!("no thread for Raft: {error}")))?;
+    let thread = RaftThread::start()
+        .map_err(|error| OpenError::Cluster(format!("no thread for Raft: {error}")))?;
     let known = (!marker.identity.is_empty()).then(|| Bytes::from(marker.identity.clone()));
     let table = Arc::new(SessionTable::default());
     let links = Links::start(LinksParts {
@@ -236,12 +289,20 @@ async fn open(
         only_private_peers: part.is_cookie_well_known,
         known_addresses: super::hosts_file::known_addresses,
     })
-    .map_err(|error| OpenError::Cluster(format!("cluster.listen ({}): {error}", config.cluster.listen)))?;
+    .map_err(|error| {
+        OpenError::Cluster(format!(
+            "cluster.listen ({}): {error}",
+            config.cluster.listen
+        ))
+    })?;
     let mut seed = [0; 8];
     random_bytes(&mut seed);
     let parts = MemberParts {
         id,
-        peer: NodeAddress { name: plan.name.to_string(), address: part.address.clone() },
+        peer: NodeAddress {
+            name: plan.name.to_string(),
+            address: part.address.clone(),
+        },
         disk: Disk::Folder(place.log(marker.id)),
         transport: links.clone(),
         sender: links.clone(),
@@ -255,7 +316,11 @@ async fn open(
     let member = match started {
         Some(Ok(member)) => Arc::new(member),
         Some(Err(error)) => return Err(OpenError::Cluster(error.to_string())),
-        None => return Err(OpenError::Cluster("the thread of Raft has ended".to_owned())),
+        None => {
+            return Err(OpenError::Cluster(
+                "the thread of Raft has ended".to_owned(),
+            ));
+        }
     };
     links.attach(member.answers(), receives.clone());
     let first_term = OnceLock::new();
@@ -283,11 +348,17 @@ async fn open(
 fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
     let read = |file: &Path, key: &str, content| {
         let text = pem::read_clean(file, content).map(String::into_bytes);
-        text.map_err(|fault| OpenError::Cluster(format!("cluster.{key}: {} {fault}", file.display())))
+        text.map_err(|fault| {
+            OpenError::Cluster(format!("cluster.{key}: {} {fault}", file.display()))
+        })
     };
     match proof {
         Proof::Cookie(cookie) => Ok(links::Proof::Cookie(cookie.reveal().to_owned())),
-        Proof::Certificates { ca, certificate, key } => Ok(links::Proof::Certificates {
+        Proof::Certificates {
+            ca,
+            certificate,
+            key,
+        } => Ok(links::Proof::Certificates {
             ca: read(ca, "ca", PemContent::Certificates)?,
             certificate: read(certificate, "certificate", PemContent::Certificates)?,
             key: read(key, "key", PemContent::PrivateKey)?,
@@ -303,5 +374,7 @@ pub(super) fn random_identity() -> String {
 }
 
 fn micros() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_micros() as u64)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(1, |since| since.as_micros() as u64)
 }

@@ -50,15 +50,25 @@ impl Membership {
             return Err(ActError::Refused(format!("{with} is this node")));
         }
         if !store.is_shared() {
-            return Err(ActError::Refused(keeps_for_itself(&self.name, with.as_str())));
+            return Err(ActError::Refused(keeps_for_itself(
+                &self.name,
+                with.as_str(),
+            )));
         }
         if let ClusterMode::In(inner) = &self.kind
             && !inner.standing.borrow().is_over()
         {
             let status = inner.member.status();
-            if status.nodes.iter().any(|node| node.peer.name == with.as_str()) {
+            if status
+                .nodes
+                .iter()
+                .any(|node| node.peer.name == with.as_str())
+            {
                 let message = format!("{} is already clustered with {with}", self.name);
-                return Ok(Joins { message, begins_anew: false });
+                return Ok(Joins {
+                    message,
+                    begins_anew: false,
+                });
             }
             if !status.nodes.is_empty() {
                 return Err(ActError::Refused(format!(
@@ -68,7 +78,8 @@ impl Membership {
             }
         }
         self.would_join(config, with)?;
-        self.check_reachable(store, with, config.listen.port()).await?;
+        self.check_reachable(store, with, config.listen.port())
+            .await?;
         let place = super::ClusterFolder::of(data_dir);
         let is_out = match &self.kind {
             ClusterMode::Alone => false,
@@ -79,13 +90,22 @@ impl Membership {
         let cleared = if is_out { place.clear() } else { Ok(()) };
         cleared
             .and_then(|()| place.set_with(Some(with)))
-            .map_err(|error| ActError::Unavailable(format!("{}: {error}", place.folder().display())))?;
+            .map_err(|error| {
+                ActError::Unavailable(format!("{}: {error}", place.folder().display()))
+            })?;
         let message = format!("{} begins anew, and joins {with}", self.name);
-        Ok(Joins { message, begins_anew: true })
+        Ok(Joins {
+            message,
+            begins_anew: true,
+        })
     }
 
     /// Whether the next start would be that of a node of a cluster.
-    fn would_join(&self, config: &meerkat_config::Cluster, with: &NodeName) -> Result<(), ActError> {
+    fn would_join(
+        &self,
+        config: &meerkat_config::Cluster,
+        with: &NodeName,
+    ) -> Result<(), ActError> {
         let around = read_environment_with(&meerkat_config::environment(), Some(with.clone()))
             .map_err(ActError::Refused)?;
         match plan::plan(&around, config) {
@@ -104,14 +124,25 @@ impl Membership {
     }
 
     /// Whether that node answers, or another member where it is one: what runs does not stop for a name that is mistyped.
-    async fn check_reachable(&self, store: &dyn Store, with: &NodeName, port: u16) -> Result<(), ActError> {
-        let mut rows = store.nodes().await.map_err(|error| ActError::Unavailable(error.to_string()))?;
+    async fn check_reachable(
+        &self,
+        store: &dyn Store,
+        with: &NodeName,
+        port: u16,
+    ) -> Result<(), ActError> {
+        let mut rows = store
+            .nodes()
+            .await
+            .map_err(|error| ActError::Unavailable(error.to_string()))?;
         rows.retain(|row| row.state == NodeState::Member && row.name != self.name.as_str());
         let places: Vec<String> = match rows.iter().any(|row| row.name == with.as_str()) {
             true => rows.into_iter().map(|row| row.address).collect(),
             false => vec![meerkat_config::address(with.host(), port)],
         };
-        match join_all(places.iter().map(|place| is_answered(place))).await.contains(&true) {
+        match join_all(places.iter().map(|place| is_answered(place)))
+            .await
+            .contains(&true)
+        {
             true => Ok(()),
             false => Err(ActError::Refused(format!(
                 "{with} does not answer at {}: {} goes on as it is; look at the name, or start that node first",
@@ -124,19 +155,35 @@ impl Membership {
     /// Takes this node out. It serves nobody afterwards.
     pub async fn leave(&self) -> Done {
         let inner = self.inner()?;
-        if inner.member.status().nodes.iter().filter(|node| node.node != inner.id).count() == 0 {
-            return Err(ActError::Refused(format!("{} is the only node of its cluster", self.name)));
+        if inner
+            .member
+            .status()
+            .nodes
+            .iter()
+            .filter(|node| node.node != inner.id)
+            .count()
+            == 0
+        {
+            return Err(ActError::Refused(format!(
+                "{} is the only node of its cluster",
+                self.name
+            )));
         }
         let (member, id) = (inner.member.clone(), inner.id);
-        let is_whole = inner.thread.run(async move { member.remove(id, CHANGE).await }).await == Some(true);
+        let is_whole = inner
+            .thread
+            .run(async move { member.remove(id, CHANGE).await })
+            .await
+            == Some(true);
         // Its id can be at an end and the rest not be done in time: by the database's word the leader does the rest.
         if !is_whole && !inner.member.is_removed() {
             return Err(no_majority());
         }
         inner.forget(id).await?;
         let place = &inner.place;
-        let forgotten =
-            place.set_with(None).and_then(|()| std::fs::remove_file(place.folder().join("node.json")));
+        let forgotten = place
+            .set_with(None)
+            .and_then(|()| std::fs::remove_file(place.folder().join("node.json")));
         if let Err(error) = forgotten {
             tracing::warn!(%error, "the data folder still says which node this was");
         }
@@ -149,8 +196,8 @@ impl Membership {
         let inner = self.inner()?;
         let status = inner.member.status();
         let found = status.nodes.iter().find(|other| is_called(other, node));
-        let found =
-            found.ok_or_else(|| ActError::NotFound(format!("there is no node {node} in the cluster")))?;
+        let found = found
+            .ok_or_else(|| ActError::NotFound(format!("there is no node {node} in the cluster")))?;
         let (id, name) = (found.node, found.peer.name.clone());
         if id == inner.id {
             return Err(ActError::Refused(format!(
@@ -168,7 +215,12 @@ impl Membership {
         // The database first: it learns of it there when it is away, and nobody takes it in again.
         inner.forget(id).await?;
         let member = inner.member.clone();
-        if inner.thread.run(async move { member.remove(id, CHANGE).await }).await != Some(true) {
+        if inner
+            .thread
+            .run(async move { member.remove(id, CHANGE).await })
+            .await
+            != Some(true)
+        {
             return Err(ActError::Unavailable(format!(
                 "{name} is removed by the database's word, and serves nobody any more; it goes from the list when a \
                  majority of the nodes is there again"
@@ -187,21 +239,28 @@ impl Membership {
             Some(to) => status.nodes.iter().find(|node| is_called(node, to)),
             None => next_leader(&status, there),
         };
-        let found = found.ok_or_else(|| ActError::NotFound("no other node is there to lead".to_owned()))?;
+        let found =
+            found.ok_or_else(|| ActError::NotFound("no other node is there to lead".to_owned()))?;
         let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
         if id != leader && !there.contains(&id) {
             return Err(ActError::Refused(format!(
                 "{name} does not answer, or is drained: it is not to lead"
             )));
         }
-        if inner.thread.run(async move { member.transfer_leader(id, CHANGE).await }).await != Some(true) {
+        if inner
+            .thread
+            .run(async move { member.transfer_leader(id, CHANGE).await })
+            .await
+            != Some(true)
+        {
             return Err(ActError::Unavailable(format!("{name} does not lead")));
         }
         Ok(format!("{name} leads"))
     }
 
     pub fn leads(&self) -> bool {
-        self.inner().is_ok_and(|inner| inner.member.status().leader == Some(inner.id))
+        self.inner()
+            .is_ok_and(|inner| inner.member.status().leader == Some(inner.id))
     }
 
     /// Before this node goes, while it leads. Where no other one is there, nobody leads until it is back.
@@ -211,7 +270,12 @@ impl Membership {
             return tracing::info!("this node goes while it leads: no other one is there");
         };
         let member = inner.member.clone();
-        if inner.thread.run(async move { member.give_up_leadership(next).await }).await != Some(true) {
+        if inner
+            .thread
+            .run(async move { member.give_up_leadership(next).await })
+            .await
+            != Some(true)
+        {
             tracing::warn!("this node goes, and no other one leads yet");
         }
     }
@@ -220,7 +284,10 @@ impl Membership {
     pub async fn snapshot(&self) -> Done {
         let inner = self.inner()?;
         let member = inner.member.clone();
-        inner.thread.run(async move { member.snapshot().await }).await;
+        inner
+            .thread
+            .run(async move { member.snapshot().await })
+            .await;
         Ok("A snapshot of the table is being made".to_owned())
     }
 
@@ -232,9 +299,10 @@ impl Membership {
                 }
                 _ => Ok(inner),
             },
-            ClusterMode::Alone => {
-                Err(ActError::Refused(format!("{} is a single node, in no cluster", self.name)))
-            }
+            ClusterMode::Alone => Err(ActError::Refused(format!(
+                "{} is a single node, in no cluster",
+                self.name
+            ))),
             ClusterMode::Out(out) => Err(ActError::Refused(out.why.clone())),
         }
     }
@@ -246,25 +314,39 @@ impl ClusterNode {
             true => self.part.address.clone(),
             false => String::new(),
         };
-        let noted = self.store.note_node(id.0, &address, NodeState::Removed).await;
-        noted.map(drop).map_err(|error| ActError::Unavailable(error.to_string()))
+        let noted = self
+            .store
+            .note_node(id.0, &address, NodeState::Removed)
+            .await;
+        noted
+            .map(drop)
+            .map_err(|error| ActError::Unavailable(error.to_string()))
     }
 }
 
 /// One that has a vote already, if there is any.
 fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a NodeStatus> {
-    let others = status.nodes.iter().filter(|node| status.leader != Some(node.node));
-    others.filter(|node| there.contains(&node.node)).min_by_key(|node| node.role == Role::Learner)
+    let others = status
+        .nodes
+        .iter()
+        .filter(|node| status.leader != Some(node.node));
+    others
+        .filter(|node| there.contains(&node.node))
+        .min_by_key(|node| node.role == Role::Learner)
 }
 
 fn no_majority() -> ActError {
-    ActError::Unavailable("no majority of the nodes can be reached: nothing was changed for good".to_owned())
+    ActError::Unavailable(
+        "no majority of the nodes can be reached: nothing was changed for good".to_owned(),
+    )
 }
 
 impl std::fmt::Display for ActError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            ActError::NotFound(why) | ActError::Refused(why) | ActError::Unavailable(why) => f.write_str(why),
+            ActError::NotFound(why) | ActError::Refused(why) | ActError::Unavailable(why) => {
+                f.write_str(why)
+            }
         }
     }
 }

@@ -12,19 +12,29 @@ pub struct RaftThread {
 
 impl RaftThread {
     pub fn start() -> std::io::Result<RaftThread> {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()?;
         let handle = runtime.handle().clone();
         let (stop, stopped) = oneshot::channel();
-        std::thread::Builder::new().name("raft".to_owned()).spawn(move || {
-            // Told or dropped is the same.
-            let _ = runtime.block_on(stopped);
-            runtime.shutdown_background();
-        })?;
-        Ok(RaftThread { handle, _stop: Mutex::new(Some(stop)) })
+        std::thread::Builder::new()
+            .name("raft".to_owned())
+            .spawn(move || {
+                // Told or dropped is the same.
+                let _ = runtime.block_on(stopped);
+                runtime.shutdown_background();
+            })?;
+        Ok(RaftThread {
+            handle,
+            _stop: Mutex::new(Some(stop)),
+        })
     }
 
     /// Does it on this thread. `None`: the thread has ended.
-    pub async fn run<T: Send + 'static>(&self, work: impl Future<Output = T> + Send + 'static) -> Option<T> {
+    pub async fn run<T: Send + 'static>(
+        &self,
+        work: impl Future<Output = T> + Send + 'static,
+    ) -> Option<T> {
         self.handle.spawn(work).await.ok()
     }
 }

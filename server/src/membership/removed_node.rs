@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster::{
-    AccountSessions, Boot, Cluster, ClusterError, EncodedMessage, Fut, NodeId, Opened, Presence, SessionId,
-    WillingChange,
+    AccountSessions, Boot, Cluster, ClusterError, EncodedMessage, Fut, NodeId, Opened, Presence,
+    SessionId, WillingChange,
 };
 use xmpp_core::{BareJid, Jid};
 
@@ -16,7 +16,10 @@ pub struct RemovedNode {
 
 impl RemovedNode {
     pub fn new(start: u64) -> RemovedNode {
-        RemovedNode { boot: Boot(start), numbers: AtomicU64::new(start) }
+        RemovedNode {
+            boot: Boot(start),
+            numbers: AtomicU64::new(start),
+        }
     }
 }
 
@@ -26,7 +29,10 @@ impl Cluster for RemovedNode {
     }
 
     fn next_session(&self) -> SessionId {
-        SessionId { node: NodeId(0), number: self.numbers.fetch_add(1, Ordering::Relaxed) }
+        SessionId {
+            node: NodeId(0),
+            number: self.numbers.fetch_add(1, Ordering::Relaxed),
+        }
     }
 
     fn open<'a>(&'a self, _: &'a Jid, _: SessionId) -> Fut<'a, Result<Opened, ClusterError>> {
@@ -43,15 +49,29 @@ impl Cluster for RemovedNode {
         Box::pin(std::future::ready(Err(ClusterError::Unknown)))
     }
 
-    fn close<'a>(&'a self, _: &'a Jid, _: SessionId) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
+    fn close<'a>(
+        &'a self,
+        _: &'a Jid,
+        _: SessionId,
+    ) -> Fut<'a, Result<Option<SessionId>, ClusterError>> {
         Box::pin(std::future::ready(Ok(None)))
     }
 
-    fn claim<'a>(&'a self, _: &'a Jid, _: SessionId, _: Presence) -> Fut<'a, Result<bool, ClusterError>> {
+    fn claim<'a>(
+        &'a self,
+        _: &'a Jid,
+        _: SessionId,
+        _: Presence,
+    ) -> Fut<'a, Result<bool, ClusterError>> {
         Box::pin(std::future::ready(Err(ClusterError::Stopped)))
     }
 
-    fn take_over<'a>(&'a self, _: &'a Jid, _: SessionId, _: SessionId) -> Fut<'a, Result<(), ClusterError>> {
+    fn take_over<'a>(
+        &'a self,
+        _: &'a Jid,
+        _: SessionId,
+        _: SessionId,
+    ) -> Fut<'a, Result<(), ClusterError>> {
         Box::pin(std::future::ready(Err(ClusterError::NoQuorum)))
     }
 

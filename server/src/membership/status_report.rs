@@ -98,9 +98,15 @@ impl Membership {
     /// The list that scripts know: those that are up, this one last.
     pub fn running(&self) -> String {
         // A node that has left knows of the others what was true then.
-        let Ok(inner) = self.inner() else { return running_db_nodes(&[], self.name.as_str()) };
+        let Ok(inner) = self.inner() else {
+            return running_db_nodes(&[], self.name.as_str());
+        };
         let status = inner.member.status();
-        let others = status.nodes.iter().rev().filter(|node| node.is_up && node.node != inner.id);
+        let others = status
+            .nodes
+            .iter()
+            .rev()
+            .filter(|node| node.is_up && node.node != inner.id);
         let others: Vec<&str> = others.map(|node| node.peer.name.as_str()).collect();
         running_db_nodes(&others, self.name.as_str())
     }
@@ -116,7 +122,11 @@ impl Membership {
     /// As `here`, with what the database is asked for.
     pub async fn status(&self) -> ClusterReport {
         let advice = self.inner().ok().and_then(ClusterNode::advice);
-        ClusterReport { upgrade_waits_for: self.upgrade_waits_for().await, advice, ..self.here() }
+        ClusterReport {
+            upgrade_waits_for: self.upgrade_waits_for().await,
+            advice,
+            ..self.here()
+        }
     }
 
     fn outside(&self, state: &str, reason: Option<String>) -> ClusterReport {
@@ -210,7 +220,11 @@ impl Membership {
         match &self.kind {
             ClusterMode::In(inner) => {
                 let status = inner.member.status();
-                status.nodes.into_iter().map(|node| (node.node, node.peer.name)).collect()
+                status
+                    .nodes
+                    .into_iter()
+                    .map(|node| (node.node, node.peer.name))
+                    .collect()
             }
             _ => vec![(self.cluster.this_node().0, self.name.to_string())],
         }
@@ -218,23 +232,32 @@ impl Membership {
 
     /// Every session in the table, of one node or of all.
     pub fn sessions(&self, of: Option<&str>) -> Vec<SessionReport> {
-        let ClusterMode::In(inner) = &self.kind else { return Vec::new() };
+        let ClusterMode::In(inner) = &self.kind else {
+            return Vec::new();
+        };
         let status = inner.member.status();
-        let nodes = status.nodes.iter().filter(|node| of.is_none_or(|of| is_called(node, of)));
+        let nodes = status
+            .nodes
+            .iter()
+            .filter(|node| of.is_none_or(|of| is_called(node, of)));
         let mut sessions = Vec::new();
         for node in nodes {
-            sessions.extend(inner.member.sessions_on(node.node).into_iter().map(|entry| {
-                SessionReport {
-                    user: entry.jid.to_string(),
-                    node: node.peer.name.clone(),
-                    presence: match entry.presence {
-                        Presence::None => "none",
-                        Presence::Present => "present",
-                        Presence::Willing => "willing",
-                    }
-                    .to_owned(),
-                }
-            }));
+            sessions.extend(
+                inner
+                    .member
+                    .sessions_on(node.node)
+                    .into_iter()
+                    .map(|entry| SessionReport {
+                        user: entry.jid.to_string(),
+                        node: node.peer.name.clone(),
+                        presence: match entry.presence {
+                            Presence::None => "none",
+                            Presence::Present => "present",
+                            Presence::Willing => "willing",
+                        }
+                        .to_owned(),
+                    }),
+            );
         }
         sessions.sort_by(|one, other| one.user.cmp(&other.user));
         sessions
@@ -243,7 +266,10 @@ impl Membership {
 
 impl MemberReport {
     fn of(node: &cluster::NodeStatus) -> MemberReport {
-        MemberReport { node: node.peer.name.clone(), reads: node.reads }
+        MemberReport {
+            node: node.peer.name.clone(),
+            reads: node.reads,
+        }
     }
 }
 
@@ -271,10 +297,19 @@ impl ClusterNode {
             id: Some(self.id.0),
             state: state.to_owned(),
             reason,
-            identity: self.place.read().ok().flatten().map(|marker| marker.identity),
+            identity: self
+                .place
+                .read()
+                .ok()
+                .flatten()
+                .map(|marker| marker.identity),
             leader: status.leader.map(|leader| name_of(&status, leader)),
             quorum: self.has_quorum(&status) && is_member,
-            voters: status.nodes.iter().filter(|node| node.role != Role::Learner).count() as u64,
+            voters: status
+                .nodes
+                .iter()
+                .filter(|node| node.role != Role::Learner)
+                .count() as u64,
             nodes: status.nodes.len() as u64,
             nodes_up: status.nodes.iter().filter(|node| node.is_up).count() as u64,
             term: status.term,
@@ -304,8 +339,12 @@ impl ClusterNode {
                 && node.role != Role::Learner
                 && !link.is_some_and(|link| link.is_raft_connected)
         };
-        let missed: Vec<&str> =
-            status.nodes.iter().filter(is_missed).map(|node| node.peer.name.as_str()).collect();
+        let missed: Vec<&str> = status
+            .nodes
+            .iter()
+            .filter(is_missed)
+            .map(|node| node.peer.name.as_str())
+            .collect();
         (!missed.is_empty()).then(|| {
             format!(
                 "start {} again; only where {} lost for good: `meerkatctl cluster bootstrap --force` has this node take \
@@ -329,7 +368,9 @@ impl ClusterNode {
             .map(|node| {
                 let own = node.node == self.id;
                 let link = links.iter().find(|link| link.node == node.node);
-                let met = link.map(|link| link.software.clone()).filter(|version| !version.is_empty());
+                let met = link
+                    .map(|link| link.software.clone())
+                    .filter(|version| !version.is_empty());
                 let last_contact = link.and_then(|link| link.last_contact);
                 NodeReport {
                     id: node.node.0,
@@ -342,9 +383,15 @@ impl ClusterNode {
                     .to_owned(),
                     state: if node.is_up { "up" } else { "down" }.to_owned(),
                     sessions: node.sessions as u64,
-                    version: if own { Some(env!("CARGO_PKG_VERSION").to_owned()) } else { met },
+                    version: if own {
+                        Some(env!("CARGO_PKG_VERSION").to_owned())
+                    } else {
+                        met
+                    },
                     boot: node.boot.0,
-                    last_contact_ms: last_contact.filter(|_| !own).map(|silent| silent.as_millis() as u64),
+                    last_contact_ms: last_contact
+                        .filter(|_| !own)
+                        .map(|silent| silent.as_millis() as u64),
                     address: node.peer.address.clone(),
                     own,
                     trouble: None,
@@ -353,7 +400,9 @@ impl ClusterNode {
             .collect();
         // A node that has an id and is not in yet is of interest where somebody waits for it.
         let rows = self.store.nodes().await.unwrap_or_default();
-        let joining = rows.into_iter().filter(|row| row.state == NodeState::Joining);
+        let joining = rows
+            .into_iter()
+            .filter(|row| row.state == NodeState::Joining);
         for row in joining {
             if nodes.iter().all(|node| node.id != row.id) {
                 nodes.push(NodeReport {
@@ -372,7 +421,10 @@ impl ClusterNode {
             }
         }
         nodes.sort_by_key(|node| node.id);
-        for node in nodes.iter_mut().filter(|node| !node.own && node.state != "up") {
+        for node in nodes
+            .iter_mut()
+            .filter(|node| !node.own && node.state != "up")
+        {
             node.trouble = super::name_resolution::unknown(&node.address).await;
         }
         nodes

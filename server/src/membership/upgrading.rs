@@ -60,7 +60,10 @@ impl ClusterNode {
 
     async fn raise(&self) -> Result<u8, UpgradeError> {
         let member = self.member.clone();
-        let raised = self.thread.run(async move { member.upgrade(RISE).await }).await;
+        let raised = self
+            .thread
+            .run(async move { member.upgrade(RISE).await })
+            .await;
         raised.unwrap_or(Err(UpgradeError::NotNow))
     }
 }
@@ -93,17 +96,20 @@ impl Membership {
 
     /// What a rise of the cluster's version waits for, a sentence each. Nothing where no member reads a later one.
     pub async fn upgrade_waits_for(&self) -> Vec<String> {
-        let ClusterMode::In(inner) = &self.kind else { return Vec::new() };
+        let ClusterMode::In(inner) = &self.kind else {
+            return Vec::new();
+        };
         let status = inner.member.status();
         let mut waits_for = held_up_by(&status);
         if status.common_version() > status.version {
             waits_for.push(match is_database_upgraded(&*inner.store).await {
                 Ok(true) => "the leader, which raises it within a minute".to_owned(),
-                Ok(false) => {
-                    "the database, whose upgrade is not finished (`meerkatctl db status`)".to_owned()
-                }
+                Ok(false) => "the database, whose upgrade is not finished (`meerkatctl db status`)"
+                    .to_owned(),
                 Err(error) => {
-                    format!("the database, which does not say whether its upgrade is finished: {error}")
+                    format!(
+                        "the database, which does not say whether its upgrade is finished: {error}"
+                    )
                 }
             });
         }
@@ -112,14 +118,19 @@ impl Membership {
 }
 
 fn held_up_by(status: &ClusterStatus) -> Vec<String> {
-    status.kept_by().map(|node| kept_by(node, status.version)).collect()
+    status
+        .kept_by()
+        .map(|node| kept_by(node, status.version))
+        .collect()
 }
 
 /// What it waits for, and what to do about it.
 fn kept_by(node: &NodeStatus, version: u8) -> String {
     let name = &node.peer.name;
     match node.is_up {
-        true => format!("{name}, which reads no later version than {version}: start the newer release there"),
+        true => format!(
+            "{name}, which reads no later version than {version}: start the newer release there"
+        ),
         false => format!(
             "{name}, which is down and is not known to read a later version than {version}: start the newer release \
              there, or take it out with `meerkatctl cluster remove {name}`"
@@ -136,7 +147,10 @@ mod tests {
     fn status(nodes: &[(u8, bool)]) -> ClusterStatus {
         let node = |(number, (reads, is_up)): (u32, &(u8, bool))| NodeStatus {
             node: NodeId(number),
-            peer: NodeAddress { name: format!("meerkat@meerkat-{number}"), address: String::new() },
+            peer: NodeAddress {
+                name: format!("meerkat@meerkat-{number}"),
+                address: String::new(),
+            },
             role: Role::Voter,
             is_up: *is_up,
             boot: Boot(1),
@@ -166,8 +180,15 @@ mod tests {
             held_up[0].starts_with("meerkat@meerkat-1, which reads no later version than 1: "),
             "{held_up:?}"
         );
-        assert!(held_up[1].ends_with("`meerkatctl cluster remove meerkat@meerkat-2`"), "{held_up:?}");
-        assert_eq!(held_up_by(&status(&[(1, true), (1, false)])), [""; 0], "nobody reads a later one");
+        assert!(
+            held_up[1].ends_with("`meerkatctl cluster remove meerkat@meerkat-2`"),
+            "{held_up:?}"
+        );
+        assert_eq!(
+            held_up_by(&status(&[(1, true), (1, false)])),
+            [""; 0],
+            "nobody reads a later one"
+        );
         let ready = status(&[(2, true), (3, false)]);
         assert_eq!((held_up_by(&ready), ready.common_version()), (vec![], 2));
     }

@@ -23,8 +23,14 @@ impl CommandHandler for Node {
                 NodeCommand::ReadDomains => json!(self.read_domains().await.is_ok()),
                 NodeCommand::ReadInvites => json!(self.c2s.invites.list().await.is_ok()),
                 NodeCommand::ReadCertificates => json!(self.acme.load().await.is_ok()),
-                NodeCommand::BoshRequest { from, number, body, is_encrypted } => {
-                    self.c2s.handle_relayed_request(NodeId(from), number, &body, is_encrypted);
+                NodeCommand::BoshRequest {
+                    from,
+                    number,
+                    body,
+                    is_encrypted,
+                } => {
+                    self.c2s
+                        .handle_relayed_request(NodeId(from), number, &body, is_encrypted);
                     json!(true)
                 }
                 NodeCommand::BoshAnswer { number, body } => {
@@ -42,7 +48,10 @@ impl CommandHandler for Node {
 
 impl Node {
     /// Gives the name of each node that is up, with its result if it gave one.
-    pub async fn command_all<T: DeserializeOwned>(&self, command: NodeCommand) -> Vec<(String, Option<T>)> {
+    pub async fn command_all<T: DeserializeOwned>(
+        &self,
+        command: NodeCommand,
+    ) -> Vec<(String, Option<T>)> {
         let results = self.router.command_all(&command, PATIENCE).await;
         let names = self.membership.names();
         let name = |node| {
@@ -53,13 +62,22 @@ impl Node {
         };
         results
             .into_iter()
-            .map(|(node, result)| (name(node), result.and_then(|text| serde_json::from_str(&text).ok())))
+            .map(|(node, result)| {
+                (
+                    name(node),
+                    result.and_then(|text| serde_json::from_str(&text).ok()),
+                )
+            })
             .collect()
     }
 
     /// Has all nodes read the domains. Gives those that did not say so.
     pub async fn announce_domains(&self) -> Vec<String> {
         let results = self.command_all::<bool>(NodeCommand::ReadDomains).await;
-        results.into_iter().filter(|(_, has_read)| *has_read != Some(true)).map(|(node, _)| node).collect()
+        results
+            .into_iter()
+            .filter(|(_, has_read)| *has_read != Some(true))
+            .map(|(node, _)| node)
+            .collect()
     }
 }

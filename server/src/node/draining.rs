@@ -37,7 +37,8 @@ impl Node {
     pub async fn empty(&self) -> Drained {
         let _turn = self.draining.lock().await;
         // First, so that nobody is sent here any more.
-        self.listens.bad("this node is drained: its clients are to go to others");
+        self.listens
+            .bad("this node is drained: its clients are to go to others");
         self.router.peers.drain.set(Drain::Draining);
         self.closing.send_replace(true);
         let limit = Duration::from_secs(self.config.load().general.drain_seconds.into());
@@ -51,10 +52,21 @@ impl Node {
         self.end_all();
         self.drain_routes().await;
         self.router.peers.drain.set(Drain::Drained);
-        let fetched = sessions.iter().filter(|session| session.transfers_to().is_some()).count();
-        let left = if is_in_time { 0 } else { self.router.sessions.len() };
+        let fetched = sessions
+            .iter()
+            .filter(|session| session.transfers_to().is_some())
+            .count();
+        let left = if is_in_time {
+            0
+        } else {
+            self.router.sessions.len()
+        };
         tracing::info!(fetched, left, "this node has been drained");
-        Drained { sessions: sessions.len(), fetched, left }
+        Drained {
+            sessions: sessions.len(),
+            fetched,
+            left,
+        }
     }
 
     /// Ends what sessions there are, within this time. On a node alone, or cut off, all at once.
@@ -63,9 +75,13 @@ impl Node {
         // Without a leader no other node could fetch them.
         if !self.router.is_alone() && self.router.cluster.hears_leader() {
             if self.membership.leads() {
-                self.membership.give_up_leadership(&self.staying().await).await;
+                self.membership
+                    .give_up_leadership(&self.staying().await)
+                    .await;
             }
-            for slice in sessions.chunks(slice(sessions.len(), until.duration_since(Instant::now()))) {
+            for slice in
+                sessions.chunks(slice(sessions.len(), until.duration_since(Instant::now())))
+            {
                 for session in slice {
                     match session.sm_id.get() {
                         Some(_) => session.control.signal(session, |said| said.detach = true),
@@ -74,15 +90,22 @@ impl Node {
                 }
                 sleep(PAUSE).await;
             }
-            let waits =
-                |session: &Arc<Session>| session.ended().is_none() && session.transfers_to().is_none();
+            let waits = |session: &Arc<Session>| {
+                session.ended().is_none() && session.transfers_to().is_none()
+            };
             while sessions.iter().any(waits) && Instant::now() < until {
                 sleep(PAUSE).await;
             }
             let left = sessions.iter().filter(|session| waits(session)).count();
-            tracing::info!(left, "sessions of this node that no other one has fetched end now");
+            tracing::info!(
+                left,
+                "sessions of this node that no other one has fetched end now"
+            );
         }
-        for session in sessions.iter().filter(|session| session.transfers_to().is_none()) {
+        for session in sessions
+            .iter()
+            .filter(|session| session.transfers_to().is_none())
+        {
             session.end(End::Shutdown);
         }
         for session in sessions {
@@ -95,10 +118,19 @@ impl Node {
         let (cluster, candidate) = (&self.router.cluster, self.candidate());
         let resigned = cluster.close(&candidate, self.candidacy);
         // Without a majority the command is applied later, or the node is declared down.
-        let _ =
-            tokio::time::timeout(if cluster.hears_leader() { RESIGNED } else { Duration::ZERO }, resigned)
-                .await;
-        if tokio::time::timeout(ROUTES_ENDED, self.s2s.drain()).await.is_err() {
+        let _ = tokio::time::timeout(
+            if cluster.hears_leader() {
+                RESIGNED
+            } else {
+                Duration::ZERO
+            },
+            resigned,
+        )
+        .await;
+        if tokio::time::timeout(ROUTES_ENDED, self.s2s.drain())
+            .await
+            .is_err()
+        {
             tracing::warn!("some streams of servers or components did not end in time");
         }
     }
@@ -106,13 +138,17 @@ impl Node {
     /// Ends who is still there: whoever did not end in time, and who was about to log in when the ports were closed.
     pub(super) fn end_all(&self) -> Vec<Arc<Session>> {
         let left = self.router.sessions.all();
-        left.iter().for_each(|session| _ = session.end(End::Shutdown));
+        left.iter()
+            .for_each(|session| _ = session.end(End::Shutdown));
         left
     }
 
     /// The nodes that answer and take clients: who is to lead is one of them.
     pub async fn staying(&self) -> Vec<NodeId> {
-        let own = (self.router.cluster.this_node().0, Some(self.router.peers.drain.is()));
+        let own = (
+            self.router.cluster.this_node().0,
+            Some(self.router.peers.drain.is()),
+        );
         let others = self.router.readiness_of_peers().await.into_iter();
         let said = others.map(|(node, standing)| (node, standing.map(|standing| standing.drain)));
         let stays = |(node, drain)| (drain == Some(Drain::No)).then_some(node);

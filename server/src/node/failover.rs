@@ -49,7 +49,10 @@ impl Node {
     /// Does nothing if the store has no failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
-            tokio::spawn(agree_on_database(Arc::downgrade(&self.router), self.stopping.subscribe()));
+            tokio::spawn(agree_on_database(
+                Arc::downgrade(&self.router),
+                self.stopping.subscribe(),
+            ));
             tokio::spawn(reload_on_new_generation(Arc::downgrade(self), generation));
         }
     }
@@ -66,7 +69,15 @@ impl Node {
             }
             match changed {
                 Some(changed) => {
-                    _ = timeout(if health.is_ok() { PROBE_EVERY } else { RETRY_EVERY }, changed).await
+                    _ = timeout(
+                        if health.is_ok() {
+                            PROBE_EVERY
+                        } else {
+                            RETRY_EVERY
+                        },
+                        changed,
+                    )
+                    .await
                 }
                 None => sleep(PROBE_EVERY).await,
             }
@@ -88,7 +99,10 @@ async fn reload_on_new_generation(node: Weak<Node>, mut generation: watch::Recei
         node.pubsub.clear_caches();
         while let Err(error) = node.reload_from_database().await {
             tracing::debug!(%error, "failed to reload after a database failover");
-            if timeout(RETRY_EVERY, node.until_asked_to_stop()).await.is_ok() {
+            if timeout(RETRY_EVERY, node.until_asked_to_stop())
+                .await
+                .is_ok()
+            {
                 return;
             }
         }
@@ -100,7 +114,9 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
     let mut own: Option<Announcement> = None;
     let (mut is_starting, started, mut last_connected) = (true, Instant::now(), Instant::now());
     while let Some(router) = router.upgrade().filter(|_| !*stopping.borrow()) {
-        let (cluster, Some(failover)) = (&router.cluster, router.store.failover()) else { return };
+        let (cluster, Some(failover)) = (&router.cluster, router.store.failover()) else {
+            return;
+        };
         let claims = cluster.find(&DATABASE);
         let statements = || claims.iter().filter_map(Statement::of);
         if let Some(newest) = Lineage::newest(statements().filter_map(Statement::lineage)) {
@@ -109,7 +125,9 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
         let mut changes = failover.lineage();
         let lineage = *changes.borrow_and_update();
         // A table that has this node's claim has all earlier ones.
-        let claimed = own.as_ref().filter(|own| claims.iter().any(|claim| claim.session == own.session));
+        let claimed = own
+            .as_ref()
+            .filter(|own| claims.iter().any(|claim| claim.session == own.session));
         let claimed = claimed.map(|own| own.statement);
         if is_starting && claimed.is_some() {
             is_starting = is_contested(lineage, statements().collect());
@@ -117,7 +135,9 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
         }
         let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
         // A cluster of the first release has no claims.
-        if claimed.and_then(Statement::lineage).is_some() || (is_up && cluster.version() < WIRE_VERSION) {
+        if claimed.and_then(Statement::lineage).is_some()
+            || (is_up && cluster.version() < WIRE_VERSION)
+        {
             router.set_database_agreed(true);
             is_starting = false;
         }
@@ -145,9 +165,11 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
 /// A starting node cannot tell a restarted database from a physical copy of it. The running nodes can: after a restart they
 /// announce the new generation themselves, and beside a copy they stay connected to the old one.
 fn is_contested(own: Lineage, statements: Vec<Statement>) -> bool {
-    let is_older =
-        |statement: &Statement| matches!(statement, Statement::Connected(other) if own.is_restart_of(other));
-    statements.iter().any(is_older) && !statements.iter().any(|statement| statement.lineage() == Some(own))
+    let is_older = |statement: &Statement| matches!(statement, Statement::Connected(other) if own.is_restart_of(other));
+    statements.iter().any(is_older)
+        && !statements
+            .iter()
+            .any(|statement| statement.lineage() == Some(own))
 }
 
 /// Claims the statement, and then withdraws this node's other claims. Returns whether the table has the claim.
@@ -156,15 +178,26 @@ async fn announce(router: &Router, own: &mut Option<Announcement>, statement: St
     own.take_if(|own| own.statement != statement);
     let own = own.get_or_insert_with(|| {
         let session = cluster.next_session();
-        let address = DATABASE.with_resource(&statement.resource(session)).expect("numbers are a resource");
-        Announcement { statement, address, session }
+        let address = DATABASE
+            .with_resource(&statement.resource(session))
+            .expect("numbers are a resource");
+        Announcement {
+            statement,
+            address,
+            session,
+        }
     });
-    if cluster.claim(&own.address, own.session, Presence::None).await != Ok(true) {
+    if cluster
+        .claim(&own.address, own.session, Presence::None)
+        .await
+        != Ok(true)
+    {
         return false;
     }
     let claims = cluster.find(&DATABASE);
-    for old in
-        claims.iter().filter(|claim| claim.session.node == router.node() && claim.session != own.session)
+    for old in claims
+        .iter()
+        .filter(|claim| claim.session.node == router.node() && claim.session != own.session)
     {
         // One that stays does no harm, since a newer lineage outranks it.
         let _ = cluster.close(&old.jid, old.session).await;
@@ -177,7 +210,11 @@ impl Statement {
         let resource = claim.jid.resource()?;
         let lineage = resource.split(' ').next()?.parse().ok()?;
         let is_connected = !resource.ends_with(" disconnected");
-        Some(if is_connected { Statement::Connected(lineage) } else { Statement::Disconnected(lineage) })
+        Some(if is_connected {
+            Statement::Connected(lineage)
+        } else {
+            Statement::Disconnected(lineage)
+        })
     }
 
     fn resource(self, session: SessionId) -> String {

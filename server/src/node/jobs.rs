@@ -32,8 +32,12 @@ impl Node {
             let days = config.load().modules.mam.cold.after_days.at_most()?;
             Some(now.saturating_sub(days.saturating_mul(time::DAY)))
         };
-        let work =
-            cold.clone().work(self.turn(Job::Cold), move || expiry.now(), before, self.stopping.subscribe());
+        let work = cold.clone().work(
+            self.turn(Job::Cold),
+            move || expiry.now(),
+            before,
+            self.stopping.subscribe(),
+        );
         tokio::spawn(work);
     }
 
@@ -48,7 +52,10 @@ impl Node {
     /// (docs/operate/upgrade.md). Of several nodes whoever looks first does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {
         let store = self.router.store.clone();
-        while tokio::time::timeout(UPGRADE_LOOK_EVERY, self.until_asked_to_stop()).await.is_err() {
+        while tokio::time::timeout(UPGRADE_LOOK_EVERY, self.until_asked_to_stop())
+            .await
+            .is_err()
+        {
             let finished = match self.config().storage.finish_after() {
                 Some(time) => store.finish_schema(Finish::After(time)).await,
                 None => store.schema().await,
@@ -64,22 +71,35 @@ impl Node {
     /// A node that was taken out of its cluster ends its streams: its clients come to another.
     pub(super) async fn end_when_out(self: Arc<Self>) {
         self.membership.until_out().await;
-        self.router.sessions.all().iter().for_each(|session| _ = session.end(End::Shutdown));
+        self.router
+            .sessions
+            .all()
+            .iter()
+            .for_each(|session| _ = session.end(End::Shutdown));
         self.drain_routes().await;
     }
 
     /// Stands as a candidate for owner node, and looks after the routes that fall to it, until it drains.
     pub(super) async fn own_routes(self: Arc<Self>) {
-        let (cluster, candidate, mut closing) =
-            (&self.router.cluster, self.candidate(), self.closing.subscribe());
+        let (cluster, candidate, mut closing) = (
+            &self.router.cluster,
+            self.candidate(),
+            self.closing.subscribe(),
+        );
         let work = async {
             cluster.until_version(WIRE_VERSION).await;
             while !cluster.hears_leader()
-                || cluster.claim(&candidate, self.candidacy, Presence::Willing).await != Ok(true)
+                || cluster
+                    .claim(&candidate, self.candidacy, Presence::Willing)
+                    .await
+                    != Ok(true)
             {
                 tokio::time::sleep(CLAIM_AGAIN).await;
             }
-            tokio::join!(self.router.clone().sweep_routes(), self.components.clone().expire());
+            tokio::join!(
+                self.router.clone().sweep_routes(),
+                self.components.clone().expire()
+            );
         };
         tokio::select! {
             biased;
@@ -89,7 +109,9 @@ impl Node {
     }
 
     pub(super) fn candidate(&self) -> Jid {
-        CANDIDATES.with_resource(&self.router.node().0.to_string()).expect("a number is a resource")
+        CANDIDATES
+            .with_resource(&self.router.node().0.to_string())
+            .expect("a number is a resource")
     }
 
     pub(super) async fn keep_expiry_clock(self: Arc<Self>) {
@@ -128,14 +150,22 @@ mod tests {
             ClusterParts::nobody(),
         );
         let (node, begun) = (node.await.expect("a node"), Instant::now());
-        tokio::time::timeout(Duration::from_secs(100 * 3_600), node.finish_upgrade()).await.ok()?;
+        tokio::time::timeout(Duration::from_secs(100 * 3_600), node.finish_upgrade())
+            .await
+            .ok()?;
         Some(begun.elapsed().as_secs() / 3_600)
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_upgrade_is_finished_when_the_configuration_says_so() {
         assert_eq!(hours_until_finished("").await, Some(24));
-        assert_eq!(hours_until_finished("storage.finish_upgrade_hours = 3").await, Some(3));
-        assert_eq!(hours_until_finished("storage.finish_upgrade_hours = 'none'").await, None);
+        assert_eq!(
+            hours_until_finished("storage.finish_upgrade_hours = 3").await,
+            Some(3)
+        );
+        assert_eq!(
+            hours_until_finished("storage.finish_upgrade_hours = 'none'").await,
+            None
+        );
     }
 }

@@ -13,7 +13,10 @@ const CHECK_EVERY: Duration = Duration::from_secs(3);
 pub(super) async fn enforce_until_upgraded(store: &Arc<dyn Store>) {
     if !is_upgraded(&**store).await {
         tracing::info!("addresses are limited to Unicode 6.3 until the upgrade is finished");
-        tokio::spawn(lift_when_upgraded(LegacyAddresses::enforce(), Arc::downgrade(store)));
+        tokio::spawn(lift_when_upgraded(
+            LegacyAddresses::enforce(),
+            Arc::downgrade(store),
+        ));
     }
 }
 
@@ -30,5 +33,8 @@ async fn lift_when_upgraded(legacy: LegacyAddresses, store: Weak<dyn Store>) {
 }
 
 async fn is_upgraded(store: &dyn Store) -> bool {
-    store.schema().await.is_ok_and(|schema| schema.version >= FIRST_SCHEMA)
+    store
+        .schema()
+        .await
+        .is_ok_and(|schema| schema.version >= FIRST_SCHEMA)
 }

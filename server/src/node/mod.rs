@@ -129,13 +129,21 @@ impl ClusterParts {
     /// A node alone.
     pub fn nobody() -> ClusterParts {
         let alone = Membership::alone(NodeName::localhost());
-        ClusterParts { membership: alone, arrivals: Arc::default(), monitoring: Monitoring::default() }
+        ClusterParts {
+            membership: alone,
+            arrivals: Arc::default(),
+            monitoring: Monitoring::default(),
+        }
     }
 
     /// One of those that share this table.
     pub fn of(cluster: Arc<dyn Cluster>, arrivals: Arc<PeerReceiver>) -> ClusterParts {
         let membership = Membership::beside(NodeName::localhost(), cluster);
-        ClusterParts { membership, arrivals, monitoring: Monitoring::default() }
+        ClusterParts {
+            membership,
+            arrivals,
+            monitoring: Monitoring::default(),
+        }
     }
 
     /// As the configuration and the environment say.
@@ -155,8 +163,14 @@ impl ClusterParts {
             receives: arrivals.clone(),
             health: &monitoring.health,
         };
-        let membership = Membership::open(opening).await.map_err(StartError::Cluster)?;
-        Ok(ClusterParts { membership, arrivals, monitoring })
+        let membership = Membership::open(opening)
+            .await
+            .map_err(StartError::Cluster)?;
+        Ok(ClusterParts {
+            membership,
+            arrivals,
+            monitoring,
+        })
     }
 }
 
@@ -167,7 +181,9 @@ impl Node {
     }
 
     async fn open_now(mut config: Config, data_dir: &Path) -> Result<Arc<Node>, StartError> {
-        config.storage.choose_main(data_dir, status::sqlite_has_data);
+        config
+            .storage
+            .choose_main(data_dir, status::sqlite_has_data);
         config.settle(data_dir.to_owned());
         make_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
@@ -178,9 +194,13 @@ impl Node {
             MainStore::Postgres => "the database of storage.postgres.url, or its migration",
             _ => "the database file, or its migration",
         };
-        monitoring.health.condition("store").bad(format!("awaited: {place}"));
-        let store =
-            meerkat_backends::open(&config, data_dir, metrics.clone()).await.map_err(StartError::Store)?;
+        monitoring
+            .health
+            .condition("store")
+            .bad(format!("awaited: {place}"));
+        let store = meerkat_backends::open(&config, data_dir, metrics.clone())
+            .await
+            .map_err(StartError::Store)?;
         legacy_addresses::enforce_until_upgraded(&store).await;
         let among = ClusterParts::planned(&config, data_dir, &store, monitoring).await?;
         Node::build(config, data_dir, store, Clock::System, metrics, among).await
@@ -195,7 +215,9 @@ impl Node {
         metrics: Arc<Metrics>,
         among: ClusterParts,
     ) -> Fut<'_, Result<Arc<Node>, StartError>> {
-        Box::pin(Node::build_now(config, data_dir, store, clock, metrics, among))
+        Box::pin(Node::build_now(
+            config, data_dir, store, clock, metrics, among,
+        ))
     }
 
     async fn build_now(
@@ -207,7 +229,11 @@ impl Node {
         among: ClusterParts,
     ) -> Result<Arc<Node>, StartError> {
         let config = Arc::new(config);
-        let ClusterParts { membership, arrivals, monitoring } = among;
+        let ClusterParts {
+            membership,
+            arrivals,
+            monitoring,
+        } = among;
         let health = monitoring.health.clone();
         let (store_is_well, listens) = (health.condition("store"), health.condition("listeners"));
 
@@ -221,7 +247,9 @@ impl Node {
         let stanza_id_key = shared_key::<16>(&store, "router.stanza_ids").await?;
 
         let cache = Shared::open(&config, &store, &metrics).await?;
-        let accounts = cache.as_ref().and_then(|cache| cache.accounts(&config, &store));
+        let accounts = cache
+            .as_ref()
+            .and_then(|cache| cache.accounts(&config, &store));
         let router = Router::new(
             store.clone(),
             membership.cluster(),
@@ -231,15 +259,33 @@ impl Node {
                 .map_err(StartError::Tracing)?,
             domains(&config),
             StanzaIds::new(&stanza_id_key),
-            Accounts::new(store.clone(), config.storage.cached_accounts as usize, accounts),
+            Accounts::new(
+                store.clone(),
+                config.storage.cached_accounts as usize,
+                accounts,
+            ),
         );
         router.routes.config.store(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
         let directory = directory(&router, &live)?;
-        let expiry = Arc::new(ExpiryClock::open(clock, &*store).await.map_err(StartError::Store)?);
-        let events = events(&config, &store, StanzaIds::new(&stanza_id_key), &expiry, &metrics)?;
+        let expiry = Arc::new(
+            ExpiryClock::open(clock, &*store)
+                .await
+                .map_err(StartError::Store)?,
+        );
+        let events = events(
+            &config,
+            &store,
+            StanzaIds::new(&stanza_id_key),
+            &expiry,
+            &metrics,
+        )?;
         let uploads = uploads(&live, data_dir, &store, &expiry, &directory, &metrics).await?;
-        let rooms = Rooms::start(&router, live.clone(), &shared_key::<32>(&store, "muc.occupant_ids").await?);
+        let rooms = Rooms::start(
+            &router,
+            live.clone(),
+            &shared_key::<32>(&store, "muc.occupant_ids").await?,
+        );
         let pubsub = Pubsub::start(&router, live.clone());
         let parts = Parts {
             devices: devices(&router, &directory, &live, data_dir).await?,
@@ -262,7 +308,12 @@ impl Node {
             .map(Arc::new)
             .map_err(StartError::Certificates)?;
         let is_cluster = plan(&config, data_dir).is_ok_and(|plan| plan.part.is_some());
-        let acme = Acme::new(router.clone(), tls.clone(), live.clone(), SealKeys::new(data_dir, is_cluster));
+        let acme = Acme::new(
+            router.clone(),
+            tls.clone(),
+            live.clone(),
+            SealKeys::new(data_dir, is_cluster),
+        );
         let admission = match &cache {
             Some(cache) => Admission::new(&config).shared(cache.cache.clone(), &cache.secret),
             None => Admission::new(&config),
@@ -278,10 +329,20 @@ impl Node {
             fake_key,
             closes,
         );
-        let http = Http::new(uploads.clone(), c2s.clone(), acme.clone(), live.clone(), metrics.clone());
+        let http = Http::new(
+            uploads.clone(),
+            c2s.clone(),
+            acme.clone(),
+            live.clone(),
+            metrics.clone(),
+        );
         let trust = Trust::new(config.s2s.ca.as_deref()).map_err(StartError::Authorities)?;
-        let s2s =
-            S2s::new(router.clone(), tls.clone(), trust, &shared_key::<32>(&store, "s2s.dialback").await?);
+        let s2s = S2s::new(
+            router.clone(),
+            tls.clone(),
+            trust,
+            &shared_key::<32>(&store, "s2s.dialback").await?,
+        );
         let socks5 = Arc::new(Socks5::new(parts.proxy, &config, router.metrics.clone()));
         store_is_well.good();
         let node = Node {
@@ -310,7 +371,11 @@ impl Node {
             started: Instant::now(),
             holder: lease::holder(),
             config: live,
-            sources: Sources { configured: config, stored: Default::default() }.into(),
+            sources: Sources {
+                configured: config,
+                stored: Default::default(),
+            }
+            .into(),
             reading_domains: Default::default(),
             domains_changed: Default::default(),
             stopping: watch::Sender::new(false),
@@ -321,7 +386,11 @@ impl Node {
             listens,
         };
         let node = Arc::new(node);
-        let _ = node.router.peers.commands.set(Arc::<Node>::downgrade(&node));
+        let _ = node
+            .router
+            .peers
+            .commands
+            .set(Arc::<Node>::downgrade(&node));
         node.router.set_database_agreed(generation.is_none());
         node.read_domains().await.map_err(StartError::Store)?;
         node.acme.load().await.map_err(StartError::Store)?;
@@ -339,7 +408,8 @@ impl Node {
             tokio::spawn(self.s2s.clone().start());
         }
         let listening = self.open_ports(&config)?;
-        self.uploads.reached_at(PublicUrl::listening(&listening.http));
+        self.uploads
+            .reached_at(PublicUrl::listening(&listening.http));
         tokio::spawn(self.clone().own_routes());
         tokio::spawn(self.clone().follow_domains());
         if config.modules.push.enabled {
@@ -383,7 +453,11 @@ impl Node {
 
     /// Resolves when somebody has asked it to stop.
     pub async fn until_asked_to_stop(&self) {
-        let _ = self.stopping.subscribe().wait_for(|stopping| *stopping).await;
+        let _ = self
+            .stopping
+            .subscribe()
+            .wait_for(|stopping| *stopping)
+            .await;
     }
 
     /// Stops accepting, ends every stream with `system-shutdown`, writes out what is due. Of several nodes another one
@@ -408,7 +482,11 @@ impl Node {
         };
         if tokio::time::timeout(drain, ended).await.is_err() {
             let (left, uploads) = (self.router.sessions.len(), self.uploads.coming());
-            tracing::warn!(left, uploads, "some sessions or uploads did not end in time");
+            tracing::warn!(
+                left,
+                uploads,
+                "some sessions or uploads did not end in time"
+            );
         }
         // Their clients are told why, and what they did not acknowledge is kept.
         let left = self.end_all();
@@ -420,7 +498,10 @@ impl Node {
         let _ = tokio::time::timeout(LAST_READS, ended).await;
         self.drain_routes().await;
         self.rooms.stop();
-        if tokio::time::timeout(LAST_READS, self.without_connections()).await.is_err() {
+        if tokio::time::timeout(LAST_READS, self.without_connections())
+            .await
+            .is_err()
+        {
             self.http.cut_off();
             let _ = tokio::time::timeout(LAST_READS, self.without_connections()).await;
         }
@@ -442,10 +523,16 @@ impl Node {
     /// Looks at what nobody counts.
     fn look(&self) {
         let certificates = self.tls.certificates().into_iter();
-        let validity =
-            certificates.map(|status| (status.file.display().to_string(), status.begins..status.expires));
+        let validity = certificates.map(|status| {
+            (
+                status.file.display().to_string(),
+                status.begins..status.expires,
+            )
+        });
         self.metrics.set_certificates(validity);
-        self.metrics.connections.set(self.c2s.admission.connections() as i64);
+        self.metrics
+            .connections
+            .set(self.c2s.admission.connections() as i64);
         let length = |queue, items: usize| self.metrics.queue_length.of(queue).set(items as i64);
         length(Queue::Commits, self.router.waiting_commits());
         length(Queue::StoreWrites, self.router.store.queued_writes());
@@ -456,6 +543,12 @@ impl Node {
 
 fn make_data_dir(folder: &Path) -> Result<(), StartError> {
     use std::os::unix::fs::DirBuilderExt;
-    let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(folder);
-    made.map_err(|error| StartError::DataDir { folder: folder.to_owned(), error })
+    let made = std::fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(folder);
+    made.map_err(|error| StartError::DataDir {
+        folder: folder.to_owned(),
+        error,
+    })
 }

@@ -35,17 +35,25 @@ impl Monitoring {
         let mut listeners = Vec::new();
         for (index, settings) in config.listen.metrics.iter().enumerate() {
             let address = SocketAddr::new(settings.ip, settings.port);
-            let refused =
-                |error| StartError::Listen { address, key: format!("listen.metrics[{index}].port"), error };
+            let refused = |error| StartError::Listen {
+                address,
+                key: format!("listen.metrics[{index}].port"),
+                error,
+            };
             let bound = listen(settings.ip, settings.port, 128).map_err(refused);
-            let Some(listener) = unless_default(bound, settings.is_optional())? else { continue };
+            let Some(listener) = unless_default(bound, settings.is_optional())? else {
+                continue;
+            };
             listeners.push((listener.local_addr().map_err(refused)?, listener));
         }
         let mut addresses = Vec::new();
         for (address, listener) in listeners {
             let node = self.node.clone();
             let look = move || _ = node.get().and_then(Weak::upgrade).map(|node| node.look());
-            let shown = Shown { metrics: metrics.clone(), look: Arc::new(look) };
+            let shown = Shown {
+                metrics: metrics.clone(),
+                look: Arc::new(look),
+            };
             tokio::spawn(serve(listener, shown, self.health.clone()));
             addresses.push(address);
         }

@@ -26,12 +26,18 @@ impl Node {
         let default = Listen::default();
         let mut listening = Listening::default();
         let reserve = Arc::new(Reserve::new(Budget::of(config), self.metrics.clone()));
-        let bind = |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
-            let address = SocketAddr::new(ip, port);
-            let key = format!("listen.{kind}[{index}].port");
-            Listener::bind(address, backlog, connections, proxies, reserve.clone())
-                .map_err(|error| StartError::Listen { address, key, error })
-        };
+        let bind =
+            |(kind, index): (&str, usize), (ip, port), backlog, connections, proxies: &[_]| {
+                let address = SocketAddr::new(ip, port);
+                let key = format!("listen.{kind}[{index}].port");
+                Listener::bind(address, backlog, connections, proxies, reserve.clone()).map_err(
+                    |error| StartError::Listen {
+                        address,
+                        key,
+                        error,
+                    },
+                )
+            };
         for (index, at) in listen.c2s.iter().enumerate() {
             let listener = bind(
                 ("c2s", index),
@@ -41,12 +47,15 @@ impl Node {
                 &at.proxy_protocol_from,
             )?;
             let (c2s, tls) = (self.c2s.clone(), at.tls);
-            let listener =
-                if tls == meerkat_config::TlsMode::Direct { listener } else { listener.with_health_checks() };
+            let listener = if tls == meerkat_config::TlsMode::Direct {
+                listener
+            } else {
+                listener.with_health_checks()
+            };
             listening.c2s.push((listener.address, tls));
-            tokio::spawn(
-                listener.run(self.closing.subscribe(), move |arrival| c2s.clone().serve(arrival, tls)),
-            );
+            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
+                c2s.clone().serve(arrival, tls)
+            }));
         }
         for (index, at) in listen.http.iter().enumerate() {
             let listener = bind(
@@ -74,35 +83,52 @@ impl Node {
                 at.max_connections,
                 &at.proxy_protocol_from,
             );
-            let Some(listener) = unless_default(bound, listen.s2s == default.s2s)? else { continue };
+            let Some(listener) = unless_default(bound, listen.s2s == default.s2s)? else {
+                continue;
+            };
             let (s2s, tls) = (self.s2s.clone(), at.tls);
             listening.s2s.push((listener.address, tls));
-            tokio::spawn(
-                listener.run(self.closing.subscribe(), move |arrival| s2s.clone().serve(arrival, tls)),
-            );
+            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
+                s2s.clone().serve(arrival, tls)
+            }));
         }
         for (index, at) in listen.component.iter().enumerate() {
-            let bound = bind(("component", index), (at.ip, at.port), 128, at.max_connections, &[]);
-            let Some(listener) = unless_default(bound, listen.component == default.component)? else {
+            let bound = bind(
+                ("component", index),
+                (at.ip, at.port),
+                128,
+                at.max_connections,
+                &[],
+            );
+            let Some(listener) = unless_default(bound, listen.component == default.component)?
+            else {
                 continue;
             };
             let components = self.components.clone();
             listening.component.push(listener.address);
-            tokio::spawn(
-                listener.run(self.closing.subscribe(), move |arrival| components.clone().serve(arrival)),
-            );
+            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
+                components.clone().serve(arrival)
+            }));
         }
         if config.modules.proxy.enabled {
             let address = SocketAddr::new(config.modules.proxy.ip, config.modules.proxy.port);
             let socks5 = self.socks5.clone();
-            let listener =
-                Listener::bind(address, 128, meerkat_transport::socks5::CONNECTIONS, &[], reserve).map_err(
-                    |error| StartError::Listen { address, key: "modules.proxy.port".to_owned(), error },
-                )?;
+            let listener = Listener::bind(
+                address,
+                128,
+                meerkat_transport::socks5::CONNECTIONS,
+                &[],
+                reserve,
+            )
+            .map_err(|error| StartError::Listen {
+                address,
+                key: "modules.proxy.port".to_owned(),
+                error,
+            })?;
             let _ = socks5.proxy.address.set(listener.address);
-            tokio::spawn(
-                listener.run(self.closing.subscribe(), move |arrival| socks5.clone().serve(arrival)),
-            );
+            tokio::spawn(listener.run(self.closing.subscribe(), move |arrival| {
+                socks5.clone().serve(arrival)
+            }));
         }
         Ok(listening)
     }

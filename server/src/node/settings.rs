@@ -39,7 +39,10 @@ impl Node {
     /// it applies now, and the certificates that cannot be used. Reads files: not for the reactor.
     pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
-            new.storage.choose_main(&self.data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
+            new.storage.choose_main(
+                &self.data_dir,
+                meerkat_backends::maintenance::status::sqlite_has_data,
+            );
             new.settle(self.data_dir.clone());
         }
         let mut sources = self.sources.lock();
@@ -57,8 +60,14 @@ impl Node {
             return Ok(());
         }
         let stays = |domain: &str| {
-            configured.general.hosts.iter().any(|host| host.as_str() == domain)
-                || stored.get(domain).is_some_and(|domain| domain.state == DomainState::Enabled)
+            configured
+                .general
+                .hosts
+                .iter()
+                .any(|host| host.as_str() == domain)
+                || stored
+                    .get(domain)
+                    .is_some_and(|domain| domain.state == DomainState::Enabled)
         };
         // First, since nothing leaves for other servers from a domain that is not served.
         self.close_rooms_but(stays).await;
@@ -70,7 +79,8 @@ impl Node {
             node.apply(&sources);
         };
         let _ = tokio::task::spawn_blocking(apply).await;
-        self.end_sessions_but(|domain| self.router.is_served(domain)).await;
+        self.end_sessions_but(|domain| self.router.is_served(domain))
+            .await;
         self.domains_changed.notify_one();
         Ok(())
     }
@@ -106,14 +116,20 @@ impl Node {
         let mut identities = Vec::new();
         let mut disabled = Vec::new();
         for (name, domain) in &sources.stored {
-            let host =
-                name.parse::<Domain>().ok().filter(|host| !sources.configured.general.hosts.contains(host));
+            let host = name
+                .parse::<Domain>()
+                .ok()
+                .filter(|host| !sources.configured.general.hosts.contains(host));
             let Some(host) = host else { continue };
             if domain.state != DomainState::Enabled {
                 disabled.push(name.clone());
                 continue;
             }
-            match domain.certificate.as_ref().map(|pair| self.unseal(name, pair, &config)) {
+            match domain
+                .certificate
+                .as_ref()
+                .map(|pair| self.unseal(name, pair, &config))
+            {
                 Some(Ok(identity)) => identities.push(identity),
                 Some(Err(why)) => tracing::error!("{why}"),
                 None => with_files.push(host.clone()),
@@ -139,8 +155,17 @@ impl Node {
     }
 
     /// The error is a sentence for the operator.
-    pub fn unseal(&self, name: &str, pair: &SealedPair, config: &Config) -> Result<StoredIdentity, String> {
-        let key = config.tls.seal_key.as_ref().and_then(|secret| pair.key(secret));
+    pub fn unseal(
+        &self,
+        name: &str,
+        pair: &SealedPair,
+        config: &Config,
+    ) -> Result<StoredIdentity, String> {
+        let key = config
+            .tls
+            .seal_key
+            .as_ref()
+            .and_then(|secret| pair.key(secret));
         let key = key.ok_or_else(|| {
             format!("the key of {name} was sealed with another tls.seal_key than this node has")
         })?;
@@ -165,10 +190,9 @@ impl Node {
         let (router, failed) = (&self.router, DirectoryError::Store);
         self.read_domains().await.map_err(failed)?;
         let all = self.sources.lock().stored.clone();
-        for (name, _) in all
-            .iter()
-            .filter(|(name, domain)| domain.state == DomainState::Removing && !router.is_served(name))
-        {
+        for (name, _) in all.iter().filter(|(name, domain)| {
+            domain.state == DomainState::Removing && !router.is_served(name)
+        }) {
             // A node that is cut off takes itself for the owner for ever, and the domain may have been added anew.
             let owner = |domain: Domain| router.cluster.owner_node(&domain.jid().bare());
             let is_mine = || {
@@ -179,9 +203,19 @@ impl Node {
             let mut accounts = AccountPager::of(&*router.store, name);
             while is_mine() {
                 let Some(account) = accounts.next().await.map_err(failed)? else {
-                    self.rooms.remove_all_of(name, router).await.map_err(failed)?;
-                    self.pubsub.remove_all_of(name, router).await.map_err(failed)?;
-                    self.c2s.invites.remove(|_, invite| invite.domain == *name).await.map_err(failed)?;
+                    self.rooms
+                        .remove_all_of(name, router)
+                        .await
+                        .map_err(failed)?;
+                    self.pubsub
+                        .remove_all_of(name, router)
+                        .await
+                        .map_err(failed)?;
+                    self.c2s
+                        .invites
+                        .remove(|_, invite| invite.domain == *name)
+                        .await
+                        .map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
                     tracing::info!(domain = name, "a domain was removed with its accounts");
                     self.announce_domains().await;

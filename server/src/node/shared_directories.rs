@@ -57,11 +57,19 @@ impl Node {
     pub async fn examine_shared_directory(&self, kind: SharedDirectory) -> Option<Finding> {
         let id = self.membership.here().id?;
         let directory = kind.path(&self.config());
-        let compared = timeout(CHECK_LIMIT, Box::pin(self.compare(id, kind, directory.as_deref()))).await;
+        let compared = timeout(
+            CHECK_LIMIT,
+            Box::pin(self.compare(id, kind, directory.as_deref())),
+        )
+        .await;
         let shown = directory?.display().to_string();
         let unknown = |why: &str| {
             let seen = format!("failed to check whether the nodes share {shown}: {why}");
-            Finding::warning(kind.check(), seen, format!("check the database and {}", kind.path_key()))
+            Finding::warning(
+                kind.check(),
+                seen,
+                format!("check the database and {}", kind.path_key()),
+            )
         };
         Some(match compared {
             Ok(Ok(peers)) => peers.finding(kind, &shown),
@@ -83,10 +91,19 @@ impl Node {
                 let mut findings = self.examine_shared_directories().await;
                 findings.retain(|finding| finding.level == Level::Failed);
                 for finding in findings.iter().filter(|finding| !logged.contains(*finding)) {
-                    tracing::warn!("{}; {}", finding.seen, finding.advice.as_deref().unwrap_or_default());
+                    tracing::warn!(
+                        "{}; {}",
+                        finding.seen,
+                        finding.advice.as_deref().unwrap_or_default()
+                    );
                 }
                 logged = findings;
-                due = Instant::now() + if has_changed { RECHECK_AFTER } else { CHECK_EVERY };
+                due = Instant::now()
+                    + if has_changed {
+                        RECHECK_AFTER
+                    } else {
+                        CHECK_EVERY
+                    };
             }
             if timeout(POLL, self.until_asked_to_stop()).await.is_ok() {
                 return;
@@ -107,20 +124,34 @@ impl Node {
         // Another value for each start of a node.
         static SEED: LazyLock<RandomState> = LazyLock::new(RandomState::new);
         let nonce = SEED.hash_one(&*self.holder);
-        if let Err(error) = on_disk(directory, move |directory| marker::create(directory, id, nonce)).await {
+        if let Err(error) = on_disk(directory, move |directory| {
+            marker::create(directory, id, nonce)
+        })
+        .await
+        {
             self.publish(id, kind, None).await?;
             return Err(error);
         }
         if self.publish(id, kind, Some(nonce)).await? {
             self.prune_markers(directory, id, nonce).await?;
         }
-        for peer in self.membership.list(0).await.into_iter().filter(|peer| !peer.own && peer.state == "up") {
+        for peer in self
+            .membership
+            .list(0)
+            .await
+            .into_iter()
+            .filter(|peer| !peer.own && peer.state == "up")
+        {
             let Some(nonce) = self.published(peer.id, kind).await? else {
                 peers.unknown.push(peer.node);
                 continue;
             };
             let peer_id = peer.id;
-            if on_disk(directory, move |directory| marker::exists(directory, peer_id, nonce)).await? {
+            if on_disk(directory, move |directory| {
+                marker::exists(directory, peer_id, nonce)
+            })
+            .await?
+            {
                 peers.sharing.push(peer.node);
             } else if self.published(peer_id, kind).await? == Some(nonce)
                 && !self.removed_nodes().await?.contains(&peer_id)
@@ -135,32 +166,63 @@ impl Node {
     }
 
     async fn published(&self, id: u32, kind: SharedDirectory) -> Result<Option<u64>, StoreError> {
-        let item = self.router.store.shared_item(COLLECTION, &kind.item(id)).await?;
+        let item = self
+            .router
+            .store
+            .shared_item(COLLECTION, &kind.item(id))
+            .await?;
         Ok(item.and_then(|item| u64::from_str_radix(str::from_utf8(&item).ok()?, 16).ok()))
     }
 
     /// Returns whether that changed the database.
-    async fn publish(&self, id: u32, kind: SharedDirectory, nonce: Option<u64>) -> Result<bool, StoreError> {
+    async fn publish(
+        &self,
+        id: u32,
+        kind: SharedDirectory,
+        nonce: Option<u64>,
+    ) -> Result<bool, StoreError> {
         if self.published(id, kind).await? == nonce {
             return Ok(false);
         }
-        let value = nonce.map(|nonce| format!("{nonce:016x}")).unwrap_or_default().into();
+        let value = nonce
+            .map(|nonce| format!("{nonce:016x}"))
+            .unwrap_or_default()
+            .into();
         let (collection, key) = (COLLECTION.to_owned(), kind.item(id));
-        self.router.store.write(Write::SetSharedItem { collection, key, value, limit: MAX_ITEMS }).await?;
+        self.router
+            .store
+            .write(Write::SetSharedItem {
+                collection,
+                key,
+                value,
+                limit: MAX_ITEMS,
+            })
+            .await?;
         Ok(true)
     }
 
     async fn removed_nodes(&self) -> Result<Vec<u32>, StoreError> {
         let nodes = self.router.store.nodes().await?.into_iter();
-        Ok(nodes.filter(|row| row.state == NodeState::Removed).map(|row| row.id).collect())
+        Ok(nodes
+            .filter(|row| row.state == NodeState::Removed)
+            .map(|row| row.id)
+            .collect())
     }
 
     /// Removes this node's earlier markers and those of removed nodes.
     async fn prune_markers(&self, directory: &Path, id: u32, nonce: u64) -> Result<(), StoreError> {
         let removed = self.removed_nodes().await?;
-        let is_stale =
-            move |node: u32, found: u64| if node == id { found != nonce } else { removed.contains(&node) };
-        on_disk(directory, move |directory| marker::prune(directory, is_stale)).await
+        let is_stale = move |node: u32, found: u64| {
+            if node == id {
+                found != nonce
+            } else {
+                removed.contains(&node)
+            }
+        };
+        on_disk(directory, move |directory| {
+            marker::prune(directory, is_stale)
+        })
+        .await
     }
 }
 
@@ -184,7 +246,9 @@ impl Peers {
         };
         if !self.unknown.is_empty() {
             let unknown = self.unknown.join(", ");
-            seen.push_str(&format!("; not compared with {unknown} (an older release, or another store)"));
+            seen.push_str(&format!(
+                "; not compared with {unknown} (an older release, or another store)"
+            ));
         }
         Finding::ok(kind.check(), seen)
     }
@@ -197,9 +261,17 @@ impl SharedDirectory {
         match self {
             SharedDirectory::Uploads => {
                 let is_used = upload.enabled && !config.listen.http.is_empty();
-                config.storage.disk.path.clone().filter(|_| is_used && upload.store == UploadStore::Disk)
+                config
+                    .storage
+                    .disk
+                    .path
+                    .clone()
+                    .filter(|_| is_used && upload.store == UploadStore::Disk)
             }
-            SharedDirectory::ColdArchive => cold.path.clone().filter(|_| cold.store == Some(ColdStore::Disk)),
+            SharedDirectory::ColdArchive => cold
+                .path
+                .clone()
+                .filter(|_| cold.store == Some(ColdStore::Disk)),
         }
     }
 
@@ -237,7 +309,8 @@ async fn on_disk<T: Send + 'static>(
     work: impl FnOnce(&Path) -> std::io::Result<T> + Send + 'static,
 ) -> Result<T, StoreError> {
     let directory = directory.to_owned();
-    let done =
-        tokio::task::spawn_blocking(move || work(&directory)).await.map_err(|_| StoreError::closed())?;
+    let done = tokio::task::spawn_blocking(move || work(&directory))
+        .await
+        .map_err(|_| StoreError::closed())?;
     done.map_err(|error| StoreError::Unavailable(error.to_string()))
 }

@@ -53,7 +53,11 @@ impl std::fmt::Display for StartError {
                 let lines: Vec<String> = errors.iter().map(|error| error.to_string()).collect();
                 f.write_str(&lines.join("\n"))
             }
-            StartError::Listen { address, key, error } => {
+            StartError::Listen {
+                address,
+                key,
+                error,
+            } => {
                 write!(f, "cannot listen on {address} ({key}): {error}")
             }
         }

@@ -44,14 +44,22 @@ impl Shared {
         let secret = shared_key::<32>(store, "cache.keys").await?;
         // Servers of other databases may use the same Redis.
         let name = Sha256::digest(secret);
-        let name: String = name.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
-        let cache =
-            meerkat_backends::open_cache(config, &name, metrics.clone()).map_err(StartError::Store)?;
+        let name: String = name
+            .iter()
+            .take(8)
+            .map(|byte| format!("{byte:02x}"))
+            .collect();
+        let cache = meerkat_backends::open_cache(config, &name, metrics.clone())
+            .map_err(StartError::Store)?;
         Ok(cache.map(|cache| Shared { cache, secret }))
     }
 
     /// Of a store that no other node uses, what this one remembers is right, and quicker.
-    pub(super) fn accounts(&self, config: &Config, store: &Arc<dyn Store>) -> Option<Arc<SharedAccounts>> {
+    pub(super) fn accounts(
+        &self,
+        config: &Config,
+        store: &Arc<dyn Store>,
+    ) -> Option<Arc<SharedAccounts>> {
         if config.storage.main != meerkat_config::MainStore::Postgres {
             return None;
         }
@@ -59,14 +67,22 @@ impl Shared {
         let statement = Duration::from_secs(config.storage.postgres.statement_seconds.into());
         let largest = config.storage.redis.account_bytes as usize;
         let (store, cache) = (store.clone(), self.cache.clone());
-        Some(SharedAccounts::new(store, cache, &self.secret, lifetime, statement, largest))
+        Some(SharedAccounts::new(
+            store,
+            cache,
+            &self.secret,
+            lifetime,
+            statement,
+            largest,
+        ))
     }
 }
 
 /// Who this node is, by the configuration and what the process finds around itself.
 pub(super) fn plan(config: &Config, data_dir: &Path) -> Result<membership::Plan, StartError> {
     let refused = |why: String| StartError::Cluster(OpenError::Cluster(why));
-    let around = membership::read_environment(&meerkat_config::environment(), data_dir).map_err(refused)?;
+    let around =
+        membership::read_environment(&meerkat_config::environment(), data_dir).map_err(refused)?;
     membership::plan(&around, &config.cluster).map_err(|error| refused(error.to_string()))
 }
 
@@ -80,9 +96,15 @@ pub(super) fn domains(config: &Config) -> Domains {
         strict_iq: config.domain(name).strict_iq,
     };
     Domains {
-        default: hosts.first().map(|host| host.as_str().to_owned()).unwrap_or_default(),
+        default: hosts
+            .first()
+            .map(|host| host.as_str().to_owned())
+            .unwrap_or_default(),
         disabled: Default::default(),
-        by_name: hosts.iter().map(|host| (host.as_str().to_owned(), domain(host.as_str()))).collect(),
+        by_name: hosts
+            .iter()
+            .map(|host| (host.as_str().to_owned(), domain(host.as_str())))
+            .collect(),
     }
 }
 
@@ -93,14 +115,24 @@ pub(super) fn events(
     expiry: &Arc<ExpiryClock>,
     metrics: &Arc<Metrics>,
 ) -> Result<Option<Arc<Events>>, StartError> {
-    let stream = meerkat_backends::open_events(config, metrics.clone()).map_err(StartError::Events)?;
-    let Some(stream) = stream else { return Ok(None) };
+    let stream =
+        meerkat_backends::open_events(config, metrics.clone()).map_err(StartError::Events)?;
+    let Some(stream) = stream else {
+        return Ok(None);
+    };
     let settings = events::Settings {
         bounds: meerkat_backends::outbox_bounds(config),
         max_age: Duration::from_secs(u64::from(config.outbox.max_days) * 86_400),
         buffer_events: config.storage.kafka.buffer_events as usize,
     };
-    Ok(Some(Events::new(store.clone(), stream, ids, expiry.clone(), metrics.events.clone(), settings)))
+    Ok(Some(Events::new(
+        store.clone(),
+        stream,
+        ids,
+        expiry.clone(),
+        metrics.events.clone(),
+        settings,
+    )))
 }
 
 pub(super) async fn cold(
@@ -109,12 +141,13 @@ pub(super) async fn cold(
     store: &Arc<dyn Store>,
     metrics: &Arc<Metrics>,
 ) -> Result<Option<Arc<Cold>>, StartError> {
-    let places = meerkat_backends::open_cold(config, data_dir, metrics.clone()).map_err(StartError::Store)?;
+    let places = meerkat_backends::open_cold(config, data_dir, metrics.clone())
+        .map_err(StartError::Store)?;
     let Some(cold) = Cold::new(store.clone(), places, metrics.clone(), Bounds::default()) else {
         return Ok(None);
     };
-    let is_used =
-        config.modules.mam.cold.store.is_some() || cold.usage().await.map_err(StartError::Store)?.files > 0;
+    let is_used = config.modules.mam.cold.store.is_some()
+        || cold.usage().await.map_err(StartError::Store)?.files > 0;
     Ok(is_used.then_some(cold))
 }
 
@@ -127,12 +160,19 @@ pub(super) async fn uploads(
     metrics: &Arc<Metrics>,
 ) -> Result<Arc<Uploads>, StartError> {
     let key = shared_key::<32>(store, "uploads.slots").await?;
-    let mut blobs =
-        meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone()).map_err(StartError::Store)?;
+    let mut blobs = meerkat_backends::open_blobs(&live.load(), data_dir, metrics.clone())
+        .map_err(StartError::Store)?;
     let main = blobs.remove(0);
     let places = BlobStores::new(main, blobs, metrics);
     let removals = directory.removals.clone();
-    Ok(Arc::new(Uploads::new(store.clone(), places, live.clone(), expiry.clone(), &key, removals)))
+    Ok(Arc::new(Uploads::new(
+        store.clone(),
+        places,
+        live.clone(),
+        expiry.clone(),
+        &key,
+        removals,
+    )))
 }
 
 pub(super) fn directory(
@@ -143,11 +183,15 @@ pub(super) fn directory(
     if config.uses_directory(meerkat_config::DirectoryKind::Anonymous) {
         let _ = router.accounts.guests.set(live.clone());
     }
-    let passwords = Passwords::new(config.auth.hashing_threads as usize, config.auth.hashing_queue as usize);
-    let authenticators =
-        meerkat_backends::open_authenticators(&config, external::PATIENCE).map_err(StartError::Setting)?;
+    let passwords = Passwords::new(
+        config.auth.hashing_threads as usize,
+        config.auth.hashing_queue as usize,
+    );
+    let authenticators = meerkat_backends::open_authenticators(&config, external::PATIENCE)
+        .map_err(StartError::Setting)?;
     Ok(Arc::new(
-        Directory::new(router, Arc::new(passwords), live.clone()).with_authenticators(authenticators),
+        Directory::new(router, Arc::new(passwords), live.clone())
+            .with_authenticators(authenticators),
     ))
 }
 
@@ -160,7 +204,9 @@ pub(super) async fn devices(
     let config = live.load_full();
     let outer = match (
         &config.auth.fast.key,
-        &plan(&config, data_dir).ok().and_then(|plan| Some(plan.part?.proof)),
+        &plan(&config, data_dir)
+            .ok()
+            .and_then(|plan| Some(plan.part?.proof)),
     ) {
         (Some(key), _) | (None, Some(membership::Proof::Cookie(key))) => key.reveal().to_owned(),
         (None, certificates) => {
@@ -176,13 +222,26 @@ pub(super) async fn devices(
         }
     };
     let stored = shared_key::<32>(&router.store, "auth.devices").await?;
-    Ok(Arc::new(Devices::new(router, directory.clone(), live.clone(), &stored, outer.as_bytes())))
+    Ok(Arc::new(Devices::new(
+        router,
+        directory.clone(),
+        live.clone(),
+        &stored,
+        outer.as_bytes(),
+    )))
 }
 
-pub(super) async fn push(router: &Router, live: &Arc<ArcSwap<Config>>) -> Result<Arc<Push>, StartError> {
-    let key =
-        router.store.shared_secret("push.vapid", webpush::new_key()).await.map_err(StartError::Store)?;
-    let gateway = Gateway::new(&live.load().modules.push, &key, router.clock).map_err(StartError::Setting)?;
+pub(super) async fn push(
+    router: &Router,
+    live: &Arc<ArcSwap<Config>>,
+) -> Result<Arc<Push>, StartError> {
+    let key = router
+        .store
+        .shared_secret("push.vapid", webpush::new_key())
+        .await
+        .map_err(StartError::Store)?;
+    let gateway =
+        Gateway::new(&live.load().modules.push, &key, router.clock).map_err(StartError::Setting)?;
     Ok(Arc::new(Push::new(live.clone(), gateway)))
 }
 
@@ -193,7 +252,13 @@ pub(super) async fn shared_key<const N: usize>(
 ) -> Result<[u8; N], StartError> {
     let mut proposed = vec![0; N];
     random_bytes(&mut proposed);
-    let kept = store.shared_secret(name, proposed).await.map_err(StartError::Store)?;
-    kept.try_into()
-        .map_err(|_| StartError::Store(StoreError::Damaged(format!("the secret {name} has another length"))))
+    let kept = store
+        .shared_secret(name, proposed)
+        .await
+        .map_err(StartError::Store)?;
+    kept.try_into().map_err(|_| {
+        StartError::Store(StoreError::Damaged(format!(
+            "the secret {name} has another length"
+        )))
+    })
 }

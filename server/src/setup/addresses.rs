@@ -5,8 +5,10 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use meerkat_net::dns::is_public;
 
 /// Documentation addresses (RFC 5737, RFC 3849). Connecting a UDP socket selects a route and sends nothing.
-const ROUTE_PROBES: [IpAddr; 2] =
-    [IpAddr::V4(Ipv4Addr::new(203, 0, 113, 1)), IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1))];
+const ROUTE_PROBES: [IpAddr; 2] = [
+    IpAddr::V4(Ipv4Addr::new(203, 0, 113, 1)),
+    IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)),
+];
 
 pub struct Addresses {
     pub public: Vec<IpAddr>,
@@ -19,10 +21,21 @@ impl Addresses {
     /// Without `given` addresses, those of the default routes.
     pub fn new(given: &[IpAddr]) -> Addresses {
         if !given.is_empty() {
-            return Addresses { public: given.to_vec(), needs_ipv4: false, is_given: true };
+            return Addresses {
+                public: given.to_vec(),
+                needs_ipv4: false,
+                is_given: true,
+            };
         }
-        let own: Vec<_> = ROUTE_PROBES.into_iter().filter_map(source_address).collect();
-        let public: Vec<_> = own.iter().copied().filter(|address| is_public(*address)).collect();
+        let own: Vec<_> = ROUTE_PROBES
+            .into_iter()
+            .filter_map(source_address)
+            .collect();
+        let public: Vec<_> = own
+            .iter()
+            .copied()
+            .filter(|address| is_public(*address))
+            .collect();
         let is_ipv6_only = !public.is_empty() && own.iter().all(IpAddr::is_ipv6);
         Addresses {
             needs_ipv4: !is_ipv6_only && !public.iter().any(IpAddr::is_ipv4),
@@ -33,15 +46,21 @@ impl Addresses {
 
     /// Whether an address from DNS can lead to this machine. Where that is unknown, the CA's validation shows it.
     pub fn may_be_own(&self, address: IpAddr) -> bool {
-        let knows_family = self.public.iter().any(|own| own.is_ipv4() == address.is_ipv4());
+        let knows_family = self
+            .public
+            .iter()
+            .any(|own| own.is_ipv4() == address.is_ipv4());
         let is_local = || UdpSocket::bind((address, 0)).is_ok() && !address.is_loopback();
         self.public.contains(&address) || !self.is_given && (!knows_family || is_local())
     }
 }
 
 fn source_address(destination: IpAddr) -> Option<IpAddr> {
-    let any: IpAddr =
-        if destination.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let any: IpAddr = if destination.is_ipv4() {
+        Ipv4Addr::UNSPECIFIED.into()
+    } else {
+        Ipv6Addr::UNSPECIFIED.into()
+    };
     let socket = UdpSocket::bind((any, 0)).ok()?;
     socket.connect((destination, 9)).ok()?;
     Some(socket.local_addr().ok()?.ip())

@@ -25,18 +25,32 @@ pub fn is_packaged(contents: &[u8]) -> bool {
 }
 
 /// `host` is in ASCII, and `None` if it is the domain. `has_local_metrics` keeps the listener of the replaced file.
-pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, has_local_metrics: bool) -> String {
+pub fn render(
+    options: &Options,
+    admin: &BareJid,
+    host: Option<&str>,
+    has_local_metrics: bool,
+) -> String {
     let line = |key: &str, value: Option<&str>| {
-        value.map(|value| format!("{key} = {}\n", quoted(value))).unwrap_or_default()
+        value
+            .map(|value| format!("{key} = {}\n", quoted(value)))
+            .unwrap_or_default()
     };
-    let ca = options.acme_ca.as_ref().map(|file| std::path::absolute(file).unwrap_or_else(|_| file.clone()));
+    let ca = options
+        .acme_ca
+        .as_ref()
+        .map(|file| std::path::absolute(file).unwrap_or_else(|_| file.clone()));
     let mut text = format!(
         "# Written by `meerkatctl setup`. meerkat.toml(5) describes all keys, and `meerkat --check` validates this file.\n\n\
          [general]\nhosts = [{}]\nadmins = [{}]\n",
         quoted(admin.domain()),
         quoted(admin.as_ref())
     );
-    text += &line("http_url", host.map(|host| format!("https://{host}:{HTTPS_PORT}")).as_deref());
+    text += &line(
+        "http_url",
+        host.map(|host| format!("https://{host}:{HTTPS_PORT}"))
+            .as_deref(),
+    );
     text += "\n[tls.acme]\nenabled = true\n";
     text += &line("contact", options.email.as_deref());
     text += &line("directory", options.acme_directory.as_deref());
@@ -59,7 +73,10 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, has_local_
 
 /// The server must be able to read the file, whichever user runs setup, and with whatever umask.
 pub fn write(file: &Path, text: &str, options: &Options, data_dir: &Path) -> io::Result<()> {
-    let has_password = options.dns_hook.as_ref().is_some_and(|url| Secret::new(url).to_string() != *url);
+    let has_password = options
+        .dns_hook
+        .as_ref()
+        .is_some_and(|url| Secret::new(url).to_string() != *url);
     let mode = if has_password { 0o640 } else { 0o644 };
     let directory = file.parent().unwrap_or(Path::new("."));
     if !directory.exists() {
@@ -89,7 +106,12 @@ mod tests {
     fn the_file_of_the_current_package_is_recognised() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/meerkat.toml");
         let contents = std::fs::read(file).unwrap();
-        assert!(super::is_packaged(&contents), "add the SHA-256 of {file} to PACKAGED");
-        assert!(!super::is_packaged(&[&contents[..], b"# A note.\n"].concat()));
+        assert!(
+            super::is_packaged(&contents),
+            "add the SHA-256 of {file} to PACKAGED"
+        );
+        assert!(!super::is_packaged(
+            &[&contents[..], b"# A note.\n"].concat()
+        ));
     }
 }

@@ -53,10 +53,16 @@ impl fmt::Display for SetupError {
         const AGAIN: &str = "The server keeps running, and orders its certificate by itself. Run this command again to continue.";
         match self {
             SetupError::NotPublic(name) => {
-                write!(f, "{name:?} is not a public domain name, such as example.org")
+                write!(
+                    f,
+                    "{name:?} is not a public domain name, such as example.org"
+                )
             }
             SetupError::BadAdmin(name) => {
-                write!(f, "--admin: {name:?} is not a user name of this domain, such as juliet")
+                write!(
+                    f,
+                    "--admin: {name:?} is not a user name of this domain, such as juliet"
+                )
             }
             SetupError::Configuration(problems) => problems.fmt(f),
             SetupError::Overridden(key) => write!(
@@ -88,11 +94,13 @@ impl fmt::Display for SetupError {
                  does not set MEERKAT__GENERAL__HOSTS",
                 file.display()
             ),
-            SetupError::Port { port, error } if error.kind() == io::ErrorKind::PermissionDenied => write!(
-                f,
-                "the server is not permitted to listen on port {port}. Nothing was changed. Give it CAP_NET_BIND_SERVICE, as \
+            SetupError::Port { port, error } if error.kind() == io::ErrorKind::PermissionDenied => {
+                write!(
+                    f,
+                    "the server is not permitted to listen on port {port}. Nothing was changed. Give it CAP_NET_BIND_SERVICE, as \
                  the systemd unit does; or forward port 80 to another port, and name that with --http-port; or use --dns-hook"
-            ),
+                )
+            }
             SetupError::Port { port, error } => write!(
                 f,
                 "cannot listen on port {port}: {error}. Nothing was changed. Free the port; or forward \
@@ -108,10 +116,17 @@ impl fmt::Display for SetupError {
                 f.write_str("the terms of service were not accepted. Nothing was changed")
             }
             SetupError::Start(why) => {
-                write!(f, "the configuration is written, but the server did not start: {why}")
+                write!(
+                    f,
+                    "the configuration is written, but the server did not start: {why}"
+                )
             }
             SetupError::DnsTimeout(missing) => {
-                write!(f, "timed out waiting for DNS:\n  {}\n{AGAIN}", missing.join("\n  "))
+                write!(
+                    f,
+                    "timed out waiting for DNS:\n  {}\n{AGAIN}",
+                    missing.join("\n  ")
+                )
             }
             SetupError::CertificateTimeout(state) => {
                 write!(f, "timed out waiting for the certificate: {state}\n{AGAIN}")

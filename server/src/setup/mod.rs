@@ -42,7 +42,12 @@ pub struct Options {
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "dns_hook")]
     pub http_port: Option<u16>,
     /// Validate by DNS-01 through this web service (lego's httpreq protocol), and not on port 80
-    #[arg(long, value_name = "URL", env = "MEERKAT__TLS__ACME__DNS_HOOK", hide_env_values = true)]
+    #[arg(
+        long,
+        value_name = "URL",
+        env = "MEERKAT__TLS__ACME__DNS_HOOK",
+        hide_env_values = true
+    )]
     pub dns_hook: Option<String>,
     /// How long to wait for the DNS records and the certificate
     #[arg(long, value_name = "SECONDS", default_value_t = 1800, value_parser = clap::value_parser!(u64).range(..=604_800))]

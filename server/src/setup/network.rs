@@ -15,7 +15,10 @@ pub struct Network<'a> {
 
 impl<'a> Network<'a> {
     pub fn new(plan: &'a Plan) -> Result<Network<'a>, SetupError> {
-        let runtime = Builder::new_current_thread().enable_all().build().map_err(SetupError::Runtime)?;
+        let runtime = Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .map_err(SetupError::Runtime)?;
         Ok(Network { runtime, plan })
     }
 
@@ -34,8 +37,17 @@ impl<'a> Network<'a> {
     /// One line per name whose records are missing or wrong.
     pub fn dns_problems(&self, records: &[Record], addresses: &Addresses) -> Vec<String> {
         let zone = Zone::new(&self.plan.config);
-        let checks = join_all(records.iter().map(|record| record.problem(&zone, addresses)));
-        let mut problems: Vec<_> = self.runtime.block_on(checks).into_iter().flatten().collect();
+        let checks = join_all(
+            records
+                .iter()
+                .map(|record| record.problem(&zone, addresses)),
+        );
+        let mut problems: Vec<_> = self
+            .runtime
+            .block_on(checks)
+            .into_iter()
+            .flatten()
+            .collect();
         problems.dedup();
         problems
     }

@@ -27,8 +27,12 @@ pub struct Plan {
 impl Plan {
     pub fn new(options: &Options, file: PathBuf) -> Result<Plan, SetupError> {
         let domain = public_domain(&options.domain)?;
-        let host =
-            options.host.as_deref().map(public_domain).transpose()?.map(|host| ascii(&host).into_owned());
+        let host = options
+            .host
+            .as_deref()
+            .map(public_domain)
+            .transpose()?
+            .map(|host| ascii(&host).into_owned());
         let other_host = host.as_deref().filter(|host| *host != ascii(&domain));
         let admin = admin(options.admin.as_deref().unwrap_or(DEFAULT_ADMIN), &domain)?;
         let existing = match std::fs::read(&file) {
@@ -37,63 +41,132 @@ impl Plan {
             }
             read => read.ok(),
         };
-        let has_local_metrics =
-            String::from_utf8_lossy(existing.as_deref().unwrap_or_default()).contains("\n[[listen.metrics]]");
+        let has_local_metrics = String::from_utf8_lossy(existing.as_deref().unwrap_or_default())
+            .contains("\n[[listen.metrics]]");
         let text = config_file::render(options, &admin, other_host, has_local_metrics);
         let environment = meerkat_config::environment();
         // Also validates the options.
-        let generated = meerkat_config::parse(&text, Path::new("the generated configuration"), &environment);
+        let generated = meerkat_config::parse(
+            &text,
+            Path::new("the generated configuration"),
+            &environment,
+        );
         let generated = generated.map_err(SetupError::Configuration)?;
 
         if existing.is_none_or(|contents| config_file::is_packaged(&contents)) {
-            let written =
-                meerkat_config::parse(&text, &file, &[]).map_err(SetupError::Configuration)?.tls.acme;
+            let written = meerkat_config::parse(&text, &file, &[])
+                .map_err(SetupError::Configuration)?
+                .tls
+                .acme;
             let acme = &generated.tls.acme;
             let overridden = [
                 ("tls.acme.directory", acme.directory != written.directory),
-                ("tls.acme.ca", acme.ca.as_deref().and_then(|ca| std::path::absolute(ca).ok()) != written.ca),
+                (
+                    "tls.acme.ca",
+                    acme.ca
+                        .as_deref()
+                        .and_then(|ca| std::path::absolute(ca).ok())
+                        != written.ca,
+                ),
                 ("general.hosts", !generated.general.hosts.contains(&domain)),
                 ("general.admins", !generated.general.admins.contains(&admin)),
                 ("tls.acme.enabled", !acme.enabled),
             ];
-            return match overridden.into_iter().find(|(_, is_overridden)| *is_overridden) {
+            return match overridden
+                .into_iter()
+                .find(|(_, is_overridden)| *is_overridden)
+            {
                 Some((key, _)) => Err(SetupError::Overridden(key)),
                 None => Ok(Plan::of(domain, admin, file, Some(text), generated)),
             };
         }
-        let config = meerkat_config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
+        let config =
+            meerkat_config::load(Some(&file), &environment).map_err(SetupError::Configuration)?;
         if !config.general.hosts.contains(&domain) || !config.tls.acme.enabled {
             let hook = options.dns_hook.as_deref().filter(|hook| !hook.is_empty());
-            let settings =
-                hook.map_or_else(|| text.clone(), |hook| text.replace(hook, &Secret::new(hook).to_string()));
+            let settings = hook.map_or_else(
+                || text.clone(),
+                |hook| text.replace(hook, &Secret::new(hook).to_string()),
+            );
             return Err(SetupError::OwnFile { file, settings });
         }
         let plan = Plan::of(domain, admin.clone(), file, None, config);
         let (acme, wanted) = (&plan.config.tls.acme, &generated.tls.acme);
-        let has_port = |port| plan.config.listen.http.iter().any(|listener| listener.port == port);
+        let has_port = |port| {
+            plan.config
+                .listen
+                .http
+                .iter()
+                .any(|listener| listener.port == port)
+        };
         let differences = [
             ("--host", host.is_some_and(|host| host != plan.host)),
-            ("--admin", options.admin.is_some() && plan.admin != Some(admin)),
-            ("--email", options.email.is_some() && acme.contact != wanted.contact),
-            ("--http-port", options.http_port.is_some_and(|port| !has_port(port))),
-            ("--dns-hook", options.dns_hook.is_some() && acme.dns_hook != wanted.dns_hook),
-            ("--acme-directory", options.acme_directory.is_some() && acme.directory != wanted.directory),
-            ("--acme-ca", options.acme_ca.is_some() && acme.ca != wanted.ca),
+            (
+                "--admin",
+                options.admin.is_some() && plan.admin != Some(admin),
+            ),
+            (
+                "--email",
+                options.email.is_some() && acme.contact != wanted.contact,
+            ),
+            (
+                "--http-port",
+                options.http_port.is_some_and(|port| !has_port(port)),
+            ),
+            (
+                "--dns-hook",
+                options.dns_hook.is_some() && acme.dns_hook != wanted.dns_hook,
+            ),
+            (
+                "--acme-directory",
+                options.acme_directory.is_some() && acme.directory != wanted.directory,
+            ),
+            (
+                "--acme-ca",
+                options.acme_ca.is_some() && acme.ca != wanted.ca,
+            ),
         ];
         match differences.into_iter().find(|(_, differs)| *differs) {
-            Some((option, _)) => Err(SetupError::Differs { file: plan.file, option }),
+            Some((option, _)) => Err(SetupError::Differs {
+                file: plan.file,
+                option,
+            }),
             None => Ok(plan),
         }
     }
 
     /// Prefers `admin`, and else takes the domain's first administrator.
-    fn of(domain: Domain, admin: BareJid, file: PathBuf, new_text: Option<String>, config: Config) -> Plan {
-        let url = config.general.http_url.as_ref().and_then(|url| url.as_str().parse::<hyper::Uri>().ok());
+    fn of(
+        domain: Domain,
+        admin: BareJid,
+        file: PathBuf,
+        new_text: Option<String>,
+        config: Config,
+    ) -> Plan {
+        let url = config
+            .general
+            .http_url
+            .as_ref()
+            .and_then(|url| url.as_str().parse::<hyper::Uri>().ok());
         let host = ascii(url.as_ref().and_then(hyper::Uri::host).unwrap_or(&domain)).into_owned();
         let admins = &config.general.admins;
-        let first = || admins.iter().find(|other| other.domain() == domain.as_str()).cloned();
-        let admin = Some(admin).filter(|admin| admins.contains(admin)).or_else(first);
-        Plan { domain, host, admin, file, new_text, config }
+        let first = || {
+            admins
+                .iter()
+                .find(|other| other.domain() == domain.as_str())
+                .cloned()
+        };
+        let admin = Some(admin)
+            .filter(|admin| admins.contains(admin))
+            .or_else(first);
+        Plan {
+            domain,
+            host,
+            admin,
+            file,
+            new_text,
+            config,
+        }
     }
 
     pub fn writes_file(&self) -> bool {
@@ -109,12 +182,21 @@ impl Plan {
     /// `pid` is its process.
     pub fn check_ports(&self, own: &[u16], pid: Option<u32>) -> Result<(), SetupError> {
         let listeners = self.config.listen.http.iter();
-        for listener in listeners.filter(|listener| listener.redirect && !own.contains(&listener.port)) {
+        for listener in
+            listeners.filter(|listener| listener.redirect && !own.contains(&listener.port))
+        {
             let port = listener.port;
             if pid.is_some_and(|pid| may_bind(pid, port) == Some(false)) {
-                return Err(SetupError::Port { port, error: io::ErrorKind::PermissionDenied.into() });
+                return Err(SetupError::Port {
+                    port,
+                    error: io::ErrorKind::PermissionDenied.into(),
+                });
             }
-            let first = if listener.ip.is_unspecified() { Ipv4Addr::UNSPECIFIED.into() } else { listener.ip };
+            let first = if listener.ip.is_unspecified() {
+                Ipv4Addr::UNSPECIFIED.into()
+            } else {
+                listener.ip
+            };
             TcpListener::bind((first, port)).map_err(|error| SetupError::Port { port, error })?;
             // A web server may listen on IPv6 only. The machine may also have no IPv6.
             match TcpListener::bind((listener.ip, port)) {
@@ -128,27 +210,44 @@ impl Plan {
     }
 
     pub fn write(&self, options: &Options) -> Result<(), SetupError> {
-        let Some(text) = &self.new_text else { return Ok(()) };
-        config_file::write(&self.file, text, options, &options.place.data_dir(&self.config))
-            .map_err(|error| SetupError::File { file: self.file.clone(), error })
+        let Some(text) = &self.new_text else {
+            return Ok(());
+        };
+        config_file::write(
+            &self.file,
+            text,
+            options,
+            &options.place.data_dir(&self.config),
+        )
+        .map_err(|error| SetupError::File {
+            file: self.file.clone(),
+            error,
+        })
     }
 }
 
 /// Setup may run as root, and the server as a user without CAP_NET_BIND_SERVICE (capabilities(7)).
 fn may_bind(pid: u32, port: u16) -> Option<bool> {
     const NET_BIND_SERVICE: u64 = 1 << 10;
-    let first_unprivileged = std::fs::read_to_string("/proc/sys/net/ipv4/ip_unprivileged_port_start").ok()?;
+    let first_unprivileged =
+        std::fs::read_to_string("/proc/sys/net/ipv4/ip_unprivileged_port_start").ok()?;
     let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let capabilities = status.lines().find_map(|line| line.strip_prefix("CapEff:"))?;
+    let capabilities = status
+        .lines()
+        .find_map(|line| line.strip_prefix("CapEff:"))?;
     let has_capability = u64::from_str_radix(capabilities.trim(), 16).ok()? & NET_BIND_SERVICE != 0;
     Some(has_capability || port >= first_unprivileged.trim().parse().ok()?)
 }
 
 fn public_domain(name: &str) -> Result<Domain, SetupError> {
-    let is_host_name =
-        |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-'));
-    let domain =
-        name.parse::<Domain>().ok().filter(|domain| is_public_name(domain) && is_host_name(&ascii(domain)));
+    let is_host_name = |name: &str| {
+        name.bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-'))
+    };
+    let domain = name
+        .parse::<Domain>()
+        .ok()
+        .filter(|domain| is_public_name(domain) && is_host_name(&ascii(domain)));
     domain.ok_or_else(|| SetupError::NotPublic(name.to_owned()))
 }
 

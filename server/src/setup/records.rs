@@ -30,20 +30,35 @@ enum Data {
 pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
     let (domain, host, config) = (ascii(&plan.domain), &plan.host, &plan.config);
     let known = addresses.public.iter().copied().map(Some);
-    let addresses = addresses.needs_ipv4.then_some(None).into_iter().chain(known);
-    let mut records: Vec<_> =
-        addresses.map(|address| Record { name: host.clone(), data: Data::Address(address) }).collect();
-    for (label, is_enabled) in
-        [(MUC_LABEL, config.modules.muc.enabled), (PUBSUB_LABEL, config.modules.pubsub.enabled)]
-    {
+    let addresses = addresses
+        .needs_ipv4
+        .then_some(None)
+        .into_iter()
+        .chain(known);
+    let mut records: Vec<_> = addresses
+        .map(|address| Record {
+            name: host.clone(),
+            data: Data::Address(address),
+        })
+        .collect();
+    for (label, is_enabled) in [
+        (MUC_LABEL, config.modules.muc.enabled),
+        (PUBSUB_LABEL, config.modules.pubsub.enabled),
+    ] {
         let name = format!("{label}.{domain}");
         if is_enabled && name != *host {
-            records.push(Record { name, data: Data::Alias(host.clone()) });
+            records.push(Record {
+                name,
+                data: Data::Alias(host.clone()),
+            });
         }
     }
     let services = services(plan).into_iter().map(|(service, port, _)| Record {
         name: format!("{service}._tcp.{domain}"),
-        data: Data::Service { port, host: host.clone() },
+        data: Data::Service {
+            port,
+            host: host.clone(),
+        },
     });
     records.extend(services);
     records
@@ -51,10 +66,25 @@ pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
 
 /// The public TCP ports, each with its purpose.
 pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
-    let mut ports: Vec<_> = services(plan).into_iter().map(|(_, port, purpose)| (port, purpose)).collect();
-    let https = plan.config.listen.http.iter().find(|listener| listener.tls == HttpTls::Direct);
+    let mut ports: Vec<_> = services(plan)
+        .into_iter()
+        .map(|(_, port, purpose)| (port, purpose))
+        .collect();
+    let https = plan
+        .config
+        .listen
+        .http
+        .iter()
+        .find(|listener| listener.tls == HttpTls::Direct);
     ports.extend(https.map(|listener| (listener.port, "uploads, invitations and the web client")));
-    ports.extend(plan.config.tls.acme.dns_hook.is_none().then_some((CHALLENGE_PORT, "certificates (ACME)")));
+    ports.extend(
+        plan.config
+            .tls
+            .acme
+            .dns_hook
+            .is_none()
+            .then_some((CHALLENGE_PORT, "certificates (ACME)")),
+    );
     ports.sort_unstable();
     ports
 }
@@ -63,24 +93,43 @@ pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
 fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
     let listen = &plan.config.listen;
     let clients = |is_direct| {
-        let listener =
-            listen.c2s.iter().find(|at| at.tls != TlsMode::None && (at.tls == TlsMode::Direct) == is_direct);
+        let listener = listen
+            .c2s
+            .iter()
+            .find(|at| at.tls != TlsMode::None && (at.tls == TlsMode::Direct) == is_direct);
         listener.map(|listener| listener.port)
     };
-    let servers = |tls| listen.s2s.iter().find(|listener| listener.tls == tls).map(|listener| listener.port);
+    let servers = |tls| {
+        listen
+            .s2s
+            .iter()
+            .find(|listener| listener.tls == tls)
+            .map(|listener| listener.port)
+    };
     let all = [
         ("_xmpp-client", clients(false), "clients"),
         ("_xmpps-client", clients(true), "clients, direct TLS"),
         ("_xmpp-server", servers(S2sTls::Starttls), "federation"),
-        ("_xmpps-server", servers(S2sTls::Direct), "federation, direct TLS"),
+        (
+            "_xmpps-server",
+            servers(S2sTls::Direct),
+            "federation, direct TLS",
+        ),
     ];
-    all.into_iter().filter_map(|(service, port, purpose)| Some((service, port?, purpose))).collect()
+    all.into_iter()
+        .filter_map(|(service, port, purpose)| Some((service, port?, purpose)))
+        .collect()
 }
 
 impl Record {
     /// A line of a zone file, with the name padded to `width`.
     pub fn line(&self, width: usize) -> String {
-        format!("{:width$} {TTL_SECONDS} IN {} {}", format!("{}.", self.name), self.kind(), self.value())
+        format!(
+            "{:width$} {TTL_SECONDS} IN {} {}",
+            format!("{}.", self.name),
+            self.kind(),
+            self.value()
+        )
     }
 
     pub fn kind(&self) -> &'static str {
@@ -116,10 +165,19 @@ impl Record {
             };
         };
         match zone.srv(name).await {
-            Ok(found) if found.iter().any(|srv| srv.port == *port && srv.host == *host) => None,
+            Ok(found)
+                if found
+                    .iter()
+                    .any(|srv| srv.port == *port && srv.host == *host) =>
+            {
+                None
+            }
             Ok(found) => Some(match found.first() {
                 Some(other) => {
-                    format!("{name} leads to {}:{}, and not to {host}:{port}", other.host, other.port)
+                    format!(
+                        "{name} leads to {}:{}, and not to {host}:{port}",
+                        other.host, other.port
+                    )
                 }
                 None => format!("{name} has no SRV record yet"),
             }),

@@ -18,12 +18,20 @@ pub struct AccountPager<'a> {
 
 impl<'a> AccountPager<'a> {
     pub fn of(store: &'a dyn Store, domain: &'a str) -> AccountPager<'a> {
-        AccountPager { store, domain, page: Vec::new().into_iter(), last: None }
+        AccountPager {
+            store,
+            domain,
+            page: Vec::new().into_iter(),
+            last: None,
+        }
     }
 
     pub async fn next(&mut self) -> Result<Option<Account>, StoreError> {
         if self.page.len() == 0 {
-            let page = self.store.accounts(self.domain, self.last.as_ref(), PAGE_SIZE).await?;
+            let page = self
+                .store
+                .accounts(self.domain, self.last.as_ref(), PAGE_SIZE)
+                .await?;
             self.page = page.into_iter();
         }
         let next = self.page.next();

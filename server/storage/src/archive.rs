@@ -20,7 +20,9 @@ use crate::{AccountNumber, Lease, MessageId, Saved, StoreFut};
 /// Stands for the other party's bare address in an archive's index: a number, since an index entry per
 /// message and owner is what an archive is made of. Never changes its meaning; two addresses share one
 /// about as often as 64 random bits do.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default, Serialize, Deserialize,
+)]
 pub struct RemoteJidHash(pub u64);
 
 /// Each thread remembers the numbers of so many addresses: a conversation has the same two in every message.
@@ -38,7 +40,12 @@ impl RemoteJidHash {
 
     fn hash_of(jid: &BareJid) -> RemoteJidHash {
         let digest = Sha256::digest(jid.as_str().as_bytes());
-        RemoteJidHash(digest.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte)))
+        RemoteJidHash(
+            digest
+                .iter()
+                .take(8)
+                .fold(0, |number, byte| number << 8 | u64::from(*byte)),
+        )
     }
 }
 
@@ -70,7 +77,11 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
         if word.is_ascii() {
             return word.to_ascii_lowercase();
         }
-        word.to_lowercase().nfd().filter(|c| canonical_combining_class(*c) == 0).nfc().collect()
+        word.to_lowercase()
+            .nfd()
+            .filter(|c| canonical_combining_class(*c) == 0)
+            .nfc()
+            .collect()
     };
     words.map(plain).filter(|word| !word.is_empty())
 }
@@ -161,7 +172,11 @@ pub struct Verified {
 
 impl Verified {
     pub fn faults(&self) -> u64 {
-        self.without_message + self.without_entry + self.not_named + self.unreadable + self.wrong_ids
+        self.without_message
+            + self.without_entry
+            + self.not_named
+            + self.unreadable
+            + self.wrong_ids
     }
 }
 

@@ -31,6 +31,9 @@ pub struct Identified {
 
 impl Identified {
     pub fn by_password(user: &str, domain: &str) -> Option<Identified> {
-        Some(Identified { account: BareJid::new(Some(user), domain).ok()?, until: None })
+        Some(Identified {
+            account: BareJid::new(Some(user), domain).ok()?,
+            until: None,
+        })
     }
 }

@@ -39,7 +39,11 @@ impl BlobName {
     /// One that nobody else brings: of two that fill one slot at a time, on two nodes too, neither overwrites what
     /// the other has brought.
     pub fn attempt(&self, chance: u64) -> BlobName {
-        BlobName(format!("{}.{chance:0width$x}", self.file(), width = BlobName::ATTEMPT_DIGITS))
+        BlobName(format!(
+            "{}.{chance:0width$x}",
+            self.file(),
+            width = BlobName::ATTEMPT_DIGITS
+        ))
     }
 
     pub fn parse(text: &str) -> Option<BlobName> {
@@ -88,7 +92,10 @@ pub struct BlobPlace {
 impl BlobPlace {
     pub fn parse(text: &str) -> Option<BlobPlace> {
         let (kind, name) = text.split_once(':')?;
-        Some(BlobPlace { kind: kind.parse().ok()?, name: BlobName::parse(name)? })
+        Some(BlobPlace {
+            kind: kind.parse().ok()?,
+            name: BlobName::parse(name)?,
+        })
     }
 }
 
@@ -165,13 +172,19 @@ pub struct Tried {
 /// Writes a small blob, reads it back, compares, and removes it.
 pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
     let name = BlobName::new(rand::random()).attempt(rand::random());
-    let shown = Shown { media_type: None, disposition: "attachment".to_owned() };
+    let shown = Shown {
+        media_type: None,
+        disposition: "attachment".to_owned(),
+    };
     let begun = Instant::now();
     let content = Box::pin(stream::iter([Ok(Bytes::from_static(SMALL))]));
-    blobs.put(&name, SMALL.len() as u64, &shown, content).await.map_err(|error| match error {
-        PutError::Store(error) => error,
-        PutError::Incomplete(why) => StoreError::Unavailable(why),
-    })?;
+    blobs
+        .put(&name, SMALL.len() as u64, &shown, content)
+        .await
+        .map_err(|error| match error {
+            PutError::Store(error) => error,
+            PutError::Incomplete(why) => StoreError::Unavailable(why),
+        })?;
     let (put, begun) = (begun.elapsed(), Instant::now());
     let read = read_whole(blobs, &name).await;
     let get = begun.elapsed();
@@ -179,14 +192,16 @@ pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
     blobs.remove(&name).await?;
     match read?.as_slice() == SMALL {
         true => Ok(Tried { put, get }),
-        false => {
-            Err(StoreError::Damaged(format!("{}: what was read is not what was written", blobs.place())))
-        }
+        false => Err(StoreError::Damaged(format!(
+            "{}: what was read is not what was written",
+            blobs.place()
+        ))),
     }
 }
 
 async fn read_whole(blobs: &dyn Blobs, name: &BlobName) -> Result<Vec<u8>, StoreError> {
-    let lost = |why: String| StoreError::Unavailable(format!("what was written cannot be read: {why}"));
+    let lost =
+        |why: String| StoreError::Unavailable(format!("what was written cannot be read: {why}"));
     let content = blobs.read(name, 0..SMALL.len() as u64).await?;
     let mut content = content.ok_or_else(|| lost("it is not there".to_owned()))?;
     let mut bytes = Vec::new();
@@ -218,7 +233,12 @@ pub trait Around: Send + Sync {
     fn arrivals<'a>(&'a self, from: Option<String>, limit: usize) -> StoreFut<'a, ArrivalPage>;
     fn arrival<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<Arrival>>;
     /// Makes a blob of what arrived. False where that is another thing by now, or gone.
-    fn take<'a>(&'a self, arrival: &'a Arrival, blob: &'a BlobName, shown: &'a Shown) -> StoreFut<'a, bool>;
+    fn take<'a>(
+        &'a self,
+        arrival: &'a Arrival,
+        blob: &'a BlobName,
+        shown: &'a Shown,
+    ) -> StoreFut<'a, bool>;
     fn discard<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()>;
 }
 
@@ -249,12 +269,21 @@ mod tests {
         let name = BlobName::new([0xa5; 20]);
         let attempt = name.attempt(1);
         assert_eq!(attempt.as_str(), format!("{name}.0000000000000001"));
-        assert_eq!((attempt.file(), attempt.attempt(2)), (name.as_str(), name.attempt(2)));
+        assert_eq!(
+            (attempt.file(), attempt.attempt(2)),
+            (name.as_str(), name.attempt(2))
+        );
         for good in [&name, &attempt] {
             assert_eq!(BlobName::parse(good.as_str()), Some(good.clone()));
         }
         let digits = name.as_str();
-        let bad = ["", "..", &digits[1..], &format!("{digits}0"), &digits.to_uppercase()];
+        let bad = [
+            "",
+            "..",
+            &digits[1..],
+            &format!("{digits}0"),
+            &digits.to_uppercase(),
+        ];
         for text in bad.into_iter().map(str::to_owned).chain([
             format!("../{}", &digits[3..]),
             format!("/{}", &digits[1..]),
@@ -270,9 +299,17 @@ mod tests {
 
     #[test]
     fn a_place_is_a_kind_and_a_name() {
-        let place = BlobPlace { kind: BlobKind::S3, name: BlobName::new([7; 20]).attempt(9) };
+        let place = BlobPlace {
+            kind: BlobKind::S3,
+            name: BlobName::new([7; 20]).attempt(9),
+        };
         assert_eq!(BlobPlace::parse(&place.to_string()), Some(place));
-        for text in ["", "s3:", "tape:0707070707070707070707070707070707070707", "0707"] {
+        for text in [
+            "",
+            "s3:",
+            "tape:0707070707070707070707070707070707070707",
+            "0707",
+        ] {
             assert_eq!(BlobPlace::parse(text), None, "{text}");
         }
     }

@@ -75,13 +75,20 @@ pub enum ColdChange {
     /// From now on the file counts, and what the store still has of it does not. `Conflict` when it does not begin
     /// behind the reach, or when one of the parts does not begin in the store as it does here: then something of it
     /// was dropped meanwhile.
-    Add { file: ColdFile, parts: Vec<ColdPart> },
+    Add {
+        file: ColdFile,
+        parts: Vec<ColdPart>,
+    },
     /// The file is written anew, without what was given up. `Conflict` when more was given up meanwhile.
     Swap { file: ColdFile },
     /// Nothing of it counts any more.
     Remove { number: u64 },
     /// The owner's part of the file begins here now, with so many entries; or nothing of it is left.
-    Trim { number: u64, owner: AccountNumber, left: Option<(MessageId, u64)> },
+    Trim {
+        number: u64,
+        owner: AccountNumber,
+        left: Option<(MessageId, u64)>,
+    },
 }
 
 pub trait Catalogue: Send + Sync {
@@ -117,7 +124,12 @@ pub trait Catalogue: Send + Sync {
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdPart>>;
     /// Files in their order, those behind a number; all, or those that are to be written anew.
-    fn cold_files<'a>(&'a self, after: u64, stale: bool, limit: usize) -> StoreFut<'a, Vec<ColdFile>>;
+    fn cold_files<'a>(
+        &'a self,
+        after: u64,
+        stale: bool,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<ColdFile>>;
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
     /// Notes that are due at that time.
     fn cold_notes<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;

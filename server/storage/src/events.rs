@@ -41,7 +41,10 @@ impl EventBatch {
 
     /// Those that the stream has not confirmed, with their places.
     pub fn pending(&self) -> impl Iterator<Item = (usize, &Event)> {
-        self.events.iter().enumerate().filter(|(place, _)| !self.arrived[*place])
+        self.events
+            .iter()
+            .enumerate()
+            .filter(|(place, _)| !self.arrived[*place])
     }
 
     pub fn confirm(&mut self, place: usize) {

@@ -59,16 +59,26 @@ impl Lineage {
     /// Succeeds if this is `earlier` or a successor of it.
     pub fn continues(&self, earlier: &Lineage) -> Result<(), Mismatch> {
         if self.accepted != earlier.accepted {
-            return if self.accepted > earlier.accepted { Ok(()) } else { Err(Mismatch::Superseded) };
+            return if self.accepted > earlier.accepted {
+                Ok(())
+            } else {
+                Err(Mismatch::Superseded)
+            };
         }
         if self.system != earlier.system {
-            return Err(Mismatch::OtherSystem { found: self.system, expected: earlier.system });
+            return Err(Mismatch::OtherSystem {
+                found: self.system,
+                expected: earlier.system,
+            });
         }
         if self.database != earlier.database {
             return Err(Mismatch::OtherDatabase);
         }
         if self.timeline < earlier.timeline {
-            return Err(Mismatch::OldTimeline { found: self.timeline, expected: earlier.timeline });
+            return Err(Mismatch::OldTimeline {
+                found: self.timeline,
+                expected: earlier.timeline,
+            });
         }
         if self.timeline == earlier.timeline && self.generation < earlier.generation {
             return Err(Mismatch::OldGeneration);
@@ -80,20 +90,33 @@ impl Lineage {
     /// of it was started.
     pub fn is_restart_of(&self, earlier: &Lineage) -> bool {
         self.generation > earlier.generation
-            && Lineage { generation: earlier.generation, ..*self } == *earlier
+            && Lineage {
+                generation: earlier.generation,
+                ..*self
+            } == *earlier
     }
 
     /// The newest of the lineages that nodes have announced, in the order of their announcements. Of two unrelated
     /// lineages the first one stands, so that a misconfigured node cannot take the cluster to its database.
     pub fn newest(announced: impl Iterator<Item = Lineage>) -> Option<Lineage> {
-        announced.reduce(|newest, next| if next.continues(&newest).is_ok() { next } else { newest })
+        announced.reduce(|newest, next| {
+            if next.continues(&newest).is_ok() {
+                next
+            } else {
+                newest
+            }
+        })
     }
 }
 
 /// `ACCEPTED-SYSTEM-DATABASE-TIMELINE-GENERATION`, as nodes announce it to each other.
 impl fmt::Display for Lineage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}-{}-{}-{}", self.accepted, self.system, self.database, self.timeline, self.generation)
+        write!(
+            f,
+            "{}-{}-{}-{}-{}",
+            self.accepted, self.system, self.database, self.timeline, self.generation
+        )
     }
 }
 
@@ -118,10 +141,16 @@ impl fmt::Display for Mismatch {
         match self {
             Mismatch::Superseded => f.write_str("it predates the last `meerkatctl db accept`"),
             Mismatch::OtherSystem { found, expected } => {
-                write!(f, "it is a different database (system identifier {found}, expected {expected})")
+                write!(
+                    f,
+                    "it is a different database (system identifier {found}, expected {expected})"
+                )
             }
             Mismatch::OldTimeline { found, expected } => {
-                write!(f, "it is an old primary (timeline {found}, expected {expected} or later)")
+                write!(
+                    f,
+                    "it is an old primary (timeline {found}, expected {expected} or later)"
+                )
             }
             Mismatch::OtherDatabase => f.write_str("it is a different database on the same server"),
             Mismatch::OldGeneration => f.write_str("it is an outdated copy of the database"),
@@ -133,23 +162,86 @@ impl fmt::Display for Mismatch {
 mod tests {
     use super::*;
 
-    const KNOWN: Lineage = Lineage { accepted: 5, system: 77, database: 3, timeline: 2, generation: 10 };
+    const KNOWN: Lineage = Lineage {
+        accepted: 5,
+        system: 77,
+        database: 3,
+        timeline: 2,
+        generation: 10,
+    };
 
     #[test]
     fn only_successors_continue_a_lineage() {
         for (found, expected) in [
             (KNOWN, Ok(())),
-            (Lineage { generation: 11, ..KNOWN }, Ok(())),
-            (Lineage { timeline: 3, generation: 0, ..KNOWN }, Ok(())),
-            (Lineage { accepted: 6, system: 88, database: 4, timeline: 1, generation: 6 }, Ok(())),
-            (Lineage { generation: 9, ..KNOWN }, Err(Mismatch::OldGeneration)),
             (
-                Lineage { timeline: 1, generation: 99, ..KNOWN },
-                Err(Mismatch::OldTimeline { found: 1, expected: 2 }),
+                Lineage {
+                    generation: 11,
+                    ..KNOWN
+                },
+                Ok(()),
             ),
-            (Lineage { system: 88, ..KNOWN }, Err(Mismatch::OtherSystem { found: 88, expected: 77 })),
-            (Lineage { database: 4, ..KNOWN }, Err(Mismatch::OtherDatabase)),
-            (Lineage { accepted: 0, timeline: 9, ..KNOWN }, Err(Mismatch::Superseded)),
+            (
+                Lineage {
+                    timeline: 3,
+                    generation: 0,
+                    ..KNOWN
+                },
+                Ok(()),
+            ),
+            (
+                Lineage {
+                    accepted: 6,
+                    system: 88,
+                    database: 4,
+                    timeline: 1,
+                    generation: 6,
+                },
+                Ok(()),
+            ),
+            (
+                Lineage {
+                    generation: 9,
+                    ..KNOWN
+                },
+                Err(Mismatch::OldGeneration),
+            ),
+            (
+                Lineage {
+                    timeline: 1,
+                    generation: 99,
+                    ..KNOWN
+                },
+                Err(Mismatch::OldTimeline {
+                    found: 1,
+                    expected: 2,
+                }),
+            ),
+            (
+                Lineage {
+                    system: 88,
+                    ..KNOWN
+                },
+                Err(Mismatch::OtherSystem {
+                    found: 88,
+                    expected: 77,
+                }),
+            ),
+            (
+                Lineage {
+                    database: 4,
+                    ..KNOWN
+                },
+                Err(Mismatch::OtherDatabase),
+            ),
+            (
+                Lineage {
+                    accepted: 0,
+                    timeline: 9,
+                    ..KNOWN
+                },
+                Err(Mismatch::Superseded),
+            ),
         ] {
             assert_eq!(found.continues(&KNOWN), expected, "{found}");
             assert_eq!(found.to_string().parse(), Ok(found));
@@ -158,8 +250,19 @@ mod tests {
 
     #[test]
     fn an_unrelated_lineage_does_not_displace_the_established_one() {
-        let unrelated = Lineage { system: 88, timeline: 9, generation: 99, ..KNOWN };
-        let promoted = Lineage { timeline: 3, ..KNOWN };
-        assert_eq!(Lineage::newest([KNOWN, unrelated, promoted, KNOWN].into_iter()), Some(promoted));
+        let unrelated = Lineage {
+            system: 88,
+            timeline: 9,
+            generation: 99,
+            ..KNOWN
+        };
+        let promoted = Lineage {
+            timeline: 3,
+            ..KNOWN
+        };
+        assert_eq!(
+            Lineage::newest([KNOWN, unrelated, promoted, KNOWN].into_iter()),
+            Some(promoted)
+        );
     }
 }

@@ -67,7 +67,10 @@ impl File {
     pub fn place(&self) -> Option<BlobPlace> {
         match &self.blob {
             Some(text) => BlobPlace::parse(text),
-            None => BlobName::parse(&self.name).map(|name| BlobPlace { kind: BlobKind::Disk, name }),
+            None => BlobName::parse(&self.name).map(|name| BlobPlace {
+                kind: BlobKind::Disk,
+                name,
+            }),
         }
     }
 

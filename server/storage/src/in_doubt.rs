@@ -35,7 +35,14 @@ impl Doubt {
     /// `written`: the result of a write other than a save, should it have been committed.
     pub fn new(reason: String, written: Option<Written>) -> (Doubt, Resolver) {
         let (resolver, outcome) = watch::channel(None);
-        (Doubt(Arc::new(Shared { reason, written, outcome })), Resolver(resolver))
+        (
+            Doubt(Arc::new(Shared {
+                reason,
+                written,
+                outcome,
+            })),
+            Resolver(resolver),
+        )
     }
 
     /// Why the outcome is unknown.
@@ -52,7 +59,10 @@ impl Doubt {
     pub async fn outcome(&self) -> Outcome {
         let mut outcome = self.0.outcome.clone();
         let resolved = outcome.wait_for(Option::is_some).await;
-        resolved.ok().and_then(|outcome| outcome.clone()).unwrap_or(Outcome::Unknown)
+        resolved
+            .ok()
+            .and_then(|outcome| outcome.clone())
+            .unwrap_or(Outcome::Unknown)
     }
 }
 

@@ -33,10 +33,22 @@ impl Invite {
     pub fn uri(&self, token: &str) -> String {
         let domain = percent::encode(&self.domain);
         let may_register = if self.registers { ";ibr=y" } else { "" };
-        match (&self.username, self.inviter.as_ref().and_then(BareJid::local).filter(|_| self.subscribes)) {
-            (Some(name), _) => format!("xmpp:{}@{domain}?register;preauth={token}", percent::encode(name)),
+        match (
+            &self.username,
+            self.inviter
+                .as_ref()
+                .and_then(BareJid::local)
+                .filter(|_| self.subscribes),
+        ) {
+            (Some(name), _) => format!(
+                "xmpp:{}@{domain}?register;preauth={token}",
+                percent::encode(name)
+            ),
             (None, Some(inviter)) => {
-                format!("xmpp:{}@{domain}?roster;preauth={token}{may_register}", percent::encode(inviter))
+                format!(
+                    "xmpp:{}@{domain}?roster;preauth={token}{may_register}",
+                    percent::encode(inviter)
+                )
             }
             (None, None) => format!("xmpp:{domain}?register;preauth={token}"),
         }

@@ -32,8 +32,14 @@ pub enum Job {
 }
 
 impl Job {
-    pub const ALL: [Job; 6] =
-        [Job::Partitions, Job::Retention, Job::Outbox, Job::Expiry, Job::Cold, Job::Certificates];
+    pub const ALL: [Job; 6] = [
+        Job::Partitions,
+        Job::Retention,
+        Job::Outbox,
+        Job::Expiry,
+        Job::Cold,
+        Job::Certificates,
+    ];
 
     /// As stores and operators know it.
     pub fn name(self) -> &'static str {
@@ -71,7 +77,12 @@ pub trait Leases: Send + Sync {
     /// Takes the lease for so long, or renews it; `None`: another holds it. One that ran out, or was released,
     /// goes to whoever asks first, with a higher epoch. `holder` is of one process and one start of it. The time
     /// is that of the store.
-    fn lease<'a>(&'a self, job: Job, holder: &'a str, time: Duration) -> StoreFut<'a, Option<Lease>>;
+    fn lease<'a>(
+        &'a self,
+        job: Job,
+        holder: &'a str,
+        time: Duration,
+    ) -> StoreFut<'a, Option<Lease>>;
     /// Gives it back before its time. One that is another's by now is left alone.
     fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
 }
@@ -92,7 +103,11 @@ impl OwnLeases {
     pub fn lease(&self, job: Job, holder: &str, time: Duration) -> Option<Lease> {
         let now = Instant::now();
         let mut leases = self.0.lock();
-        let own = leases.entry(job).or_insert(Own { holder: String::new(), epoch: 0, until: now });
+        let own = leases.entry(job).or_insert(Own {
+            holder: String::new(),
+            epoch: 0,
+            until: now,
+        });
         if own.until <= now {
             own.epoch += 1;
             own.holder = holder.to_owned();
@@ -100,11 +115,19 @@ impl OwnLeases {
             return None;
         }
         own.until = now + time;
-        Some(Lease { job, epoch: own.epoch })
+        Some(Lease {
+            job,
+            epoch: own.epoch,
+        })
     }
 
     pub fn release(&self, lease: &Lease) {
-        if let Some(own) = self.0.lock().get_mut(&lease.job).filter(|own| own.epoch == lease.epoch) {
+        if let Some(own) = self
+            .0
+            .lock()
+            .get_mut(&lease.job)
+            .filter(|own| own.epoch == lease.epoch)
+        {
             own.until = Instant::now();
         }
     }
@@ -114,6 +137,10 @@ impl OwnLeases {
         let leases = self.0.lock();
         let own = leases.get(&lease.job);
         let holds = own.is_some_and(|own| own.epoch == lease.epoch && own.until > Instant::now());
-        if holds { Ok(()) } else { Err(StoreError::lease_lost(lease.job.name())) }
+        if holds {
+            Ok(())
+        } else {
+            Err(StoreError::lease_lost(lease.job.name()))
+        }
     }
 }

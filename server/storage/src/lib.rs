@@ -51,7 +51,8 @@ use xmpp_core::{BareJid, Jid};
 pub use account_pager::AccountPager;
 pub use archive::{Archive, RemoteJidHash, Verified};
 pub use blobs::{
-    Around, Arrival, ArrivalPage, BlobKind, BlobName, BlobPlace, Blobs, Content, PutError, Shown, Usage,
+    Around, Arrival, ArrivalPage, BlobKind, BlobName, BlobPlace, Blobs, Content, PutError, Shown,
+    Usage,
 };
 pub use cache::{Cache, CacheError, CacheWatch};
 pub use cold::{Candidate, Catalogue, ColdChange, ColdFile, ColdPart, ColdUsage};
@@ -60,7 +61,9 @@ pub use files::{File, FileQuota, Files};
 pub use in_doubt::Doubt;
 pub use leases::{Job, Lease, Leases};
 pub use nodes::{ClusterRow, NodeRow, NodeState, Nodes};
-pub use observer::{Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched};
+pub use observer::{
+    Crowded, InState, Operation, Plugin, Pooled, StoreObserver, Unwatched, watched,
+};
 pub use outbox::{Deleted, Outbox, OutboxPosition, OutboxRow, OutboxSize};
 pub use pubsub::PubsubStore;
 pub use rooms::{ClaimedRoom, Fence, ItemChange, RoomItem, RoomStore, RoomWrite};
@@ -76,7 +79,9 @@ pub type StoreFut<'a, T> = Fut<'a, Result<T, StoreError>>;
 pub struct AccountNumber(pub u64);
 
 /// Increases in commit order within one store. Never on the wire (see `router::stanza_id`).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default,
+)]
 pub struct MessageId(pub u64);
 
 /// Why a store operation failed. Except for `InDoubt`, nothing was written, and the sender gets `wait`.
@@ -130,7 +135,12 @@ impl LoginItem {
     pub fn of_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
         let salts = rows.iter_mut().filter_map(|row| row.3.take()).collect();
         let (owner, banned, value, _) = rows.pop()?;
-        Some(LoginItem { owner: AccountNumber(owner as u64), banned, salts, value: value.into() })
+        Some(LoginItem {
+            owner: AccountNumber(owner as u64),
+            banned,
+            salts,
+            value: value.into(),
+        })
     }
 }
 
@@ -167,7 +177,10 @@ pub trait Rosters: Send + Sync {
         version: RosterVersion,
     ) -> StoreFut<'a, Option<Vec<RosterChange>>>;
     /// The subscription requests that wait for an answer, as they came (RFC 6121 section 3.1.3).
-    fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
+    fn subscription_requests<'a>(
+        &'a self,
+        owner: AccountNumber,
+    ) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
     /// The block list of XEP-0191.
     fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>>;
 }
@@ -215,7 +228,11 @@ pub trait Items: Send + Sync {
         collection: &'a str,
         key: &'a str,
     ) -> StoreFut<'a, Option<Bytes>>;
-    fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>>;
+    fn items<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>>;
     /// The names of the account's collections that have anything in them.
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
     /// In one read. `None` where the account or the item is not there.
@@ -250,7 +267,11 @@ pub struct Owner {
 impl Owner {
     /// The message waits for the account, and is in no archive of it.
     pub fn queued(account: AccountNumber) -> Owner {
-        Owner { account, role: Role::QUEUED, peer: RemoteJidHash::default() }
+        Owner {
+            account,
+            role: Role::QUEUED,
+            peer: RemoteJidHash::default(),
+        }
     }
 }
 
@@ -264,7 +285,11 @@ pub struct Role {
 
 impl Role {
     /// Waits until taken, then goes: an account without an archive.
-    pub const QUEUED: Role = Role { waits: true, archived: false, sent: false };
+    pub const QUEUED: Role = Role {
+        waits: true,
+        archived: false,
+        sent: false,
+    };
 }
 
 /// A message about to be saved: one row, and an entry for each owner.
@@ -278,7 +303,17 @@ pub struct Draft {
 
 /// Everything durable. The reading traits above, and two ways to write.
 pub trait Store:
-    Users + Rosters + OfflineQueue + Archive + Items + Files + Leases + Nodes + Outbox + RoomStore + Upgrade
+    Users
+    + Rosters
+    + OfflineQueue
+    + Archive
+    + Items
+    + Files
+    + Leases
+    + Nodes
+    + Outbox
+    + RoomStore
+    + Upgrade
 {
     /// Applies one write, durable when this returns. Concurrent writes share a commit.
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written>;

@@ -54,7 +54,10 @@ impl NodeState {
 
     pub fn of_name(name: &str) -> Result<NodeState, StoreError> {
         let unknown = || StoreError::Damaged(format!("a node cannot be {name:?}"));
-        NodeState::ALL.into_iter().find(|state| state.name() == name).ok_or_else(unknown)
+        NodeState::ALL
+            .into_iter()
+            .find(|state| state.name() == name)
+            .ok_or_else(unknown)
     }
 }
 
@@ -67,7 +70,12 @@ pub trait Nodes: Send + Sync {
     fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
     /// Begins it anew, as another cluster of this node alone: every other node that was in it is removed. Only where the
     /// one with the identity `was` stands, or this has been done already; `false`: it does not.
-    fn force_new_cluster<'a>(&'a self, was: &'a str, identity: &'a str, by: u32) -> StoreFut<'a, bool>;
+    fn force_new_cluster<'a>(
+        &'a self,
+        was: &'a str,
+        identity: &'a str,
+        by: u32,
+    ) -> StoreFut<'a, bool>;
     /// A new id for a node of this name. Whatever had the name before has it no more, and is removed.
     fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
     /// Notes what became of a node, and where it is now. `false`: there is none of this id.
@@ -94,19 +102,33 @@ impl OwnNodes {
 
     pub fn begin(&self, identity: &str, begun_by: u32) -> ClusterRow {
         let begun = now();
-        let row = || ClusterRow { identity: identity.to_owned(), begun_by, begun };
+        let row = || ClusterRow {
+            identity: identity.to_owned(),
+            begun_by,
+            begun,
+        };
         self.0.lock().cluster.get_or_insert_with(row).clone()
     }
 
     pub fn begin_anew(&self, was: &str, identity: &str, by: u32) -> bool {
         let changed = now();
         let mut own = self.0.lock();
-        let Some(row) = own.cluster.as_mut().filter(|row| row.identity == was || row.identity == identity)
+        let Some(row) = own
+            .cluster
+            .as_mut()
+            .filter(|row| row.identity == was || row.identity == identity)
         else {
             return false;
         };
-        *row = ClusterRow { identity: identity.to_owned(), begun_by: by, begun: changed };
-        let others = own.nodes.iter_mut().filter(|node| node.id != by && node.state == NodeState::Member);
+        *row = ClusterRow {
+            identity: identity.to_owned(),
+            begun_by: by,
+            begun: changed,
+        };
+        let others = own
+            .nodes
+            .iter_mut()
+            .filter(|node| node.id != by && node.state == NodeState::Member);
         others.for_each(|node| (node.state, node.changed) = (NodeState::Removed, changed));
         true
     }
@@ -119,7 +141,13 @@ impl OwnNodes {
         }
         own.last += 1;
         let (id, state) = (own.last, NodeState::Joining);
-        own.nodes.push(NodeRow { id, name: name.to_owned(), address: address.to_owned(), state, changed });
+        own.nodes.push(NodeRow {
+            id,
+            name: name.to_owned(),
+            address: address.to_owned(),
+            state,
+            changed,
+        });
         id
     }
 
@@ -174,7 +202,11 @@ macro_rules! has_own_nodes {
                 Box::pin(async move { Ok(self.nodes.begin_anew(was, identity, by)) })
             }
 
-            fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> $crate::StoreFut<'a, u32> {
+            fn draw_node<'a>(
+                &'a self,
+                name: &'a str,
+                address: &'a str,
+            ) -> $crate::StoreFut<'a, u32> {
                 Box::pin(async move { Ok(self.nodes.draw(name, address)) })
             }
 

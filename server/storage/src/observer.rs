@@ -175,7 +175,11 @@ pub struct InState {
 impl InState {
     pub fn new(watch: &Arc<dyn StoreObserver>, plugin: Plugin, state: Pooled) -> InState {
         watch.pooled(plugin, state, 1);
-        InState { watch: watch.clone(), plugin, state }
+        InState {
+            watch: watch.clone(),
+            plugin,
+            state,
+        }
     }
 }
 

@@ -175,21 +175,42 @@ pub trait PubsubStore: Send + Sync {
         limit: usize,
     ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>>;
     /// All, or those of an address and its resources, each with its state. In the order of addresses.
-    fn subscriptions<'a>(&'a self, node: u64, of: Option<&'a BareJid>) -> StoreFut<'a, Vec<(Jid, String)>>;
+    fn subscriptions<'a>(
+        &'a self,
+        node: u64,
+        of: Option<&'a BareJid>,
+    ) -> StoreFut<'a, Vec<(Jid, String)>>;
     /// Those of these accounts that do not show the viewer their presence, or block it.
-    fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>>;
+    fn hidden_from<'a>(
+        &'a self,
+        accounts: &'a [BareJid],
+        viewer: &'a Jid,
+    ) -> StoreFut<'a, Vec<BareJid>>;
 }
 
 impl NodeRef {
     pub fn new(service: &BareJid, name: &str, account: Option<AccountNumber>) -> NodeRef {
-        NodeRef { service: service.clone(), name: name.to_owned(), number: 0, version: 0, account }
+        NodeRef {
+            service: service.clone(),
+            name: name.to_owned(),
+            number: 0,
+            version: 0,
+            account,
+        }
     }
 }
 
 impl PubsubItem {
     pub fn new(id: String, publisher: &str, payload: Bytes, published: Millis) -> PubsubItem {
         let bytes = (ROW_BYTES + id.len() + publisher.len() + payload.len()) as u64;
-        PubsubItem { id, sequence: 0, published, publisher: publisher.to_owned(), bytes, payload }
+        PubsubItem {
+            id,
+            sequence: 0,
+            published,
+            publisher: publisher.to_owned(),
+            bytes,
+            payload,
+        }
     }
 }
 
@@ -202,7 +223,8 @@ impl Entity {
 impl NodeChange {
     /// It changes nothing yet.
     pub fn of(at: NodeRef, max_items: u64) -> NodeChange {
-        let (expected_sequence, config, leaves_account, entities, retract, publish) = Default::default();
+        let (expected_sequence, config, leaves_account, entities, retract, publish) =
+            Default::default();
         NodeChange {
             at,
             expected_sequence,
@@ -217,42 +239,81 @@ impl NodeChange {
     }
 
     pub fn changes(&self, relation: Relation) -> bool {
-        self.removal >= Removal::Contents || self.entities.iter().any(|entity| entity.relation == relation)
+        self.removal >= Removal::Contents
+            || self
+                .entities
+                .iter()
+                .any(|entity| entity.relation == relation)
     }
 
     pub fn stale(&self) -> StoreError {
-        StoreError::Conflict(format!("the node {} of {} has changed", self.at.name, self.at.service))
+        StoreError::Conflict(format!(
+            "the node {} of {} has changed",
+            self.at.name, self.at.service
+        ))
     }
 
     /// The node behind this change, but for the counts of its rows. Sequence and version continue above the database's
     /// generation (delivery: unique-identifiers).
-    pub fn advance(&self, before: NodeCounters, generation: u64) -> Result<ChangedNode, StoreError> {
-        if self.expected_sequence.is_some_and(|expected| expected != before.sequence) {
+    pub fn advance(
+        &self,
+        before: NodeCounters,
+        generation: u64,
+    ) -> Result<ChangedNode, StoreError> {
+        if self
+            .expected_sequence
+            .is_some_and(|expected| expected != before.sequence)
+        {
             return Err(self.stale());
         }
         let is_new_version =
             self.config.is_some() || self.leaves_account || self.changes(Relation::Affiliation);
         let sequence = before.sequence.max(generation) + 1 + self.publish.len() as u64;
-        let audience = if self.changes(Relation::Subscription) { sequence } else { before.audience };
+        let audience = if self.changes(Relation::Subscription) {
+            sequence
+        } else {
+            before.audience
+        };
         let at = NodeRef {
-            version: if is_new_version { self.at.version.max(generation) + 1 } else { self.at.version },
+            version: if is_new_version {
+                self.at.version.max(generation) + 1
+            } else {
+                self.at.version
+            },
             account: self.at.account.filter(|_| !self.leaves_account),
             ..self.at.clone()
         };
-        Ok(ChangedNode { at, counters: NodeCounters { sequence, audience, ..before }, evicted: Vec::new() })
+        Ok(ChangedNode {
+            at,
+            counters: NodeCounters {
+                sequence,
+                audience,
+                ..before
+            },
+            evicted: Vec::new(),
+        })
     }
 
     /// The published items with their sequences.
     pub fn numbered(&self, after: NodeCounters) -> impl Iterator<Item = PubsubItem> {
         let first = after.sequence + 1 - self.publish.len() as u64;
-        self.publish.iter().zip(first..).map(|(item, sequence)| PubsubItem { sequence, ..item.clone() })
+        self.publish
+            .iter()
+            .zip(first..)
+            .map(|(item, sequence)| PubsubItem {
+                sequence,
+                ..item.clone()
+            })
     }
 }
 
 impl PubsubUsage {
     /// An account above a quota that was lowered may still replace and remove.
     pub fn check(self, before: PubsubUsage, after: PubsubUsage) -> Result<(), StoreError> {
-        match (after.nodes > before.nodes.max(self.nodes), after.bytes > before.bytes.max(self.bytes)) {
+        match (
+            after.nodes > before.nodes.max(self.nodes),
+            after.bytes > before.bytes.max(self.bytes),
+        ) {
             (true, _) => Err(self.too_many_nodes()),
             (_, true) => Err(self.too_many_bytes()),
             _ => Ok(()),
@@ -264,7 +325,10 @@ impl PubsubUsage {
     }
 
     pub fn too_many_bytes(self) -> StoreError {
-        StoreError::Full(format!("the nodes of an account hold at most {} bytes", self.bytes))
+        StoreError::Full(format!(
+            "the nodes of an account hold at most {} bytes",
+            self.bytes
+        ))
     }
 }
 

@@ -62,7 +62,11 @@ pub struct RoomRule {
     pub notify: Notify,
     pub nick: Option<String>,
     /// The server has added the rule for an unlisted room. It lapses when the user turns the room's switch on.
-    #[serde(default, rename = "untilSwitchedOn", skip_serializing_if = "std::ops::Not::not")]
+    #[serde(
+        default,
+        rename = "untilSwitchedOn",
+        skip_serializing_if = "std::ops::Not::not"
+    )]
     pub until_switched_on: bool,
 }
 
@@ -123,10 +127,14 @@ impl Extensions {
         owner: AccountNumber,
         registration: u64,
     ) -> Result<Extensions, StoreError> {
-        Ok(Collection { store, owner, name: EXTENSIONS }
-            .read(&registration.to_string())
-            .await?
-            .unwrap_or_default())
+        Ok(Collection {
+            store,
+            owner,
+            name: EXTENSIONS,
+        }
+        .read(&registration.to_string())
+        .await?
+        .unwrap_or_default())
     }
 
     /// Writing the default removes the item.
@@ -139,13 +147,26 @@ impl Extensions {
         let change = |stored: &mut Option<Extensions>| {
             *stored = (*self != Extensions::default()).then(|| self.clone())
         };
-        Collection { store, owner, name: EXTENSIONS }.update(&registration.to_string(), change).await
+        Collection {
+            store,
+            owner,
+            name: EXTENSIONS,
+        }
+        .update(&registration.to_string(), change)
+        .await
     }
 }
 
 impl PushRecord {
     pub async fn read(store: &dyn Store, owner: AccountNumber) -> Result<PushRecord, StoreError> {
-        Ok(Collection { store, owner, name: COLLECTION }.read(KEY).await?.unwrap_or_default())
+        Ok(Collection {
+            store,
+            owner,
+            name: COLLECTION,
+        }
+        .read(KEY)
+        .await?
+        .unwrap_or_default())
     }
 
     pub async fn update(
@@ -157,17 +178,30 @@ impl PushRecord {
             change(record.get_or_insert_default());
             record.take_if(|record| record.registrations.is_empty() && record.endpoints.is_empty());
         };
-        Collection { store, owner, name: COLLECTION }.update(KEY, change).await
+        Collection {
+            store,
+            owner,
+            name: COLLECTION,
+        }
+        .update(KEY, change)
+        .await
     }
 
     pub fn devices(self) -> Box<[PushDevice]> {
-        self.registrations.into_iter().map(|registration| registration.device).collect()
+        self.registrations
+            .into_iter()
+            .map(|registration| registration.device)
+            .collect()
     }
 
     /// The gateway forgets their endpoints with them.
     pub fn remove(&mut self, goes: impl Fn(&Registration) -> bool) {
-        for gone in self.registrations.extract_if(.., |registration| goes(registration)) {
-            self.endpoints.retain(|known| Some(&known.node) != gone.node.as_ref());
+        for gone in self
+            .registrations
+            .extract_if(.., |registration| goes(registration))
+        {
+            self.endpoints
+                .retain(|known| Some(&known.node) != gone.node.as_ref());
         }
     }
 }

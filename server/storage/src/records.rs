@@ -20,17 +20,28 @@ pub struct Collection<'a> {
 
 impl Collection<'_> {
     pub async fn read<T: DeserializeOwned>(self, key: &str) -> Result<Option<T>, StoreError> {
-        self.store.item(self.owner, self.name, key).await?.map(|value| decode(&value)).transpose()
+        self.store
+            .item(self.owner, self.name, key)
+            .await?
+            .map(|value| decode(&value))
+            .transpose()
     }
 
     pub async fn read_all<T: DeserializeOwned>(self) -> Result<Vec<(String, T)>, StoreError> {
         let items = self.store.items(self.owner, self.name).await?;
-        items.into_iter().map(|(key, value)| Ok((key, decode(&value)?))).collect()
+        items
+            .into_iter()
+            .map(|(key, value)| Ok((key, decode(&value)?)))
+            .collect()
     }
 
     pub async fn remove(self, key: &str) -> Result<(), StoreError> {
         self.store
-            .write(Write::RemoveItem { owner: self.owner, collection: self.name.into(), key: key.into() })
+            .write(Write::RemoveItem {
+                owner: self.owner,
+                collection: self.name.into(),
+                key: key.into(),
+            })
             .await
             .map(drop)
     }
@@ -73,7 +84,9 @@ impl Collection<'_> {
 }
 
 pub fn encode<T: Serialize>(value: &T) -> Bytes {
-    serde_json::to_vec(value).expect("all keys are texts").into()
+    serde_json::to_vec(value)
+        .expect("all keys are texts")
+        .into()
 }
 
 pub fn decode<T: DeserializeOwned>(value: &[u8]) -> Result<T, StoreError> {

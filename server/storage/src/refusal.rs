@@ -15,7 +15,9 @@ pub const KEY_BYTES: usize = 2_500;
 /// `Conflict` for a key that no store takes.
 pub fn check_key(key: &str) -> Result<(), StoreError> {
     match key.len() > KEY_BYTES {
-        true => Err(StoreError::Conflict(format!("a key has at most {KEY_BYTES} bytes"))),
+        true => Err(StoreError::Conflict(format!(
+            "a key has at most {KEY_BYTES} bytes"
+        ))),
         false => Ok(()),
     }
 }
@@ -24,10 +26,14 @@ impl Draft {
     /// `Full` for a draft that no store takes.
     pub fn check(&self) -> Result<(), StoreError> {
         if self.stanza.len() > MESSAGE_BYTES {
-            return Err(StoreError::Full(format!("a message has at most {MESSAGE_BYTES} bytes")));
+            return Err(StoreError::Full(format!(
+                "a message has at most {MESSAGE_BYTES} bytes"
+            )));
         }
         if self.owners.len() > MESSAGE_OWNERS {
-            return Err(StoreError::Full(format!("a message has at most {MESSAGE_OWNERS} owners")));
+            return Err(StoreError::Full(format!(
+                "a message has at most {MESSAGE_OWNERS} owners"
+            )));
         }
         Ok(())
     }
@@ -83,7 +89,9 @@ impl StoreError {
     }
 
     pub fn lease_lost(job: &str) -> StoreError {
-        StoreError::Conflict(format!("the lease of {job} is not held any more: another does this now"))
+        StoreError::Conflict(format!(
+            "the lease of {job} is not held any more: another does this now"
+        ))
     }
 
     pub fn fence_passed() -> StoreError {

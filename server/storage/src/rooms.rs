@@ -77,7 +77,11 @@ pub trait RoomStore: Send + Sync {
     /// committed before that, or refused. A store that one server has to itself needs no epochs.
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>>;
     /// As [`Store::save`]. `Conflict`: the fence was passed.
-    fn save_for_room<'a>(&'a self, fence: Fence, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>>;
+    fn save_for_room<'a>(
+        &'a self,
+        fence: Fence,
+        drafts: Vec<Draft>,
+    ) -> StoreFut<'a, Vec<MessageId>>;
     /// The rooms of a domain that have an item in [`ROOM`] or [`LISTING`], with its value, in the order of addresses.
     fn rooms<'a>(
         &'a self,
@@ -100,21 +104,39 @@ pub type RoomItem = (AccountNumber, BareJid, Bytes);
 
 impl ItemChange {
     pub fn new(collection: &str, key: &str, value: Option<Bytes>) -> ItemChange {
-        ItemChange { collection: collection.to_owned(), key: key.to_owned(), value }
+        ItemChange {
+            collection: collection.to_owned(),
+            key: key.to_owned(),
+            value,
+        }
     }
 }
 
 /// The reading half of a claim, for stores in this process.
-pub async fn read_claimed(store: &dyn Store, jid: &BareJid, fence: Fence) -> Result<ClaimedRoom, StoreError> {
+pub async fn read_claimed(
+    store: &dyn Store,
+    jid: &BareJid,
+    fence: Fence,
+) -> Result<ClaimedRoom, StoreError> {
     let mut items = Vec::new();
     for collection in CLAIMED {
         let read = store.items(fence.room, collection).await?;
-        items.extend(read.into_iter().map(|(key, value)| (collection.to_owned(), key, value)));
+        items.extend(
+            read.into_iter()
+                .map(|(key, value)| (collection.to_owned(), key, value)),
+        );
     }
-    Ok(ClaimedRoom { jid: jid.clone(), fence, newest: newest_of(store, fence.room).await?, items })
+    Ok(ClaimedRoom {
+        jid: jid.clone(),
+        fence,
+        newest: newest_of(store, fence.room).await?,
+        items,
+    })
 }
 
 pub async fn newest_of(store: &dyn Store, owner: AccountNumber) -> Result<MessageId, StoreError> {
-    let last = store.archived(owner, &Filter::default(), End::Newest, 1).await?;
+    let last = store
+        .archived(owner, &Filter::default(), End::Newest, 1)
+        .await?;
     Ok(last.first().map_or(MessageId(0), |message| message.id))
 }

@@ -45,7 +45,10 @@ pub struct RosterLimits {
 
 impl RosterLimits {
     /// For what only takes away.
-    pub const NONE: RosterLimits = RosterLimits { items: u32::MAX, requests: u32::MAX };
+    pub const NONE: RosterLimits = RosterLimits {
+        items: u32::MAX,
+        requests: u32::MAX,
+    };
 }
 
 #[derive(Debug, Clone, Default)]
@@ -83,20 +86,34 @@ impl RosterItem {
 
     /// A contact that only asks, or of whom nothing is known yet.
     pub fn unlisted(contact: BareJid) -> RosterItem {
-        RosterItem { listed: false, ..RosterItem::new(contact) }
+        RosterItem {
+            listed: false,
+            ..RosterItem::new(contact)
+        }
     }
 
     /// What stands once an operator has put this item over one with `request`: a state that the
     /// tables of RFC 6121 know. Nothing is pending where it is granted.
     pub fn put_by_hand(self, request: Option<Bytes>) -> RosterItem {
         let request = request.filter(|_| !self.subscription.from());
-        RosterItem { ask: self.ask && !self.subscription.to(), request, listed: true, ..self }
+        RosterItem {
+            ask: self.ask && !self.subscription.to(),
+            request,
+            listed: true,
+            ..self
+        }
     }
 
     /// Does a client see no difference? It sees no request, and nothing of what is not listed.
     pub fn look_the_same(one: Option<&RosterItem>, other: Option<&RosterItem>) -> bool {
         fn looks(item: &RosterItem) -> Option<(&str, &[String], Subscription, bool, bool)> {
-            let looks = (&*item.name, &*item.groups, item.subscription, item.ask, item.approved);
+            let looks = (
+                &*item.name,
+                &*item.groups,
+                item.subscription,
+                item.ask,
+                item.approved,
+            );
             item.listed.then_some(looks)
         }
         one.and_then(looks) == other.and_then(looks)

@@ -52,14 +52,25 @@ impl SchemaStatus {
 /// For an operator, behind the word "schema".
 impl std::fmt::Display for SchemaStatus {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let SchemaStatus { version, prepared, newest } = self;
+        let SchemaStatus {
+            version,
+            prepared,
+            newest,
+        } = self;
         match self {
-            _ if self.is_of_newer() => write!(f, "{version}, of a newer Meerkat; this one knows {newest}"),
+            _ if self.is_of_newer() => {
+                write!(f, "{version}, of a newer Meerkat; this one knows {newest}")
+            }
             _ if prepared < newest => write!(f, "{version}; {newest} is the newest"),
             _ if self.can_be_finished() => {
-                write!(f, "{version}; {prepared} is prepared, and not finished: older servers may use it too")
+                write!(
+                    f,
+                    "{version}; {prepared} is prepared, and not finished: older servers may use it too"
+                )
             }
-            _ if prepared > newest => write!(f, "{version}; a newer Meerkat has prepared {prepared}"),
+            _ if prepared > newest => {
+                write!(f, "{version}; a newer Meerkat has prepared {prepared}")
+            }
             _ => write!(f, "{version}, the newest"),
         }
     }
@@ -100,16 +111,35 @@ mod tests {
 
     #[test]
     fn an_operator_reads_whether_older_servers_may_come_back() {
-        let of = |version, prepared| SchemaStatus { version, prepared, newest: 10 };
+        let of = |version, prepared| SchemaStatus {
+            version,
+            prepared,
+            newest: 10,
+        };
         for (status, is_finished, sentence) in [
             (of(9, 9), false, "9; 10 is the newest"),
-            (of(9, 10), false, "9; 10 is prepared, and not finished: older servers may use it too"),
-            (of(9, 11), false, "9; 11 is prepared, and not finished: older servers may use it too"),
+            (
+                of(9, 10),
+                false,
+                "9; 10 is prepared, and not finished: older servers may use it too",
+            ),
+            (
+                of(9, 11),
+                false,
+                "9; 11 is prepared, and not finished: older servers may use it too",
+            ),
             (of(10, 10), true, "10, the newest"),
             (of(10, 11), true, "10; a newer Meerkat has prepared 11"),
-            (of(11, 11), true, "11, of a newer Meerkat; this one knows 10"),
+            (
+                of(11, 11),
+                true,
+                "11, of a newer Meerkat; this one knows 10",
+            ),
         ] {
-            assert_eq!((status.is_finished(), status.to_string().as_str()), (is_finished, sentence));
+            assert_eq!(
+                (status.is_finished(), status.to_string().as_str()),
+                (is_finished, sentence)
+            );
         }
     }
 }

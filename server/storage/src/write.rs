@@ -9,8 +9,8 @@ use xmpp_core::{BareJid, Jid};
 use crate::pubsub::{ChangedNode, PubsubWrite};
 use crate::subscription::{Effect, Standing, Verb};
 use crate::{
-    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, OutboxPosition, RoomWrite,
-    RosterItem, RosterLimits, RosterVersion,
+    AccountNumber, ColdChange, Deleted, File, FileQuota, Lease, MessageId, OutboxPosition,
+    RoomWrite, RosterItem, RosterLimits, RosterVersion,
 };
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -224,6 +224,9 @@ pub enum Written {
 
 impl Write {
     pub fn removes_account(&self) -> bool {
-        matches!(self, Write::RemoveAccount { .. } | Write::Room(RoomWrite::Remove { .. }))
+        matches!(
+            self,
+            Write::RemoveAccount { .. } | Write::Room(RoomWrite::Remove { .. })
+        )
     }
 }

@@ -58,16 +58,30 @@ impl Plugins {
         if !Plugin::ALL.iter().any(|plugin| used(*plugin)) {
             return Ok(());
         }
-        let family = ("meerkat_plugin_operations", "Operations of plugins that ended, well or not.");
+        let family = (
+            "meerkat_plugin_operations",
+            "Operations of plugins that ended, well or not.",
+        );
         page.counters_of(family, &self.operations, operation)?;
-        let family = ("meerkat_plugin_errors", "Operations of plugins that failed.");
+        let family = (
+            "meerkat_plugin_errors",
+            "Operations of plugins that failed.",
+        );
         page.counters_of(family, &self.errors, operation)?;
-        let family = ("meerkat_plugin_operation_duration", "Time of one operation of a plugin.");
+        let family = (
+            "meerkat_plugin_operation_duration",
+            "Time of one operation of a plugin.",
+        );
         page.histograms_of(family, Some(Unit::Seconds), &self.durations, operation)?;
-        let family = ("meerkat_plugin_batch_items", "Items in one transaction or request of a plugin.");
+        let family = (
+            "meerkat_plugin_batch_items",
+            "Items in one transaction or request of a plugin.",
+        );
         page.histograms_of(family, None, &self.batches, used)?;
-        let family =
-            ("meerkat_plugin_connections", "Connections of a plugin's pool, and callers that wait for one.");
+        let family = (
+            "meerkat_plugin_connections",
+            "Connections of a plugin's pool, and callers that wait for one.",
+        );
         page.gauges_of(family, &self.connections, |(plugin, _)| used(plugin))
     }
 }
@@ -100,7 +114,10 @@ mod tests {
             "meerkat_plugin_connections{plugin=\"postgres\",state=\"in_use\"} 1",
         ];
         for line in expected {
-            assert!(text.lines().any(|found| found == line), "{line}\nis not in\n{text}");
+            assert!(
+                text.lines().any(|found| found == line),
+                "{line}\nis not in\n{text}"
+            );
         }
         assert!(!text.contains("plugin=\"redis\""));
     }

@@ -40,9 +40,19 @@ words! {
 }
 
 label!(BlobKind, "store", BlobKind::ALL, BlobKind::as_str);
-label!(BlobOperation, "operation", BlobOperation::ALL, BlobOperation::as_str);
+label!(
+    BlobOperation,
+    "operation",
+    BlobOperation::ALL,
+    BlobOperation::as_str
+);
 label!(BlobResult, "result", BlobResult::ALL, BlobResult::as_str);
-label!(BlobDirection, "direction", BlobDirection::ALL, BlobDirection::as_str);
+label!(
+    BlobDirection,
+    "direction",
+    BlobDirection::ALL,
+    BlobDirection::as_str
+);
 
 #[derive(Debug, Default)]
 pub struct BlobMetrics {
@@ -69,6 +79,10 @@ impl BlobMetrics {
 
 impl<T> From<&Result<T, StoreError>> for BlobResult {
     fn from(result: &Result<T, StoreError>) -> Self {
-        if result.is_ok() { BlobResult::Done } else { BlobResult::Failed }
+        if result.is_ok() {
+            BlobResult::Done
+        } else {
+            BlobResult::Failed
+        }
     }
 }

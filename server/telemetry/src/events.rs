@@ -83,21 +83,41 @@ impl EventMetrics {
         let age = self.outbox_age_millis.value() as f64 / 1_000.0;
         page.gauge("meerkat_outbox_age", help, Some(Unit::Seconds), age)?;
         let help = "1 while the outbox is full (outbox.max_bytes).";
-        page.gauge("meerkat_outbox_full", help, None, i64::from(self.outbox_full.load(Relaxed)))?;
+        page.gauge(
+            "meerkat_outbox_full",
+            help,
+            None,
+            i64::from(self.outbox_full.load(Relaxed)),
+        )?;
         let help = "Events of the outbox thrown away: it was full, or they were too old.";
         page.counter("meerkat_outbox_dropped", help, None, self.dropped.value())?;
         let help = "1 while the event stream takes what this server gives it.";
-        page.gauge("meerkat_events_stream_up", help, None, self.stream_up.value())?;
+        page.gauge(
+            "meerkat_events_stream_up",
+            help,
+            None,
+            self.stream_up.value(),
+        )?;
         let help = "Events of the outbox handed to the event stream, repetitions included.";
         page.counter("meerkat_events_produced", help, None, self.produced.value())?;
         let help = "Events of the outbox that the event stream confirmed.";
-        page.counter("meerkat_events_confirmed", help, None, self.confirmed.value())?;
+        page.counter(
+            "meerkat_events_confirmed",
+            help,
+            None,
+            self.confirmed.value(),
+        )?;
         let help = "Events of the outbox that the event stream refused; they are sent again.";
         page.counter("meerkat_events_failed", help, None, self.failed.value())?;
         let help = "Events that may be lost and were (deliveries, pushes, presence, sessions).";
         let lost = self.lost.value() + self.lost_by_stream.value().max(0) as u64;
         page.counter("meerkat_events_lost", help, None, lost)?;
         let help = "From handing events to the stream until all of them were confirmed.";
-        page.histogram("meerkat_events_publish_duration", help, Some(Unit::Seconds), &self.publish_duration)
+        page.histogram(
+            "meerkat_events_publish_duration",
+            help,
+            Some(Unit::Seconds),
+            &self.publish_duration,
+        )
     }
 }

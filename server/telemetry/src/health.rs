@@ -35,12 +35,18 @@ impl Health {
         if known.is_none() {
             conditions.push((name, State::Awaited));
         }
-        Condition { health: self.clone(), index }
+        Condition {
+            health: self.clone(),
+            index,
+        }
     }
 
     /// Whether all conditions are good.
     pub fn is_ready(&self) -> bool {
-        self.conditions.lock().iter().all(|(_, state)| *state == State::Good)
+        self.conditions
+            .lock()
+            .iter()
+            .all(|(_, state)| *state == State::Good)
     }
 
     /// A line for each condition.
@@ -91,7 +97,10 @@ mod tests {
         assert!(health.is_ready());
         store.bad("the disk is full");
         assert!(!health.is_ready());
-        assert_eq!(health.report(), "store: the disk is full\nlistening: good\n");
+        assert_eq!(
+            health.report(),
+            "store: the disk is full\nlistening: good\n"
+        );
         store.good();
         assert!(health.is_ready());
     }

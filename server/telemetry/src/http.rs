@@ -36,7 +36,10 @@ pub struct Shown {
 
 /// Answers on this port until it is dropped.
 pub async fn serve(listener: TcpListener, shown: Shown, health: Health) -> io::Result<()> {
-    let listener = Bounded { listener, permits: Arc::new(Semaphore::new(CONNECTIONS)) };
+    let listener = Bounded {
+        listener,
+        permits: Arc::new(Semaphore::new(CONNECTIONS)),
+    };
     axum::serve(listener, router(shown, health)).await
 }
 
@@ -52,9 +55,15 @@ fn router(shown: Shown, health: Health) -> Router {
 async fn exposition(State(shown): State<Shown>, headers: HeaderMap) -> impl IntoResponse {
     (shown.look)();
     let metrics = shown.metrics;
-    let wanted = headers.get(header::ACCEPT).and_then(|accept| accept.to_str().ok()).unwrap_or_default();
+    let wanted = headers
+        .get(header::ACCEPT)
+        .and_then(|accept| accept.to_str().ok())
+        .unwrap_or_default();
     let (content_type, text) = if wanted.contains("application/openmetrics-text") {
-        ("application/openmetrics-text; version=1.0.0; charset=utf-8", metrics.exposition())
+        (
+            "application/openmetrics-text; version=1.0.0; charset=utf-8",
+            metrics.exposition(),
+        )
     } else {
         ("text/plain; version=0.0.4; charset=utf-8", metrics.text())
     };
@@ -62,7 +71,11 @@ async fn exposition(State(shown): State<Shown>, headers: HeaderMap) -> impl Into
 }
 
 async fn readiness(State(health): State<Health>) -> impl IntoResponse {
-    let status = if health.is_ready() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    let status = if health.is_ready() {
+        StatusCode::OK
+    } else {
+        StatusCode::SERVICE_UNAVAILABLE
+    };
     (status, health.report())
 }
 
@@ -78,9 +91,18 @@ impl Listener for Bounded {
 
     async fn accept(&mut self) -> (Connection, SocketAddr) {
         // The semaphore is never closed; if it were, nothing could be accepted any more.
-        let Ok(permit) = self.permits.clone().acquire_owned().await else { std::future::pending().await };
+        let Ok(permit) = self.permits.clone().acquire_owned().await else {
+            std::future::pending().await
+        };
         let (stream, address) = Listener::accept(&mut self.listener).await;
-        (Connection { stream, idle: Box::pin(sleep(IDLE)), _permit: permit }, address)
+        (
+            Connection {
+                stream,
+                idle: Box::pin(sleep(IDLE)),
+                _permit: permit,
+            },
+            address,
+        )
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
@@ -96,7 +118,11 @@ struct Connection {
 
 impl Connection {
     /// What the socket said, or that it said nothing for too long.
-    fn or_idle<T>(&mut self, cx: &mut Context<'_>, outcome: Poll<io::Result<T>>) -> Poll<io::Result<T>> {
+    fn or_idle<T>(
+        &mut self,
+        cx: &mut Context<'_>,
+        outcome: Poll<io::Result<T>>,
+    ) -> Poll<io::Result<T>> {
         if outcome.is_ready() {
             self.idle.as_mut().reset(Instant::now() + IDLE);
             return outcome;
@@ -118,7 +144,11 @@ impl AsyncRead for Connection {
 }
 
 impl AsyncWrite for Connection {
-    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
         let outcome = Pin::new(&mut self.stream).poll_write(cx, bytes);
         self.or_idle(cx, outcome)
     }
@@ -175,26 +205,46 @@ mod tests {
         let (head, body) = get(address, "/readyz").await;
         assert!(head.starts_with("http/1.1 503 "), "{head}");
         assert_eq!(body, "store: awaited\n");
-        assert!(get(address, "/healthz").await.0.starts_with("http/1.1 200 "));
+        assert!(
+            get(address, "/healthz")
+                .await
+                .0
+                .starts_with("http/1.1 200 ")
+        );
 
         store.good();
         let (head, body) = get(address, "/readyz").await;
         assert!(head.starts_with("http/1.1 200 "), "{head}");
         assert_eq!(body, "store: good\n");
-        assert!(get(address, "/nothing").await.0.starts_with("http/1.1 404 "));
+        assert!(
+            get(address, "/nothing")
+                .await
+                .0
+                .starts_with("http/1.1 404 ")
+        );
     }
 
     #[tokio::test]
     async fn metrics_come_in_the_form_that_is_asked_for() {
         let address = start(&Health::default()).await;
-        let prometheus = "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.4";
+        let prometheus =
+            "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.4";
         let (head, body) = get_as(address, "/metrics", prometheus).await;
-        assert!(head.contains("content-type: application/openmetrics-text; version=1.0.0"), "{head}");
+        assert!(
+            head.contains("content-type: application/openmetrics-text; version=1.0.0"),
+            "{head}"
+        );
         assert!(body.contains("meerkat_build_info{version=") && body.ends_with("# EOF\n"));
         let (head, body) = get(address, "/metrics").await;
-        assert!(head.contains("content-type: text/plain; version=0.0.4"), "{head}");
+        assert!(
+            head.contains("content-type: text/plain; version=0.0.4"),
+            "{head}"
+        );
         assert!(body.contains("meerkat_build_info{version=") && !body.contains("# EOF"));
-        assert!(body.contains("\nmeerkat_connections 7\n"), "it is looked at before it is shown");
+        assert!(
+            body.contains("\nmeerkat_connections 7\n"),
+            "it is looked at before it is shown"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -219,6 +269,9 @@ mod tests {
         let begun = Instant::now();
         let (head, _) = get(address, "/healthz").await;
         assert!(head.starts_with("http/1.1 200 "));
-        assert!(begun.elapsed() >= IDLE, "it was served before another connection was closed");
+        assert!(
+            begun.elapsed() >= IDLE,
+            "it was served before another connection was closed"
+        );
     }
 }

@@ -48,13 +48,19 @@ pub struct Per<L, T> {
 
 impl<L: Label, T: Default> Default for Per<L, T> {
     fn default() -> Self {
-        Per { instruments: (0..L::COUNT).map(|_| T::default()).collect(), label: PhantomData }
+        Per {
+            instruments: (0..L::COUNT).map(|_| T::default()).collect(),
+            label: PhantomData,
+        }
     }
 }
 
 impl<L: Label> Per<L, Histogram> {
     pub fn histograms(bounds: &'static [u64]) -> Self {
-        Per { instruments: (0..L::COUNT).map(|_| Histogram::new(bounds)).collect(), label: PhantomData }
+        Per {
+            instruments: (0..L::COUNT).map(|_| Histogram::new(bounds)).collect(),
+            label: PhantomData,
+        }
     }
 }
 
@@ -81,7 +87,11 @@ pub struct Histogram {
 impl Histogram {
     pub fn new(bounds: &'static [u64]) -> Histogram {
         let counts = (0..=bounds.len()).map(|_| AtomicU64::new(0)).collect();
-        Histogram { bounds, counts, sum: AtomicU64::new(0) }
+        Histogram {
+            bounds,
+            counts,
+            sum: AtomicU64::new(0),
+        }
     }
 
     pub fn observe(&self, value: u64) {
@@ -97,7 +107,11 @@ impl Histogram {
     /// The sum of all values, their number, and the number in each bucket, the last of which has no bound.
     pub(crate) fn read(&self, unit: f64) -> (f64, u64, Vec<(f64, u64)>) {
         let counts = self.counts.iter().map(|count| count.load(Relaxed));
-        let bounds = self.bounds.iter().map(|bound| *bound as f64 / unit).chain([f64::INFINITY]);
+        let bounds = self
+            .bounds
+            .iter()
+            .map(|bound| *bound as f64 / unit)
+            .chain([f64::INFINITY]);
         let buckets: Vec<(f64, u64)> = bounds.zip(counts).collect();
         // From the buckets, and not from a counter of its own: both must agree in every reading.
         let count = buckets.iter().map(|(_, count)| count).sum();

@@ -24,7 +24,10 @@ impl<A: Label, B: Label> Label for (A, B) {
     }
 
     fn all() -> Vec<Self> {
-        A::all().into_iter().flat_map(|a| B::all().into_iter().map(move |b| (a, b))).collect()
+        A::all()
+            .into_iter()
+            .flat_map(|a| B::all().into_iter().map(move |b| (a, b)))
+            .collect()
     }
 
     fn pairs(self) -> Vec<(&'static str, &'static str)> {
@@ -125,21 +128,46 @@ words! {
 }
 
 label!(Login, "result", Login::ALL, Login::as_str);
-label!(SessionState, "state", SessionState::ALL, SessionState::as_str);
+label!(
+    SessionState,
+    "state",
+    SessionState::ALL,
+    SessionState::as_str
+);
 label!(Queue, "queue", Queue::ALL, Queue::as_str);
-label!(StoreFailure, "kind", StoreFailure::ALL, StoreFailure::as_str);
+label!(
+    StoreFailure,
+    "kind",
+    StoreFailure::ALL,
+    StoreFailure::as_str
+);
 label!(CacheAction, "action", CacheAction::ALL, CacheAction::as_str);
-label!(CacheOutcome, "outcome", CacheOutcome::ALL, CacheOutcome::as_str);
+label!(
+    CacheOutcome,
+    "outcome",
+    CacheOutcome::ALL,
+    CacheOutcome::as_str
+);
 label!(Mechanism, "mechanism", Mechanism::ALL, Mechanism::as_str);
-label!(StreamCondition, "condition", StreamCondition::ALL, StreamCondition::as_str);
+label!(
+    StreamCondition,
+    "condition",
+    StreamCondition::ALL,
+    StreamCondition::as_str
+);
 label!(Condition, "condition", Condition::ALL, Condition::as_str);
 label!(Plugin, "plugin", Plugin::ALL, Plugin::as_str);
 label!(Pooled, "state", Pooled::ALL, Pooled::as_str);
-label!(Kind, "kind", [Kind::Message, Kind::Presence, Kind::Iq], |kind| match kind {
-    Kind::Message => "message",
-    Kind::Presence => "presence",
-    Kind::Iq => "iq",
-});
+label!(
+    Kind,
+    "kind",
+    [Kind::Message, Kind::Presence, Kind::Iq],
+    |kind| match kind {
+        Kind::Message => "message",
+        Kind::Presence => "presence",
+        Kind::Iq => "iq",
+    }
+);
 
 /// Two plugins may call what they do by the same word.
 impl Label for Operation {
@@ -154,7 +182,10 @@ impl Label for Operation {
     }
 
     fn pairs(self) -> Vec<(&'static str, &'static str)> {
-        vec![("plugin", self.plugin().as_str()), ("operation", self.as_str())]
+        vec![
+            ("plugin", self.plugin().as_str()),
+            ("operation", self.as_str()),
+        ]
     }
 }
 
@@ -169,7 +200,11 @@ mod tests {
     fn holds<L: Label>() {
         let all = L::all();
         assert_eq!(all.len(), L::COUNT);
-        assert!(all.iter().enumerate().all(|(index, label)| label.index() == index));
+        assert!(
+            all.iter()
+                .enumerate()
+                .all(|(index, label)| label.index() == index)
+        );
         let words: std::collections::HashSet<_> = all.iter().map(|label| label.pairs()).collect();
         assert_eq!(words.len(), L::COUNT, "two values have the same words");
     }

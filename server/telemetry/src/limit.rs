@@ -111,7 +111,10 @@ mod tests {
 
     fn keys(section: &str) -> Vec<String> {
         let reference = reference_toml();
-        let lines = reference.lines().skip_while(|line| *line != format!("[{section}]")).skip(1);
+        let lines = reference
+            .lines()
+            .skip_while(|line| *line != format!("[{section}]"))
+            .skip(1);
         let lines = lines.take_while(|line| !line.starts_with('['));
         lines
             .filter(|line| !line.starts_with('#'))
@@ -126,7 +129,10 @@ mod tests {
         assert!(limits.len() > 20);
         for key in limits {
             // The burst belongs to the rate.
-            assert!(key == "burst_bytes" || key.parse::<Bound>().is_ok(), "no bound is named {key}");
+            assert!(
+                key == "burst_bytes" || key.parse::<Bound>().is_ok(),
+                "no bound is named {key}"
+            );
         }
     }
 
@@ -147,16 +153,25 @@ mod tests {
     #[test]
     fn every_bound_is_counted_somewhere() {
         let mut text = String::new();
-        code(&meerkat_base::testing::workspace().join("server"), &mut text);
+        code(
+            &meerkat_base::testing::workspace().join("server"),
+            &mut text,
+        );
         for bound in Bound::ALL {
-            assert!(text.contains(&format!("::{bound:?}")), "{bound} is not counted");
+            assert!(
+                text.contains(&format!("::{bound:?}")),
+                "{bound} is not counted"
+            );
         }
     }
 
     #[test]
     fn every_bound_is_a_key_of_the_configuration() {
         let reference = reference_toml();
-        for bound in Bound::ALL.iter().filter(|bound| **bound != Bound::OpenFiles) {
+        for bound in Bound::ALL
+            .iter()
+            .filter(|bound| **bound != Bound::OpenFiles)
+        {
             let is_key = |line: &str| line.split(" = ").next() == Some(bound.as_str());
             assert!(reference.lines().any(is_key), "no key is named {bound}");
         }

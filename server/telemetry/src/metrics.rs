@@ -7,7 +7,9 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
-use meerkat_storage::{CacheWatch, ColdUsage, Crowded, Operation, Plugin, Pooled, StoreError, StoreObserver};
+use meerkat_storage::{
+    CacheWatch, ColdUsage, Crowded, Operation, Plugin, Pooled, StoreError, StoreObserver,
+};
 use parking_lot::Mutex;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
@@ -191,7 +193,10 @@ impl Metrics {
     /// A stream error is sent; a bound that it tells of has bitten.
     pub fn stream_error(&self, error: &StreamError) {
         self.stream_errors.of(error.condition).add(1);
-        error.exceeded.into_iter().for_each(|exceeded| self.refused(exceeded.into()));
+        error
+            .exceeded
+            .into_iter()
+            .for_each(|exceeded| self.refused(exceeded.into()));
     }
 
     pub fn stanza_error(&self, condition: Condition) {
@@ -299,20 +304,48 @@ impl Collector for Metrics {
 
 impl Metrics {
     fn traffic(&self, page: &mut Page) -> fmt::Result {
-        page.gauge("meerkat_connections", "Open connections of clients.", None, self.connections.value())?;
+        page.gauge(
+            "meerkat_connections",
+            "Open connections of clients.",
+            None,
+            self.connections.value(),
+        )?;
         let accepted = self.connections_accepted.value();
-        page.counter("meerkat_connections_accepted", "Connections of clients accepted.", None, accepted)?;
+        page.counter(
+            "meerkat_connections_accepted",
+            "Connections of clients accepted.",
+            None,
+            accepted,
+        )?;
         page.gauges(
             "meerkat_sessions",
             "Sessions with a connection, and those that wait to be resumed.",
             &self.sessions,
         )?;
-        page.counters("meerkat_stanzas_received", "Stanzas from clients.", &self.stanzas_received)?;
-        page.counters("meerkat_stanzas_sent", "Stanzas to clients.", &self.stanzas_sent)?;
+        page.counters(
+            "meerkat_stanzas_received",
+            "Stanzas from clients.",
+            &self.stanzas_received,
+        )?;
+        page.counters(
+            "meerkat_stanzas_sent",
+            "Stanzas to clients.",
+            &self.stanzas_sent,
+        )?;
         let bytes = Some(Unit::Bytes);
         let received = self.bytes_received.value();
-        page.counter("meerkat_received", "Bytes from clients, inside TLS.", bytes.clone(), received)?;
-        page.counter("meerkat_sent", "Bytes to clients, inside TLS.", bytes, self.bytes_sent.value())?;
+        page.counter(
+            "meerkat_received",
+            "Bytes from clients, inside TLS.",
+            bytes.clone(),
+            received,
+        )?;
+        page.counter(
+            "meerkat_sent",
+            "Bytes to clients, inside TLS.",
+            bytes,
+            self.bytes_sent.value(),
+        )?;
         page.counters("meerkat_logins", "Attempts to log in.", &self.logins)?;
         let created = self.accounts_created.value();
         page.counter(
@@ -321,20 +354,46 @@ impl Metrics {
             None,
             created,
         )?;
-        let help = "From reading a stanza until it is in its mailboxes, saved, answered or refused.";
-        page.histogram("meerkat_route_duration", help, Some(Unit::Seconds), &self.route_duration)
+        let help =
+            "From reading a stanza until it is in its mailboxes, saved, answered or refused.";
+        page.histogram(
+            "meerkat_route_duration",
+            help,
+            Some(Unit::Seconds),
+            &self.route_duration,
+        )
     }
 
     fn cold_archive(&self, page: &mut Page) -> fmt::Result {
-        page.gauge("meerkat_cold_files", "Files of the cold archive.", None, self.cold_files.value())?;
+        page.gauge(
+            "meerkat_cold_files",
+            "Files of the cold archive.",
+            None,
+            self.cold_files.value(),
+        )?;
         let help = "Bytes of the files of the cold archive.";
-        page.gauge("meerkat_cold", help, Some(Unit::Bytes), self.cold_bytes.value())?;
-        page.gauge("meerkat_cold_messages", "Messages in the cold archive.", None, self.cold_messages.value())
+        page.gauge(
+            "meerkat_cold",
+            help,
+            Some(Unit::Bytes),
+            self.cold_bytes.value(),
+        )?;
+        page.gauge(
+            "meerkat_cold_messages",
+            "Messages in the cold archive.",
+            None,
+            self.cold_messages.value(),
+        )
     }
 
     fn store(&self, page: &mut Page) -> fmt::Result {
         let help = "Writes in one transaction of the store.";
-        page.histogram("meerkat_store_batch_writes", help, None, &self.store_batch_writes)?;
+        page.histogram(
+            "meerkat_store_batch_writes",
+            help,
+            None,
+            &self.store_batch_writes,
+        )?;
         let help = "Time of one transaction of the store.";
         page.histogram(
             "meerkat_store_batch_duration",
@@ -342,11 +401,25 @@ impl Metrics {
             Some(Unit::Seconds),
             &self.store_batch_duration,
         )?;
-        page.counters("meerkat_store_failures", "What the store could not do.", &self.store_failures)?;
+        page.counters(
+            "meerkat_store_failures",
+            "What the store could not do.",
+            &self.store_failures,
+        )?;
         let help = "Commits whose reply was lost and whose outcome could not be looked up in time.";
-        page.counter("meerkat_database_commits_in_doubt", help, None, self.commits_in_doubt.value())?;
+        page.counter(
+            "meerkat_database_commits_in_doubt",
+            help,
+            None,
+            self.commits_in_doubt.value(),
+        )?;
         let help = "Failovers and restores that lost commits which this node had acknowledged.";
-        page.counter("meerkat_database_rollbacks", help, None, self.database_rollbacks.value())?;
+        page.counter(
+            "meerkat_database_rollbacks",
+            help,
+            None,
+            self.database_rollbacks.value(),
+        )?;
         let help = "Requests to the cache that servers share in Redis.";
         page.counters("meerkat_cache_operations", help, &self.cache_operations)?;
         page.gauges(
@@ -363,50 +436,103 @@ impl Metrics {
             "Operations rejected or throttled, by limit. The label is the end of a key of config/meerkat.toml, or open_files.",
             &self.refusals,
         )?;
-        page.counters("meerkat_stream_errors", "Stream errors sent.", &self.stream_errors)?;
-        page.counters("meerkat_stanza_errors", "Stanza errors that the server answered.", &self.stanza_errors)
+        page.counters(
+            "meerkat_stream_errors",
+            "Stream errors sent.",
+            &self.stream_errors,
+        )?;
+        page.counters(
+            "meerkat_stanza_errors",
+            "Stanza errors that the server answered.",
+            &self.stanza_errors,
+        )
     }
 
     fn build_and_certificates(&self, page: &mut Page) -> fmt::Result {
-        let mut family =
-            page.family("meerkat_build_info", "The build that runs.", None, MetricType::Gauge)?;
-        family.encode_family(&[("version", env!("CARGO_PKG_VERSION"))])?.encode_gauge(&1)?;
+        let mut family = page.family(
+            "meerkat_build_info",
+            "The build that runs.",
+            None,
+            MetricType::Gauge,
+        )?;
+        family
+            .encode_family(&[("version", env!("CARGO_PKG_VERSION"))])?
+            .encode_gauge(&1)?;
 
         let help = "When each certificate expires, in seconds since 1970.";
         let name = "meerkat_certificate_expiry_timestamp";
         let mut family = page.family(name, help, Some(&Unit::Seconds), MetricType::Gauge)?;
         let certificates = self.certificates.lock();
         for (certificate, validity) in certificates.iter() {
-            family.encode_family(&[("certificate", certificate.as_str())])?.encode_gauge(&validity.end)?;
+            family
+                .encode_family(&[("certificate", certificate.as_str())])?
+                .encode_gauge(&validity.end)?;
         }
 
         let help = "The length of each certificate's validity period.";
-        let mut family =
-            page.family("meerkat_certificate_lifetime", help, Some(&Unit::Seconds), MetricType::Gauge)?;
+        let mut family = page.family(
+            "meerkat_certificate_lifetime",
+            help,
+            Some(&Unit::Seconds),
+            MetricType::Gauge,
+        )?;
         for (certificate, validity) in certificates.iter() {
             let lifetime = validity.end - validity.start;
-            family.encode_family(&[("certificate", certificate.as_str())])?.encode_gauge(&lifetime)?;
+            family
+                .encode_family(&[("certificate", certificate.as_str())])?
+                .encode_gauge(&lifetime)?;
         }
 
         let help = "Consecutive failed ACME orders, of the domain that has the most.";
-        page.gauge("meerkat_acme_failures", help, None, self.acme_failures.value())
+        page.gauge(
+            "meerkat_acme_failures",
+            help,
+            None,
+            self.acme_failures.value(),
+        )
     }
 
     /// The names that every Prometheus client library uses.
     fn process(&self, page: &mut Page) -> fmt::Result {
         let (bytes, seconds) = (Some(Unit::Bytes), Some(Unit::Seconds));
-        let started = self.started.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64();
+        let started = self
+            .started
+            .duration_since(UNIX_EPOCH)
+            .unwrap_or_default()
+            .as_secs_f64();
         page.gauge(
             "process_start_time",
             "Start of the process, in seconds since 1970.",
             seconds.clone(),
             started,
         )?;
-        let Some(usage) = process::usage() else { return Ok(()) };
-        page.counter("process_cpu", "User and system CPU time.", seconds, usage.cpu_seconds)?;
-        page.gauge("process_resident_memory", "Resident memory.", bytes.clone(), usage.resident_bytes)?;
-        page.gauge("process_virtual_memory", "Virtual memory.", bytes, usage.virtual_bytes)?;
-        page.gauge("process_open_fds", "Open file descriptors.", None, usage.open_files)?;
+        let Some(usage) = process::usage() else {
+            return Ok(());
+        };
+        page.counter(
+            "process_cpu",
+            "User and system CPU time.",
+            seconds,
+            usage.cpu_seconds,
+        )?;
+        page.gauge(
+            "process_resident_memory",
+            "Resident memory.",
+            bytes.clone(),
+            usage.resident_bytes,
+        )?;
+        page.gauge(
+            "process_virtual_memory",
+            "Virtual memory.",
+            bytes,
+            usage.virtual_bytes,
+        )?;
+        page.gauge(
+            "process_open_fds",
+            "Open file descriptors.",
+            None,
+            usage.open_files,
+        )?;
         if let Some(most) = usage.most_open_files {
             page.gauge("process_max_fds", "Most open file descriptors.", None, most)?;
         }
@@ -453,7 +579,10 @@ mod tests {
             "meerkat_certificate_expiry_timestamp_seconds{certificate=\"/a \\\"b\\\".pem\"} 1800000000",
         ];
         for line in expected {
-            assert!(text.lines().any(|found| found == line), "{line}\nis not in\n{text}");
+            assert!(
+                text.lines().any(|found| found == line),
+                "{line}\nis not in\n{text}"
+            );
         }
     }
 }

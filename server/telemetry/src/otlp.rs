@@ -44,17 +44,28 @@ pub struct Collector {
 impl Collector {
     /// `None`: none is configured.
     pub fn of(settings: &Tracing) -> Result<Option<Collector>, HttpError> {
-        let Some(url) = settings.url() else { return Ok(None) };
+        let Some(url) = settings.url() else {
+            return Ok(None);
+        };
         let client = HttpClient::new(settings.ca.as_deref(), REQUEST_LIMIT)?;
-        Ok(Some(Collector { url, headers: settings.parsed_headers().flatten().collect(), client }))
+        Ok(Some(Collector {
+            url,
+            headers: settings.parsed_headers().flatten().collect(),
+            client,
+        }))
     }
 
     /// Gives the number of spans that it rejected (OTLP/HTTP, "Partial Success").
     pub async fn post(&self, spans: &ExportTraceServiceRequest) -> Result<u64, HttpError> {
         let head = Request::post(&self.url).header(CONTENT_TYPE, "application/x-protobuf");
-        let head = self.headers.iter().fold(head, |head, (name, value)| head.header(name, value));
+        let head = self
+            .headers
+            .iter()
+            .fold(head, |head, (name, value)| head.header(name, value));
         let answer = self.client.send(head, spans.encode_to_vec().into()).await?;
-        let partial = ExportTraceServiceResponse::decode(answer).unwrap_or_default().partial_success;
+        let partial = ExportTraceServiceResponse::decode(answer)
+            .unwrap_or_default()
+            .partial_success;
         Ok(partial.map_or(0, |partial| partial.rejected_spans.unsigned_abs()))
     }
 }
@@ -79,12 +90,24 @@ impl Exporter {
             attribute("service.version", env!("CARGO_PKG_VERSION")),
             attribute("service.instance.id", node),
         ];
-        let resource = Resource { attributes, ..Resource::default() };
+        let resource = Resource {
+            attributes,
+            ..Resource::default()
+        };
         let (queue, spans) = mpsc::channel(QUEUED_SPANS);
         let (stopping, stop) = watch::channel(());
-        let task = ExportTask { collector, resource, metrics: metrics.clone(), is_failing: false };
+        let task = ExportTask {
+            collector,
+            resource,
+            metrics: metrics.clone(),
+            is_failing: false,
+        };
         tokio::spawn(task.run(spans, stop));
-        Arc::new(Exporter { queue, metrics, stopping })
+        Arc::new(Exporter {
+            queue,
+            metrics,
+            stopping,
+        })
     }
 
     pub(crate) fn export(&self, span: Span) {
@@ -119,7 +142,10 @@ impl ExportTask {
             if count == 0 {
                 return;
             }
-            let lost = self.send(batch).await.map_or(count as u64, |rejected| rejected.min(count as u64));
+            let lost = self
+                .send(batch)
+                .await
+                .map_or(count as u64, |rejected| rejected.min(count as u64));
             self.metrics.spans_lost.add(lost);
             self.metrics.spans_exported.add(count as u64 - lost);
             if spans.len() < BATCH_SPANS {
@@ -130,12 +156,18 @@ impl ExportTask {
 
     /// Tries until the batch is taken or given up; gives the number of rejected spans.
     async fn send(&mut self, spans: Vec<Span>) -> Result<u64, HttpError> {
-        let scope =
-            Some(InstrumentationScope { name: "meerkat".to_owned(), ..InstrumentationScope::default() });
+        let scope = Some(InstrumentationScope {
+            name: "meerkat".to_owned(),
+            ..InstrumentationScope::default()
+        });
         let request = ExportTraceServiceRequest {
             resource_spans: vec![ResourceSpans {
                 resource: Some(self.resource.clone()),
-                scope_spans: vec![ScopeSpans { scope, spans, ..ScopeSpans::default() }],
+                scope_spans: vec![ScopeSpans {
+                    scope,
+                    spans,
+                    ..ScopeSpans::default()
+                }],
                 ..ResourceSpans::default()
             }],
         };
@@ -143,7 +175,10 @@ impl ExportTask {
         loop {
             let outcome = self.collector.post(&request).await;
             self.log_change(outcome.as_ref().err());
-            match pauses.next().filter(|_| outcome.as_ref().is_err_and(is_retryable)) {
+            match pauses
+                .next()
+                .filter(|_| outcome.as_ref().is_err_and(is_retryable))
+            {
                 Some(seconds) => sleep(Duration::from_secs(seconds)).await,
                 None => return outcome,
             }
@@ -152,11 +187,16 @@ impl ExportTask {
 
     fn log_change(&mut self, error: Option<&HttpError>) {
         let url = &self.collector.url;
-        match (std::mem::replace(&mut self.is_failing, error.is_some()), error) {
+        match (
+            std::mem::replace(&mut self.is_failing, error.is_some()),
+            error,
+        ) {
             (false, Some(error)) => {
                 tracing::warn!(%url, %error, "the collector of tracing.endpoint takes no spans")
             }
-            (true, None) => tracing::info!(%url, "the collector of tracing.endpoint takes spans again"),
+            (true, None) => {
+                tracing::info!(%url, "the collector of tracing.endpoint takes spans again")
+            }
             _ => {}
         }
     }
@@ -172,14 +212,28 @@ fn is_retryable(error: &HttpError) -> bool {
 }
 
 pub(crate) fn attribute(key: &str, value: &str) -> KeyValue {
-    let end = value.char_indices().nth(VALUE_CHARS).map_or(value.len(), |(at, _)| at);
-    let value = Some(AnyValue { value: Some(Value::StringValue(value[..end].to_owned())) });
-    KeyValue { key: key.to_owned(), value, ..KeyValue::default() }
+    let end = value
+        .char_indices()
+        .nth(VALUE_CHARS)
+        .map_or(value.len(), |(at, _)| at);
+    let value = Some(AnyValue {
+        value: Some(Value::StringValue(value[..end].to_owned())),
+    });
+    KeyValue {
+        key: key.to_owned(),
+        value,
+        ..KeyValue::default()
+    }
 }
 
 pub(crate) fn write_metrics(metrics: &Metrics, page: &mut Page) -> std::fmt::Result {
     let help = "Spans of traces that the collector took.";
-    page.counter("meerkat_spans_exported", help, None, metrics.spans_exported.value())?;
+    page.counter(
+        "meerkat_spans_exported",
+        help,
+        None,
+        metrics.spans_exported.value(),
+    )?;
     let help = "Spans of traces that found no room, or that the collector did not take.";
     page.counter("meerkat_spans_lost", help, None, metrics.spans_lost.value())
 }

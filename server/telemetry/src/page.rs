@@ -43,10 +43,16 @@ impl Page<'_> {
         unit: Option<Unit>,
         value: impl EncodeGaugeValue,
     ) -> fmt::Result {
-        self.family(name, help, unit.as_ref(), MetricType::Gauge)?.encode_gauge(&value)
+        self.family(name, help, unit.as_ref(), MetricType::Gauge)?
+            .encode_gauge(&value)
     }
 
-    pub fn counters<L: Label>(&mut self, name: &str, help: &str, counters: &Per<L, Counter>) -> fmt::Result {
+    pub fn counters<L: Label>(
+        &mut self,
+        name: &str,
+        help: &str,
+        counters: &Per<L, Counter>,
+    ) -> fmt::Result {
         self.counters_of((name, help), counters, |_| true)
     }
 
@@ -60,12 +66,19 @@ impl Page<'_> {
         let mut family = self.family(name, help, Some(&unit), MetricType::Counter)?;
         for (label, counter) in counters.iter() {
             let value = counter.value();
-            family.encode_family(&label.pairs())?.encode_counter::<NoLabelSet, _, u64>(&value, None)?;
+            family
+                .encode_family(&label.pairs())?
+                .encode_counter::<NoLabelSet, _, u64>(&value, None)?;
         }
         Ok(())
     }
 
-    pub fn gauges<L: Label>(&mut self, name: &str, help: &str, gauges: &Per<L, Gauge>) -> fmt::Result {
+    pub fn gauges<L: Label>(
+        &mut self,
+        name: &str,
+        help: &str,
+        gauges: &Per<L, Gauge>,
+    ) -> fmt::Result {
         self.gauges_of((name, help), gauges, |_| true)
     }
 
@@ -79,7 +92,9 @@ impl Page<'_> {
         let mut family = self.family(name, help, None, MetricType::Counter)?;
         for (label, counter) in counters.iter().filter(|(label, _)| shown(*label)) {
             let value = counter.value();
-            family.encode_family(&label.pairs())?.encode_counter::<NoLabelSet, _, u64>(&value, None)?;
+            family
+                .encode_family(&label.pairs())?
+                .encode_counter::<NoLabelSet, _, u64>(&value, None)?;
         }
         Ok(())
     }
@@ -92,7 +107,9 @@ impl Page<'_> {
     ) -> fmt::Result {
         let mut family = self.family(name, help, None, MetricType::Gauge)?;
         for (label, gauge) in gauges.iter().filter(|(label, _)| shown(*label)) {
-            family.encode_family(&label.pairs())?.encode_gauge(&gauge.value())?;
+            family
+                .encode_family(&label.pairs())?
+                .encode_gauge(&gauge.value())?;
         }
         Ok(())
     }
@@ -141,7 +158,9 @@ pub(crate) fn older_form(openmetrics: &str) -> String {
             ["#", "HELP", name, help] if type_follows => {
                 text.push_str(&format!("# HELP {name}_total {help}"));
             }
-            ["#", "TYPE", name, "counter"] => text.push_str(&format!("# TYPE {name}_total counter")),
+            ["#", "TYPE", name, "counter"] => {
+                text.push_str(&format!("# TYPE {name}_total counter"))
+            }
             _ => text.push_str(line),
         }
         text.push('\n');

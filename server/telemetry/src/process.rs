@@ -31,7 +31,9 @@ pub(crate) fn usage() -> Option<Usage> {
 
 fn most_open_files() -> Option<u64> {
     let limits = fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits.lines().find_map(|line| line.strip_prefix("Max open files"))?;
+    let line = limits
+        .lines()
+        .find_map(|line| line.strip_prefix("Max open files"))?;
     line.split_whitespace().next()?.parse().ok()
 }
 
@@ -42,11 +44,16 @@ mod tests {
     #[test]
     fn this_process_uses_something() {
         let before = usage().unwrap();
-        let files: Vec<_> = (0..5).map(|_| fs::File::open("/proc/self/stat").unwrap()).collect();
+        let files: Vec<_> = (0..5)
+            .map(|_| fs::File::open("/proc/self/stat").unwrap())
+            .collect();
         let after = usage().unwrap();
         assert!(before.resident_bytes > 100_000 && before.virtual_bytes >= before.resident_bytes);
         assert!(after.cpu_seconds >= before.cpu_seconds);
         // Other tests of this process open and close files meanwhile.
-        assert!(after.open_files >= files.len() as u64 && Some(after.open_files) <= after.most_open_files);
+        assert!(
+            after.open_files >= files.len() as u64
+                && Some(after.open_files) <= after.most_open_files
+        );
     }
 }

@@ -54,10 +54,18 @@ struct OpenSpan {
 
 impl Tracer {
     /// Starts the task that sends spans, where there is a collector.
-    pub fn start(settings: &Tracing, node: &str, metrics: &Arc<Metrics>) -> Result<Tracer, HttpError> {
-        let exporter = Collector::of(settings)?
-            .map(|collector| Exporter::start(collector, &settings.service_name, node, metrics.clone()));
-        Ok(Tracer { exporter, sample_one_in: settings.sample_one_in.into() })
+    pub fn start(
+        settings: &Tracing,
+        node: &str,
+        metrics: &Arc<Metrics>,
+    ) -> Result<Tracer, HttpError> {
+        let exporter = Collector::of(settings)?.map(|collector| {
+            Exporter::start(collector, &settings.service_name, node, metrics.clone())
+        });
+        Ok(Tracer {
+            exporter,
+            sample_one_in: settings.sample_one_in.into(),
+        })
     }
 
     pub fn reload(&self, settings: &Tracing) {
@@ -74,16 +82,28 @@ impl Tracer {
     /// The root span of a stanza that comes to the server now, at `time`.
     #[inline]
     pub fn root(&self, stanza: &Stanza, time: Millis) -> Span {
-        self.context(stanza, time).0.map(|context| context.root(stanza)).unwrap_or_default()
+        self.context(stanza, time)
+            .0
+            .map(|context| context.root(stanza))
+            .unwrap_or_default()
     }
 
     /// The place below the root span of a stanza that came at `time`, to whatever node.
     #[inline]
     pub fn context(&self, stanza: &Stanza, time: Millis) -> TraceContext {
-        TraceContext(self.exporter.as_ref().and_then(|exporter| self.sample(exporter, stanza, time)))
+        TraceContext(
+            self.exporter
+                .as_ref()
+                .and_then(|exporter| self.sample(exporter, stanza, time)),
+        )
     }
 
-    fn sample(&self, exporter: &Arc<Exporter>, stanza: &Stanza, time: Millis) -> Option<Box<Context>> {
+    fn sample(
+        &self,
+        exporter: &Arc<Exporter>,
+        stanza: &Stanza,
+        time: Millis,
+    ) -> Option<Box<Context>> {
         let one_in = Some(self.sample_one_in.load(Relaxed)).filter(|one_in| *one_in > 0)?;
         let mut hash = Sha256::new_with_prefix(time.to_be_bytes());
         for (_, value) in header(stanza) {
@@ -94,8 +114,14 @@ impl Tracer {
         let (trace_id, rest) = hash.split_first_chunk()?;
         let (trace_id, span_id) = (*trace_id, *rest.first_chunk()?);
         let is_sampled = u64::from_be_bytes(*rest.last_chunk()?).is_multiple_of(one_in.into());
-        is_sampled
-            .then(|| Box::new(Context { exporter: exporter.clone(), trace_id, span_id, since_nanos: now() }))
+        is_sampled.then(|| {
+            Box::new(Context {
+                exporter: exporter.clone(),
+                trace_id,
+                span_id,
+                since_nanos: now(),
+            })
+        })
     }
 }
 
@@ -103,13 +129,18 @@ impl TraceContext {
     /// A span from the moment at which this context was made.
     #[inline]
     pub fn span(&self, name: &str) -> Span {
-        self.0.as_ref().map(|context| context.child(name)).unwrap_or_default()
+        self.0
+            .as_ref()
+            .map(|context| context.child(name))
+            .unwrap_or_default()
     }
 }
 
 impl Context {
     fn root(self, stanza: &Stanza) -> Span {
-        let attributes = header(stanza).into_iter().filter_map(|(key, value)| Some(attribute(key, value?)));
+        let attributes = header(stanza)
+            .into_iter()
+            .filter_map(|(key, value)| Some(attribute(key, value?)));
         self.open(SpanData {
             name: format!("route {}", stanza.kind.as_str()),
             kind: SpanKind::Server.into(),
@@ -119,7 +150,11 @@ impl Context {
     }
 
     fn child(&self, name: &str) -> Span {
-        Context { span_id: rand::random(), ..self.clone() }.open(SpanData {
+        Context {
+            span_id: rand::random(),
+            ..self.clone()
+        }
+        .open(SpanData {
             name: name.to_owned(),
             kind: SpanKind::Internal.into(),
             parent_span_id: self.span_id.into(),
@@ -128,7 +163,10 @@ impl Context {
     }
 
     fn open(self, data: SpanData) -> Span {
-        Span(Some(Box::new(OpenSpan { context: self, data: Mutex::new(data) })))
+        Span(Some(Box::new(OpenSpan {
+            context: self,
+            data: Mutex::new(data),
+        })))
     }
 }
 
@@ -140,29 +178,42 @@ impl Span {
     /// The place below this span, from now on.
     #[inline]
     pub fn context(&self) -> TraceContext {
-        TraceContext(
-            self.0.as_ref().map(|open| Box::new(Context { since_nanos: now(), ..open.context.clone() })),
-        )
+        TraceContext(self.0.as_ref().map(|open| {
+            Box::new(Context {
+                since_nanos: now(),
+                ..open.context.clone()
+            })
+        }))
     }
 
     #[inline]
     pub fn set(&self, key: &str, value: &dyn Display) {
         if let Some(open) = &self.0 {
-            open.data.lock().attributes.push(attribute(key, &value.to_string()));
+            open.data
+                .lock()
+                .attributes
+                .push(attribute(key, &value.to_string()));
         }
     }
 
     pub fn fail(&self, why: &dyn Display) {
         if let Some(open) = &self.0 {
-            open.data.lock().status =
-                Some(Status { code: StatusCode::Error.into(), message: why.to_string() });
+            open.data.lock().status = Some(Status {
+                code: StatusCode::Error.into(),
+                message: why.to_string(),
+            });
         }
     }
 }
 
 impl Drop for OpenSpan {
     fn drop(&mut self) {
-        let Context { exporter, trace_id, span_id, since_nanos } = &self.context;
+        let Context {
+            exporter,
+            trace_id,
+            span_id,
+            since_nanos,
+        } = &self.context;
         exporter.export(SpanData {
             trace_id: trace_id.into(),
             span_id: span_id.into(),
@@ -186,7 +237,10 @@ fn header(stanza: &Stanza) -> [(&'static str, Option<&str>); 5] {
 
 /// Nanoseconds since 1970.
 fn now() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos() as u64
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default()
+        .as_nanos() as u64
 }
 
 #[cfg(test)]
@@ -198,14 +252,20 @@ mod tests {
 
     /// The tests never yield to its task, so that nothing is sent.
     fn tracer(sample_one_in: u32, metrics: &Arc<Metrics>) -> Tracer {
-        let settings =
-            Tracing { endpoint: "http://127.0.0.1:0".parse().ok(), sample_one_in, ..Tracing::default() };
+        let settings = Tracing {
+            endpoint: "http://127.0.0.1:0".parse().ok(),
+            sample_one_in,
+            ..Tracing::default()
+        };
         Tracer::start(&settings, "meerkat@localhost", metrics).unwrap()
     }
 
     fn sampled(tracer: &Tracer) -> Vec<[u8; 16]> {
-        let context = |id: u32| tracer.context(&Stanza::message(Type::Chat).with_id(&id.to_string()), 7);
-        (0..4_000).filter_map(|id| Some(context(id).0?.trace_id)).collect()
+        let context =
+            |id: u32| tracer.context(&Stanza::message(Type::Chat).with_id(&id.to_string()), 7);
+        (0..4_000)
+            .filter_map(|id| Some(context(id).0?.trace_id))
+            .collect()
     }
 
     #[tokio::test]
@@ -214,7 +274,10 @@ mod tests {
         assert!((340..460).contains(&sampled(&one).len()));
         assert_eq!(sampled(&one), sampled(&other));
         for (sample_one_in, traces) in [(0, 0), (1, 4_000)] {
-            one.reload(&Tracing { sample_one_in, ..Tracing::default() });
+            one.reload(&Tracing {
+                sample_one_in,
+                ..Tracing::default()
+            });
             assert_eq!(sampled(&one).len(), traces);
         }
         assert!(sampled(&Tracer::default()).is_empty());

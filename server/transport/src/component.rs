@@ -9,7 +9,9 @@ use cluster::{Presence, SessionId};
 use meerkat_base::random::random_id;
 use meerkat_config::{Component, Config, Several};
 use meerkat_net::socket::Socket;
-use meerkat_net::xml_stream::{NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_net::xml_stream::{
+    NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+};
 use meerkat_router::federation::destination::{component_account, instance_address};
 use meerkat_router::federation::{Route, RouteEvent, Signal, WIRE_VERSION, component_away};
 use meerkat_router::{Router, forwarded};
@@ -38,11 +40,15 @@ pub struct Components {
 
 impl Components {
     pub fn new(router: Arc<Router>) -> Arc<Components> {
-        Arc::new(Components { admission: Admission::new(&router.routes.config.load()), router })
+        Arc::new(Components {
+            admission: Admission::new(&router.routes.config.load()),
+            router,
+        })
     }
 
     pub async fn serve(self: Arc<Self>, arrival: Arrival) {
-        let Some((stream, address, _permit)) = arrival.admit(&self.admission, &self.router.metrics).await
+        let Some((stream, address, _permit)) =
+            arrival.admit(&self.admission, &self.router.metrics).await
         else {
             return;
         };
@@ -80,20 +86,31 @@ impl Components {
         id: &str,
         address: std::net::IpAddr,
     ) -> Result<Component, StreamEnd> {
-        let Frame::Header(header) = xml.negotiate().await? else { return Err(StreamEnd::Received(None)) };
+        let Frame::Header(header) = xml.negotiate().await? else {
+            return Err(StreamEnd::Received(None));
+        };
         let name = header.to.and_then(|to| Jid::parse(&to).ok());
         let name = name.as_ref().map_or("", Jid::as_str);
-        let known =
-            self.config().component(name).filter(|component| component.name.as_str() == name).cloned();
+        let known = self
+            .config()
+            .component(name)
+            .filter(|component| component.name.as_str() == name)
+            .cloned();
         component::write_header(known.as_ref().map(|_| name), id, &mut xml.out);
         let known = known.ok_or_else(|| {
-            StreamEnd::fault(StreamCondition::HostUnknown, format!("there is no component '{name}'"))
+            StreamEnd::fault(
+                StreamCondition::HostUnknown,
+                format!("there is no component '{name}'"),
+            )
         })?;
         let handshake = xml.negotiate().await?;
         let account = known.name.jid().bare();
         if let Err(bound) = self.admission.may_log_in(address, &account).await {
             self.router.metrics.refused(bound);
-            return Err(StreamEnd::fault(StreamCondition::PolicyViolation, "too many wrong secrets"));
+            return Err(StreamEnd::fault(
+                StreamCondition::PolicyViolation,
+                "too many wrong secrets",
+            ));
         }
         if !matches!(&handshake, Frame::Element(element) if component::is_handshake(element, id, known.secret.reveal()))
         {
@@ -109,7 +126,8 @@ impl Components {
 
     async fn claim(&self, component: &Component) -> Result<Arc<Route>, StreamEnd> {
         let router = &self.router;
-        let not_now = |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
+        let not_now =
+            |why: &'static str| StreamEnd::fault(StreamCondition::ResourceConstraint, why);
         if router.cluster.version() < WIRE_VERSION {
             return Err(not_now("this server is being upgraded"));
         }
@@ -123,7 +141,12 @@ impl Components {
             .remote
             .iter()
             .for_each(|(_, hook)| hook.on_component(component, &route.address, router));
-        if router.cluster.claim(&route.address, session, Presence::Willing).await != Ok(true) {
+        if router
+            .cluster
+            .claim(&route.address, session, Presence::Willing)
+            .await
+            != Ok(true)
+        {
             route.queue(|queue| queue.remove_live(|_| true));
             router.end_route(&route).await;
             return Err(not_now("this server's cluster has no majority"));
@@ -135,14 +158,30 @@ impl Components {
         let (router, config) = (&self.router, self.config());
         xml.out.extend_from_slice(component::ACCEPTED);
         xml.allow_stanzas(&config);
-        let host =
-            config.hosts_of(component).iter().chain(&config.general.hosts).next().unwrap_or(&component.name);
+        let host = config
+            .hosts_of(component)
+            .iter()
+            .chain(&config.general.hosts)
+            .next()
+            .unwrap_or(&component.name);
         let host = host.jid();
-        let pair = Pair { ours: host.clone(), theirs: component.name.jid() };
+        let pair = Pair {
+            ours: host.clone(),
+            theirs: component.name.jid(),
+        };
         let (detached, ended) = oneshot::channel();
-        let mut exchange =
-            Exchange::new(router.clone(), xml, StreamKind::Component, Some(route.address.clone()));
-        exchange.attach(Attachment { route: route.clone(), pair, one_by_one: 0, detached });
+        let mut exchange = Exchange::new(
+            router.clone(),
+            xml,
+            StreamKind::Component,
+            Some(route.address.clone()),
+        );
+        exchange.attach(Attachment {
+            route: route.clone(),
+            pair,
+            one_by_one: 0,
+            detached,
+        });
         router.announce_route(route, RouteEvent::Opened);
         let control = exchange.control.clone();
         let Err(end) = tokio::select! {
@@ -152,12 +191,21 @@ impl Components {
         };
         let end = exchange.finish(end).await;
         tracing::info!(name = %component.name, "a component is gone: {end}");
-        if let Ok(Detached { mut unconfirmed, has_answered, .. }) = ended.await {
+        if let Ok(Detached {
+            mut unconfirmed,
+            has_answered,
+            ..
+        }) = ended.await
+        {
             // One that knows no pings and says goodbye has had what was written.
             if !has_answered && end == StreamEnd::Received(None) {
-                unconfirmed.drain(..).for_each(|delivery| router.confirm(route, &delivery));
+                unconfirmed
+                    .drain(..)
+                    .for_each(|delivery| router.confirm(route, &delivery));
             }
-            router.detach_route(route, unconfirmed, &component_away()).await;
+            router
+                .detach_route(route, unconfirmed, &component_away())
+                .await;
         }
         // The other connections read these from the store, each its own.
         route.queue(|queue| queue.remove_live(|delivery| delivery.saved.is_some()));
@@ -172,18 +220,30 @@ impl Components {
         exchange: &mut Exchange,
     ) -> Result<Infallible, StreamEnd> {
         let name = component.name.jid();
-        let unknown =
-            || StreamEnd::fault(StreamCondition::UnsupportedStanzaType, "expected a message, presence or IQ");
-        let forged =
-            || StreamEnd::fault(StreamCondition::InvalidFrom, format!("'from' is no address of {name}"));
+        let unknown = || {
+            StreamEnd::fault(
+                StreamCondition::UnsupportedStanzaType,
+                "expected a message, presence or IQ",
+            )
+        };
+        let forged = || {
+            StreamEnd::fault(
+                StreamCondition::InvalidFrom,
+                format!("'from' is no address of {name}"),
+            )
+        };
         loop {
             let (mut stanza, refusal) = match exchange.next(Instant::now() + NEGOTIATION).await? {
                 Some(Frame::Stanza(stanza)) => (stanza, None),
-                Some(Frame::Element(element)) => (forwarded::as_stanza(&element).ok_or_else(unknown)?, None),
-                // A gateway makes addresses of foreign names: the error goes to the gateway itself.
-                Some(Frame::Malformed(Malformed { stanza, condition, fault })) => {
-                    (stanza, Some((condition, fault)))
+                Some(Frame::Element(element)) => {
+                    (forwarded::as_stanza(&element).ok_or_else(unknown)?, None)
                 }
+                // A gateway makes addresses of foreign names: the error goes to the gateway itself.
+                Some(Frame::Malformed(Malformed {
+                    stanza,
+                    condition,
+                    fault,
+                })) => (stanza, Some((condition, fault))),
                 _ => continue,
             };
             let from = stanza.from.get_or_insert_with(|| name.clone()).domain();
@@ -197,48 +257,76 @@ impl Components {
             // XEP-0114 section 3: every stanza has both addresses.
             stanza.to.get_or_insert_with(|| host.clone());
             match refusal {
-                Some((condition, fault)) => {
-                    exchange.refuse_malformed(&Malformed { stanza, condition, fault })
-                }
-                None => exchange.refuse(&stanza, &StanzaError::bad_request().with_text("'to' is missing")),
+                Some((condition, fault)) => exchange.refuse_malformed(&Malformed {
+                    stanza,
+                    condition,
+                    fault,
+                }),
+                None => exchange.refuse(
+                    &stanza,
+                    &StanzaError::bad_request().with_text("'to' is missing"),
+                ),
             }
         }
     }
 
     fn is_below(&self, component: &Component, domain: &str) -> bool {
         self.router.is_component(domain)
-            && self.config().component(domain).is_some_and(|owner| owner.name == component.name)
+            && self
+                .config()
+                .component(domain)
+                .is_some_and(|owner| owner.name == component.name)
     }
 
     /// Reads the store for the route, and closes the stream when its time has come.
     async fn tend(&self, component: &Component, route: &Route, control: &Control) -> Infallible {
         let instances = || -> Vec<SessionId> {
-            self.router.cluster.find(&route.address.bare()).iter().map(|entry| entry.session).collect()
+            self.router
+                .cluster
+                .find(&route.address.bare())
+                .iter()
+                .map(|entry| entry.session)
+                .collect()
         };
         let (mut known, mut is_flowing) = (instances(), true);
         // The first connection reads what waits: now, and once more for the nodes that saw none.
-        let mut looks =
-            if known.first() == Some(&route.session) { vec![KNOWN, Duration::ZERO] } else { Vec::new() };
+        let mut looks = if known.first() == Some(&route.session) {
+            vec![KNOWN, Duration::ZERO]
+        } else {
+            Vec::new()
+        };
         loop {
             let before = std::mem::replace(&mut known, instances());
-            if looks.pop_if(|after| route.since.elapsed() >= *after).is_some()
+            if looks
+                .pop_if(|after| route.since.elapsed() >= *after)
+                .is_some()
                 || before.iter().any(|other| !known.contains(other))
             {
                 route.signal(Signal::Recheck);
             }
-            let is_replaced = known.contains(&route.session) && known.last() != Some(&route.session);
-            let end = match self.config().component(&component.name).filter(|now| now.name == component.name)
+            let is_replaced =
+                known.contains(&route.session) && known.last() != Some(&route.session);
+            let end = match self
+                .config()
+                .component(&component.name)
+                .filter(|now| now.name == component.name)
             {
-                None => Some((StreamCondition::HostGone, "the component was removed from the configuration")),
-                Some(now) if now.secret != component.secret => {
-                    Some((StreamCondition::NotAuthorized, "the component's secret was changed"))
-                }
-                Some(now) if now.several == Several::Replace && is_replaced => {
-                    Some((StreamCondition::Conflict, "replaced by a new connection of the component"))
-                }
-                Some(_) => route
-                    .has_signal(Signal::End)
-                    .then_some((StreamCondition::SystemShutdown, "the server is shutting down")),
+                None => Some((
+                    StreamCondition::HostGone,
+                    "the component was removed from the configuration",
+                )),
+                Some(now) if now.secret != component.secret => Some((
+                    StreamCondition::NotAuthorized,
+                    "the component's secret was changed",
+                )),
+                Some(now) if now.several == Several::Replace && is_replaced => Some((
+                    StreamCondition::Conflict,
+                    "replaced by a new connection of the component",
+                )),
+                Some(_) => route.has_signal(Signal::End).then_some((
+                    StreamCondition::SystemShutdown,
+                    "the server is shutting down",
+                )),
             };
             if let Some((condition, text)) = end.filter(|_| !control.is_closing()) {
                 control.close(Some(StreamError::new(condition).with_text(text)));
@@ -273,10 +361,19 @@ impl Components {
                 && cluster.owner_node(account) == router.node()
                 && cluster.hears_leader()
         };
-        let Some(account) = component_account(&component.name).filter(is_due) else { return Ok(()) };
-        let Some(account) = router.accounts.find(&account).get().await? else { return Ok(()) };
-        let until = router.now().saturating_sub(u64::from(component.wait_seconds) * 1000);
-        router.expire(account.number, until, &component_away()).await.map(drop)
+        let Some(account) = component_account(&component.name).filter(is_due) else {
+            return Ok(());
+        };
+        let Some(account) = router.accounts.find(&account).get().await? else {
+            return Ok(());
+        };
+        let until = router
+            .now()
+            .saturating_sub(u64::from(component.wait_seconds) * 1000);
+        router
+            .expire(account.number, until, &component_away())
+            .await
+            .map(drop)
     }
 
     fn config(&self) -> Arc<Config> {

@@ -52,7 +52,11 @@ pub struct Arrival {
 /// Binds a port. On "::" it is for IPv4 too.
 pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
     let address = SocketAddr::new(ip, port);
-    let socket = match RawSocket::new(Domain::for_address(address), Type::STREAM, Some(Protocol::TCP)) {
+    let socket = match RawSocket::new(
+        Domain::for_address(address),
+        Type::STREAM,
+        Some(Protocol::TCP),
+    ) {
         // A machine without IPv6 serves all its addresses as well.
         Err(_) if ip == IpAddr::V6(Ipv6Addr::UNSPECIFIED) => {
             return listen(IpAddr::from([0, 0, 0, 0]), port, backlog);
@@ -78,13 +82,25 @@ impl Listener {
         reserve: Arc<Reserve>,
     ) -> io::Result<Listener> {
         let socket = listen(address.ip(), address.port(), backlog)?;
-        let accepting = Arc::new(Accepting { port: Port::new(connections), proxies: proxies.to_vec() });
-        Ok(Listener { address: socket.local_addr()?, socket, accepting, reserve, health_checks: None })
+        let accepting = Arc::new(Accepting {
+            port: Port::new(connections),
+            proxies: proxies.to_vec(),
+        });
+        Ok(Listener {
+            address: socket.local_addr()?,
+            socket,
+            accepting,
+            reserve,
+            health_checks: None,
+        })
     }
 
     /// Answers the telnet health check even while other connections are refused for lack of descriptors.
     pub fn with_health_checks(self) -> Listener {
-        Listener { health_checks: Some(VecDeque::new()), ..self }
+        Listener {
+            health_checks: Some(VecDeque::new()),
+            ..self
+        }
     }
 
     /// Accepts until the server stops, and serves each connection in a task of its own.
@@ -116,7 +132,11 @@ impl Listener {
             let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
             // Stanzas are small and answers are waited for.
             let _ = stream.set_nodelay(true);
-            let arrival = Arrival { stream, peer, accepting: self.accepting.clone() };
+            let arrival = Arrival {
+                stream,
+                peer,
+                accepting: self.accepting.clone(),
+            };
             // A refused socket is closed in this loop, so that a burst cannot use up the reserve.
             if self.reserve.admits(&arrival.stream, port) {
                 tokio::spawn(serve(arrival));
@@ -169,12 +189,18 @@ impl Arrival {
         admission: &Admission,
         metrics: &Metrics,
     ) -> Option<(TcpStream, SocketAddr, Permit)> {
-        let Arrival { stream, peer, accepting } = self;
+        let Arrival {
+            stream,
+            peer,
+            accepting,
+        } = self;
         let refuse = |peer: SocketAddr, bound| {
             metrics.refused(bound);
             tracing::debug!(%peer, ?bound, "a connection was refused");
         };
-        let place = admission.enter().and_then(|permit| permit.at(&accepting.port));
+        let place = admission
+            .enter()
+            .and_then(|permit| permit.at(&accepting.port));
         let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received
@@ -183,7 +209,10 @@ impl Arrival {
         if proxies.iter().any(|network| network.contains(peer.ip())) {
             return Some((stream, peer, place));
         }
-        let permit = admission.count_address(place, peer.ip()).map_err(|bound| refuse(peer, bound)).ok()?;
+        let permit = admission
+            .count_address(place, peer.ip())
+            .map_err(|bound| refuse(peer, bound))
+            .ok()?;
         Some((stream, peer, permit))
     }
 }

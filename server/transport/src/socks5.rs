@@ -28,14 +28,21 @@ pub struct Socks5 {
 
 impl Socks5 {
     pub fn new(proxy: Arc<Proxy>, config: &Config, metrics: Arc<Metrics>) -> Socks5 {
-        Socks5 { proxy, admission: Admission::new(config), metrics }
+        Socks5 {
+            proxy,
+            admission: Admission::new(config),
+            metrics,
+        }
     }
 
     pub async fn serve(self: Arc<Self>, arrival: Arrival) {
-        let Some((mut stream, _, permit)) = arrival.admit(&self.admission, &self.metrics).await else {
+        let Some((mut stream, _, permit)) = arrival.admit(&self.admission, &self.metrics).await
+        else {
             return;
         };
-        let Ok(Ok(name)) = timeout(HANDSHAKE, shake_hands(&mut stream)).await else { return };
+        let Ok(Ok(name)) = timeout(HANDSHAKE, shake_hands(&mut stream)).await else {
+            return;
+        };
         self.proxy.offer(stream, name, Box::new(permit)).await;
     }
 }
@@ -48,14 +55,20 @@ async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
     let mut methods = vec![0; if version == 5 { count.into() } else { 0 }];
     stream.read_exact(&mut methods).await?;
     if !methods.contains(&0) {
-        return stream.write_all(&[5, 0xFF]).await.and(Err(ErrorKind::Unsupported.into()));
+        return stream
+            .write_all(&[5, 0xFF])
+            .await
+            .and(Err(ErrorKind::Unsupported.into()));
     }
     stream.write_all(&[5, 0]).await?;
     stream.read_exact(&mut request).await?;
     if request != CONNECT {
         // Unread bytes would reset the connection before the refusal is read.
         let _ = stream.try_read(&mut [0; 512]);
-        return stream.write_all(&REFUSED).await.and(Err(ErrorKind::Unsupported.into()));
+        return stream
+            .write_all(&REFUSED)
+            .await
+            .and(Err(ErrorKind::Unsupported.into()));
     }
     stream.read_exact(&mut name).await.map(|_| name)
 }

@@ -11,11 +11,16 @@ fuzz_target!(|document: &str| {
         let written = element.to_xml();
         let again = Element::parse(written.as_bytes()).expect("what was written is read");
         assert_eq!(again.to_xml(), written, "canonical bytes are stable");
-        assert_eq!(oracle::read(&written), Some(vec![oracle::tree(element)]), "rxml reads what we write");
+        assert_eq!(
+            oracle::read(&written),
+            Some(vec![oracle::tree(element)]),
+            "rxml reads what we write"
+        );
     }
     // What differs on purpose, or because rxml errs: see the list in xmpp-core/tests/properties/oracle.rs.
     let trimmed = document.trim_matches([' ', '\t', '\n', '\r']);
-    let differs = trimmed.starts_with("<?xml") || trimmed.contains("<xml:") || trimmed.contains('\r');
+    let differs =
+        trimmed.starts_with("<?xml") || trimmed.contains("<xml:") || trimmed.contains('\r');
     if differs || oracle::declares_twice(trimmed) || oracle::has_long_reference(trimmed) {
         return;
     }

@@ -11,16 +11,28 @@ const HEADER: &[u8] =
     b"<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
 fuzz_target!(|data: &[u8]| {
-    let [choice, cut, rest @ ..] = data else { return };
+    let [choice, cut, rest @ ..] = data else {
+        return;
+    };
     let limits = match choice & 2 {
         0 => Limits::default(),
-        _ => Limits { stanza_bytes: 100, header_bytes: 150, elements: 6, depth: 4, attributes: 4 },
+        _ => Limits {
+            stanza_bytes: 100,
+            header_bytes: 150,
+            elements: 6,
+            depth: 4,
+            attributes: 4,
+        },
     };
     let header = if choice & 1 == 0 { HEADER } else { b"" };
     let stream = [header, rest].concat();
     let whole = frames(limits, &stream, stream.len().max(1));
     assert_eq!(frames(limits, &stream, 1), whole, "byte by byte");
-    assert_eq!(frames(limits, &stream, usize::from(*cut).max(2)), whole, "cut");
+    assert_eq!(
+        frames(limits, &stream, usize::from(*cut).max(2)),
+        whole,
+        "cut"
+    );
 });
 
 fn frames(limits: Limits, stream: &[u8], piece: usize) -> Vec<String> {
@@ -38,7 +50,10 @@ fn frames(limits: Limits, stream: &[u8], piece: usize) -> Vec<String> {
                 }
             }
         }
-        assert!(scanner.memory() <= 4 * (limits.stanza_bytes.max(limits.header_bytes) + piece.len()) + 2048);
+        assert!(
+            scanner.memory()
+                <= 4 * (limits.stanza_bytes.max(limits.header_bytes) + piece.len()) + 2048
+        );
     }
     assert!(scanner.work() <= 20 * stream.len() as u64 + 1000);
     described.push(format!("{} kept", scanner.take_rest().len()));

@@ -38,14 +38,19 @@ fuzz_target!(|data: &[u8]| {
 fn receive(mut scanner: Scanner, mut is_encrypted: bool) -> Option<()> {
     let mut stream = Incoming::new(is_encrypted, 10_000);
     loop {
-        match stream.handle_frame(scanner.next().ok()??, &Anywhere, &mut Vec::new()).ok()? {
+        match stream
+            .handle_frame(scanner.next().ok()??, &Anywhere, &mut Vec::new())
+            .ok()?
+        {
             incoming::Step::Read => {}
             incoming::Step::Restart => scanner.reset(),
             incoming::Step::StartTls { .. } => {
                 is_encrypted = true;
                 scanner.reset();
             }
-            incoming::Step::Authenticated(pair) => assert!(is_encrypted && pair.theirs.as_str() == "b.example"),
+            incoming::Step::Authenticated(pair) => {
+                assert!(is_encrypted && pair.theirs.as_str() == "b.example")
+            }
             incoming::Step::Dialback(_) => assert!(is_encrypted),
             incoming::Step::Ended(_) => return None,
         }
@@ -53,10 +58,16 @@ fn receive(mut scanner: Scanner, mut is_encrypted: bool) -> Option<()> {
 }
 
 fn initiate(mut scanner: Scanner, mut is_encrypted: bool) -> Option<()> {
-    let purpose = Purpose::Send { preferred: Proof::External, secret: Secret::new(b"secret") };
+    let purpose = Purpose::Send {
+        preferred: Proof::External,
+        secret: Secret::new(b"secret"),
+    };
     let mut stream = Outgoing::new(Pair::new("a.example", "b.example")?, purpose, is_encrypted);
     loop {
-        match stream.handle_frame(scanner.next().ok()??, &mut Vec::new()).ok()? {
+        match stream
+            .handle_frame(scanner.next().ok()??, &mut Vec::new())
+            .ok()?
+        {
             outgoing::Step::Read => {}
             outgoing::Step::Done(_) => assert!(is_encrypted),
             restart => {

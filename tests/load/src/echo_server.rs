@@ -55,11 +55,21 @@ pub struct EchoServer {
 pub async fn run(options: &EchoServer) -> Result<()> {
     let listener = TcpListener::bind(SocketAddr::from(([127, 0, 0, 1], options.port))).await?;
     println!("listening on {}", listener.local_addr()?);
-    let acceptor = options.certificate.as_ref().zip(options.key.as_ref()).map(acceptor).transpose()?;
+    let acceptor = options
+        .certificate
+        .as_ref()
+        .zip(options.key.as_ref())
+        .map(acceptor)
+        .transpose()?;
     let house = Arc::new(House {
         mailboxes: Mutex::new(HashMap::new()),
         messages: AtomicU64::new(0),
-        mischief: [options.drop_every, options.repeat_every, options.swap_every, options.bounce_every],
+        mischief: [
+            options.drop_every,
+            options.repeat_every,
+            options.swap_every,
+            options.bounce_every,
+        ],
         held: Mutex::new(None),
     });
     loop {
@@ -74,16 +84,18 @@ pub async fn run(options: &EchoServer) -> Result<()> {
 
 fn acceptor((certificate, key): (&PathBuf, &PathBuf)) -> Result<TlsAcceptor> {
     let unreadable = |error: rustls::pki_types::pem::Error| LoadError::File(error.to_string());
-    let chain: std::result::Result<Vec<_>, _> =
-        CertificateDer::pem_file_iter(certificate).map_err(unreadable)?.collect();
+    let chain: std::result::Result<Vec<_>, _> = CertificateDer::pem_file_iter(certificate)
+        .map_err(unreadable)?
+        .collect();
     let key = PrivateKeyDer::from_pem_file(key).map_err(unreadable)?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .and_then(|builder| {
-            builder
-                .with_no_client_auth()
-                .with_single_cert(chain.map_err(|_| rustls::Error::NoCertificatesPresented)?, key)
+            builder.with_no_client_auth().with_single_cert(
+                chain.map_err(|_| rustls::Error::NoCertificatesPresented)?,
+                key,
+            )
         })
         .map_err(|error| LoadError::File(error.to_string()))?;
     Ok(TlsAcceptor::from(Arc::new(config)))
@@ -118,7 +130,13 @@ async fn serve(socket: TcpStream, acceptor: Option<TlsAcceptor>, house: Arc<Hous
         Some(acceptor) => Transport::Tls(Box::new(acceptor.accept(socket).await?.into())),
     };
     let wire = Wire::new(transport);
-    let mut guest = Guest { wire, house, user: Vec::new(), mailbox: Arc::default(), leaving: false };
+    let mut guest = Guest {
+        wire,
+        house,
+        user: Vec::new(),
+        mailbox: Arc::default(),
+        leaving: false,
+    };
     poll_fn(|cx| guest.poll(cx)).await
 }
 
@@ -146,7 +164,13 @@ impl Guest {
     }
 
     fn take(&mut self, frame: Frame) {
-        let Guest { wire, house, user, mailbox, leaving } = self;
+        let Guest {
+            wire,
+            house,
+            user,
+            mailbox,
+            leaving,
+        } = self;
         let out = wire.outbox.other();
         match frame {
             Frame::Header(_) => {
@@ -195,24 +219,33 @@ impl House {
             mailboxes.insert(user.to_vec(), mailbox.clone());
         }
         let user = String::from_utf8_lossy(user);
-        format!("<iq type='result' id='{id}'><bind><jid>{user}@localhost/echo</jid></bind></iq>").into_bytes()
+        format!("<iq type='result' id='{id}'><bind><jid>{user}@localhost/echo</jid></bind></iq>")
+            .into_bytes()
     }
 
     fn forward(&self, stanza: &[u8], sender: &Mailbox) {
         let to = scan::attribute(scan::start_tag(stanza), "to").unwrap_or_default();
         let user = to.split(|byte| *byte == b'@').next().unwrap_or_default();
-        let recipient = self.mailboxes.lock().ok().and_then(|mailboxes| mailboxes.get(user).cloned());
+        let recipient = self
+            .mailboxes
+            .lock()
+            .ok()
+            .and_then(|mailboxes| mailboxes.get(user).cloned());
         let Some(recipient) = recipient else { return };
         let number = self.messages.fetch_add(1, Ordering::Relaxed) + 1;
-        let [dropped, repeated, swapped, bounced] =
-            self.mischief.map(|every| every > 0 && number.is_multiple_of(every));
+        let [dropped, repeated, swapped, bounced] = self
+            .mischief
+            .map(|every| every > 0 && number.is_multiple_of(every));
         if dropped {
             return;
         }
         if bounced {
-            return sender.put(b"<message type='error' from='localhost'><error type='wait'/></message>");
+            return sender
+                .put(b"<message type='error' from='localhost'><error type='wait'/></message>");
         }
-        let Ok(mut held) = self.held.lock() else { return };
+        let Ok(mut held) = self.held.lock() else {
+            return;
+        };
         if swapped && held.is_none() {
             *held = Some(stanza.to_vec());
             return;
@@ -222,7 +255,9 @@ impl House {
             recipient.put(stanza);
         }
         // Only behind a message to the same recipient is it out of order.
-        if let Some(late) = held.take_if(|late| scan::attribute(scan::start_tag(late), "to") == Some(to)) {
+        if let Some(late) =
+            held.take_if(|late| scan::attribute(scan::start_tag(late), "to") == Some(to))
+        {
             recipient.put(&late);
         }
     }
@@ -230,7 +265,9 @@ impl House {
 
 impl Mailbox {
     fn put(&self, stanza: &[u8]) {
-        let Ok(mut waiting) = self.waiting.lock() else { return };
+        let Ok(mut waiting) = self.waiting.lock() else {
+            return;
+        };
         if waiting.0.len() + stanza.len() > MOST_WAITING_BYTES {
             return;
         }
@@ -245,5 +282,9 @@ impl Mailbox {
 fn username(auth: &[u8]) -> Vec<u8> {
     let encoded = scan::texts(auth, "auth").next().unwrap_or_default();
     let decoded = BASE64.decode(encoded).unwrap_or_default();
-    decoded.split(|byte| *byte == 0).nth(1).unwrap_or_default().to_vec()
+    decoded
+        .split(|byte| *byte == 0)
+        .nth(1)
+        .unwrap_or_default()
+        .to_vec()
 }

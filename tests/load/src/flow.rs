@@ -80,7 +80,11 @@ impl Flow {
 
     /// Makes the talker look again at what it may send.
     pub fn wake(&self) {
-        let waker = self.gate.lock().ok().and_then(|mut gate| gate.talker.take());
+        let waker = self
+            .gate
+            .lock()
+            .ok()
+            .and_then(|mut gate| gate.talker.take());
         if let Some(waker) = waker {
             waker.wake();
         }
@@ -98,8 +102,14 @@ impl Flow {
 
     /// How many arrived so far; the waker is called when that changes.
     fn arrived(&self, waker: &Waker) -> u64 {
-        let Ok(mut gate) = self.gate.lock() else { return 0 };
-        if !gate.talker.as_ref().is_some_and(|talker| talker.will_wake(waker)) {
+        let Ok(mut gate) = self.gate.lock() else {
+            return 0;
+        };
+        if !gate
+            .talker
+            .as_ref()
+            .is_some_and(|talker| talker.will_wake(waker))
+        {
             gate.talker = Some(waker.clone());
         }
         gate.arrived
@@ -153,7 +163,8 @@ impl Talker {
                 Pace::Window { .. } => now,
                 Pace::Schedule { first, interval } => first + number * interval,
             };
-            self.template.write(number, sent_at, self.session.outbox().stanza());
+            self.template
+                .write(number, sent_at, self.session.outbox().stanza());
             if let Pace::Schedule { .. } = self.pace {
                 self.meter.count_late(now, &[sent_at]);
             }
@@ -169,10 +180,25 @@ impl Talker {
 
 impl Listener {
     /// Listens to the flows whose numbers begin with `first`.
-    pub fn new(session: Session, meter: Arc<Meter>, first: usize, flows: Vec<Arc<Flow>>) -> Listener {
+    pub fn new(
+        session: Session,
+        meter: Arc<Meter>,
+        first: usize,
+        flows: Vec<Arc<Flow>>,
+    ) -> Listener {
         let sequences = flows.iter().map(|_| Sequence::default()).collect();
-        let tally = Tally { first, sequences, unacknowledged: 0 };
-        Listener { session, meter, flows, tally, batch: Vec::new() }
+        let tally = Tally {
+            first,
+            sequences,
+            unacknowledged: 0,
+        };
+        Listener {
+            session,
+            meter,
+            flows,
+            tally,
+            batch: Vec::new(),
+        }
     }
 
     /// Counts until told to stop.
@@ -188,19 +214,29 @@ impl Listener {
 
     /// Only ever ready with an error.
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
-        let Listener { session, meter, flows, tally, batch } = self;
+        let Listener {
+            session,
+            meter,
+            flows,
+            tally,
+            batch,
+        } = self;
         // Consecutive messages of one flow release its talker together.
         let mut released: Option<(usize, u64)> = None;
         batch.clear();
         let read = session.poll_stanzas(cx, |stanza, _| {
-            let Some(mark) = mark::find(stanza) else { return note_bounce(stanza, meter) };
+            let Some(mark) = mark::find(stanza) else {
+                return note_bounce(stanza, meter);
+            };
             if mark.run != meter.run {
                 return meter.count_stale();
             }
             let Some(place) = (mark.flow as usize).checked_sub(tally.first) else {
                 return misdirected(meter);
             };
-            let Some(sequence) = tally.sequences.get_mut(place) else { return misdirected(meter) };
+            let Some(sequence) = tally.sequences.get_mut(place) else {
+                return misdirected(meter);
+            };
             if is_error(stanza) {
                 return note_bounce(stanza, meter);
             }

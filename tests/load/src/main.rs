@@ -21,7 +21,9 @@ use tokio::time::timeout;
 use error::{LoadError, Result};
 use measure::report::Report;
 use options::Output;
-use workloads::{archive, chat, idle, login, many_to_one, offline, presence, register, room, roster};
+use workloads::{
+    archive, chat, idle, login, many_to_one, offline, presence, register, room, roster,
+};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -90,9 +92,12 @@ fn start(workload: &Workload) -> Result<bool> {
     let runtime = runtime(output.threads)?;
     let report = runtime.block_on(async { timeout(limit, workload.run()).await });
     runtime.shutdown_background();
-    let Some(report) = report.map_err(|_| LoadError::Timeout("--time-limit"))?? else { return Ok(true) };
+    let Some(report) = report.map_err(|_| LoadError::Timeout("--time-limit"))?? else {
+        return Ok(true);
+    };
     if output.json {
-        let json = serde_json::to_string(&report).map_err(|error| LoadError::File(error.to_string()))?;
+        let json =
+            serde_json::to_string(&report).map_err(|error| LoadError::File(error.to_string()))?;
         println!("{json}");
     } else {
         print!("{report}");
@@ -105,7 +110,10 @@ fn runtime(threads: usize) -> Result<Runtime> {
         0 | 1 => Builder::new_current_thread(),
         _ => Builder::new_multi_thread(),
     };
-    Ok(builder.worker_threads(threads.max(1)).enable_all().build()?)
+    Ok(builder
+        .worker_threads(threads.max(1))
+        .enable_all()
+        .build()?)
 }
 
 impl Workload {
@@ -132,7 +140,9 @@ impl Workload {
             Workload::Chat(options) => chat::run(options).await.map(Some),
             Workload::ManyToOne(options) => many_to_one::run(options).await.map(Some),
             Workload::Login(options) => login::run(options).await.map(Some),
-            Workload::Presence(options) => presence::run(options, presence::News::Status).await.map(Some),
+            Workload::Presence(options) => presence::run(options, presence::News::Status)
+                .await
+                .map(Some),
             Workload::Pep(options) => presence::run(options, presence::News::Item).await.map(Some),
             Workload::Room(options) => room::run(options).await.map(Some),
             Workload::Offline(options) => offline::run(options).await.map(Some),

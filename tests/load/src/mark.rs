@@ -42,7 +42,8 @@ impl Template {
     pub fn of_type(type_: &str, to: &str, run: u32, flow: u32, size: usize) -> Template {
         let head = format!("<message to='{to}' type='{type_}' id='{run:08x}-{flow:x}-");
         let id_at = head.len();
-        let mut template = Template::new(format!("{head}{:016x}'><body>", 0), run, flow, Some(id_at));
+        let mut template =
+            Template::new(format!("{head}{:016x}'><body>", 0), run, flow, Some(id_at));
         let tail = "</body></message>";
         let padding = size.saturating_sub(template.bytes.len() + tail.len());
         // Words and not one letter, in case somebody between compresses.
@@ -61,10 +62,14 @@ impl Template {
 
     /// A request to publish an item whose payload is the mark.
     pub fn publish(node: &str, run: u32, flow: u32) -> Template {
-        let request = "<iq type='set' id='publish'><pubsub xmlns='http://jabber.org/protocol/pubsub'>";
-        let head = format!("{request}<publish node='{node}'><item id='current'><mark xmlns='{node}'>");
+        let request =
+            "<iq type='set' id='publish'><pubsub xmlns='http://jabber.org/protocol/pubsub'>";
+        let head =
+            format!("{request}<publish node='{node}'><item id='current'><mark xmlns='{node}'>");
         let mut template = Template::new(head, run, flow, None);
-        template.bytes.extend_from_slice(b"</mark></item></publish></pubsub></iq>");
+        template
+            .bytes
+            .extend_from_slice(b"</mark></item></publish></pubsub></iq>");
         template
     }
 
@@ -86,7 +91,11 @@ impl Template {
     fn new(head: String, run: u32, flow: u32, id_at: Option<usize>) -> Template {
         let mark_at = head.len();
         let mark = format!("LOAD/{run:08x}/{flow:08x}/{:016x}/{:016x} ", 0, 0);
-        Template { bytes: (head + &mark).into_bytes(), mark_at, id_at }
+        Template {
+            bytes: (head + &mark).into_bytes(),
+            mark_at,
+            id_at,
+        }
     }
 }
 
@@ -131,14 +140,26 @@ mod tests {
         let mut bytes = b"before".to_vec();
         template.write(0x0123_4567_89ab_cdef, u64::MAX, &mut bytes);
         assert_eq!(bytes.len() - 6, 300);
-        let expected = Mark { run: 0xbeef, flow: 7, number: 0x0123_4567_89ab_cdef, sent_at: u64::MAX };
+        let expected = Mark {
+            run: 0xbeef,
+            flow: 7,
+            number: 0x0123_4567_89ab_cdef,
+            sent_at: u64::MAX,
+        };
         assert_eq!(find(&bytes), Some(expected));
-        assert!(String::from_utf8(bytes).unwrap().contains("id='0000beef-7-0123456789abcdef'"));
+        assert!(
+            String::from_utf8(bytes)
+                .unwrap()
+                .contains("id='0000beef-7-0123456789abcdef'")
+        );
     }
 
     #[test]
     fn other_stanzas_have_no_mark() {
-        assert_eq!(find(b"<message><body>LOAD/ is what I carry</body></message>"), None);
+        assert_eq!(
+            find(b"<message><body>LOAD/ is what I carry</body></message>"),
+            None
+        );
         assert_eq!(find(b"<presence/>"), None);
     }
 }

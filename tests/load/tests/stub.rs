@@ -21,7 +21,9 @@ impl Stub {
             .spawn()
             .unwrap();
         let mut line = String::new();
-        BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();
+        BufReader::new(process.stdout.take().unwrap())
+            .read_line(&mut line)
+            .unwrap();
         let port = line.trim().rsplit(':').next().unwrap().to_string();
         Stub { process, port }
     }
@@ -30,7 +32,15 @@ impl Stub {
         let pid = self.process.id().to_string();
         Command::new(TOOL)
             .args(arguments)
-            .args(["--port", &self.port, "--pid", &pid, "--json", "--time-limit", "60"])
+            .args([
+                "--port",
+                &self.port,
+                "--pid",
+                &pid,
+                "--json",
+                "--time-limit",
+                "60",
+            ])
             .output()
             .unwrap()
     }
@@ -40,7 +50,8 @@ impl Stub {
         let period = ["--warmup", "0.1", "--duration", "0.4"];
         let output = self.run(&[arguments, &period[..]].concat());
         let report = serde_json::from_slice(&output.stdout);
-        let report = report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr)));
+        let report =
+            report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr)));
         (output.status.code().unwrap(), report)
     }
 }
@@ -57,7 +68,13 @@ fn fault(report: &Value, name: &str) -> u64 {
 }
 
 fn assert_faultless(report: &Value) {
-    for name in ["lost", "duplicated", "out_of_order", "unacknowledged", "errors"] {
+    for name in [
+        "lost",
+        "duplicated",
+        "out_of_order",
+        "unacknowledged",
+        "errors",
+    ] {
         assert_eq!(fault(report, name), 0, "{name} in {report}");
     }
 }
@@ -97,7 +114,10 @@ fn logins_are_counted_and_timed() {
     let (code, report) = Stub::start(&[]).report(&["login", "--accounts", "3"]);
     assert_eq!(code, 0);
     assert_faultless(&report);
-    assert!(report["phases"][0]["latency_us"]["p99"].as_f64().unwrap() > 1.0, "{report}");
+    assert!(
+        report["phases"][0]["latency_us"]["p99"].as_f64().unwrap() > 1.0,
+        "{report}"
+    );
 }
 
 #[test]
@@ -111,13 +131,31 @@ fn over_tls_chat_works_and_logins_resume_when_told_to() {
     let (certificate, key) = (certificate.to_str().unwrap(), key.to_str().unwrap());
     let stub = Stub::start(&["--certificate", certificate, "--key", key]);
 
-    let (code, report) = stub.report(&["chat", "--pairs", "5", "--tls", "direct", "--ca", certificate]);
+    let (code, report) = stub.report(&[
+        "chat",
+        "--pairs",
+        "5",
+        "--tls",
+        "direct",
+        "--ca",
+        certificate,
+    ]);
     assert_eq!(code, 0);
     assert_faultless(&report);
-    for (options, resumes) in [(&["--insecure"][..], false), (&["--insecure", "--tls-resume"], true)] {
+    for (options, resumes) in [
+        (&["--insecure"][..], false),
+        (&["--insecure", "--tls-resume"], true),
+    ] {
         let (code, report) = stub.report(&[&["login", "--tls", "direct"], options].concat());
         assert_eq!(code, 0);
-        assert_eq!(report["findings"]["resumed TLS handshakes"].as_u64().unwrap() > 0, resumes, "{report}");
+        assert_eq!(
+            report["findings"]["resumed TLS handshakes"]
+                .as_u64()
+                .unwrap()
+                > 0,
+            resumes,
+            "{report}"
+        );
     }
     let refused = stub.run(&["chat", "--tls", "direct"]);
     assert_eq!(refused.status.code(), Some(3));
@@ -130,7 +168,10 @@ fn a_loss_is_found() {
         Stub::start(&["--drop-every", "500"]).report(&["chat", "--pairs", "3", "--drain", "0.3"]);
     assert_eq!(code, 1);
     assert!(fault(&report, "lost") > 0);
-    assert_eq!(fault(&report, "duplicated") + fault(&report, "out_of_order"), 0);
+    assert_eq!(
+        fault(&report, "duplicated") + fault(&report, "out_of_order"),
+        0
+    );
 }
 
 #[test]
@@ -156,7 +197,12 @@ fn a_bounce_is_an_error_and_a_loss() {
         Stub::start(&["--bounce-every", "500"]).report(&["chat", "--pairs", "1", "--drain", "0.3"]);
     assert_eq!(code, 1);
     assert_eq!(fault(&report, "errors"), fault(&report, "lost"));
-    assert!(report["faults"]["troubles"][0].as_str().unwrap().contains("type='error'"));
+    assert!(
+        report["faults"]["troubles"][0]
+            .as_str()
+            .unwrap()
+            .contains("type='error'")
+    );
 }
 
 #[test]
@@ -169,7 +215,16 @@ fn what_the_server_does_not_offer_is_said() {
 #[test]
 fn accounts_are_printed_for_import() {
     let output = Command::new(TOOL)
-        .args(["register", "--csv", "--count", "2", "--domain", "montague.example", "--password", "p"])
+        .args([
+            "register",
+            "--csv",
+            "--count",
+            "2",
+            "--domain",
+            "montague.example",
+            "--password",
+            "p",
+        ])
         .output()
         .unwrap();
     let expected = "jid,password\nload0@montague.example,p\nload1@montague.example,p\n";

@@ -58,11 +58,20 @@ async fn main() {
     let [_, binary, kills, seed, store @ ..] = &arguments[..] else {
         panic!("usage: kill BINARY KILLS SEED [sqlite|postgres]")
     };
-    let (kills, seed): (u32, u64) = (kills.parse().expect("a number"), seed.parse().expect("a number"));
-    println!("kill: {kills} kills, seed {seed}, {}", store.first().map_or("sqlite", |store| store));
+    let (kills, seed): (u32, u64) = (
+        kills.parse().expect("a number"),
+        seed.parse().expect("a number"),
+    );
+    println!(
+        "kill: {kills} kills, seed {seed}, {}",
+        store.first().map_or("sqlite", |store| store)
+    );
     let folder = tempfile::TempDir::new().expect("a folder");
     // With its disk waited for: the database is not killed, but its answers count.
-    let postgres = store.iter().any(|store| store == "postgres").then(|| PostgresServer::start(""));
+    let postgres = store
+        .iter()
+        .any(|store| store == "postgres")
+        .then(|| PostgresServer::start(""));
     let database = postgres.as_ref().map(|postgres| postgres.url("postgres"));
     make_accounts(folder.path(), database.as_deref()).await;
     let port = free_port();
@@ -116,7 +125,10 @@ async fn acknowledged(books: &[Arc<Book>]) -> usize {
 async fn until_acknowledged(books: &[Arc<Book>], before: usize) {
     let began = Instant::now();
     while acknowledged(books).await == before {
-        assert!(began.elapsed() < PATIENCE, "the server acknowledges nothing");
+        assert!(
+            began.elapsed() < PATIENCE,
+            "the server acknowledges nothing"
+        );
         sleep(Duration::from_millis(10)).await;
     }
 }
@@ -129,12 +141,23 @@ async fn report(books: &[Arc<Book>]) -> i32 {
         sent += book.sent.load(Ordering::Relaxed);
         acknowledged += numbers.len();
         arrived += here.len();
-        let missing: Vec<&u64> = numbers.iter().filter(|number| !here.contains_key(number)).collect();
+        let missing: Vec<&u64> = numbers
+            .iter()
+            .filter(|number| !here.contains_key(number))
+            .collect();
         lost += missing.len();
         if !missing.is_empty() {
-            faults.push(format!("pair {pair}: acknowledged and never arrived: {missing:?}"));
+            faults.push(format!(
+                "pair {pair}: acknowledged and never arrived: {missing:?}"
+            ));
         }
-        faults.extend(book.faults.lock().await.iter().map(|fault| format!("pair {pair}: {fault}")));
+        faults.extend(
+            book.faults
+                .lock()
+                .await
+                .iter()
+                .map(|fault| format!("pair {pair}: {fault}")),
+        );
     }
     faults.iter().for_each(|fault| println!("kill: {fault}"));
     println!(
@@ -148,7 +171,9 @@ async fn report(books: &[Arc<Book>]) -> i32 {
 
 /// Sends numbered messages and notes which the server acknowledged, until the server dies.
 async fn send(port: u16, pair: usize, book: Arc<Book>) {
-    let Some(mut client) = Client::login(address(port), &format!("sender{pair}")).await else { return };
+    let Some(mut client) = Client::login(address(port), &format!("sender{pair}")).await else {
+        return;
+    };
     let mut outstanding: BTreeMap<u64, u64> = BTreeMap::new();
     let mut count = 0;
     loop {
@@ -166,13 +191,22 @@ async fn send(port: u16, pair: usize, book: Arc<Book>) {
         }
         match client.next().await {
             Some(Frame::Element(element)) if element.is("a", ns::SM) => {
-                let h: u64 = element.attribute("h").and_then(|h| h.parse().ok()).unwrap_or(0);
+                let h: u64 = element
+                    .attribute("h")
+                    .and_then(|h| h.parse().ok())
+                    .unwrap_or(0);
                 let later = outstanding.split_off(&(h + 1));
-                book.acknowledged.lock().await.extend(outstanding.into_values());
+                book.acknowledged
+                    .lock()
+                    .await
+                    .extend(outstanding.into_values());
                 outstanding = later;
             }
             Some(Frame::Stanza(stanza)) if stanza.is_error() => {
-                book.faults.lock().await.push(format!("an error came back: {:?}", stanza.error()));
+                book.faults
+                    .lock()
+                    .await
+                    .push(format!("an error came back: {:?}", stanza.error()));
             }
             Some(_) => {}
             None => return,
@@ -221,7 +255,9 @@ async fn receive_on(mut client: Client, book: &Book) {
             }
             Frame::Element(element) if element.is("r", ns::SM) => {
                 // A server that is gone is noticed by the next read.
-                client.send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM)).await;
+                client
+                    .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
+                    .await;
             }
             _ => {}
         }
@@ -229,12 +265,17 @@ async fn receive_on(mut client: Client, book: &Book) {
 }
 
 async fn note(book: &Book, stanza: &Stanza, last: &mut Option<u64>) {
-    let Some(number) = stanza.payload.text_of("body", ns::CLIENT).and_then(|body| body.parse::<u64>().ok())
+    let Some(number) = stanza
+        .payload
+        .text_of("body", ns::CLIENT)
+        .and_then(|body| body.parse::<u64>().ok())
     else {
         return;
     };
     let id = stanza.payload.get("stanza-id", ns::STANZA_ID);
-    let id = id.and_then(|id| id.attribute("id").map(str::to_owned)).unwrap_or_default();
+    let id = id
+        .and_then(|id| id.attribute("id").map(str::to_owned))
+        .unwrap_or_default();
     let mut faults = book.faults.lock().await;
     if id.is_empty() {
         faults.push(format!("{number} came without a stanza-id"));
@@ -262,18 +303,23 @@ async fn make_accounts(folder: &Path, database: Option<&str>) {
         }
     };
     for name in (0..PAIRS).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]) {
-        let secret =
-            ScramSecret::derive(ScramHash::Sha256, PASSWORD, b"a salt of 16 byt", 1).expect("a password");
+        let secret = ScramSecret::derive(ScramHash::Sha256, PASSWORD, b"a salt of 16 byt", 1)
+            .expect("a password");
         let jid = BareJid::new(Some(&name), "localhost").expect("an address");
-        let write = Write::CreateAccount { jid, secrets: vec![secret], time: 1, roster_epoch: 1 };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![secret],
+            time: 1,
+            roster_epoch: 1,
+        };
         store.write(write).await.expect("an account");
     }
     store.close().await;
 }
 
 fn write_config(folder: &Path, port: u16, database: Option<&str>) -> std::path::PathBuf {
-    let storage =
-        database.map(|url| format!("[storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {url:?}\n"));
+    let storage = database
+        .map(|url| format!("[storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {url:?}\n"));
     let config = format!(
         "[general]\ndata_dir = {:?}\nlog_level = \"warn\"\n[auth]\nplain_without_tls = true\n\
          [limits]\noffline_messages = 1000000\n\
@@ -288,11 +334,17 @@ fn write_config(folder: &Path, port: u16, database: Option<&str>) -> std::path::
 }
 
 async fn start(binary: &str, config: &Path, port: u16) -> Child {
-    let mut child =
-        Command::new(binary).arg("--config").arg(config).stdout(Stdio::null()).spawn().expect("the server");
+    let mut child = Command::new(binary)
+        .arg("--config")
+        .arg(config)
+        .stdout(Stdio::null())
+        .spawn()
+        .expect("the server");
     let began = Instant::now();
     loop {
-        let Err(error) = TcpStream::connect(("127.0.0.1", port)).await else { return child };
+        let Err(error) = TcpStream::connect(("127.0.0.1", port)).await else {
+            return child;
+        };
         let has_ended = child.try_wait().expect("a child").is_some();
         if has_ended || began.elapsed() > PATIENCE {
             // It would outlive this program.

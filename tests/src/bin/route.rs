@@ -17,7 +17,9 @@ const WINDOW: usize = 10;
 #[tokio::main(flavor = "current_thread")]
 async fn main() {
     let argument = std::env::args().nth(1).and_then(|count| count.parse().ok());
-    let Some(count) = argument else { panic!("usage: route COUNT") };
+    let Some(count) = argument else {
+        panic!("usage: route COUNT")
+    };
     let mut config = Config::default();
     config.messages.save = Save::UnlessDelivered;
     // An account with an archive has everything saved first.
@@ -27,8 +29,9 @@ async fn main() {
     let romeo = login(&test_server, "romeo").await;
     let juliet = login(&test_server, "juliet").await;
     let body = "x".repeat(300);
-    let message =
-        format!("<message to='juliet@localhost/r' type='chat' id='m1'><body>{body}</body></message>");
+    let message = format!(
+        "<message to='juliet@localhost/r' type='chat' id='m1'><body>{body}</body></message>"
+    );
     let batch = message.repeat(WINDOW);
     let mut routed: usize = 0;
     while routed < count {
@@ -41,14 +44,33 @@ async fn main() {
 
 async fn login(test_server: &TestServer, name: &str) -> MemorySocket {
     let account = BareJid::new(Some(name), "localhost").expect("an address");
-    test_server.create_account(&account).await.expect("an account");
+    test_server
+        .create_account(&account)
+        .await
+        .expect("an account");
     let (server, client) = pair(SocketAddr::from(([192, 0, 2, 1], 50000)));
-    tokio::spawn(test_server.node().c2s.clone().serve_memory_socket(server, TlsMode::None));
+    tokio::spawn(
+        test_server
+            .node()
+            .c2s
+            .clone()
+            .serve_memory_socket(server, TlsMode::None),
+    );
     let header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>";
     let plain = BASE64.encode(format!("\0{name}\0{PASSWORD}"));
-    send(&client, &format!("{header}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>", ns::SASL)).await;
+    send(
+        &client,
+        &format!(
+            "{header}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>",
+            ns::SASL
+        ),
+    )
+    .await;
     until(&client, "<success", 1).await;
-    let bind = format!("<iq type='set' id='b'><bind xmlns='{}'><resource>r</resource></bind></iq>", ns::BIND);
+    let bind = format!(
+        "<iq type='set' id='b'><bind xmlns='{}'><resource>r</resource></bind></iq>",
+        ns::BIND
+    );
     send(&client, &format!("{header}{bind}")).await;
     until(&client, "</iq>", 1).await;
     client

@@ -24,9 +24,14 @@ use xmpp_core::BareJid;
 #[tokio::main(worker_threads = 2)]
 async fn main() {
     let mut arguments = std::env::args().skip(1);
-    let (Some(path), Some(mode)) = (arguments.next(), arguments.next()) else { panic!("see the source") };
+    let (Some(path), Some(mode)) = (arguments.next(), arguments.next()) else {
+        panic!("see the source")
+    };
     // Small bulks, so that a short run has many.
-    let options = Options { bulk_rows: 2048, ..Options::new(path) };
+    let options = Options {
+        bulk_rows: 2048,
+        ..Options::new(path)
+    };
     let store = match Sqlite::open(options).await {
         Ok(store) => Arc::new(store),
         Err(error) => return say(&error_line(&error)),
@@ -45,14 +50,20 @@ async fn run(store: Arc<Sqlite>) {
         Some(account) => account.number,
         None => create(&store, jid).await.expect("creates"),
     };
-    tokio::join!(save_and_take(&store, romeo), change_roster(&store, romeo), create_many(&store));
+    tokio::join!(
+        save_and_take(&store, romeo),
+        change_roster(&store, romeo),
+        create_many(&store)
+    );
 }
 
 async fn save_and_take(store: &Sqlite, owner: AccountNumber) {
     let mut held = std::collections::VecDeque::new();
     for round in 0u64.. {
         let count = round * 7919 % 61 + 1;
-        let drafts = (0..count).map(|n| draft(owner, &format!("message {round}.{n}"))).collect();
+        let drafts = (0..count)
+            .map(|n| draft(owner, &format!("message {round}.{n}")))
+            .collect();
         let ids: Vec<MessageId> = store.save(drafts).await.expect("saves");
         let line: Vec<String> = ids.iter().map(|id| id.0.to_string()).collect();
         say(&format!("saved {}", line.join(" ")));
@@ -76,7 +87,13 @@ async fn change_roster(store: &Sqlite, owner: AccountNumber) {
     let contact = BareJid::parse("juliet@example.com").expect("an address");
     loop {
         let (contact, name, groups) = (contact.clone(), String::new(), vec![]);
-        let write = Write::SetRosterItem { owner, contact, name, groups, limit: 10 };
+        let write = Write::SetRosterItem {
+            owner,
+            contact,
+            name,
+            groups,
+            limit: 10,
+        };
         match store.write(write).await {
             Ok(Written::Item(_, version)) => say(&format!("roster {}", version.counter)),
             other => panic!("{other:?}"),
@@ -87,7 +104,8 @@ async fn change_roster(store: &Sqlite, owner: AccountNumber) {
 async fn create_many(store: &Sqlite) {
     let process = std::process::id();
     for number in 0u64.. {
-        let jid = BareJid::parse(&format!("user{process}-{number}@example.com")).expect("an address");
+        let jid =
+            BareJid::parse(&format!("user{process}-{number}@example.com")).expect("an address");
         create(store, jid.clone()).await.expect("creates");
         say(&format!("created {jid}"));
     }
@@ -95,24 +113,36 @@ async fn create_many(store: &Sqlite) {
 
 async fn talk(store: &Sqlite) {
     let mut line = String::new();
-    while std::io::stdin().read_line(&mut line).is_ok_and(|length| length > 0) {
+    while std::io::stdin()
+        .read_line(&mut line)
+        .is_ok_and(|length| length > 0)
+    {
         let words: Vec<&str> = line.split_whitespace().collect();
         let answer = match words[..] {
             ["create", jid] => {
                 let jid = BareJid::parse(jid).expect("an address");
-                create(store, jid).await.map(|number| format!("account {}", number.0))
+                create(store, jid)
+                    .await
+                    .map(|number| format!("account {}", number.0))
             }
             ["save", owner, count, bytes] => {
                 let (owner, body) = (account(owner), "x".repeat(bytes.parse().expect("a number")));
                 let count: u64 = count.parse().expect("a number");
-                let saved = store.save((0..count).map(|_| draft(owner, &body)).collect()).await;
+                let saved = store
+                    .save((0..count).map(|_| draft(owner, &body)).collect())
+                    .await;
                 saved.map(|ids| {
-                    format!("saved {:?} {:?}", ids.first().map(|id| id.0), ids.last().map(|id| id.0))
+                    format!(
+                        "saved {:?} {:?}",
+                        ids.first().map(|id| id.0),
+                        ids.last().map(|id| id.0)
+                    )
                 })
             }
-            ["count", owner] => {
-                store.count_waiting(account(owner)).await.map(|count| format!("count {count}"))
-            }
+            ["count", owner] => store
+                .count_waiting(account(owner))
+                .await
+                .map(|count| format!("count {count}")),
             ["fill", file] => Ok(fill(file)),
             ["remove", file] => Ok(format!("done {:?}", std::fs::remove_file(file))),
             _ => panic!("{line:?} is not understood"),
@@ -124,7 +154,15 @@ async fn talk(store: &Sqlite) {
 }
 
 async fn create(store: &Sqlite, jid: BareJid) -> Result<AccountNumber, StoreError> {
-    match store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await? {
+    match store
+        .write(Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 1,
+            roster_epoch: 7,
+        })
+        .await?
+    {
         Written::Account(number) => Ok(number),
         other => panic!("{other:?} is no account"),
     }
@@ -132,7 +170,11 @@ async fn create(store: &Sqlite, jid: BareJid) -> Result<AccountNumber, StoreErro
 
 fn draft(account: AccountNumber, body: &str) -> Draft {
     let owners = [Owner::queued(account)].into_iter().collect();
-    Draft { time: 1, owners, stanza: Bytes::from(body.to_owned()) }
+    Draft {
+        time: 1,
+        owners,
+        stanza: Bytes::from(body.to_owned()),
+    }
 }
 
 fn account(word: &str) -> AccountNumber {

@@ -60,7 +60,9 @@ impl RedisServer {
     /// One for all tests, seen by one of them, which has a database of its own there and never stops it. With TLS and a
     /// password.
     pub fn shared() -> RedisServer {
-        let Some(port) = shared::service("REDIS") else { return RedisServer::start(Kind::Secure) };
+        let Some(port) = shared::service("REDIS") else {
+            return RedisServer::start(Kind::Secure);
+        };
         let authority = shared::authority();
         let mut server = RedisServer {
             port: port.parse().expect("a port"),
@@ -73,7 +75,10 @@ impl RedisServer {
             own_folder: None,
             process: Mutex::new(None),
         };
-        server.database = server.ask(&["INCR", "databases"]).parse().expect("a number");
+        server.database = server
+            .ask(&["INCR", "databases"])
+            .parse()
+            .expect("a number");
         server
     }
 
@@ -109,17 +114,41 @@ impl RedisServer {
     pub fn start_again(&self) {
         let folder = &self.folder;
         let mut command = Command::new("bash");
-        command.args(["-c", KEEPER, "keeper", PROGRAM]).env("LOG", folder.join("log"));
+        command
+            .args(["-c", KEEPER, "keeper", PROGRAM])
+            .env("LOG", folder.join("log"));
         if let Some(file) = &self.sentinel_file {
             command.arg(file).arg("--sentinel");
         }
         command.arg("--dir").arg(folder);
-        command.args(["--bind", ADDRESS, "--protected-mode", "no", "--save", "", "--appendonly", "no"]);
+        command.args([
+            "--bind",
+            ADDRESS,
+            "--protected-mode",
+            "no",
+            "--save",
+            "",
+            "--appendonly",
+            "no",
+        ]);
         let port = self.port.to_string();
         if self.is_secure() {
-            command.args(["--port", "0", "--tls-port", &port, "--tls-auth-clients", "no"]);
-            for (option, file) in [("cert", "certificate"), ("key", "key"), ("ca-cert", "authority")] {
-                command.arg(format!("--tls-{option}-file")).arg(folder.join(format!("{file}.pem")));
+            command.args([
+                "--port",
+                "0",
+                "--tls-port",
+                &port,
+                "--tls-auth-clients",
+                "no",
+            ]);
+            for (option, file) in [
+                ("cert", "certificate"),
+                ("key", "key"),
+                ("ca-cert", "authority"),
+            ] {
+                command
+                    .arg(format!("--tls-{option}-file"))
+                    .arg(folder.join(format!("{file}.pem")));
             }
             command.args(["--requirepass", self.password]);
         } else {
@@ -134,19 +163,29 @@ impl RedisServer {
         let mut keeper = command.spawn().expect("bash starts");
         let input = keeper.stdin.take();
         let mut line = String::new();
-        BufReader::new(keeper.stdout.take().expect("piped")).read_line(&mut line).expect("a line");
+        BufReader::new(keeper.stdout.take().expect("piped"))
+            .read_line(&mut line)
+            .expect("a line");
         let id = line.trim().parse().expect("the number of a process");
-        *self.process.lock().expect("nobody panicked with it") = Some(Process { keeper, input, id });
+        *self.process.lock().expect("nobody panicked with it") =
+            Some(Process { keeper, input, id });
         let began = Instant::now();
         while self.ask(&["PING"]) != "PONG" {
-            assert!(began.elapsed() < PATIENCE, "Redis does not start: {}", self.log());
+            assert!(
+                began.elapsed() < PATIENCE,
+                "Redis does not start: {}",
+                self.log()
+            );
             std::thread::sleep(Duration::from_millis(20));
         }
     }
 
     /// Ends it at once, as a crash would.
     pub fn stop(&self) {
-        assert!(self.own_folder.is_some(), "a server that all tests share is not this one's to stop");
+        assert!(
+            self.own_folder.is_some(),
+            "a server that all tests share is not this one's to stop"
+        );
         *self.process.lock().expect("nobody panicked with it") = None;
     }
 
@@ -161,7 +200,13 @@ impl RedisServer {
 
     fn signal(&self, signal: &str) {
         let id = self.pid().to_string();
-        assert!(Command::new("kill").args([signal, &id]).status().expect("kill runs").success());
+        assert!(
+            Command::new("kill")
+                .args([signal, &id])
+                .status()
+                .expect("kill runs")
+                .success()
+        );
     }
 
     pub fn flush(&self) {
@@ -187,9 +232,23 @@ impl RedisServer {
 
     fn cli(&self) -> Command {
         let mut cli = Command::new("redis-cli");
-        cli.args(["-h", ADDRESS, "-p", &self.port.to_string(), "-n", &self.database.to_string()]);
+        cli.args([
+            "-h",
+            ADDRESS,
+            "-p",
+            &self.port.to_string(),
+            "-n",
+            &self.database.to_string(),
+        ]);
         if self.is_secure() {
-            cli.args(["--no-auth-warning", "-a", self.password, "--tls", "--cacert"]).arg(self.authority());
+            cli.args([
+                "--no-auth-warning",
+                "-a",
+                self.password,
+                "--tls",
+                "--cacert",
+            ])
+            .arg(self.authority());
         }
         cli
     }
@@ -215,7 +274,11 @@ impl RedisServer {
         } else {
             ("redis", String::new())
         };
-        let database = if self.database == 0 { String::new() } else { format!("/{}", self.database) };
+        let database = if self.database == 0 {
+            String::new()
+        } else {
+            format!("/{}", self.database)
+        };
         format!("{scheme}://{who}{ADDRESS}:{}{database}", self.port)
     }
 
@@ -242,17 +305,35 @@ pub struct RedisCluster {
 
 impl RedisCluster {
     pub fn start() -> RedisCluster {
-        let servers: Vec<RedisServer> = (0..3).map(|_| RedisServer::stopped(Kind::Plain, true)).collect();
+        let servers: Vec<RedisServer> = (0..3)
+            .map(|_| RedisServer::stopped(Kind::Plain, true))
+            .collect();
         servers.iter().for_each(RedisServer::start_again);
-        let places = servers.iter().map(|server| format!("{ADDRESS}:{}", server.port));
+        let places = servers
+            .iter()
+            .map(|server| format!("{ADDRESS}:{}", server.port));
         // It would wait for ever for a cluster that does not become one.
         let mut create = Command::new("timeout");
-        create.args(["60", "redis-cli", "--cluster", "create"]).args(places).arg("--cluster-yes");
+        create
+            .args(["60", "redis-cli", "--cluster", "create"])
+            .args(places)
+            .arg("--cluster-yes");
         let output = create.output().expect("redis-cli runs");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+        assert!(
+            output.status.success(),
+            "{}",
+            String::from_utf8_lossy(&output.stdout)
+        );
         let began = Instant::now();
-        while !servers.iter().all(|server| server.ask(&["CLUSTER", "INFO"]).contains("cluster_state:ok")) {
-            assert!(began.elapsed() < PATIENCE, "the cluster does not become one");
+        while !servers.iter().all(|server| {
+            server
+                .ask(&["CLUSTER", "INFO"])
+                .contains("cluster_state:ok")
+        }) {
+            assert!(
+                began.elapsed() < PATIENCE,
+                "the cluster does not become one"
+            );
             std::thread::sleep(Duration::from_millis(50));
         }
         RedisCluster { servers }
@@ -260,7 +341,11 @@ impl RedisCluster {
 
     /// Of two of them: the third is found by asking.
     pub fn url(&self) -> String {
-        let places = self.servers.iter().take(2).map(|server| format!("{ADDRESS}:{}", server.port));
+        let places = self
+            .servers
+            .iter()
+            .take(2)
+            .map(|server| format!("{ADDRESS}:{}", server.port));
         format!("redis://{}", places.collect::<Vec<_>>().join(","))
     }
 }

@@ -12,15 +12,28 @@ impl RedisServer {
         let replica = self.sibling();
         replica.start_again();
         for server in [self, &replica] {
-            assert_eq!(server.ask(&["CONFIG", "SET", "repl-diskless-sync-delay", "0"]), "OK");
+            assert_eq!(
+                server.ask(&["CONFIG", "SET", "repl-diskless-sync-delay", "0"]),
+                "OK"
+            );
             if self.is_secure() {
                 assert_eq!(
-                    server.ask(&["CONFIG", "SET", "masterauth", PASSWORD, "tls-replication", "yes"]),
+                    server.ask(&[
+                        "CONFIG",
+                        "SET",
+                        "masterauth",
+                        PASSWORD,
+                        "tls-replication",
+                        "yes"
+                    ]),
                     "OK"
                 );
             }
         }
-        assert_eq!(replica.ask(&["REPLICAOF", ADDRESS, &self.port.to_string()]), "OK");
+        assert_eq!(
+            replica.ask(&["REPLICAOF", ADDRESS, &self.port.to_string()]),
+            "OK"
+        );
         replica
     }
 
@@ -65,5 +78,7 @@ impl RedisServer {
 /// `storage.redis.sentinel_url`.
 pub fn sentinel_url(sentinels: &[RedisServer]) -> String {
     let addresses: Vec<String> = sentinels.iter().map(RedisServer::address).collect();
-    sentinels[0].url().replace(&addresses[0], &addresses.join(","))
+    sentinels[0]
+        .url()
+        .replace(&addresses[0], &addresses.join(","))
 }

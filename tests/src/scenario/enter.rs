@@ -15,7 +15,12 @@ const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 const BIND: &str = "urn:ietf:params:xml:ns:xmpp-bind";
 
 impl Run {
-    pub(super) fn open_connection(&mut self, name: &str, port: TlsMode, from: Option<IpAddr>) -> Done {
+    pub(super) fn open_connection(
+        &mut self,
+        name: &str,
+        port: TlsMode,
+        from: Option<IpAddr>,
+    ) -> Done {
         let address = SocketAddr::new(from.unwrap_or(Ipv4Addr::new(192, 0, 2, 1).into()), 50000);
         let connection = self.server.connect(address, port);
         self.role(name)?.connection = Some(connection);
@@ -27,7 +32,10 @@ impl Run {
             self.open_connection(name, TlsMode::None, None)?;
         }
         let account = self.role(name)?.part.account.clone();
-        let domain = account.as_deref().and_then(|a| a.split_once('@')).map_or("localhost", |(_, d)| d);
+        let domain = account
+            .as_deref()
+            .and_then(|a| a.split_once('@'))
+            .map_or("localhost", |(_, d)| d);
         let to = to.unwrap_or(domain).to_owned();
         self.connection(name)?.restart();
         let header = format!(
@@ -70,11 +78,19 @@ impl Run {
         let role = self.role(name)?;
         role.managed = None;
         let resource = role.part.resource.as_ref();
-        let resource = resource.map(|r| format!("<resource>{r}</resource>")).unwrap_or_default();
-        self.say(name, &format!("<iq type='set' id='bind'><bind xmlns='{BIND}'>{resource}</bind></iq>"))
-            .await?;
+        let resource = resource
+            .map(|r| format!("<resource>{r}</resource>"))
+            .unwrap_or_default();
+        self.say(
+            name,
+            &format!("<iq type='set' id='bind'><bind xmlns='{BIND}'>{resource}</bind></iq>"),
+        )
+        .await?;
         let bound = self.element(name, "iq", xml::CLIENT).await?;
-        let jid = bound.find("bind", BIND).and_then(|bind| bind.find("jid", BIND)).map(Node::text);
+        let jid = bound
+            .find("bind", BIND)
+            .and_then(|bind| bind.find("jid", BIND))
+            .map(Node::text);
         jid.ok_or_else(|| format!("expected: an address\ngot:      {bound}"))
     }
 
@@ -82,28 +98,41 @@ impl Run {
         if self.role(name)?.connection.is_none() {
             self.log_in(name).await?;
         }
-        let priority = priority.map(|p| format!("<priority>{p}</priority>")).unwrap_or_default();
-        self.say(name, &format!("<presence>{priority}</presence>")).await?;
+        let priority = priority
+            .map(|p| format!("<priority>{p}</priority>"))
+            .unwrap_or_default();
+        self.say(name, &format!("<presence>{priority}</presence>"))
+            .await?;
         self.all_pass_over(is_presence).await
     }
 
     pub(super) async fn enable_management(&mut self, name: &str, resume: bool) -> Done {
         let wanted = if resume { " resume='true'" } else { "" };
-        self.say(name, &format!("<enable xmlns='{SM}'{wanted}/>")).await?;
+        self.say(name, &format!("<enable xmlns='{SM}'{wanted}/>"))
+            .await?;
         let enabled = self.element(name, "enabled", SM).await?;
         let id = enabled.attribute("id").map(str::to_owned);
         if resume && id.is_none() {
             return Err(format!("expected: an id to resume by\ngot:      {enabled}"));
         }
-        self.known.insert(format!("{name}.sm"), id.clone().unwrap_or_default());
-        self.role(name)?.managed = Some(Managed { id, sent: 0, received: 0 });
+        self.known
+            .insert(format!("{name}.sm"), id.clone().unwrap_or_default());
+        self.role(name)?.managed = Some(Managed {
+            id,
+            sent: 0,
+            received: 0,
+        });
         Ok(())
     }
 
     /// An IQ that must be answered with a result.
     pub(super) async fn request(&mut self, name: &str, type_: &str, payload: &str) -> Done {
         let id = format!("request{}", self.transcript.len());
-        self.say(name, &format!("<iq type='{type_}' id='{id}'>{payload}</iq>")).await?;
+        self.say(
+            name,
+            &format!("<iq type='{type_}' id='{id}'>{payload}</iq>"),
+        )
+        .await?;
         let iq = self.element(name, "iq", xml::CLIENT).await?;
         match (iq.attribute("type"), iq.attribute("id")) {
             (Some("result"), Some(answered)) if answered == id => Ok(()),
@@ -120,14 +149,22 @@ impl Run {
     pub(super) async fn resume(&mut self, name: &str, h: Option<u32>) -> Done {
         let managed = self.role(name)?.managed.clone();
         let managed = managed.ok_or_else(|| format!("{name} has not enabled resumption"))?;
-        let id = managed.id.ok_or_else(|| format!("{name} has not enabled resumption"))?;
+        let id = managed
+            .id
+            .ok_or_else(|| format!("{name} has not enabled resumption"))?;
         self.authenticate(name).await?;
         let h = h.unwrap_or(managed.received);
-        self.say(name, &format!("<resume xmlns='{SM}' previd='{id}' h='{h}'/>")).await?;
+        self.say(
+            name,
+            &format!("<resume xmlns='{SM}' previd='{id}' h='{h}'/>"),
+        )
+        .await?;
         let resumed = self.element(name, "resumed", SM).await?;
         let sent = managed.sent.to_string();
         if resumed.attribute("previd") != Some(&id) || resumed.attribute("h") != Some(&sent) {
-            return Err(format!("expected: previd='{id}' and h='{sent}'\ngot:      {resumed}"));
+            return Err(format!(
+                "expected: previd='{id}' and h='{sent}'\ngot:      {resumed}"
+            ));
         }
         // A stanza that is sent again is counted when it is received again.
         if let Some(managed) = &mut self.role(name)?.managed {

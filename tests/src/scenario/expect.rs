@@ -31,7 +31,8 @@ impl Run {
             {
                 managed.received += 1;
             }
-            let passed_over = matches!(&heard, Heard::Element(n) if role.ignores_presence && is_presence(n));
+            let passed_over =
+                matches!(&heard, Heard::Element(n) if role.ignores_presence && is_presence(n));
             if !passed_over {
                 return Ok(Some(heard));
             }
@@ -61,10 +62,18 @@ impl Run {
     }
 
     /// The next element, which must be this one.
-    pub(super) async fn element(&mut self, name: &str, wanted: &str, ns: &str) -> Result<Node, String> {
+    pub(super) async fn element(
+        &mut self,
+        name: &str,
+        wanted: &str,
+        ns: &str,
+    ) -> Result<Node, String> {
         match self.next_but_requests(name).await? {
             Some(Heard::Element(node)) if node.is(wanted, ns) => Ok(node),
-            other => Err(unexpected(&format!("<{wanted} xmlns='{ns}'/>"), other.as_ref())),
+            other => Err(unexpected(
+                &format!("<{wanted} xmlns='{ns}'/>"),
+                other.as_ref(),
+            )),
         }
     }
 
@@ -72,7 +81,8 @@ impl Run {
         match mode {
             Mode::InOrder | Mode::Exactly => {
                 for pattern in patterns {
-                    self.receive_one(name, pattern, mode == Mode::Exactly).await?;
+                    self.receive_one(name, pattern, mode == Mode::Exactly)
+                        .await?;
                 }
                 Ok(())
             }
@@ -90,9 +100,15 @@ impl Run {
             Mode::OneOf => {
                 let heard = self.hear_element(name, patterns).await?;
                 let mut known = self.known.clone();
-                let found = patterns.iter().any(|p| matches(p, &heard, false, &mut known).is_ok());
+                let found = patterns
+                    .iter()
+                    .any(|p| matches(p, &heard, false, &mut known).is_ok());
                 self.known = known;
-                if found { Ok(()) } else { Err(differs(patterns, &heard, "it is none of them")) }
+                if found {
+                    Ok(())
+                } else {
+                    Err(differs(patterns, &heard, "it is none of them"))
+                }
             }
         }
     }
@@ -101,8 +117,11 @@ impl Run {
     async fn pass_over(&mut self, name: &str, patterns: &[Node]) -> Done {
         while let Some(heard) = self.next_but_requests(name).await? {
             let known = self.known.clone();
-            let is_one =
-                |node: &Node| patterns.iter().any(|p| matches(p, node, false, &mut known.clone()).is_ok());
+            let is_one = |node: &Node| {
+                patterns
+                    .iter()
+                    .any(|p| matches(p, node, false, &mut known.clone()).is_ok())
+            };
             if !matches!(&heard, Heard::Element(node) if is_one(node)) {
                 return self.put_back(name, heard);
             }
@@ -111,7 +130,9 @@ impl Run {
     }
 
     async fn receive_one(&mut self, name: &str, pattern: &Node, exact: bool) -> Done {
-        let heard = self.hear_element(name, std::slice::from_ref(pattern)).await?;
+        let heard = self
+            .hear_element(name, std::slice::from_ref(pattern))
+            .await?;
         matches(pattern, &heard, exact, &mut self.known)
             .map_err(|reason| differs(std::slice::from_ref(pattern), &heard, &reason))
     }
@@ -131,7 +152,9 @@ impl Run {
             }
             let Some((index, known)) = learned else {
                 let reason = match left.as_slice() {
-                    [only] => matches(only, &heard, false, &mut self.known.clone()).err().unwrap_or_default(),
+                    [only] => matches(only, &heard, false, &mut self.known.clone())
+                        .err()
+                        .unwrap_or_default(),
                     _ => "it is none of those that are left".to_owned(),
                 };
                 return Err(differs(&open, &heard, &reason));
@@ -175,10 +198,14 @@ impl Run {
         if let Some(condition) = with {
             let error = self.element(name, "error", STREAM).await?;
             const STREAMS: &str = "urn:ietf:params:xml:ns:xmpp-streams";
-            let conditions = error.elements().filter(|c| c.ns == STREAMS && c.name != "text");
+            let conditions = error
+                .elements()
+                .filter(|c| c.ns == STREAMS && c.name != "text");
             let conditions: Vec<&str> = conditions.map(|c| c.name.as_str()).collect();
             if conditions != [condition] {
-                return Err(format!("expected: the stream error {condition}\ngot:      {error}"));
+                return Err(format!(
+                    "expected: the stream error {condition}\ngot:      {error}"
+                ));
             }
         }
         match self.next_but_requests(name).await? {
@@ -245,7 +272,9 @@ impl Run {
                 continue;
             }
             if let Some(heard) = self.next_but_requests(&name).await? {
-                return Err(format!("{name} has received what nobody expected:\n{heard}"));
+                return Err(format!(
+                    "{name} has received what nobody expected:\n{heard}"
+                ));
             }
         }
         Ok(())
@@ -258,5 +287,8 @@ fn list(patterns: &[Node]) -> String {
 }
 
 fn differs(patterns: &[Node], got: &Node, reason: &str) -> String {
-    format!("expected: {}\ngot:      {got}\nbecause   {reason}", list(patterns))
+    format!(
+        "expected: {}\ngot:      {got}\nbecause   {reason}",
+        list(patterns)
+    )
 }

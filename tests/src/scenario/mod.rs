@@ -75,18 +75,26 @@ pub fn run_file(path: &Path, name: &str, nodes: usize) -> Result<(), Failure> {
 pub fn run_text(text: &str, name: &str, nodes: usize) -> Result<(), Failure> {
     let scenario = parse(text, name)?;
     PANICS.with_borrow_mut(Vec::clear);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
-    let outcome = runtime.expect("a runtime").block_on(Box::pin(run::run(&scenario, nodes)));
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .start_paused(true)
+        .build();
+    let outcome = runtime
+        .expect("a runtime")
+        .block_on(Box::pin(run::run(&scenario, nodes)));
     // A task that panics takes no other with it: without this nobody would notice.
     let panics = PANICS.with_borrow_mut(std::mem::take);
     match (outcome, panics.is_empty()) {
         (Ok(()), true) => Ok(()),
-        (Ok(()), false) => {
-            Err(Failure { file: name.to_owned(), reason: panics.join("\n"), ..Failure::default() })
-        }
-        (Err(failure), _) => {
-            Err(Failure { reason: [vec![failure.reason], panics].concat().join("\n"), ..failure })
-        }
+        (Ok(()), false) => Err(Failure {
+            file: name.to_owned(),
+            reason: panics.join("\n"),
+            ..Failure::default()
+        }),
+        (Err(failure), _) => Err(Failure {
+            reason: [vec![failure.reason], panics].concat().join("\n"),
+            ..failure
+        }),
     }
 }
 

@@ -25,11 +25,19 @@ pub fn parse(text: &str, file: &str) -> Result<Scenario, Failure> {
         reason,
         ..Failure::default()
     };
-    let mut scenario =
-        Scenario { file: file.to_owned(), cast: Vec::new(), config: (0, String::new()), lines: Vec::new() };
+    let mut scenario = Scenario {
+        file: file.to_owned(),
+        cast: Vec::new(),
+        config: (0, String::new()),
+        lines: Vec::new(),
+    };
     let mut sourced = false;
     for paragraph in paragraphs(text).map_err(|(line, reason)| fail(line, "", reason))? {
-        let Paragraph { number, line, block } = paragraph;
+        let Paragraph {
+            number,
+            line,
+            block,
+        } = paragraph;
         if let Some(comment) = line.strip_prefix('#') {
             sourced |= SOURCES.iter().any(|source| comment.contains(source));
             continue;
@@ -37,17 +45,33 @@ pub fn parse(text: &str, file: &str) -> Result<Scenario, Failure> {
         read(&mut scenario, number, line, block).map_err(|reason| fail(number, line, reason))?;
     }
     if !sourced {
-        return Err(fail(1, "", "no comment says which section of an RFC or XEP it proves".into()));
+        return Err(fail(
+            1,
+            "",
+            "no comment says which section of an RFC or XEP it proves".into(),
+        ));
     }
     if !scenario.lines.iter().any(|line| can_fail(&line.step)) {
-        return Err(fail(1, "", "nobody expects anything: it cannot fail".into()));
+        return Err(fail(
+            1,
+            "",
+            "nobody expects anything: it cannot fail".into(),
+        ));
     }
     Ok(scenario)
 }
 
-fn read(scenario: &mut Scenario, number: usize, line: &str, block: Option<Block>) -> Result<(), String> {
+fn read(
+    scenario: &mut Scenario,
+    number: usize,
+    line: &str,
+    block: Option<Block>,
+) -> Result<(), String> {
     if let Some(cast) = line.strip_prefix("cast:") {
-        scenario.cast = cast.split(',').map(|part| self::part(part.trim())).collect::<Result<_, _>>()?;
+        scenario.cast = cast
+            .split(',')
+            .map(|part| self::part(part.trim()))
+            .collect::<Result<_, _>>()?;
         return match block {
             Some(_) => Err("the cast stands on one line".into()),
             None => Ok(()),
@@ -64,7 +88,11 @@ fn read(scenario: &mut Scenario, number: usize, line: &str, block: Option<Block>
             return Err(format!("`{name}` is not in the cast"));
         }
     }
-    scenario.lines.push(Line { number, text: line.to_owned(), step });
+    scenario.lines.push(Line {
+        number,
+        text: line.to_owned(),
+        step,
+    });
     Ok(())
 }
 
@@ -102,7 +130,11 @@ fn part(text: &str) -> Result<Part, String> {
     };
     if address == "nobody" {
         let name = name.ok_or("nobody needs a name: `stranger = nobody`")?;
-        return Ok(Part { name: name.to_owned(), account: None, resource: None });
+        return Ok(Part {
+            name: name.to_owned(),
+            account: None,
+            resource: None,
+        });
     }
     let (bare, resource) = match address.split_once('/') {
         Some((bare, resource)) => (bare, Some(resource.to_owned())),
@@ -111,9 +143,15 @@ fn part(text: &str) -> Result<Part, String> {
     let (local, domain) = bare.split_once('@').unwrap_or((bare, "localhost"));
     let name = name.unwrap_or(local);
     if name.is_empty() || local.is_empty() || name.contains(' ') {
-        return Err(format!("`{text}` is no part: write `romeo/orchard` or `nurse = juliet/chamber`"));
+        return Err(format!(
+            "`{text}` is no part: write `romeo/orchard` or `nurse = juliet/chamber`"
+        ));
     }
-    Ok(Part { name: name.to_owned(), account: Some(format!("{local}@{domain}")), resource })
+    Ok(Part {
+        name: name.to_owned(),
+        account: Some(format!("{local}@{domain}")),
+        resource,
+    })
 }
 
 /// A line at the margin, and the indented ones below it.
@@ -130,7 +168,9 @@ fn paragraphs(text: &str) -> Result<Vec<Paragraph<'_>>, (usize, String)> {
         let block = block(std::mem::take(indented));
         match (paragraphs.last_mut(), block) {
             (Some(last), block) if !last.line.starts_with('#') => last.block = block,
-            (_, Some(block)) => return Err((block.line, "indented text belongs below a line".to_owned())),
+            (_, Some(block)) => {
+                return Err((block.line, "indented text belongs below a line".to_owned()));
+            }
             (_, None) => {}
         }
         Ok(())
@@ -141,7 +181,11 @@ fn paragraphs(text: &str) -> Result<Vec<Paragraph<'_>>, (usize, String)> {
             continue;
         }
         close(&mut paragraphs, &mut indented)?;
-        paragraphs.push(Paragraph { number: index + 1, line: line.trim_end(), block: None });
+        paragraphs.push(Paragraph {
+            number: index + 1,
+            line: line.trim_end(),
+            block: None,
+        });
     }
     close(&mut paragraphs, &mut indented)?;
     Ok(paragraphs)
@@ -153,17 +197,25 @@ fn block(mut lines: Vec<(usize, &str)>) -> Option<Block> {
     }
     let written = || lines.iter().filter(|(_, line)| !line.trim().is_empty());
     let first = written().next()?.0;
-    let margin = written().map(|(_, line)| line.len() - line.trim_start().len()).min()?;
+    let margin = written()
+        .map(|(_, line)| line.len() - line.trim_start().len())
+        .min()?;
     let text = lines.iter().skip_while(|(number, _)| *number < first);
-    let text: Vec<&str> = text.map(|(_, line)| line.get(margin..).unwrap_or_default()).collect();
-    Some(Block { line: first, text: text.join("\n") })
+    let text: Vec<&str> = text
+        .map(|(_, line)| line.get(margin..).unwrap_or_default())
+        .collect();
+    Some(Block {
+        line: first,
+        text: text.join("\n"),
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const HEAD: &str = "# It is so. RFC 6121 section 1\ncast: romeo/orchard, nurse = juliet/chamber\n";
+    const HEAD: &str =
+        "# It is so. RFC 6121 section 1\ncast: romeo/orchard, nurse = juliet/chamber\n";
 
     fn error(body: &str) -> (usize, String) {
         let failure = parse(&format!("{HEAD}{body}"), "a.scenario").expect_err("an error");
@@ -175,9 +227,18 @@ mod tests {
         let body = "romeo and nurse connect\n\nromeo sends:\n    <message>\n      <body/>\n\n    </message>\n\n\
                     nurse receives nothing\n";
         let scenario = parse(&format!("{HEAD}{body}"), "a.scenario").expect("a scenario");
-        assert_eq!(scenario.cast[1].account.as_deref(), Some("juliet@localhost"));
+        assert_eq!(
+            scenario.cast[1].account.as_deref(),
+            Some("juliet@localhost")
+        );
         assert_eq!(scenario.lines.len(), 3);
-        let Step::Act { who, act: Act::Send { block, .. } } = &scenario.lines[1].step else { panic!() };
+        let Step::Act {
+            who,
+            act: Act::Send { block, .. },
+        } = &scenario.lines[1].step
+        else {
+            panic!()
+        };
         assert_eq!((who.len(), block.line), (1, 6));
         assert_eq!(block.text, "<message>\n  <body/>\n\n</message>");
     }
@@ -188,13 +249,33 @@ mod tests {
             error("tybalt connects\nromeo receives nothing\n"),
             (3, "`tybalt` is not in the cast".into())
         );
-        assert_eq!(error("romeo sends\n"), (3, "indented text must follow".into()));
-        assert_eq!(error("romeo dances\n").1.split(':').next(), Some("nobody knows how to `dances`"));
-        assert_eq!(error("romeo connects\n    <x/>\n").1, "nothing is done with the indented text of line 4");
-        assert_eq!(error("time passes: soon\n").1, "`soon` is no time: write 300ms, 30s, 10min or 2h");
-        assert!(error("romeo receives\n    <a><b></a>\n").1.starts_with("line 4: "));
-        assert_eq!(error("romeo connects\n").1, "nobody expects anything: it cannot fail");
-        let unsourced = parse("cast: romeo\nromeo receives nothing\n", "a.scenario").expect_err("an error");
+        assert_eq!(
+            error("romeo sends\n"),
+            (3, "indented text must follow".into())
+        );
+        assert_eq!(
+            error("romeo dances\n").1.split(':').next(),
+            Some("nobody knows how to `dances`")
+        );
+        assert_eq!(
+            error("romeo connects\n    <x/>\n").1,
+            "nothing is done with the indented text of line 4"
+        );
+        assert_eq!(
+            error("time passes: soon\n").1,
+            "`soon` is no time: write 300ms, 30s, 10min or 2h"
+        );
+        assert!(
+            error("romeo receives\n    <a><b></a>\n")
+                .1
+                .starts_with("line 4: ")
+        );
+        assert_eq!(
+            error("romeo connects\n").1,
+            "nobody expects anything: it cannot fail"
+        );
+        let unsourced =
+            parse("cast: romeo\nromeo receives nothing\n", "a.scenario").expect_err("an error");
         assert!(unsourced.reason.contains("which section"));
     }
 }

@@ -14,11 +14,18 @@ impl Run {
         self.all_pass_over(is_presence).await?;
         let asked = self.element(name, "iq", CLIENT).await?;
         self.all_pass_over(is_presence).await?;
-        let features: String =
-            nodes.split(' ').map(|node| format!("<feature var='{node}+notify'/>")).collect();
+        let features: String = nodes
+            .split(' ')
+            .map(|node| format!("<feature var='{node}+notify'/>"))
+            .collect();
         let id = asked.attribute("id").unwrap_or_default();
-        let query = format!("<query xmlns='http://jabber.org/protocol/disco#info'>{features}</query>");
-        self.say(name, &format!("<iq type='result' id='{id}' to='localhost'>{query}</iq>")).await?;
+        let query =
+            format!("<query xmlns='http://jabber.org/protocol/disco#info'>{features}</query>");
+        self.say(
+            name,
+            &format!("<iq type='result' id='{id}' to='localhost'>{query}</iq>"),
+        )
+        .await?;
         self.all_pass_over(is_presence).await
     }
 }

@@ -14,15 +14,18 @@ impl Run {
             self.log_in(name).await?;
         }
         let jid = format!("{room}@conference.localhost");
-        let join =
-            format!("<presence to='{jid}/{name}'><x xmlns='{MUC}'><history maxstanzas='0'/></x></presence>");
+        let join = format!(
+            "<presence to='{jid}/{name}'><x xmlns='{MUC}'><history maxstanzas='0'/></x></presence>"
+        );
         self.known.insert(room.to_owned(), jid);
         self.say(name, &join).await?;
         let mut created = false;
         loop {
             match self.next_but_requests(name).await? {
                 Some(Heard::Element(node)) if node.find("subject", CLIENT).is_some() => break,
-                Some(Heard::Element(node)) if is_presence(&node) && node.attribute("type").is_none() => {
+                Some(Heard::Element(node))
+                    if is_presence(&node) && node.attribute("type").is_none() =>
+                {
                     created |= statuses(&node).any(|code| code == "201");
                 }
                 other => return Err(unexpected("occupants, and the subject", other.as_ref())),
@@ -40,17 +43,22 @@ impl Run {
         let room = words.next().unwrap_or_default();
         let mut fields = String::new();
         for word in words {
-            let (field, value) = word.split_once('=').ok_or("write `configures ROOM FIELD=VALUE ..`")?;
-            fields += &format!("<field var='muc#roomconfig_{field}'><value>{value}</value></field>");
+            let (field, value) = word
+                .split_once('=')
+                .ok_or("write `configures ROOM FIELD=VALUE ..`")?;
+            fields +=
+                &format!("<field var='muc#roomconfig_{field}'><value>{value}</value></field>");
         }
-        let form =
-            format!("<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'>{fields}</x></query>");
+        let form = format!(
+            "<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'>{fields}</x></query>"
+        );
         self.say(
             name,
             &format!("<iq type='set' id='configure' to='{room}@conference.localhost'>{form}</iq>"),
         )
         .await?;
-        self.all_pass_over(|node| node.name == "message" && statuses(node).next().is_some()).await?;
+        self.all_pass_over(|node| node.name == "message" && statuses(node).next().is_some())
+            .await?;
         let iq = self.element(name, "iq", CLIENT).await?;
         match iq.attribute("type") {
             Some("result") => Ok(()),

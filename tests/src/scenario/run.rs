@@ -45,15 +45,19 @@ pub(super) async fn run(scenario: &Scenario, nodes: usize) -> Result<(), Failure
         text: "the server".into(),
         step: Step::Time(Duration::ZERO),
     };
-    let mut run =
-        Run::begin(scenario, nodes).await.map_err(|reason| failure(scenario, &nowhere, reason, &[]))?;
+    let mut run = Run::begin(scenario, nodes)
+        .await
+        .map_err(|reason| failure(scenario, &nowhere, reason, &[]))?;
     for line in &scenario.lines {
         if let Err(reason) = run.step(&line.step).await {
             return Err(failure(scenario, line, reason, &run.transcript));
         }
     }
-    let end =
-        Line { number: scenario.lines.last().map_or(1, |l| l.number), text: "the end".into(), ..nowhere };
+    let end = Line {
+        number: scenario.lines.last().map_or(1, |l| l.number),
+        text: "the end".into(),
+        ..nowhere
+    };
     let ended = run.nobody_heard_more().await;
     ended.map_err(|reason| failure(scenario, &end, reason, &run.transcript))
 }
@@ -77,7 +81,9 @@ impl Run {
             if let Some(account) = &part.account {
                 let account = bare(account)?;
                 // Several parts may be played by one account.
-                let known = roles.values().any(|r: &Role| r.part.account == part.account);
+                let known = roles
+                    .values()
+                    .any(|r: &Role| r.part.account == part.account);
                 if !known {
                     server.create_account(&account).await?;
                 }
@@ -92,7 +98,13 @@ impl Run {
             roles.insert(part.name.clone(), role);
         }
         let began = Instant::now();
-        Ok(Run { server, roles, known: Known::new(), transcript: Vec::new(), began })
+        Ok(Run {
+            server,
+            roles,
+            known: Known::new(),
+            transcript: Vec::new(),
+            began,
+        })
     }
 
     async fn step(&mut self, step: &Step) -> Done {
@@ -103,13 +115,18 @@ impl Run {
                 }
             }
             Step::Friends(names) => {
-                for (owner, contact) in names.iter().flat_map(|a| names.iter().map(move |b| (a, b))) {
+                for (owner, contact) in names.iter().flat_map(|a| names.iter().map(move |b| (a, b)))
+                {
                     if owner != contact {
                         self.put_contact(owner, contact, Subscription::Both).await?;
                     }
                 }
             }
-            Step::Know { owner, contact, subscription } => {
+            Step::Know {
+                owner,
+                contact,
+                subscription,
+            } => {
                 self.put_contact(owner, contact, *subscription).await?;
                 if *subscription == Subscription::To {
                     self.put_contact(contact, owner, Subscription::From).await?;
@@ -125,10 +142,15 @@ impl Run {
 
     async fn put_contact(&self, owner: &str, contact: &str, subscription: Subscription) -> Done {
         let account = |name: &str| {
-            let account = self.roles.get(name).and_then(|role| role.part.account.as_deref());
+            let account = self
+                .roles
+                .get(name)
+                .and_then(|role| role.part.account.as_deref());
             bare(account.ok_or_else(|| format!("{name} has no account"))?)
         };
-        self.server.put_contact(&account(owner)?, &account(contact)?, subscription).await
+        self.server
+            .put_contact(&account(owner)?, &account(contact)?, subscription)
+            .await
     }
 
     fn on_store(&mut self, what: &OnStore) -> Done {
@@ -179,9 +201,18 @@ impl Run {
             Act::Connect => self.log_in(name).await,
             Act::BeOnline { priority } => self.go_online(name, *priority).await,
             Act::EnableManagement { resume } => self.enable_management(name, *resume).await,
-            Act::EnableCarbons => self.request(name, "set", "<enable xmlns='urn:xmpp:carbons:2'/>").await,
-            Act::FetchRoster => self.request(name, "get", "<query xmlns='jabber:iq:roster'/>").await,
-            Act::FetchBlockList => self.request(name, "get", "<blocklist xmlns='urn:xmpp:blocking'/>").await,
+            Act::EnableCarbons => {
+                self.request(name, "set", "<enable xmlns='urn:xmpp:carbons:2'/>")
+                    .await
+            }
+            Act::FetchRoster => {
+                self.request(name, "get", "<query xmlns='jabber:iq:roster'/>")
+                    .await
+            }
+            Act::FetchBlockList => {
+                self.request(name, "get", "<blocklist xmlns='urn:xmpp:blocking'/>")
+                    .await
+            }
             Act::WantNodes(nodes) => self.want_nodes(name, nodes).await,
             Act::EnterRoom(room) => self.enter_room(name, room).await,
             Act::ConfigureRoom(phrase) => self.configure_room(name, phrase).await,
@@ -253,12 +284,17 @@ impl Run {
         if let Some(managed) = &mut role.managed {
             managed.sent += stanzas;
         }
-        let connection = role.connection.as_ref().ok_or_else(|| format!("{name} is not connected"))?;
+        let connection = role
+            .connection
+            .as_ref()
+            .ok_or_else(|| format!("{name} is not connected"))?;
         connection.send(text.as_bytes()).await
     }
 
     pub(super) fn role(&mut self, name: &str) -> Result<&mut Role, String> {
-        self.roles.get_mut(name).ok_or_else(|| format!("{name} is not in the cast"))
+        self.roles
+            .get_mut(name)
+            .ok_or_else(|| format!("{name} is not in the cast"))
     }
 
     pub(super) fn connection(&mut self, name: &str) -> Result<&mut Connection, String> {
@@ -270,24 +306,42 @@ impl Run {
         let at = self.began.elapsed().as_millis();
         let mut text = text.to_owned();
         if text.len() > 400 {
-            let end = text.char_indices().map(|(at, _)| at).take_while(|at| *at <= 400).last();
+            let end = text
+                .char_indices()
+                .map(|(at, _)| at)
+                .take_while(|at| *at <= 400)
+                .last();
             text.truncate(end.unwrap_or(0));
             text.push_str("..");
         }
-        self.transcript.push(format!("{:>4}.{:03} {name} {direction} {text}", at / 1000, at % 1000));
+        self.transcript.push(format!(
+            "{:>4}.{:03} {name} {direction} {text}",
+            at / 1000,
+            at % 1000
+        ));
     }
 }
 
 /// Each of these series has its value; what is not listed of a metric that is has not been counted.
 fn counts(page: &str, expected: &str) -> Done {
-    let expected: Vec<&str> = expected.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+    let expected: Vec<&str> = expected
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect();
     let metric = |line: &str| line.split(['{', ' ']).next().unwrap_or_default().to_owned();
     let metrics: Vec<String> = expected.iter().map(|line| metric(line)).collect();
     let of_these = page.lines().filter(|line| metrics.contains(&metric(line)));
     let got: Vec<&str> = of_these.filter(|line| !line.ends_with(" 0")).collect();
-    let missing = expected.iter().any(|line| !line.ends_with(" 0") && !got.contains(line));
+    let missing = expected
+        .iter()
+        .any(|line| !line.ends_with(" 0") && !got.contains(line));
     match missing || got.iter().any(|line| !expected.contains(line)) {
-        true => Err(format!("expected: {}\ngot:      {}", expected.join(", "), got.join(", "))),
+        true => Err(format!(
+            "expected: {}\ngot:      {}",
+            expected.join(", "),
+            got.join(", ")
+        )),
         false => Ok(()),
     }
 }

@@ -149,7 +149,9 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
     let mut block = block;
     let step = match line.split_once(' ').ok_or("a line says who does what")? {
         ("time", rest) => {
-            let time = rest.strip_prefix("passes:").ok_or("write `time passes: 30s`")?;
+            let time = rest
+                .strip_prefix("passes:")
+                .ok_or("write `time passes: 30s`")?;
             Step::Time(duration(time.trim())?)
         }
         ("the", rest) => match rest.split_once(' ') {
@@ -160,7 +162,10 @@ pub fn step(line: &str, block: Option<Block>) -> Result<Step, String> {
         _ => people(line, &mut block)?,
     };
     match block {
-        Some(block) => Err(format!("nothing is done with the indented text of line {}", block.line)),
+        Some(block) => Err(format!(
+            "nothing is done with the indented text of line {}",
+            block.line
+        )),
         None => Ok(step),
     }
 }
@@ -172,10 +177,17 @@ fn people(line: &str, block: &mut Option<Block>) -> Result<Step, String> {
     }
     for (verb, subscription) in [("sees ", Subscription::To), ("lists ", Subscription::None)] {
         if let (Some(contact), [owner]) = (phrase.strip_prefix(verb), who.as_slice()) {
-            return Ok(Step::Know { owner: owner.clone(), contact: contact.into(), subscription });
+            return Ok(Step::Know {
+                owner: owner.clone(),
+                contact: contact.into(),
+                subscription,
+            });
         }
     }
-    Ok(Step::Act { who, act: act(&phrase, block)? })
+    Ok(Step::Act {
+        who,
+        act: act(&phrase, block)?,
+    })
 }
 
 /// `romeo, juliet and nurse` and what they do. `romeo's stream` is romeo's too.
@@ -202,12 +214,15 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
     let (verb, rest) = phrase.split_once(' ').unwrap_or((phrase, ""));
     match (singular(verb), rest) {
         ("opens", "a stream") => Ok(Act::OpenStream { to: None }),
-        ("opens", _) if rest.starts_with("a stream to ") => {
-            Ok(Act::OpenStream { to: Some(rest["a stream to ".len()..].to_owned()) })
-        }
+        ("opens", _) if rest.starts_with("a stream to ") => Ok(Act::OpenStream {
+            to: Some(rest["a stream to ".len()..].to_owned()),
+        }),
         ("opens", _) if rest.starts_with("a new stream") => {
             let how = send_how(rest["a new stream".len()..].trim_start())?;
-            Ok(Act::RestartStream { block: taken(block)?, how })
+            Ok(Act::RestartStream {
+                block: taken(block)?,
+                how,
+            })
         }
         ("opens", _) if rest.starts_with("a connection") => open_connection(rest),
         ("authenticates", "") => Ok(Act::Authenticate),
@@ -215,7 +230,9 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("is", "online") => Ok(Act::BeOnline { priority: None }),
         ("is", _) if rest.starts_with("online with priority ") => {
             let priority = rest["online with priority ".len()..].parse();
-            Ok(Act::BeOnline { priority: Some(priority.map_err(|_| "a priority is -128 to 127")?) })
+            Ok(Act::BeOnline {
+                priority: Some(priority.map_err(|_| "a priority is -128 to 127")?),
+            })
         }
         ("is", "disconnected") => Ok(Act::BeDisconnected),
         ("enables", "stream management") => Ok(Act::EnableManagement { resume: false }),
@@ -226,7 +243,10 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("wants", nodes) => Ok(Act::WantNodes(nodes.into())),
         ("enters", room) => Ok(Act::EnterRoom(room.into())),
         ("configures", room) => Ok(Act::ConfigureRoom(room.into())),
-        ("sends", how) => Ok(Act::Send { how: send_how(how)?, block: taken(block)? }),
+        ("sends", how) => Ok(Act::Send {
+            how: send_how(how)?,
+            block: taken(block)?,
+        }),
         ("receives", how) => receive(how, block),
         ("may", "receive") => receive("maybe", block),
         ("disregards", "the rest") => Ok(Act::Disregard),
@@ -237,11 +257,13 @@ fn act(phrase: &str, block: &mut Option<Block>) -> Result<Act, String> {
         ("resumes", h) => Ok(Act::Resume { h: with_h(h)? }),
         ("acknowledges", h) => Ok(Act::Acknowledge { h: with_h(h)? }),
         ("stream", "ends") => Ok(Act::StreamEnds { with: None }),
-        ("stream", _) if rest.starts_with("ends with ") => {
-            Ok(Act::StreamEnds { with: Some(rest["ends with ".len()..].to_owned()) })
-        }
+        ("stream", _) if rest.starts_with("ends with ") => Ok(Act::StreamEnds {
+            with: Some(rest["ends with ".len()..].to_owned()),
+        }),
         ("connection", "ends") => Ok(Act::ConnectionEnds),
-        _ => Err(format!("nobody knows how to `{phrase}`: tests/scenarios/README.md says what can be done")),
+        _ => Err(format!(
+            "nobody knows how to `{phrase}`: tests/scenarios/README.md says what can be done"
+        )),
     }
 }
 
@@ -265,7 +287,10 @@ fn singular(verb: &str) -> &str {
         ("resume", "resumes"),
         ("acknowledge", "acknowledges"),
     ];
-    PLURALS.iter().find(|(plural, _)| *plural == verb).map_or(verb, |(_, singular)| singular)
+    PLURALS
+        .iter()
+        .find(|(plural, _)| *plural == verb)
+        .map_or(verb, |(_, singular)| singular)
 }
 
 /// `a connection [to the starttls port] [from ADDRESS]`.
@@ -276,15 +301,23 @@ fn open_connection(phrase: &str) -> Result<Act, String> {
         (port, rest) = (TlsMode::Starttls, behind);
     }
     let from = match rest.strip_prefix(" from ") {
-        Some(address) => Some(address.parse().map_err(|_| format!("{address} is no address"))?),
+        Some(address) => Some(
+            address
+                .parse()
+                .map_err(|_| format!("{address} is no address"))?,
+        ),
         None if rest.is_empty() => None,
-        None => return Err("write `opens a connection [to the starttls port] [from ADDRESS]`".into()),
+        None => {
+            return Err("write `opens a connection [to the starttls port] [from ADDRESS]`".into());
+        }
     };
     Ok(Act::OpenConnection { port, from })
 }
 
 fn taken(block: &mut Option<Block>) -> Result<Block, String> {
-    block.take().ok_or_else(|| "indented text must follow".into())
+    block
+        .take()
+        .ok_or_else(|| "indented text must follow".into())
 }
 
 fn send_how(how: &str) -> Result<How, String> {
@@ -292,7 +325,9 @@ fn send_how(how: &str) -> Result<How, String> {
         "" => Ok(How::AsItStands),
         "byte by byte" => Ok(How::ByteByByte),
         "raw" => Ok(How::Raw),
-        _ => times(how).map(How::Times).ok_or_else(|| "write `sends [N times | byte by byte | raw]`".into()),
+        _ => times(how)
+            .map(How::Times)
+            .ok_or_else(|| "write `sends [N times | byte by byte | raw]`".into()),
     }
 }
 
@@ -306,17 +341,20 @@ fn receive(how: &str, block: &mut Option<Block>) -> Result<Act, String> {
         "in any order" => Mode::InAnyOrder,
         "one of" => Mode::OneOf,
         "maybe" => Mode::MayBe,
-        _ => times(how)
-            .map(Mode::Times)
-            .ok_or("write `receives [nothing | a header | exactly | in any order | one of | N times]`")?,
+        _ => times(how).map(Mode::Times).ok_or(
+            "write `receives [nothing | a header | exactly | in any order | one of | N times]`",
+        )?,
     };
     let block = taken(block)?;
-    let mut patterns = xml::elements(&block.text).map_err(|error| format!("line {}: {error}", block.line))?;
+    let mut patterns =
+        xml::elements(&block.text).map_err(|error| format!("line {}: {error}", block.line))?;
     if patterns.is_empty() {
         return Err("the indented text has no element".into());
     }
     match (how, patterns.len()) {
-        ("a header", 1) => Ok(Act::ReceiveHeader { pattern: patterns.remove(0) }),
+        ("a header", 1) => Ok(Act::ReceiveHeader {
+            pattern: patterns.remove(0),
+        }),
         ("a header", _) => Err("a header is one element, closed by `/>`".into()),
         _ => Ok(Act::Receive { patterns, mode }),
     }
@@ -328,7 +366,10 @@ fn times(text: &str) -> Option<u32> {
 
 fn with_h(text: &str) -> Result<Option<u32>, String> {
     match text.strip_prefix("with h ") {
-        Some(h) => h.parse().map(Some).map_err(|_| format!("{h} is not a number")),
+        Some(h) => h
+            .parse()
+            .map(Some)
+            .map_err(|_| format!("{h} is not a number")),
         None if text.is_empty() => Ok(None),
         None => Err("write `with h N` or nothing".into()),
     }
@@ -339,7 +380,9 @@ fn on_store(phrase: &str) -> Result<OnStore, String> {
         "unavailable" => Ok(StoreError::Unavailable("as the scenario wants it".into())),
         "full" => Ok(StoreError::Full("as the scenario wants it".into())),
         "damaged" => Ok(StoreError::Damaged("as the scenario wants it".into())),
-        other => Err(format!("a store fails as `unavailable`, `full` or `damaged`, not as `{other}`")),
+        other => Err(format!(
+            "a store fails as `unavailable`, `full` or `damaged`, not as `{other}`"
+        )),
     };
     if let Some(kind) = phrase.strip_prefix("fails: ") {
         return error(kind).map(OnStore::FailWrites);
@@ -347,15 +390,27 @@ fn on_store(phrase: &str) -> Result<OnStore, String> {
     if let Some(kind) = phrase.strip_prefix("cannot be read: ") {
         return error(kind).map(OnStore::FailReads);
     }
-    if let Some(time) = phrase.strip_prefix("takes ").and_then(|rest| rest.strip_suffix(" to read")) {
+    if let Some(time) = phrase
+        .strip_prefix("takes ")
+        .and_then(|rest| rest.strip_suffix(" to read"))
+    {
         return duration(time).map(OnStore::TakeToRead);
     }
     if let Some(time) = phrase.strip_prefix("takes ") {
         return duration(time).map(OnStore::Take);
     }
-    if let Some(count) = phrase.strip_prefix("holds ").and_then(|rest| rest.split(' ').next()) {
-        let count = if count == "no" { Some(0) } else { count.parse().ok() };
-        return count.map(OnStore::Holds).ok_or_else(|| "write `the store holds N messages`".into());
+    if let Some(count) = phrase
+        .strip_prefix("holds ")
+        .and_then(|rest| rest.split(' ').next())
+    {
+        let count = if count == "no" {
+            Some(0)
+        } else {
+            count.parse().ok()
+        };
+        return count
+            .map(OnStore::Holds)
+            .ok_or_else(|| "write `the store holds N messages`".into());
     }
     match phrase {
         "heals" => Ok(OnStore::Heal),
@@ -375,7 +430,9 @@ fn on_server(phrase: &str, block: &mut Option<Block>) -> Result<OnServer, String
 
 /// `300ms`, `30s`, `10min`, `2h`.
 fn duration(text: &str) -> Result<Duration, String> {
-    let unit = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
+    let unit = text
+        .find(|c: char| !c.is_ascii_digit())
+        .unwrap_or(text.len());
     let number: Option<u64> = text[..unit].parse().ok();
     let wrong = || format!("`{text}` is no time: write 300ms, 30s, 10min or 2h");
     let number = number.ok_or_else(wrong)?;

@@ -50,16 +50,26 @@ fn word(word: &str, known: &Known) -> Result<String, String> {
     if let Some(plain) = word.strip_prefix("base64 ") {
         return Ok(BASE64.encode(unescape(&fill_names(plain, known))?));
     }
-    if let Some((count, what)) = word.strip_prefix("repeat ").and_then(|rest| rest.split_once(' ')) {
-        let count: usize = count.parse().map_err(|_| format!("{count} is not a number"))?;
+    if let Some((count, what)) = word
+        .strip_prefix("repeat ")
+        .and_then(|rest| rest.split_once(' '))
+    {
+        let count: usize = count
+            .parse()
+            .map_err(|_| format!("{count} is not a number"))?;
         return Ok(what.repeat(count));
     }
-    known.get(word).cloned().ok_or_else(|| format!("nobody knows what {{{word}}} is"))
+    known
+        .get(word)
+        .cloned()
+        .ok_or_else(|| format!("nobody knows what {{{word}}} is"))
 }
 
 /// Inside `{base64 ..}` a name stands in angle brackets.
 fn fill_names(text: &str, known: &Known) -> String {
-    known.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&format!("<{name}>"), value))
+    known.iter().fold(text.to_owned(), |text, (name, value)| {
+        text.replace(&format!("<{name}>"), value)
+    })
 }
 
 /// The meaning of a pattern's value.
@@ -70,7 +80,9 @@ pub fn wanted(text: &str, known: &Known) -> Result<Wanted, String> {
         "{date}" => return Ok(Wanted::Date),
         _ => {}
     }
-    let inside = text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
+    let inside = text
+        .strip_prefix('{')
+        .and_then(|rest| rest.strip_suffix('}'));
     match inside.and_then(|inside| inside.split_once(' ')) {
         Some(("new", name)) => Ok(Wanted::New(name.to_owned())),
         Some(("not", name)) => word(name, known).map(Wanted::Other),
@@ -100,8 +112,11 @@ pub fn unescape(text: &str) -> Result<Vec<u8>, String> {
             'u' => {
                 let digits = rest.strip_prefix('{').and_then(|rest| rest.split_once('}'));
                 let (digits, behind) = digits.ok_or("\\u wants {digits}")?;
-                let code = u32::from_str_radix(digits, 16).ok().and_then(char::from_u32);
-                bytes.extend_from_slice(code.ok_or("\\u wants a character")?.to_string().as_bytes());
+                let code = u32::from_str_radix(digits, 16)
+                    .ok()
+                    .and_then(char::from_u32);
+                bytes
+                    .extend_from_slice(code.ok_or("\\u wants a character")?.to_string().as_bytes());
                 rest = behind;
             }
             other => return Err(format!("\\{other} means nothing")),
@@ -118,10 +133,19 @@ mod tests {
     #[test]
     fn names_are_filled_in() {
         let known = Known::from([("id".to_owned(), "17".to_owned())]);
-        assert_eq!(fill("<a id='{id}'/>{{x}}", &known).as_deref(), Ok("<a id='17'/>{x}"));
+        assert_eq!(
+            fill("<a id='{id}'/>{{x}}", &known).as_deref(),
+            Ok("<a id='17'/>{x}")
+        );
         assert_eq!(fill("{repeat 3 ab}", &known).as_deref(), Ok("ababab"));
-        assert_eq!(fill("{base64 \\0romeo\\0secret}", &known).as_deref(), Ok("AHJvbWVvAHNlY3JldA=="));
-        assert_eq!(fill("{who}", &known).unwrap_err(), "nobody knows what {who} is");
+        assert_eq!(
+            fill("{base64 \\0romeo\\0secret}", &known).as_deref(),
+            Ok("AHJvbWVvAHNlY3JldA==")
+        );
+        assert_eq!(
+            fill("{who}", &known).unwrap_err(),
+            "nobody knows what {who} is"
+        );
         assert!(fill("a { b", &known).is_err());
         assert_eq!(wanted("{new x}", &known), Ok(Wanted::New("x".into())));
         assert_eq!(wanted("{id}!", &known), Ok(Wanted::Exactly("17!".into())));
@@ -129,7 +153,10 @@ mod tests {
 
     #[test]
     fn bytes_are_unescaped() {
-        assert_eq!(unescape("a\\x04\\u{e9}\\n\\\\").as_deref(), Ok(&b"a\x04\xc3\xa9\n\\"[..]));
+        assert_eq!(
+            unescape("a\\x04\\u{e9}\\n\\\\").as_deref(),
+            Ok(&b"a\x04\xc3\xa9\n\\"[..])
+        );
         assert!(unescape("\\q").is_err());
         assert!(unescape("\\x4").is_err());
     }

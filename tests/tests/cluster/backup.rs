@@ -14,9 +14,14 @@ use crate::server::{Said, Server, tool};
 fn commands(word: &str) -> String {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/operate/backup.md");
     let page = std::fs::read_to_string(page).expect("docs/operate/backup.md");
-    let blocks = page.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let blocks = page
+        .split("```sh\n")
+        .skip(1)
+        .filter_map(|rest| rest.split("```").next());
     let mut found = blocks.filter(|block| block.contains(word));
-    let block = found.next().unwrap_or_else(|| panic!("docs/operate/backup.md has no commands with {word}"));
+    let block = found
+        .next()
+        .unwrap_or_else(|| panic!("docs/operate/backup.md has no commands with {word}"));
     block.lines().map(str::trim).collect::<Vec<_>>().join("\n")
 }
 
@@ -28,17 +33,29 @@ fn folder() -> TempDir {
 }
 
 fn forget_cluster(server: &Server) -> Said {
-    tool(&["db", "forgetCluster", "--data", server.data().to_str().expect("UTF-8")], "")
+    tool(
+        &[
+            "db",
+            "forgetCluster",
+            "--data",
+            server.data().to_str().expect("UTF-8"),
+        ],
+        "",
+    )
 }
 
 #[test]
 fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     let mut crowd = Crowd::new(47);
     let mut servers = crowd.joined(2);
-    ["juliet", "romeo"].iter().for_each(|name| servers[0].account(name));
+    ["juliet", "romeo"]
+        .iter()
+        .for_each(|name| servers[0].account(name));
     let say = |text: &str, at| {
         let mut romeo = Client::login(at, "romeo", "orchard");
-        romeo.send(&format!("<message to='juliet@localhost' type='chat'><body>{text}</body></message>"));
+        romeo.send(&format!(
+            "<message to='juliet@localhost' type='chat'><body>{text}</body></message>"
+        ));
         romeo.send("</stream:stream>");
         romeo.rest();
     };
@@ -52,13 +69,29 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     assert!(forget_cluster(&servers[0]).refused().contains("stop it"));
     servers.iter_mut().for_each(stop);
 
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("a runtime");
     crowd.url = runtime.block_on(PostgresServer::shared().database());
     PostgresServer::shell(&commands("pg_restore"), folder.path(), &crowd.url);
-    let config = format!("[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{}'\n", crowd.url);
-    let (config, accept) = (servers[0].file("restored.toml", &config), commands("meerkatctl db accept"));
-    let arguments = accept.split_whitespace().skip(1).chain(["--config", config.to_str().expect("UTF-8")]);
-    assert!(tool(&arguments.collect::<Vec<_>>(), "").done().starts_with("Accepted the database"));
+    let config = format!(
+        "[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{}'\n",
+        crowd.url
+    );
+    let (config, accept) = (
+        servers[0].file("restored.toml", &config),
+        commands("meerkatctl db accept"),
+    );
+    let arguments = accept
+        .split_whitespace()
+        .skip(1)
+        .chain(["--config", config.to_str().expect("UTF-8")]);
+    assert!(
+        tool(&arguments.collect::<Vec<_>>(), "")
+            .done()
+            .starts_with("Accepted the database")
+    );
     for (number, server) in (0..).zip(&mut servers) {
         assert!(forget_cluster(server).done().starts_with("Deleted "));
         crowd.run(server, number, &[]);
@@ -71,7 +104,10 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
     juliet.appear();
     say("new", servers[1].client_port());
     let heard = juliet.hear("new");
-    assert!(heard.contains("saved") && !heard.contains("too late"), "{heard}");
+    assert!(
+        heard.contains("saved") && !heard.contains("too late"),
+        "{heard}"
+    );
 }
 
 /// After a restore, a seed that has not joined yet presents the identity of the previous cluster. Here a node of another
@@ -80,11 +116,19 @@ fn a_cluster_goes_on_with_a_dump_from_before_one_of_its_nodes() {
 fn another_identity_is_final_only_when_no_other_node_is_joining() {
     let mut crowd = Crowd::new(48);
     let _foreign = crowd.joined(1);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("a runtime");
     crowd.url = runtime.block_on(PostgresServer::shared().database());
     let seeds = crowd.address(0);
-    let (plain, seeded) =
-        ([("MASTER_ORDINAL", "1")], [("MASTER_ORDINAL", "1"), ("MEERKAT__CLUSTER__SEEDS", &*seeds)]);
+    let (plain, seeded) = (
+        [("MASTER_ORDINAL", "1")],
+        [
+            ("MASTER_ORDINAL", "1"),
+            ("MEERKAT__CLUSTER__SEEDS", &*seeds),
+        ],
+    );
     let [mut first, mut second, mut third] = [(); 3].map(|()| Server::absent());
     crowd.run(&mut first, 1, &plain);
     first.started();
@@ -97,5 +141,7 @@ fn another_identity_is_final_only_when_no_other_node_is_joining() {
     crowd.run(&mut third, 3, &seeded);
     third.wait_for_log("none of its nodes answers yet");
     crowd.run(&mut first, 1, &plain);
-    until(&third, |server| server.ctl(&["started", "--timeout", "1"]).code == 0 && up(server).len() == 3);
+    until(&third, |server| {
+        server.ctl(&["started", "--timeout", "1"]).code == 0 && up(server).len() == 3
+    });
 }

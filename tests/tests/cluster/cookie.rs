@@ -12,7 +12,11 @@ fn the_cookie_changes_with_a_stop_of_all_nodes() {
     let members = up(&servers[0]);
     servers.iter_mut().for_each(stop);
     for (number, server) in (0..).zip(&mut servers) {
-        crowd.run(server, number, &[("CLUSTER_COOKIE", "what all of them know from now on")]);
+        crowd.run(
+            server,
+            number,
+            &[("CLUSTER_COOKIE", "what all of them know from now on")],
+        );
     }
     servers.iter().for_each(Server::started);
     for server in &servers {

@@ -28,9 +28,17 @@ static TURN: Mutex<()> = Mutex::new(());
 
 impl Crowd {
     pub fn new(net: u8) -> Crowd {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .expect("a runtime");
         let _turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
-        Crowd { net, port: free_port(), _turn, url: runtime.block_on(PostgresServer::shared().database()) }
+        Crowd {
+            net,
+            port: free_port(),
+            _turn,
+            url: runtime.block_on(PostgresServer::shared().database()),
+        }
     }
 
     pub fn name(number: u8) -> String {
@@ -73,8 +81,10 @@ impl Crowd {
             variables.retain(|(other, _)| other != name);
             variables.push((name, (*value).to_owned()));
         }
-        let variables: Vec<(&str, &str)> =
-            variables.iter().map(|(name, value)| (*name, value.as_str())).collect();
+        let variables: Vec<(&str, &str)> = variables
+            .iter()
+            .map(|(name, value)| (*name, value.as_str()))
+            .collect();
         server.run(&variables);
     }
 
@@ -88,7 +98,9 @@ impl Crowd {
     pub fn joined(&self, count: u8) -> Vec<Server> {
         let servers: Vec<Server> = (0..count).map(|number| self.start(number)).collect();
         servers.iter().for_each(Server::started);
-        servers.iter().for_each(|server| until(server, |server| up(server).len() == usize::from(count)));
+        servers
+            .iter()
+            .for_each(|server| until(server, |server| up(server).len() == usize::from(count)));
         servers
     }
 }
@@ -105,7 +117,12 @@ pub fn up(server: &Server) -> Vec<(u64, String)> {
     let nodes = list["cluster"]["list"].as_array().expect("a list").iter();
     let nodes = nodes.filter(|node| node["state"] == "up");
     nodes
-        .map(|node| (node["id"].as_u64().expect("an id"), node["node"].as_str().expect("a name").to_owned()))
+        .map(|node| {
+            (
+                node["id"].as_u64().expect("an id"),
+                node["node"].as_str().expect("a name").to_owned(),
+            )
+        })
         .collect()
 }
 
@@ -121,7 +138,9 @@ pub fn voters(server: &Server) -> u64 {
 pub fn leader(servers: &[Server]) -> usize {
     until(&servers[0], |server| status(server)["leader"].is_string());
     let name = status(&servers[0])["leader"].take();
-    (0..servers.len()).find(|number| name == Crowd::name(*number as u8)).expect("one of them leads")
+    (0..servers.len())
+        .find(|number| name == Crowd::name(*number as u8))
+        .expect("one of them leads")
 }
 
 /// Its process ends from one moment to the next, and its data folder is gone.
@@ -137,15 +156,27 @@ pub fn until(server: &Server, is_so: impl Fn(&Server) -> bool) {
     let begun = Instant::now();
     while !is_so(server) {
         let list = || server.ctl(&["cluster", "list"]).out;
-        assert!(begun.elapsed() < PATIENCE, "it does not come to it:\n{}\n{}", list(), server.log());
+        assert!(
+            begun.elapsed() < PATIENCE,
+            "it does not come to it:\n{}\n{}",
+            list(),
+            server.log()
+        );
         std::thread::sleep(Duration::from_millis(50));
     }
 }
 
 /// The lines for whoever reads a container's output.
 pub fn lines(server: &Server) -> Vec<String> {
-    let starts = ["Meerkat cluster primary node ", "Clustered ", "Meerkat node ", "Failed clustering "];
+    let starts = [
+        "Meerkat cluster primary node ",
+        "Clustered ",
+        "Meerkat node ",
+        "Failed clustering ",
+    ];
     let log = server.log();
-    let lines = log.lines().filter(|line| starts.iter().any(|start| line.starts_with(start)));
+    let lines = log
+        .lines()
+        .filter(|line| starts.iter().any(|start| line.starts_with(start)));
     lines.map(str::to_owned).collect()
 }

@@ -10,7 +10,14 @@ use crate::server::Server;
 const COLD_ON_DISK: (&str, &str) = ("MEERKAT__MODULES__MAM__COLD__STORE", "disk");
 
 fn run_with(crowd: &Crowd, server: &mut Server, number: u8, uploads: &Path) {
-    crowd.run(server, number, &[("MEERKAT__STORAGE__DISK__PATH", uploads.to_str().expect("UTF-8"))]);
+    crowd.run(
+        server,
+        number,
+        &[(
+            "MEERKAT__STORAGE__DISK__PATH",
+            uploads.to_str().expect("UTF-8"),
+        )],
+    );
     server.started();
 }
 
@@ -33,14 +40,20 @@ fn separate_directories_are_reported() {
         assert!(finding(first, check).starts_with("FAILED "));
     }
     let refused = second.ctl(&["upload", "test"]).refused();
-    assert!(refused.contains("is not shared with") && refused.contains("storage.disk.path"), "{refused}");
+    assert!(
+        refused.contains("is not shared with") && refused.contains("storage.disk.path"),
+        "{refused}"
+    );
 
     first.account("juliet");
     let (put, get) = slot(first, "a.txt", 6);
     assert_eq!(ask(first, "PUT", &put, "tototo"), "201");
     assert_eq!(ask(second, "GET", &get, ""), "503");
     let log = second.log();
-    assert!(log.contains("the nodes do not share this directory") && !log.contains("damaged"), "{log}");
+    assert!(
+        log.contains("the nodes do not share this directory") && !log.contains("damaged"),
+        "{log}"
+    );
 }
 
 #[test]
@@ -50,10 +63,16 @@ fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
     let (mut first, mut second) = (Server::absent(), Server::absent());
     run_with(&crowd, &mut first, 0, &shared);
     let sees = |server: &Server, text: &str| {
-        until(server, |server| up(server).len() == 2 && finding(server, "shared uploads").contains(text));
+        until(server, |server| {
+            up(server).len() == 2 && finding(server, "shared uploads").contains(text)
+        });
     };
     // Like a node of an older release, this one publishes no marker.
-    crowd.run(&mut second, 1, &[("MEERKAT__MODULES__UPLOAD__ENABLED", "false")]);
+    crowd.run(
+        &mut second,
+        1,
+        &[("MEERKAT__MODULES__UPLOAD__ENABLED", "false")],
+    );
     second.started();
     sees(&first, &format!("not compared with {}", Crowd::name(1)));
     first.ctl(&["upload", "test"]).done();
@@ -67,8 +86,17 @@ fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
     sees(&second, &format!("is shared with {}", Crowd::name(0)));
     sees(&first, &format!("is shared with {}", Crowd::name(1)));
     second.ctl(&["upload", "test"]).done();
-    until(&second, |_| std::fs::read_dir(shared.join(".nodes")).expect("markers").count() == 2);
-    assert!(![&first, &second].iter().any(|server| server.log().contains("is not shared")));
+    until(&second, |_| {
+        std::fs::read_dir(shared.join(".nodes"))
+            .expect("markers")
+            .count()
+            == 2
+    });
+    assert!(
+        ![&first, &second]
+            .iter()
+            .any(|server| server.log().contains("is not shared"))
+    );
 
     stop(&mut second);
     assert!(

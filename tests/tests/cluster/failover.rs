@@ -44,7 +44,9 @@ fn retry_on_another_node(crowd: Crowd, fault: Fault) {
     let (proxy, healthy, mut cut_off) = (Proxy::start(port), crowd.start(0), Server::absent());
     crowd.run(&mut cut_off, 1, &[(URL, &proxy.url(&crowd.url))]);
     [&healthy, &cut_off].into_iter().for_each(Server::started);
-    ["juliet", "romeo"].iter().for_each(|name| healthy.account(name));
+    ["juliet", "romeo"]
+        .iter()
+        .for_each(|name| healthy.account(name));
 
     let mut romeo = managed(&cut_off, "romeo", "first");
     romeo.send(&message("first"));
@@ -52,7 +54,10 @@ fn retry_on_another_node(crowd: Crowd, fault: Fault) {
     proxy.arm("unanswered", fault, Some(Route::Closed));
     romeo.send(&message("unanswered"));
     let last_words = romeo.rest();
-    assert!(!last_words.contains("h='2'") && !last_words.contains("type='error'"), "{last_words}");
+    assert!(
+        !last_words.contains("h='2'") && !last_words.contains("type='error'"),
+        "{last_words}"
+    );
 
     let mut romeo = managed(&healthy, "romeo", "second");
     romeo.send(&message("unanswered"));
@@ -67,17 +72,28 @@ fn retry_on_another_node(crowd: Crowd, fault: Fault) {
 
     let mut juliet = Client::login(cut_off.client_port(), "juliet", "balcony");
     juliet.appear();
-    assert_eq!(juliet.hear("the end").matches("unanswered").count(), 1, "in the offline queue");
+    assert_eq!(
+        juliet.hear("the end").matches("unanswered").count(),
+        1,
+        "in the offline queue"
+    );
     for mut client in [juliet, romeo] {
         client.send("<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'/></iq>");
-        assert_eq!(client.hear("<fin").matches("unanswered").count(), 1, "in the archive");
+        assert_eq!(
+            client.hear("<fin").matches("unanswered").count(),
+            1,
+            "in the archive"
+        );
     }
 }
 
 #[test]
 fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     let mut crowd = Crowd::new(62);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("a runtime");
     let databases = runtime.block_on(ReplicatedPair::start());
     crowd.url = databases.url();
     let mut servers = crowd.joined(3);
@@ -85,13 +101,27 @@ fn a_node_that_finds_only_the_old_primary_is_not_ready() {
     stop(&mut servers[2]);
     runtime.block_on(databases.stop_replication());
     databases.fail_over();
-    servers[..2].iter().for_each(|server| until_logged(server, "timeline=2"));
+    servers[..2]
+        .iter()
+        .for_each(|server| until_logged(server, "timeline=2"));
     databases.primary.tell("start");
 
-    crowd.run(&mut servers[2], 2, &[(URL, &databases.primary.url("postgres"))]);
-    until_logged(&servers[2], "it is an old primary (timeline 1, expected 2 or later)");
+    crowd.run(
+        &mut servers[2],
+        2,
+        &[(URL, &databases.primary.url("postgres"))],
+    );
+    until_logged(
+        &servers[2],
+        "it is an old primary (timeline 1, expected 2 or later)",
+    );
     let started = servers[2].ctl(&["started", "--timeout", "1"]);
-    assert!(started.code != 0 && started.error.contains("old primary"), "{}{}", started.out, started.error);
+    assert!(
+        started.code != 0 && started.error.contains("old primary"),
+        "{}{}",
+        started.out,
+        started.error
+    );
     stop(&mut servers[2]);
 
     crowd.run(&mut servers[2], 2, &[]);
@@ -112,7 +142,12 @@ fn a_node_that_starts_on_a_physical_copy_does_not_take_the_cluster_there() {
     crowd.run(&mut servers[2], 2, &[(URL, &copy.url("postgres"))]);
     until_logged(&servers[2], "may be a copy");
     let started = servers[2].ctl(&["started", "--timeout", "1"]);
-    assert!(started.code != 0 && started.error.contains("may be a copy"), "{}{}", started.out, started.error);
+    assert!(
+        started.code != 0 && started.error.contains("may be a copy"),
+        "{}{}",
+        started.out,
+        started.error
+    );
     servers[0].account("juliet");
     drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
 

@@ -9,9 +9,15 @@ use crate::server::Server;
 
 /// The exact list of all three, as node `own` is to write it.
 fn list(own: u8) -> String {
-    let mut numbers: Vec<u8> = [2, 1, 0].into_iter().filter(|number| *number != own).collect();
+    let mut numbers: Vec<u8> = [2, 1, 0]
+        .into_iter()
+        .filter(|number| *number != own)
+        .collect();
     numbers.push(own);
-    let names: Vec<String> = numbers.into_iter().map(|number| format!("'{}'", Crowd::name(number))).collect();
+    let names: Vec<String> = numbers
+        .into_iter()
+        .map(|number| format!("'{}'", Crowd::name(number)))
+        .collect();
     format!("[{}]\n", names.join(",\n "))
 }
 
@@ -25,7 +31,10 @@ fn is_list_of_three(server: &Server, own: u8) {
         names.join(" ")
     };
     assert_eq!(sorted(&said), sorted(&list(own)));
-    assert!(said.ends_with(&format!("'{}']\n", Crowd::name(own))), "{said}");
+    assert!(
+        said.ends_with(&format!("'{}']\n", Crowd::name(own))),
+        "{said}"
+    );
     assert_eq!(said.len(), list(own).len(), "{said}");
 }
 
@@ -33,9 +42,16 @@ fn is_list_of_three(server: &Server, own: u8) {
 fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
     let crowd = Crowd::new(1);
     // The primary last: the others wait for it.
-    let mut servers: Vec<Server> = [2, 1].into_iter().map(|number| crowd.start(number)).collect();
+    let mut servers: Vec<Server> = [2, 1]
+        .into_iter()
+        .map(|number| crowd.start(number))
+        .collect();
     until(&servers[0], |server| server.socket().exists());
-    assert_eq!(servers[0].ctl(&["started", "--timeout", "1"]).code, 1, "it is not ready alone");
+    assert_eq!(
+        servers[0].ctl(&["started", "--timeout", "1"]).code,
+        1,
+        "it is not ready alone"
+    );
     servers.push(crowd.start(0));
     servers.reverse();
     for (number, server) in (0..).zip(&servers) {
@@ -47,11 +63,17 @@ fn three_nodes_in_any_order_are_one_server_and_stay_who_they_are() {
     let said = lines(&servers[0]);
     assert_eq!(
         said,
-        [format!("Meerkat cluster primary node {primary}"), format!("Clustered {primary} with {primary}")]
+        [
+            format!("Meerkat cluster primary node {primary}"),
+            format!("Clustered {primary} with {primary}")
+        ]
     );
     let said = lines(&servers[2]);
     assert_eq!(said[0], format!("Meerkat node {two} joining {primary}"));
-    assert!(said[1].starts_with(&format!("Clustered {two} with meerkat@meerkat-")), "{said:?}");
+    assert!(
+        said[1].starts_with(&format!("Clustered {two} with meerkat@meerkat-")),
+        "{said:?}"
+    );
 
     // A session on one of them is known to all.
     servers[0].account("juliet");
@@ -90,13 +112,23 @@ fn of_many_seeds_the_one_that_is_in_is_found_at_once() {
     let seeds = [1, 2, 3, 0].map(|number| crowd.address(number)).join(",");
     let mut servers: Vec<Server> = (0..4).map(|_| Server::absent()).collect();
     for number in 1..4 {
-        crowd.run(&mut servers[usize::from(number)], number, &[("MEERKAT__CLUSTER__SEEDS", &seeds)]);
+        crowd.run(
+            &mut servers[usize::from(number)],
+            number,
+            &[("MEERKAT__CLUSTER__SEEDS", &seeds)],
+        );
     }
-    servers[1..].iter().for_each(|server| until(server, |server| server.socket().exists()));
+    servers[1..]
+        .iter()
+        .for_each(|server| until(server, |server| server.socket().exists()));
     let begun = Instant::now();
     crowd.run(&mut servers[0], 0, &[]);
     servers.iter().for_each(Server::started);
-    assert!(begun.elapsed() < Duration::from_secs(20), "{:?}", begun.elapsed());
+    assert!(
+        begun.elapsed() < Duration::from_secs(20),
+        "{:?}",
+        begun.elapsed()
+    );
 }
 
 #[test]
@@ -105,7 +137,10 @@ fn a_node_that_lost_its_disk_comes_back_as_another() {
     let mut servers = crowd.joined(3);
     let id = |server: &Server, number: u8| {
         let nodes = up(server);
-        nodes.iter().find(|(_, name)| *name == Crowd::name(number)).map(|(id, _)| *id)
+        nodes
+            .iter()
+            .find(|(_, name)| *name == Crowd::name(number))
+            .map(|(id, _)| *id)
     };
     let before = id(&servers[0], 2).expect("it is up");
     stop(&mut servers[2]);
@@ -113,8 +148,15 @@ fn a_node_that_lost_its_disk_comes_back_as_another() {
     crowd.run(&mut servers[2], 2, &[]);
     servers[2].started();
     for server in &servers {
-        until(server, |server| id(server, 2).is_some_and(|now| now > before));
-        until(server, |server| !server.ctl(&["cluster", "list"]).out.contains(&format!("id {before},")));
+        until(server, |server| {
+            id(server, 2).is_some_and(|now| now > before)
+        });
+        until(server, |server| {
+            !server
+                .ctl(&["cluster", "list"])
+                .out
+                .contains(&format!("id {before},"))
+        });
     }
 }
 
@@ -122,11 +164,18 @@ fn a_node_that_lost_its_disk_comes_back_as_another() {
 fn a_server_that_ran_alone_becomes_the_first_of_a_cluster() {
     let crowd = Crowd::new(3);
     let mut first = Server::absent();
-    crowd.run(&mut first, 0, &[("MEERKAT_CLUSTER_BY_HOSTNAME", ""), ("CLUSTER_COOKIE", "")]);
+    crowd.run(
+        &mut first,
+        0,
+        &[("MEERKAT_CLUSTER_BY_HOSTNAME", ""), ("CLUSTER_COOKIE", "")],
+    );
     first.started();
     first.account("romeo");
     let own = Crowd::name(0);
-    assert_eq!(first.ctl(&["mnesia", "running_db_nodes"]).done(), format!("['{own}']\n"));
+    assert_eq!(
+        first.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{own}']\n")
+    );
     assert_eq!(lines(&first), [""; 0]);
     stop(&mut first);
     crowd.run(&mut first, 0, &[]);
@@ -147,15 +196,24 @@ fn a_node_that_joins_nobody_takes_in_who_names_it() {
     first.started();
     assert_eq!(
         lines(&first),
-        [format!("Meerkat cluster primary node {one}"), format!("Clustered {one} with {one}")]
+        [
+            format!("Meerkat cluster primary node {one}"),
+            format!("Clustered {one} with {one}")
+        ]
     );
     crowd.run(&mut second, 1, &[("CLUSTER_WITH", &one)]);
     second.started();
     for server in [&first, &second] {
         until(server, |server| up(server).len() == 2);
     }
-    assert_eq!(first.ctl(&["mnesia", "running_db_nodes"]).done(), format!("['{two}',\n '{one}']\n"));
-    assert_eq!(second.ctl(&["mnesia", "running_db_nodes"]).done(), format!("['{one}',\n '{two}']\n"));
+    assert_eq!(
+        first.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{two}',\n '{one}']\n")
+    );
+    assert_eq!(
+        second.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{one}',\n '{two}']\n")
+    );
     // Where others are a cluster already it stands beside them, and says so.
     let mut third = Server::absent();
     crowd.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
@@ -164,8 +222,16 @@ fn a_node_that_joins_nobody_takes_in_who_names_it() {
     assert_eq!(up(&first).len(), 2);
 
     second.ctl(&["cluster", "leave"]).done();
-    assert_eq!(second.ctl(&["mnesia", "running_db_nodes"]).done(), format!("['{two}']\n"));
-    assert_eq!(second.json(&["cluster", "list"])["cluster"]["list"].as_array().map(Vec::len), Some(1));
+    assert_eq!(
+        second.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{two}']\n")
+    );
+    assert_eq!(
+        second.json(&["cluster", "list"])["cluster"]["list"]
+            .as_array()
+            .map(Vec::len),
+        Some(1)
+    );
     until(&first, |server| up(server).len() == 1);
 }
 
@@ -179,9 +245,13 @@ fn nodes_with_certificates_of_one_authority_are_one_cluster() {
     for number in 0..2 {
         let name = Crowd::name(number);
         let made = Server::absent().ctl(&["cluster", "certificate", &name, "--folder", place]);
-        assert!(made.done().contains(&format!("{}.crt", name.trim_start_matches("meerkat@"))));
+        assert!(
+            made.done()
+                .contains(&format!("{}.crt", name.trim_start_matches("meerkat@")))
+        );
         let mut server = Server::absent();
-        let file = |suffix: &str| format!("{place}/{}.{suffix}", name.trim_start_matches("meerkat@"));
+        let file =
+            |suffix: &str| format!("{place}/{}.{suffix}", name.trim_start_matches("meerkat@"));
         let more = [
             ("CLUSTER_COOKIE", ""),
             ("MEERKAT__CLUSTER__CA", &*format!("{place}/ca.crt")),
@@ -192,7 +262,9 @@ fn nodes_with_certificates_of_one_authority_are_one_cluster() {
         servers.push(server);
     }
     servers.iter().for_each(Server::started);
-    servers.iter().for_each(|server| until(server, |server| up(server).len() == 2));
+    servers
+        .iter()
+        .for_each(|server| until(server, |server| up(server).len() == 2));
 }
 
 /// Nobody could tell why it takes for ever, neither here nor there.
@@ -202,7 +274,11 @@ fn an_address_that_nobody_can_look_up_is_named_on_both_sides() {
     let first = crowd.start(0);
     first.started();
     let mut second = Server::absent();
-    crowd.run(&mut second, 1, &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")]);
+    crowd.run(
+        &mut second,
+        1,
+        &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
+    );
     let says = "the address meerkat-1.invalid:4369 is not known here";
     for server in [&first, &second] {
         until(server, |server| server.log().contains(says));

@@ -21,15 +21,27 @@ fn a_node_leaves_and_joins_again_as_a_new_one() {
         until(server, |server| up(server).len() == 2);
     }
     let said = servers[2].ctl(&["started", "--timeout", "1"]);
-    assert!(said.code == 1 && said.error.contains("has left the cluster"), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains("has left the cluster"),
+        "{}",
+        said.error
+    );
 
-    servers[2].ctl(&["join_cluster", "-f", &Crowd::name(0)]).done();
-    until(&servers[2], |server| server.ctl(&["started", "--timeout", "1"]).code == 0);
+    servers[2]
+        .ctl(&["join_cluster", "-f", &Crowd::name(0)])
+        .done();
+    until(&servers[2], |server| {
+        server.ctl(&["started", "--timeout", "1"]).code == 0
+    });
     for server in &servers {
         until(server, |server| up(server).len() == 3);
     }
-    let id =
-        |nodes: &[(u64, String)]| nodes.iter().find(|(_, name)| *name == Crowd::name(2)).map(|(id, _)| *id);
+    let id = |nodes: &[(u64, String)]| {
+        nodes
+            .iter()
+            .find(|(_, name)| *name == Crowd::name(2))
+            .map(|(id, _)| *id)
+    };
     assert!(id(&up(&servers[0])) > id(&before), "another id");
 }
 
@@ -38,24 +50,47 @@ fn a_node_that_was_removed_while_away_learns_it_and_stays_out() {
     let crowd = Crowd::new(12);
     let mut servers = crowd.joined(3);
     let said = servers[0].ctl(&["cluster", "remove", &Crowd::name(2)]);
-    assert!(said.code == 1 && said.error.contains("is up"), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains("is up"),
+        "{}",
+        said.error
+    );
     stop(&mut servers[2]);
-    let said = servers[0].ctl(&["remove_from_cluster", "-f", &Crowd::name(2)]).done();
-    assert_eq!(said, format!("{} was removed from the cluster\n", Crowd::name(2)));
+    let said = servers[0]
+        .ctl(&["remove_from_cluster", "-f", &Crowd::name(2)])
+        .done();
+    assert_eq!(
+        said,
+        format!("{} was removed from the cluster\n", Crowd::name(2))
+    );
     for server in &servers[..2] {
-        until(server, |server| names(server) == [Crowd::name(0), Crowd::name(1)] || names(server).len() == 2);
+        until(server, |server| {
+            names(server) == [Crowd::name(0), Crowd::name(1)] || names(server).len() == 2
+        });
     }
     crowd.run(&mut servers[2], 2, &[]);
     until(&servers[2], |server| server.socket().exists());
     let said = servers[2].ctl(&["started", "--timeout", "2"]);
-    assert!(said.code == 1 && said.error.contains("was removed from the cluster"), "{}", said.error);
-    assert_eq!(servers[2].json(&["cluster", "status"])["cluster"]["status"]["state"], "out");
+    assert!(
+        said.code == 1 && said.error.contains("was removed from the cluster"),
+        "{}",
+        said.error
+    );
+    assert_eq!(
+        servers[2].json(&["cluster", "status"])["cluster"]["status"]["state"],
+        "out"
+    );
     assert_eq!(up(&servers[0]).len(), 2);
     let said = servers[0].ctl(&["cluster", "remove", "meerkat@nowhere"]);
-    assert_eq!((said.code, said.error.as_str()), (1, "there is no node meerkat@nowhere in the cluster\n"));
+    assert_eq!(
+        (said.code, said.error.as_str()),
+        (1, "there is no node meerkat@nowhere in the cluster\n")
+    );
 
     servers[2].ctl(&["cluster", "join", &Crowd::name(1)]).done();
-    until(&servers[2], |server| server.ctl(&["started", "--timeout", "1"]).code == 0);
+    until(&servers[2], |server| {
+        server.ctl(&["started", "--timeout", "1"]).code == 0
+    });
     for server in &servers {
         until(server, |server| up(server).len() == 3);
     }
@@ -87,7 +122,10 @@ fn of_two_nodes_either_is_stopped_and_clients_log_in_at_the_other() {
         stop(&mut servers[goes]);
         let stays = &servers[1 - goes];
         let said = stays.ctl(&["cluster", "list"]).done();
-        assert!(said.contains(&format!("{}  leader", Crowd::name(1 - goes as u8))), "{said}");
+        assert!(
+            said.contains(&format!("{}  leader", Crowd::name(1 - goes as u8))),
+            "{said}"
+        );
         drop(Client::login(stays.client_port(), "juliet", "balcony"));
         crowd.run(&mut servers[goes], goes as u8, &[]);
         servers[goes].started();
@@ -111,7 +149,11 @@ fn a_leader_that_stops_behind_another_node_does_not_wait_for_it() {
     servers[second].signal("-TERM");
     assert!(client.rest().contains("<system-shutdown"));
     assert_eq!(servers[second].wait(), Some(0), "{}", servers[second].log());
-    assert!(begun.elapsed() < Duration::from_secs(15), "{:?}", begun.elapsed());
+    assert!(
+        begun.elapsed() < Duration::from_secs(15),
+        "{:?}",
+        begun.elapsed()
+    );
 }
 
 #[test]
@@ -123,9 +165,16 @@ fn without_a_majority_nobody_is_removed() {
         server.signal("-KILL");
         server.wait();
     }
-    until(&servers[0], |server| server.json(&["cluster", "status"])["cluster"]["status"]["quorum"] == false);
-    let said = servers[0].ctl(&["cluster", "remove", "--force", &Crowd::name(2)]).refused();
-    assert!(said.starts_with("no majority of the nodes can be reached"), "{said}");
+    until(&servers[0], |server| {
+        server.json(&["cluster", "status"])["cluster"]["status"]["quorum"] == false
+    });
+    let said = servers[0]
+        .ctl(&["cluster", "remove", "--force", &Crowd::name(2)])
+        .refused();
+    assert!(
+        said.starts_with("no majority of the nodes can be reached"),
+        "{said}"
+    );
     for number in [1, 2] {
         crowd.run(&mut servers[usize::from(number)], number, &[]);
     }

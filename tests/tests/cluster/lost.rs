@@ -32,13 +32,21 @@ fn when_one_alone_comes_back_without_a_disk_an_operator_has_it_begin_anew() {
     servers[0].account("juliet");
     servers.iter_mut().for_each(kill_and_lose_the_disk);
     crowd.run(&mut servers[1], 1, &[]);
-    let waits =
-        |said: &str| said.contains(&Crowd::name(0)) && said.contains("`meerkatctl cluster bootstrap`");
-    until(&servers[1], |server| waits(&server.ctl(&["started", "--timeout", "1"]).error));
+    let waits = |said: &str| {
+        said.contains(&Crowd::name(0)) && said.contains("`meerkatctl cluster bootstrap`")
+    };
+    until(&servers[1], |server| {
+        waits(&server.ctl(&["started", "--timeout", "1"]).error)
+    });
     let said = servers[1].ctl(&["cluster", "bootstrap"]).refused();
-    assert!(said.contains(&Crowd::name(0)) && said.contains("--force"), "{said}");
+    assert!(
+        said.contains(&Crowd::name(0)) && said.contains("--force"),
+        "{said}"
+    );
     servers[1].ctl(&["cluster", "bootstrap", "--force"]).done();
-    until(&servers[1], |server| server.ctl(&["started", "--timeout", "1"]).code == 0);
+    until(&servers[1], |server| {
+        server.ctl(&["started", "--timeout", "1"]).code == 0
+    });
     drop(Client::login(servers[1].client_port(), "juliet", "balcony"));
     crowd.run(&mut servers[0], 0, &[]);
     servers[0].started();
@@ -55,11 +63,19 @@ fn of_two_nodes_whichever_dies_the_other_takes_logins_again() {
         servers[0].account("juliet");
         kill_and_lose_the_disk(&mut servers[usize::from(lost)]);
         let left = &servers[usize::from(1 - lost)];
-        until(left, |server| status(server)["quorum"] == false || status(server)["nodesUp"] == 1);
+        until(left, |server| {
+            status(server)["quorum"] == false || status(server)["nodesUp"] == 1
+        });
         if status(left)["quorum"] == false {
             let said = left.ctl(&["cluster", "status"]).done();
-            assert!(said.contains(&format!("start {} again", Crowd::name(lost))), "{said}");
-            assert!(said.contains("`meerkatctl cluster bootstrap --force`"), "{said}");
+            assert!(
+                said.contains(&format!("start {} again", Crowd::name(lost))),
+                "{said}"
+            );
+            assert!(
+                said.contains("`meerkatctl cluster bootstrap --force`"),
+                "{said}"
+            );
             left.ctl(&["cluster", "bootstrap", "--force"]).done();
             advised += 1;
         }
@@ -79,7 +95,9 @@ fn while_a_node_that_has_its_disk_answers_no_other_begins_anew() {
     until(&servers[0], |server| status(server)["quorum"] == false);
     crowd.run(&mut servers[1], 1, &[]);
     until(&servers[1], |server| server.socket().exists());
-    let said = servers[1].ctl(&["cluster", "bootstrap", "--force"]).refused();
+    let said = servers[1]
+        .ctl(&["cluster", "bootstrap", "--force"])
+        .refused();
     assert_eq!(
         said,
         format!(
@@ -96,7 +114,9 @@ fn a_node_whose_log_fails_ends_and_joins_again() {
     let mut servers = crowd.joined(2);
     let mut third = Server::absent();
     let environment = disk.environment("raft.redb");
-    let environment = environment.each_ref().map(|(name, value)| (*name, value.as_str()));
+    let environment = environment
+        .each_ref()
+        .map(|(name, value)| (*name, value.as_str()));
     crowd.run(&mut third, 2, &environment);
     third.started();
     disk.fail();
@@ -104,9 +124,16 @@ fn a_node_whose_log_fails_ends_and_joins_again() {
     servers[0].account("juliet");
     drop(Client::login(servers[0].client_port(), "juliet", "balcony"));
     assert_eq!(third.wait(), Some(1), "{}", third.log());
-    assert!(disk.has_failed() && third.log().contains("takes no part in the cluster any more"));
+    assert!(
+        disk.has_failed()
+            && third
+                .log()
+                .contains("takes no part in the cluster any more")
+    );
     crowd.run(&mut third, 2, &[]);
     third.started();
     servers.push(third);
-    servers.iter().for_each(|server| until(server, |server| up(server).len() == 3));
+    servers
+        .iter()
+        .for_each(|server| until(server, |server| up(server).len() == 3));
 }

@@ -14,11 +14,17 @@ const PATIENCE: Duration = Duration::from_secs(20);
 /// Waits until this resource of Romeo's is shown to another one as available, or as gone.
 async fn until_shown(client: &mut Client, resource: &str, type_: Type) {
     let is_it = |frame: &Frame| {
-        let Frame::Stanza(stanza) = frame else { return false };
-        stanza.type_ == type_ && stanza.from.as_ref().and_then(|from| from.resource()) == Some(resource)
+        let Frame::Stanza(stanza) = frame else {
+            return false;
+        };
+        stanza.type_ == type_
+            && stanza.from.as_ref().and_then(|from| from.resource()) == Some(resource)
     };
     let seen = timeout(PATIENCE, client.until(is_it)).await;
-    assert!(matches!(seen, Ok(Some(()))), "{resource} is never shown as {type_:?}");
+    assert!(
+        matches!(seen, Ok(Some(()))),
+        "{resource} is never shown as {type_:?}"
+    );
 }
 
 #[test]
@@ -27,24 +33,36 @@ fn a_session_that_went_on_on_another_node_is_seen_to_go_from_both() {
     let servers = crowd.joined(2);
     servers[0].account("romeo");
     let ports = [servers[0].client_port(), servers[1].client_port()];
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .expect("a runtime");
     runtime.block_on(async {
         let mut watching = Vec::new();
         for (port, resource) in ports.iter().zip(["phone", "tablet"]) {
-            let mut client = Client::authenticate(*port, "romeo").await.expect("a stream");
+            let mut client = Client::authenticate(*port, "romeo")
+                .await
+                .expect("a stream");
             client.bind(resource).await.expect("a session");
             client.send("<presence/>").await;
             watching.push(client);
         }
-        let mut orchard = Client::authenticate(ports[0], "romeo").await.expect("a stream");
+        let mut orchard = Client::authenticate(ports[0], "romeo")
+            .await
+            .expect("a stream");
         orchard.bind("orchard").await.expect("a session");
         let id = orchard.enable("resume='true'").await.expect("an id");
         orchard.send("<presence/>").await;
         for client in &mut watching {
             until_shown(client, "orchard", Type::None).await;
         }
-        let mut orchard = Client::authenticate(ports[1], "romeo").await.expect("a stream");
-        assert!(orchard.resume(&id, 0).await.expect("an answer").is_some(), "it goes on on the other node");
+        let mut orchard = Client::authenticate(ports[1], "romeo")
+            .await
+            .expect("a stream");
+        assert!(
+            orchard.resume(&id, 0).await.expect("an answer").is_some(),
+            "it goes on on the other node"
+        );
         orchard.send("</stream:stream>").await;
         for client in &mut watching {
             until_shown(client, "orchard", Type::Unavailable).await;

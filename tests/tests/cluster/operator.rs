@@ -23,8 +23,16 @@ fn resumable(server: &Server, name: &str, resource: &str) -> (Client, String) {
     let mut client = Client::login(server.client_port(), name, resource);
     client.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     let enabled = client.hear("/>");
-    let enabled = if enabled.contains("<enabled") { enabled } else { client.hear("/>") };
-    let id = enabled.split("id='").nth(1).and_then(|rest| rest.split('\'').next()).expect("an id");
+    let enabled = if enabled.contains("<enabled") {
+        enabled
+    } else {
+        client.hear("/>")
+    };
+    let id = enabled
+        .split("id='")
+        .nth(1)
+        .and_then(|rest| rest.split('\'').next())
+        .expect("an id");
     (client, id.to_owned())
 }
 
@@ -39,37 +47,83 @@ fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
     let chamber = Client::login(servers[1].client_port(), "juliet", "chamber");
     let (orchard, id) = resumable(&servers[2], "romeo", "orchard");
     for server in &servers {
-        until(server, |server| server.ctl(&["session", "countSessions"]).out == "3\n");
+        until(server, |server| {
+            server.ctl(&["session", "countSessions"]).out == "3\n"
+        });
     }
     the_cluster_has_the_newest_version(&servers);
     let listed = servers[1].json(&["session", "listSessions"]);
-    let listed = listed["session"]["listSessions"].as_array().expect("a list");
-    let shown: Vec<(&Value, &Value, &Value, &Value, &Value)> =
-        listed.iter().map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"])).collect();
-    let (here, null, loopback) = (|number| json!(Crowd::name(number)), Value::Null, json!("127.0.0.1"));
+    let listed = listed["session"]["listSessions"]
+        .as_array()
+        .expect("a list");
+    let shown: Vec<(&Value, &Value, &Value, &Value, &Value)> = listed
+        .iter()
+        .map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"]))
+        .collect();
+    let (here, null, loopback) = (
+        |number| json!(Crowd::name(number)),
+        Value::Null,
+        json!("127.0.0.1"),
+    );
     assert_eq!(
         shown,
         [
-            (&json!("juliet@localhost/balcony"), &here(0), &json!(false), &loopback, &json!(0)),
-            (&json!("juliet@localhost/chamber"), &here(1), &json!(true), &loopback, &null),
-            (&json!("romeo@localhost/orchard"), &here(2), &json!(false), &loopback, &null),
+            (
+                &json!("juliet@localhost/balcony"),
+                &here(0),
+                &json!(false),
+                &loopback,
+                &json!(0)
+            ),
+            (
+                &json!("juliet@localhost/chamber"),
+                &here(1),
+                &json!(true),
+                &loopback,
+                &null
+            ),
+            (
+                &json!("romeo@localhost/orchard"),
+                &here(2),
+                &json!(false),
+                &loopback,
+                &null
+            ),
         ]
     );
     let lines = servers[1].ctl(&["session", "listSessions"]).done();
     assert!(
-        lines.lines().next().is_some_and(|line| line.ends_with(&format!(", on {}", Crowd::name(0)))),
+        lines
+            .lines()
+            .next()
+            .is_some_and(|line| line.ends_with(&format!(", on {}", Crowd::name(0)))),
         "{lines}"
     );
 
     // Its end is told when it is done, on a node that it is not on.
-    let kick = ["session", "kickUserSession", "--user", "juliet@localhost/balcony", "--reason", "late"];
-    assert_eq!(servers[1].ctl(&kick).done(), "The session juliet@localhost/balcony was ended\n");
+    let kick = [
+        "session",
+        "kickUserSession",
+        "--user",
+        "juliet@localhost/balcony",
+        "--reason",
+        "late",
+    ];
+    assert_eq!(
+        servers[1].ctl(&kick).done(),
+        "The session juliet@localhost/balcony was ended\n"
+    );
     assert!(balcony.rest().contains(">late</text>"));
     for server in &servers {
-        until(server, |server| server.ctl(&["session", "countSessions"]).out == "2\n");
+        until(server, |server| {
+            server.ctl(&["session", "countSessions"]).out == "2\n"
+        });
     }
     let kick = ["session", "kickUser", "--user", "juliet@localhost"];
-    assert_eq!(servers[2].ctl(&kick).done(), "The session juliet@localhost/chamber was ended\n");
+    assert_eq!(
+        servers[2].ctl(&kick).done(),
+        "The session juliet@localhost/chamber was ended\n"
+    );
     chamber.rest();
 
     drains_and_stops(&crowd, &mut servers, orchard, &id);
@@ -77,15 +131,24 @@ fn sessions_of_all_nodes_are_seen_and_ended_and_a_drained_node_is_left() {
 
 fn the_cluster_has_the_newest_version(servers: &[Server]) {
     let said = status(&servers[1]);
-    assert_eq!((&said["clusterVersion"], &said["upgradeWaitsFor"]), (&json!(READS), &json!([])));
+    assert_eq!(
+        (&said["clusterVersion"], &said["upgradeWaitsFor"]),
+        (&json!(READS), &json!([]))
+    );
     let mut members: Vec<Value> = said["members"].as_array().expect("a list").clone();
     members.sort_by_key(|member| member["node"].to_string());
     let expected = [0, 1, 2].map(|number| json!({ "node": Crowd::name(number), "reads": READS }));
     assert_eq!(members, expected);
     let said = servers[2].ctl(&["cluster", "upgrade"]).done();
-    assert_eq!(said, format!("The cluster's version is {READS}, and no member reads a later one\n"));
+    assert_eq!(
+        said,
+        format!("The cluster's version is {READS}, and no member reads a later one\n")
+    );
     let said = servers[0].ctl(&["cluster", "status"]).done();
-    assert!(said.contains(&format!("{READS}, which all members read\n")), "{said}");
+    assert!(
+        said.contains(&format!("{READS}, which all members read\n")),
+        "{said}"
+    );
 }
 
 /// The third node is drained while a client of its can be resumed, which it is, on another one.
@@ -96,7 +159,9 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
         assert!(orchard.rest().contains("<system-shutdown"));
         until(&servers[0], |server| state(server, 2) == "draining");
         let mut resumed = Client::authenticated(servers[0].client_port(), "romeo");
-        resumed.send(&format!("<resume xmlns='urn:xmpp:sm:3' previd='{id}' h='0'/>"));
+        resumed.send(&format!(
+            "<resume xmlns='urn:xmpp:sm:3' previd='{id}' h='0'/>"
+        ));
         resumed.hear("<resumed");
         let drained = draining.join().expect("it is drained");
         let drained = &drained["cluster"]["drain"];
@@ -105,9 +170,16 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
             (&json!(1), &json!(1), &json!(0))
         );
     });
-    assert!(std::net::TcpStream::connect(port).is_err(), "it takes no client any more");
+    assert!(
+        std::net::TcpStream::connect(port).is_err(),
+        "it takes no client any more"
+    );
     let said = servers[2].ctl(&["started", "--timeout", "1"]);
-    assert!(said.code == 1 && said.error.contains("this node is drained"), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains("this node is drained"),
+        "{}",
+        said.error
+    );
     for server in servers.iter() {
         until(server, |server| state(server, 2) == "drained");
     }
@@ -123,8 +195,13 @@ fn drains_and_stops(crowd: &Crowd, servers: &mut [Server], orchard: Client, id: 
 /// The tool on the machine of a node, told what its server is told.
 fn bootstrap_stopped(crowd: &Crowd, server: &Server, number: u8, more: &[&str]) -> Said {
     let mut command = Command::new(&binaries().tool);
-    command.args(["cluster", "bootstrap", "--data"]).arg(server.data()).args(more);
-    command.env_remove("MEERKAT_CTL").envs(crowd.variables(number));
+    command
+        .args(["cluster", "bootstrap", "--data"])
+        .arg(server.data())
+        .args(more);
+    command
+        .env_remove("MEERKAT_CTL")
+        .envs(crowd.variables(number));
     run(command, "")
 }
 
@@ -139,8 +216,13 @@ fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
     romeo.send("<message to='juliet@localhost' type='chat'><body>wait for me</body></message><iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>");
     romeo.hear("id='p'");
     until(&servers[0], |server| status(server)["voters"] == 3);
-    let said = servers[0].ctl(&["cluster", "bootstrap", "--force"]).refused();
-    assert!(said.starts_with("a majority of the nodes is there, and "), "{said}");
+    let said = servers[0]
+        .ctl(&["cluster", "bootstrap", "--force"])
+        .refused();
+    assert!(
+        said.starts_with("a majority of the nodes is there, and "),
+        "{said}"
+    );
     drop(romeo);
 
     let (left, lost) = servers.split_at_mut(1);
@@ -150,12 +232,18 @@ fn when_most_disks_are_lost_one_begins_anew_and_the_others_join_it() {
     until(left, |server| status(server)["quorum"] == false);
     let said = left.ctl(&["cluster", "bootstrap"]).refused();
     assert!(
-        said.contains("--force") && said.contains(&Crowd::name(1)) && said.contains(&Crowd::name(2)),
+        said.contains("--force")
+            && said.contains(&Crowd::name(1))
+            && said.contains(&Crowd::name(2)),
         "{said}"
     );
     let said = left.ctl(&["cluster", "bootstrap", "--force"]).done();
     assert!(said.contains("begins the cluster anew, alone"), "{said}");
-    until(left, |server| server.log().contains("this node has begun the cluster anew"));
+    until(left, |server| {
+        server
+            .log()
+            .contains("this node has begun the cluster anew")
+    });
     left.started();
     until(left, |server| up(server).len() == 1);
     assert_eq!(status(left)["nodes"], 1);

@@ -21,9 +21,15 @@ fn a_wrong_cookie_is_refused_in_both_logs() {
     for server in [&wrong, &servers[0]] {
         let log = server.log();
         assert!(log.contains("cookie"), "{log}");
-        assert!(!log.contains("sesame") && !log.contains(crate::crowd::COOKIE), "{log}");
+        assert!(
+            !log.contains("sesame") && !log.contains(crate::crowd::COOKIE),
+            "{log}"
+        );
     }
-    assert!(!wrong.data().join("cluster/node.json").exists(), "a failed join leaves no marker");
+    assert!(
+        !wrong.data().join("cluster/node.json").exists(),
+        "a failed join leaves no marker"
+    );
 
     crowd.run(&mut wrong, 1, &[]);
     wrong.started();
@@ -40,17 +46,29 @@ fn with_sqlite_the_primary_runs_alone_and_nobody_joins_it() {
     let (name, own) = (Crowd::name(1), Crowd::name(0));
     assert_eq!(
         lines(&primary),
-        [format!("Meerkat cluster primary node {own}"), format!("Clustered {own} with {own}")]
+        [
+            format!("Meerkat cluster primary node {own}"),
+            format!("Clustered {own} with {own}")
+        ]
     );
-    let said = primary.ctl(&["join_cluster", "-f", "meerkat@elsewhere"]).refused();
+    let said = primary
+        .ctl(&["join_cluster", "-f", "meerkat@elsewhere"])
+        .refused();
     assert!(said.contains("each would keep its own accounts"), "{said}");
     primary.started();
     let mut other = Server::absent();
     crowd.run(&mut other, 1, &sqlite);
     assert_eq!(other.wait(), Some(2), "{}", other.log());
-    assert_eq!(lines(&other), [format!("Failed clustering {name} with {own}")]);
+    assert_eq!(
+        lines(&other),
+        [format!("Failed clustering {name} with {own}")]
+    );
     let log = other.log();
-    for said in ["each would keep its own accounts", "storage.postgres.url", "meerkatctl db copy"] {
+    for said in [
+        "each would keep its own accounts",
+        "storage.postgres.url",
+        "meerkatctl db copy",
+    ] {
         assert!(log.contains(said), "{log}");
     }
 }
@@ -64,11 +82,25 @@ fn two_nodes_cannot_have_one_name() {
     crowd.run(
         &mut twin,
         1,
-        &[("MEERKAT__CLUSTER__LISTEN", elsewhere), ("MEERKAT__CLUSTER__ADVERTISE", elsewhere)],
+        &[
+            ("MEERKAT__CLUSTER__LISTEN", elsewhere),
+            ("MEERKAT__CLUSTER__ADVERTISE", elsewhere),
+        ],
     );
     assert_eq!(twin.wait(), Some(2), "{}", twin.log());
-    assert_eq!(lines(&twin), [format!("Failed clustering {} with {}", Crowd::name(1), Crowd::name(0))]);
-    assert!(twin.log().contains("two nodes cannot have one name"), "{}", twin.log());
+    assert_eq!(
+        lines(&twin),
+        [format!(
+            "Failed clustering {} with {}",
+            Crowd::name(1),
+            Crowd::name(0)
+        )]
+    );
+    assert!(
+        twin.log().contains("two nodes cannot have one name"),
+        "{}",
+        twin.log()
+    );
     assert_eq!(up(&servers[0]).len(), 2);
 }
 
@@ -80,7 +112,11 @@ fn a_single_server_lives_through_a_join_that_comes_to_nothing() {
     let (name, primary) = (Crowd::name(1), Crowd::name(0));
     let by_itself = ("MEERKAT_CLUSTER_BY_HOSTNAME", "false");
     let wrong = ("CLUSTER_COOKIE", "sesame");
-    crowd.run(&mut single, 1, &[by_itself, wrong, ("JOIN_CLUSTER", "false")]);
+    crowd.run(
+        &mut single,
+        1,
+        &[by_itself, wrong, ("JOIN_CLUSTER", "false")],
+    );
     single.started();
     let said = single.ctl(&["join_cluster", "-f", &primary]).refused();
     assert!(said.contains("JOIN_CLUSTER=false"), "{said}");
@@ -89,18 +125,29 @@ fn a_single_server_lives_through_a_join_that_comes_to_nothing() {
     // An empty variable says nothing.
     crowd.run(&mut single, 1, &[by_itself, wrong, ("CLUSTER_WITH", "")]);
     single.started();
-    let said = single.ctl(&["join_cluster", "-f", "meerkat@127.9.24.77"]).refused();
-    let expected = format!("meerkat@127.9.24.77 does not answer at {}", crowd.address(76));
+    let said = single
+        .ctl(&["join_cluster", "-f", "meerkat@127.9.24.77"])
+        .refused();
+    let expected = format!(
+        "meerkat@127.9.24.77 does not answer at {}",
+        crowd.address(76)
+    );
     assert!(said.starts_with(&expected), "{said}");
     single.started();
     single.ctl(&["join_cluster", "-f", &primary]).done();
     assert_eq!(single.wait(), Some(2), "{}", single.log());
-    assert_eq!(lines(&single).last(), Some(&format!("Failed clustering {name} with {primary}")));
+    assert_eq!(
+        lines(&single).last(),
+        Some(&format!("Failed clustering {name} with {primary}"))
+    );
 
     // It is what it was.
     crowd.run(&mut single, 1, &[by_itself, wrong]);
     single.started();
-    assert_eq!(single.json(&["cluster", "status"])["cluster"]["status"]["state"], "alone");
+    assert_eq!(
+        single.json(&["cluster", "status"])["cluster"]["status"]["state"],
+        "alone"
+    );
     stop(&mut single);
     crowd.run(&mut single, 1, &[by_itself, ("CLUSTER_WITH", "")]);
     single.started();

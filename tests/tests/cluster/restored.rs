@@ -7,7 +7,10 @@ use crate::crowd::{Crowd, stop, until, up};
 use crate::server::Server;
 
 fn id(server: &Server, number: u8) -> Option<u64> {
-    up(server).into_iter().find(|(_, name)| *name == Crowd::name(number)).map(|(id, _)| id)
+    up(server)
+        .into_iter()
+        .find(|(_, name)| *name == Crowd::name(number))
+        .map(|(id, _)| id)
 }
 
 #[test]
@@ -19,7 +22,14 @@ fn a_node_with_an_older_log_than_it_had_joins_as_a_new_one() {
     stop(&mut servers[2]);
     let folder = servers[2].data().join("cluster");
     let backup = servers[2].folder().join("backup");
-    assert!(Command::new("cp").arg("-a").args([&folder, &backup]).status().expect("cp starts").success());
+    assert!(
+        Command::new("cp")
+            .arg("-a")
+            .args([&folder, &backup])
+            .status()
+            .expect("cp starts")
+            .success()
+    );
 
     crowd.run(&mut servers[2], 2, &[]);
     servers[2].started();
@@ -34,9 +44,15 @@ fn a_node_with_an_older_log_than_it_had_joins_as_a_new_one() {
 
     crowd.run(&mut servers[2], 2, &[]);
     servers[2].started();
-    assert!(servers[2].log().contains("was put back from a backup"), "{}", servers[2].log());
+    assert!(
+        servers[2].log().contains("was put back from a backup"),
+        "{}",
+        servers[2].log()
+    );
     for server in &servers {
-        until(server, |server| up(server).len() == 3 && id(server, 2).is_some_and(|now| now > before));
+        until(server, |server| {
+            up(server).len() == 3 && id(server, 2).is_some_and(|now| now > before)
+        });
     }
     drop(Client::login(servers[2].client_port(), "juliet", "balcony"));
 }

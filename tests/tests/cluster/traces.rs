@@ -25,11 +25,17 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     let mut juliet = Client::login(there.client_port(), "juliet", "j");
     juliet.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
     let enabled = juliet.hear("/>");
-    let sm_id = enabled.split(" id='").nth(1).and_then(|rest| rest.split('\'').next()).expect("an id");
+    let sm_id = enabled
+        .split(" id='")
+        .nth(1)
+        .and_then(|rest| rest.split('\'').next())
+        .expect("an id");
     // His node has applied her bind when it has applied his.
     let mut romeo = Client::login(here.client_port(), "romeo", "r");
 
-    romeo.send("<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>");
+    romeo.send(
+        "<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>",
+    );
     juliet.hear("id='asks'");
     juliet.send("<a xmlns='urn:xmpp:sm:3' h='1'/>");
     collector.expect(
@@ -47,7 +53,9 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     juliet.hear("id='moves'");
     drop(juliet);
     let mut juliet = Client::authenticated(here.client_port(), "juliet");
-    juliet.send(&format!("<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"));
+    juliet.send(&format!(
+        "<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"
+    ));
     juliet.hear("id='moves'");
     juliet.send("<a xmlns='urn:xmpp:sm:3' h='2'/>");
     collector.expect(
@@ -62,26 +70,46 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     );
 
     romeo.send(&message("refused", "nobody@localhost"));
-    collector.expect("refused", &["route message on meerkat-0 service-unavailable", "  save on meerkat-0"]);
+    collector.expect(
+        "refused",
+        &[
+            "route message on meerkat-0 service-unavailable",
+            "  save on meerkat-0",
+        ],
+    );
     assert!(!collector.everything().contains("wherefore"));
 }
 
 #[test]
 fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
     let collector = Collector::start();
-    let variables = [&collector.variables()[..], &[("MEERKAT__CLUSTER__NODE", "meerkat@one")]].concat();
+    let variables = [
+        &collector.variables()[..],
+        &[("MEERKAT__CLUSTER__NODE", "meerkat@one")],
+    ]
+    .concat();
     let mut server = Server::start_with(&variables);
     server.account("juliet");
     let send = |server: &Server, id: &str| {
-        let stanza = message(id, "juliet@localhost").replace("<message", "<message from='localhost'");
-        server.ctl(&["stanza", "sendStanza", "--stanza", &stanza]).done()
+        let stanza =
+            message(id, "juliet@localhost").replace("<message", "<message from='localhost'");
+        server
+            .ctl(&["stanza", "sendStanza", "--stanza", &stanza])
+            .done()
     };
     collector.answer_with(StatusCode::SERVICE_UNAVAILABLE);
     send(&server, "first");
-    until(&server, |server| server.log().contains("tracing.endpoint takes no spans"));
+    until(&server, |server| {
+        server.log().contains("tracing.endpoint takes no spans")
+    });
     collector.answer_with(StatusCode::OK);
     collector.expect("first", &["route message on one", "  save on one"]);
-    assert!(server.ctl(&["doctor"]).out.contains("/v1/traces takes spans"));
+    assert!(
+        server
+            .ctl(&["doctor"])
+            .out
+            .contains("/v1/traces takes spans")
+    );
 
     send(&server, "waits");
     stop(&mut server);

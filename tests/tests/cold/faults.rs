@@ -16,8 +16,18 @@ async fn without_s3_no_page_lacks_a_message() {
     let blobs = || std::sync::Arc::new(S3::open(settings_of(&server, &bucket)).expect("opens"));
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
-        let expected = all(&*fixture.store, fixture.juliet, &Filter::default(), End::Oldest, 50).await;
-        let bounds = meerkat_storage::cold_archive::Bounds { messages: 200, bytes: 1 << 20 };
+        let expected = all(
+            &*fixture.store,
+            fixture.juliet,
+            &Filter::default(),
+            End::Oldest,
+            50,
+        )
+        .await;
+        let bounds = meerkat_storage::cold_archive::Bounds {
+            messages: 200,
+            bytes: 1 << 20,
+        };
         let cold = || {
             meerkat_storage::cold_archive::Cold::new(
                 fixture.store.clone(),
@@ -28,27 +38,51 @@ async fn without_s3_no_page_lacks_a_message() {
             .expect("it has a catalogue")
         };
         let before = fixture.now - 60 * DAY;
-        let moved = cold().move_before(&mut fixture.turn(), before, fixture.now).await.expect("moves");
+        let moved = cold()
+            .move_before(&mut fixture.turn(), before, fixture.now)
+            .await
+            .expect("moves");
         assert!(moved.is_some_and(|moved| moved.files >= 3));
         server.tell("kill");
         let away = cold();
         for end in [End::Oldest, End::Newest] {
             let all = try_all(&*away, fixture.juliet, &Filter::default(), end, 50).await;
-            assert!(matches!(all, Err(StoreError::Unavailable(_))), "{kind:?} {end:?}: {all:?}");
+            assert!(
+                matches!(all, Err(StoreError::Unavailable(_))),
+                "{kind:?} {end:?}: {all:?}"
+            );
         }
-        let young = Filter { start: Some(fixture.now - 20 * DAY), ..Filter::default() };
-        assert!(all(&*away, fixture.juliet, &young, End::Oldest, 50).await.len() > 50);
-        let newest = away.archived(fixture.juliet, &Filter::default(), End::Newest, 50).await;
+        let young = Filter {
+            start: Some(fixture.now - 20 * DAY),
+            ..Filter::default()
+        };
+        assert!(
+            all(&*away, fixture.juliet, &young, End::Oldest, 50)
+                .await
+                .len()
+                > 50
+        );
+        let newest = away
+            .archived(fixture.juliet, &Filter::default(), End::Newest, 50)
+            .await;
         assert_eq!(newest.map(|page| page.len()), Ok(50));
         // What a move put nowhere is not in the catalogue.
         let files = fixture.catalogue().await;
-        let moving = away.move_before(&mut fixture.turn(), fixture.now - 10 * DAY, fixture.now).await;
+        let moving = away
+            .move_before(&mut fixture.turn(), fixture.now - 10 * DAY, fixture.now)
+            .await;
         if kind == Kind::Sqlite {
-            assert!(matches!(moving, Err(StoreError::Unavailable(_))), "{moving:?}");
+            assert!(
+                matches!(moving, Err(StoreError::Unavailable(_))),
+                "{moving:?}"
+            );
         }
         assert_eq!(fixture.catalogue().await, files);
         server.tell("start");
-        assert_eq!(all(&*away, fixture.juliet, &Filter::default(), End::Oldest, 50).await, expected);
+        assert_eq!(
+            all(&*away, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+            expected
+        );
     }
 }
 
@@ -64,7 +98,10 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     let fixture = Fixture::new(Kind::Sqlite).await;
     let moved = fixture.move_older(60).await;
     let looked = fixture.cold.verify().await.expect("looks");
-    assert_eq!((looked.files, looked.entries, looked.bytes), (moved.files, moved.entries, moved.bytes));
+    assert_eq!(
+        (looked.files, looked.entries, looked.bytes),
+        (moved.files, moved.entries, moved.bytes)
+    );
     assert_eq!((looked.messages, looked.findings), (moved.messages, vec![]));
 
     let files = fixture.catalogue().await;
@@ -72,11 +109,22 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
     let mut bytes = object(&fixture.bucket, flipped).await;
     bytes[flipped.bytes as usize / 3] ^= 4;
     put(&*blobs(&fixture.bucket), flipped, bytes).await;
-    blobs(&fixture.bucket).remove(&name(missing)).await.expect("removes");
+    blobs(&fixture.bucket)
+        .remove(&name(missing))
+        .await
+        .expect("removes");
     let looked = fixture.cold.verify().await.expect("looks");
-    let [first, second] = &looked.findings[..] else { panic!("{:?}", looked.findings) };
-    assert!(first.contains(&flipped.place) && first.ends_with("its checksum is another"), "{first}");
-    assert!(second.contains(&missing.place) && second.ends_with("it is not there"), "{second}");
+    let [first, second] = &looked.findings[..] else {
+        panic!("{:?}", looked.findings)
+    };
+    assert!(
+        first.contains(&flipped.place) && first.ends_with("its checksum is another"),
+        "{first}"
+    );
+    assert!(
+        second.contains(&missing.place) && second.ends_with("it is not there"),
+        "{second}"
+    );
 
     // Nor is it read as if it were not so: by somebody who remembers nothing.
     let other = cold(&fixture.store, &fixture.bucket);
@@ -95,7 +143,13 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
 }
 
 async fn put(blobs: &dyn Blobs, file: &meerkat_storage::ColdFile, bytes: Vec<u8>) {
-    let shown = Shown { media_type: None, disposition: "attachment".to_owned() };
+    let shown = Shown {
+        media_type: None,
+        disposition: "attachment".to_owned(),
+    };
     let content = Box::pin(futures_util::stream::iter([Ok(Bytes::from(bytes))]));
-    blobs.put(&name(file), file.bytes, &shown, content).await.expect("puts");
+    blobs
+        .put(&name(file), file.bytes, &shown, content)
+        .await
+        .expect("puts");
 }

@@ -68,7 +68,16 @@ impl Fixture {
         }
         let bucket = S3Server::shared().bucket();
         let cold = cold(&store, &bucket);
-        Fixture { store, cold, bucket, romeo, juliet, now, url, _folder: folder }
+        Fixture {
+            store,
+            cold,
+            bucket,
+            romeo,
+            juliet,
+            now,
+            url,
+            _folder: folder,
+        }
     }
 
     pub fn turn(&self) -> JobLease {
@@ -78,13 +87,19 @@ impl Fixture {
     /// Moves what is older than so many days.
     pub async fn move_older(&self, days: u64) -> Moved {
         let before = self.now - days * DAY;
-        let moved = self.cold.move_before(&mut self.turn(), before, self.now).await;
+        let moved = self
+            .cold
+            .move_before(&mut self.turn(), before, self.now)
+            .await;
         moved.expect("moves").expect("it is our turn")
     }
 
     /// Removes and rewrites what is due in two hours.
     pub async fn tidy(&self) -> meerkat_storage::cold_archive::Tidied {
-        self.cold.tidy(&mut self.turn(), self.now + 2 * 3_600_000).await.expect("tidies")
+        self.cold
+            .tidy(&mut self.turn(), self.now + 2 * 3_600_000)
+            .await
+            .expect("tidies")
     }
 
     pub async fn catalogue(&self) -> Vec<ColdFile> {
@@ -94,9 +109,15 @@ impl Fixture {
 
     /// Keys of the objects in the bucket, and of those that the catalogue knows.
     pub async fn objects(&self) -> (BTreeSet<String>, BTreeSet<String>) {
-        let objects = S3Server::shared().objects(&self.bucket).into_iter().map(|(key, _)| key).collect();
+        let objects = S3Server::shared()
+            .objects(&self.bucket)
+            .into_iter()
+            .map(|(key, _)| key)
+            .collect();
         let known = self.catalogue().await.into_iter();
-        let known = known.map(|file| format!("cold/{}", file.place.trim_start_matches("s3:"))).collect();
+        let known = known
+            .map(|file| format!("cold/{}", file.place.trim_start_matches("s3:")))
+            .collect();
         (objects, known)
     }
 
@@ -105,7 +126,11 @@ impl Fixture {
         let mut entries = Vec::new();
         for file in self.catalogue().await {
             let bytes = object(&self.bucket, &file).await;
-            entries.extend(format::read(&bytes, &file.sum, file.index_at).expect("a cold file").1);
+            entries.extend(
+                format::read(&bytes, &file.sum, file.index_at)
+                    .expect("a cold file")
+                    .1,
+            );
         }
         entries
     }
@@ -114,24 +139,45 @@ impl Fixture {
 pub async fn open(kind: Kind, url: &str) -> Arc<dyn Store> {
     match kind {
         Kind::Sqlite => {
-            let options = sqlite::Options { bulk_rows: 300, full_text: true, ..sqlite::Options::new(url) };
+            let options = sqlite::Options {
+                bulk_rows: 300,
+                full_text: true,
+                ..sqlite::Options::new(url)
+            };
             Arc::new(Sqlite::open(options).await.expect("opens"))
         }
-        Kind::Postgres => {
-            Arc::new(Postgres::open(postgres::Options::new(url).expect("a URL")).await.expect("opens"))
-        }
+        Kind::Postgres => Arc::new(
+            Postgres::open(postgres::Options::new(url).expect("a URL"))
+                .await
+                .expect("opens"),
+        ),
     }
 }
 
 pub fn blobs(bucket: &str) -> Arc<dyn Blobs> {
     let settings = S3Server::shared().settings(bucket);
     let options = s3::Options::configured(&settings).expect("all is there");
-    Arc::new(S3::open(s3::Options { prefix: "cold/".to_owned(), ..options }).expect("opens"))
+    Arc::new(
+        S3::open(s3::Options {
+            prefix: "cold/".to_owned(),
+            ..options
+        })
+        .expect("opens"),
+    )
 }
 
 pub fn cold(store: &Arc<dyn Store>, bucket: &str) -> Arc<Cold> {
-    let bounds = Bounds { messages: 200, bytes: 1 << 20 };
-    Cold::new(store.clone(), vec![blobs(bucket)], Arc::new(Unwatched), bounds).expect("it has a catalogue")
+    let bounds = Bounds {
+        messages: 200,
+        bytes: 1 << 20,
+    };
+    Cold::new(
+        store.clone(),
+        vec![blobs(bucket)],
+        Arc::new(Unwatched),
+        bounds,
+    )
+    .expect("it has a catalogue")
 }
 
 pub fn name(file: &ColdFile) -> BlobName {
@@ -140,14 +186,24 @@ pub fn name(file: &ColdFile) -> BlobName {
 
 pub async fn object(bucket: &str, file: &ColdFile) -> Vec<u8> {
     use futures_util::StreamExt;
-    let content = blobs(bucket).read(&name(file), 0..file.bytes).await.expect("reads").expect("it is there");
+    let content = blobs(bucket)
+        .read(&name(file), 0..file.bytes)
+        .await
+        .expect("reads")
+        .expect("it is there");
     let parts: Vec<_> = content.collect().await;
-    parts.into_iter().flat_map(|part| part.expect("whole").to_vec()).collect()
+    parts
+        .into_iter()
+        .flat_map(|part| part.expect("whole").to_vec())
+        .collect()
 }
 
 pub async fn execute(url: &str, sql: &str) {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
 }
 
 /// All of an archive that matches, in pages.
@@ -158,7 +214,9 @@ pub async fn all(
     end: End,
     page: usize,
 ) -> Vec<Seen> {
-    try_all(store, owner, filter, end, page).await.expect("reads")
+    try_all(store, owner, filter, end, page)
+        .await
+        .expect("reads")
 }
 
 /// Id, time, stanza.
@@ -174,7 +232,10 @@ pub async fn try_all(
     let (mut filter, mut seen) = (filter.clone(), Vec::new());
     loop {
         let mut messages = store.archived(owner, &filter, end, page).await?;
-        assert!(messages.is_sorted_by(|one, next| one.id < next.id), "a page is in order");
+        assert!(
+            messages.is_sorted_by(|one, next| one.id < next.id),
+            "a page is in order"
+        );
         assert!(messages.len() <= page);
         let is_last = messages.len() < page;
         match end {
@@ -185,7 +246,11 @@ pub async fn try_all(
             }
         }
         seen.extend(messages.into_iter().map(|message| {
-            (message.id, message.time, String::from_utf8_lossy(&message.stanza).into_owned())
+            (
+                message.id,
+                message.time,
+                String::from_utf8_lossy(&message.stanza).into_owned(),
+            )
         }));
         if is_last {
             return Ok(seen);
@@ -194,12 +259,23 @@ pub async fn try_all(
 }
 
 pub fn now() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as Millis
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .expect("after 1970")
+        .as_millis() as Millis
 }
 
 async fn create(store: &dyn Store, jid: &str) -> AccountNumber {
     let jid = BareJid::parse(jid).expect("an address");
-    match store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await {
+    match store
+        .write(Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 1,
+            roster_epoch: 7,
+        })
+        .await
+    {
         Ok(Written::Account(number)) => number,
         other => panic!("{other:?}"),
     }
@@ -208,11 +284,23 @@ async fn create(store: &dyn Store, jid: &str) -> AccountNumber {
 /// Romeo to Juliet; every fifth is only between him and the nurse, and every seventh waits for Juliet.
 pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Millis) -> Draft {
     let own = |account, waits, sent, peer| {
-        let role = Role { waits, archived: true, sent };
-        Owner { account, role, peer }
+        let role = Role {
+            waits,
+            archived: true,
+            sent,
+        };
+        Owner {
+            account,
+            role,
+            peer,
+        }
     };
     let (owners, to, body) = match n % 5 {
-        0 => (vec![own(romeo, false, true, NURSE)], "nurse@elsewhere.example", "only of Romeo"),
+        0 => (
+            vec![own(romeo, false, true, NURSE)],
+            "nurse@elsewhere.example",
+            "only of Romeo",
+        ),
         _ => {
             let (to_her, from_him) = (
                 own(romeo, false, true, RemoteJidHash(2)),
@@ -221,15 +309,24 @@ pub fn draft((romeo, juliet): (AccountNumber, AccountNumber), n: u64, time: Mill
             (vec![to_her, from_him], JULIET, "of both")
         }
     };
-    let stanza = format!("<message from='{ROMEO}/x' to='{to}' type='chat'><body>{body} {n}</body></message>");
-    Draft { time, owners: owners.into_iter().collect(), stanza: stanza.into() }
+    let stanza = format!(
+        "<message from='{ROMEO}/x' to='{to}' type='chat'><body>{body} {n}</body></message>"
+    );
+    Draft {
+        time,
+        owners: owners.into_iter().collect(),
+        stanza: stanza.into(),
+    }
 }
 
 async fn fill(store: &dyn Store, owners: (AccountNumber, AccountNumber), now: Millis) {
     let time = |n: u64| now - (MESSAGES - n) * DAY * 5 / 24;
     let numbers: Vec<u64> = (0..MESSAGES).collect();
     for numbers in numbers.chunks(100) {
-        let drafts = numbers.iter().map(|n| draft(owners, *n, time(*n))).collect();
+        let drafts = numbers
+            .iter()
+            .map(|n| draft(owners, *n, time(*n)))
+            .collect();
         store.save(drafts).await.expect("saves");
     }
 }

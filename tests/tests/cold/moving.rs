@@ -35,7 +35,17 @@ async fn a_move_may_end_anywhere() {
         let fixture = Fixture::new(kind).await;
         let mut expected = Vec::new();
         for owner in [fixture.romeo, fixture.juliet] {
-            expected.push((owner, all(&*fixture.store, owner, &Filter::default(), End::Oldest, 9_999).await));
+            expected.push((
+                owner,
+                all(
+                    &*fixture.store,
+                    owner,
+                    &Filter::default(),
+                    End::Oldest,
+                    9_999,
+                )
+                .await,
+            ));
         }
         let mut given_up = 0;
         for steps in 1.. {
@@ -43,7 +53,11 @@ async fn a_move_may_end_anywhere() {
             let cold = cold(&fixture.store, &fixture.bucket);
             let mut turn = fixture.turn();
             let moving = cold.move_before(&mut turn, fixture.now - 60 * DAY, fixture.now);
-            let moved = Steps { future: Box::pin(moving), left: steps }.await;
+            let moved = Steps {
+                future: Box::pin(moving),
+                left: steps,
+            }
+            .await;
             for (owner, expected) in &expected {
                 for (end, page) in [(End::Oldest, 300), (End::Newest, 300)] {
                     let mut seen = all(&*cold, *owner, &Filter::default(), end, page).await;
@@ -52,8 +66,14 @@ async fn a_move_may_end_anywhere() {
                     }
                     assert_eq!(&seen, expected, "{kind:?}, after {steps} steps");
                 }
-                let count = cold.count_archived(*owner, &Filter::default(), u64::MAX >> 1).await;
-                assert_eq!(count, Ok(expected.len() as u64), "{kind:?}, after {steps} steps");
+                let count = cold
+                    .count_archived(*owner, &Filter::default(), u64::MAX >> 1)
+                    .await;
+                assert_eq!(
+                    count,
+                    Ok(expected.len() as u64),
+                    "{kind:?}, after {steps} steps"
+                );
             }
             match moved {
                 None => given_up += 1,
@@ -68,8 +88,14 @@ async fn a_move_may_end_anywhere() {
         assert!(files >= 3, "{files}");
         fixture.tidy().await;
         let (objects, known) = fixture.objects().await;
-        assert_eq!(objects, known, "{kind:?}: there are files that nobody knows");
-        assert_eq!(fixture.cold.verify().await.expect("looks").findings, Vec::<String>::new());
+        assert_eq!(
+            objects, known,
+            "{kind:?}: there are files that nobody knows"
+        );
+        assert_eq!(
+            fixture.cold.verify().await.expect("looks").findings,
+            Vec::<String>::new()
+        );
     }
 }
 
@@ -80,13 +106,34 @@ async fn a_sleeper_moves_nothing() {
     let mut other = JobLease::new(fixture.store.clone(), Job::Cold, "another server".into());
     other.take().await.expect("asks").expect("it is free");
     let before = fixture.now - 60 * DAY;
-    assert_eq!(fixture.cold.move_before(&mut fixture.turn(), before, fixture.now).await, Ok(None));
+    assert_eq!(
+        fixture
+            .cold
+            .move_before(&mut fixture.turn(), before, fixture.now)
+            .await,
+        Ok(None)
+    );
     assert_eq!(fixture.catalogue().await, []);
     let mut sleeper = other;
-    execute(&fixture.url, "UPDATE lease SET until = now() - interval '1 second'").await;
-    fixture.turn().take().await.expect("asks").expect("it ran out");
-    let slept = fixture.cold.move_before(&mut sleeper, before, fixture.now).await;
-    assert!(matches!(slept, Err(meerkat_storage::StoreError::Conflict(_))), "{slept:?}");
+    execute(
+        &fixture.url,
+        "UPDATE lease SET until = now() - interval '1 second'",
+    )
+    .await;
+    fixture
+        .turn()
+        .take()
+        .await
+        .expect("asks")
+        .expect("it ran out");
+    let slept = fixture
+        .cold
+        .move_before(&mut sleeper, before, fixture.now)
+        .await;
+    assert!(
+        matches!(slept, Err(meerkat_storage::StoreError::Conflict(_))),
+        "{slept:?}"
+    );
     assert_eq!(fixture.catalogue().await, []);
 }
 
@@ -95,7 +142,14 @@ async fn a_sleeper_moves_nothing() {
 async fn a_move_is_not_seen_by_those_who_read_and_write() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
-        let old = all(&*fixture.store, fixture.romeo, &Filter::default(), End::Oldest, 9_999).await;
+        let old = all(
+            &*fixture.store,
+            fixture.romeo,
+            &Filter::default(),
+            End::Oldest,
+            9_999,
+        )
+        .await;
         let moved = AtomicBool::new(false);
         let writing = async {
             let mut written = 0u64;
@@ -109,12 +163,21 @@ async fn a_move_is_not_seen_by_those_who_read_and_write() {
         let reading = async {
             let mut rounds = 0;
             while !moved.load(Ordering::Relaxed) || rounds < 2 {
-                let end = if rounds % 2 == 0 { End::Oldest } else { End::Newest };
-                let mut seen = all(&*fixture.cold, fixture.romeo, &Filter::default(), end, 40).await;
+                let end = if rounds % 2 == 0 {
+                    End::Oldest
+                } else {
+                    End::Newest
+                };
+                let mut seen =
+                    all(&*fixture.cold, fixture.romeo, &Filter::default(), end, 40).await;
                 if end == End::Newest {
                     seen.reverse();
                 }
-                assert_eq!(seen.get(..old.len()), Some(&old[..]), "{kind:?}, round {rounds}");
+                assert_eq!(
+                    seen.get(..old.len()),
+                    Some(&old[..]),
+                    "{kind:?}, round {rounds}"
+                );
                 rounds += 1;
             }
             rounds
@@ -125,8 +188,18 @@ async fn a_move_is_not_seen_by_those_who_read_and_write() {
             moved_now
         };
         let (written, rounds, moved) = tokio::join!(writing, reading, moving);
-        assert!(moved.files >= 3 && rounds >= 2 && written > 0, "{moved:?} {rounds} {written}");
-        let seen = all(&*fixture.cold, fixture.romeo, &Filter::default(), End::Oldest, 50).await;
+        assert!(
+            moved.files >= 3 && rounds >= 2 && written > 0,
+            "{moved:?} {rounds} {written}"
+        );
+        let seen = all(
+            &*fixture.cold,
+            fixture.romeo,
+            &Filter::default(),
+            End::Oldest,
+            50,
+        )
+        .await;
         assert_eq!(seen.len() as u64, MESSAGES + written);
     }
 }

@@ -2,26 +2,55 @@
 
 use meerkat_services::archive::retention;
 use meerkat_storage::archive::{End, Filter, Keep};
-use meerkat_storage::{Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write};
+use meerkat_storage::{
+    Archive, Job, Leases, MessageId, OfflineQueue, RoomStore, RoomWrite, Store, Write,
+};
 use xmpp_core::BareJid;
 
 use crate::fixture::*;
 
 async fn remove(fixture: &Fixture, jid: &str) {
     let jid = BareJid::parse(jid).expect("an address");
-    fixture.cold.write(Write::RemoveAccount { jid }).await.expect("removes");
+    fixture
+        .cold
+        .write(Write::RemoveAccount { jid })
+        .await
+        .expect("removes");
 }
 
 #[tokio::test]
 async fn a_removed_account_leaves_no_entry_in_any_file() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
-        let hers = all(&*fixture.store, fixture.juliet, &Filter::default(), End::Oldest, 50).await;
+        let hers = all(
+            &*fixture.store,
+            fixture.juliet,
+            &Filter::default(),
+            End::Oldest,
+            50,
+        )
+        .await;
         fixture.move_older(60).await;
         let old = fixture.objects().await.0;
-        assert!(fixture.entries().await.iter().any(|entry| entry.owner == fixture.romeo));
+        assert!(
+            fixture
+                .entries()
+                .await
+                .iter()
+                .any(|entry| entry.owner == fixture.romeo)
+        );
         remove(&fixture, ROMEO).await;
-        assert_eq!(all(&*fixture.cold, fixture.romeo, &Filter::default(), End::Oldest, 50).await, []);
+        assert_eq!(
+            all(
+                &*fixture.cold,
+                fixture.romeo,
+                &Filter::default(),
+                End::Oldest,
+                50
+            )
+            .await,
+            []
+        );
         let tidied = fixture.tidy().await;
         assert_eq!(tidied.rewritten, old.len() as u64, "{kind:?}");
         let entries = fixture.entries().await;
@@ -33,15 +62,34 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         assert!(entries.iter().all(|entry| !said(entry, "only of Romeo")));
         let (objects, known) = fixture.objects().await;
         assert_eq!(objects, known);
-        assert!(objects.is_disjoint(&old), "the files of before are still there");
-        assert_eq!(all(&*fixture.cold, fixture.juliet, &Filter::default(), End::Oldest, 50).await, hers);
-        assert_eq!(fixture.cold.verify().await.expect("looks").findings, Vec::<String>::new());
+        assert!(
+            objects.is_disjoint(&old),
+            "the files of before are still there"
+        );
+        assert_eq!(
+            all(
+                &*fixture.cold,
+                fixture.juliet,
+                &Filter::default(),
+                End::Oldest,
+                50
+            )
+            .await,
+            hers
+        );
+        assert_eq!(
+            fixture.cold.verify().await.expect("looks").findings,
+            Vec::<String>::new()
+        );
 
         // With her goes the rest.
         remove(&fixture, JULIET).await;
         fixture.tidy().await;
         let (objects, known) = fixture.objects().await;
-        assert!(objects.is_empty() && known.is_empty(), "{objects:?} {known:?}");
+        assert!(
+            objects.is_empty() && known.is_empty(),
+            "{objects:?} {known:?}"
+        );
     }
 }
 
@@ -51,35 +99,64 @@ async fn what_is_purged_leaves_the_files_it_is_in() {
         let fixture = Fixture::new(kind).await;
         let before = fixture.now - 120 * DAY;
         let expected = async |owner, start| {
-            let filter = Filter { start, ..Filter::default() };
+            let filter = Filter {
+                start,
+                ..Filter::default()
+            };
             all(&*fixture.cold, owner, &filter, End::Oldest, 50).await
         };
-        let (his, hers) = (expected(fixture.romeo, Some(before)).await, expected(fixture.juliet, None).await);
-        let waiting = fixture.cold.count_waiting(fixture.juliet).await.expect("counts");
+        let (his, hers) = (
+            expected(fixture.romeo, Some(before)).await,
+            expected(fixture.juliet, None).await,
+        );
+        let waiting = fixture
+            .cold
+            .count_waiting(fixture.juliet)
+            .await
+            .expect("counts");
         fixture.move_older(60).await;
-        let all_his =
-            fixture.cold.count_archived(fixture.romeo, &Filter::default(), 9_999).await.expect("counts");
-        let dropped = retention::purge(&*fixture.cold, fixture.romeo, before).await.expect("purges");
+        let all_his = fixture
+            .cold
+            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .await
+            .expect("counts");
+        let dropped = retention::purge(&*fixture.cold, fixture.romeo, before)
+            .await
+            .expect("purges");
         assert_eq!(dropped, all_his - his.len() as u64, "{kind:?}");
         for _ in 0..2 {
             assert_eq!(expected(fixture.romeo, None).await, his, "{kind:?}");
             assert_eq!(expected(fixture.juliet, None).await, hers, "{kind:?}");
-            let count = fixture.cold.count_archived(fixture.romeo, &Filter::default(), 9_999).await;
+            let count = fixture
+                .cold
+                .count_archived(fixture.romeo, &Filter::default(), 9_999)
+                .await;
             assert_eq!(count, Ok(his.len() as u64));
-            assert_eq!(fixture.cold.verify().await.expect("looks").findings, Vec::<String>::new());
+            assert_eq!(
+                fixture.cold.verify().await.expect("looks").findings,
+                Vec::<String>::new()
+            );
             fixture.tidy().await;
         }
         let least = his.first().map(|seen| seen.0).expect("there are some");
         assert!(
-            fixture.entries().await.iter().all(|entry| entry.owner != fixture.romeo || entry.id >= least)
+            fixture
+                .entries()
+                .await
+                .iter()
+                .all(|entry| entry.owner != fixture.romeo || entry.id >= least)
         );
         // And behind the border too.
-        let dropped =
-            retention::purge(&*fixture.cold, fixture.romeo, fixture.now - 30 * DAY).await.expect("purges");
+        let dropped = retention::purge(&*fixture.cold, fixture.romeo, fixture.now - 30 * DAY)
+            .await
+            .expect("purges");
         let left = expected(fixture.romeo, None).await;
         assert_eq!(dropped as usize + left.len(), his.len());
         assert!(left.iter().all(|seen| seen.1 >= fixture.now - 30 * DAY));
-        assert_eq!(fixture.cold.count_waiting(fixture.juliet).await, Ok(waiting));
+        assert_eq!(
+            fixture.cold.count_waiting(fixture.juliet).await,
+            Ok(waiting)
+        );
     }
 }
 
@@ -91,17 +168,44 @@ async fn files_that_no_domain_keeps_go_as_a_whole() {
         fixture.move_older(60).await;
         let files = fixture.catalogue().await;
         let time = std::time::Duration::from_secs(60);
-        let lease = fixture.cold.lease(Job::Partitions, "test", time).await.expect("asks").expect("is free");
+        let lease = fixture
+            .cold
+            .lease(Job::Partitions, "test", time)
+            .await
+            .expect("asks")
+            .expect("is free");
         let before = Some(files[1].newest + 1);
-        let others = Keep { domains: vec!["elsewhere.example".to_owned()], before };
-        let kept = fixture.cold.tend_archives(&lease, &others).await.expect("tends");
-        assert_eq!(kept.dropped, Vec::<String>::new(), "{kind:?}: somebody of another domain has it still");
-        let keep = Keep { domains: vec!["example.com".to_owned()], before };
-        let dropped = fixture.cold.tend_archives(&lease, &keep).await.expect("tends").dropped;
+        let others = Keep {
+            domains: vec!["elsewhere.example".to_owned()],
+            before,
+        };
+        let kept = fixture
+            .cold
+            .tend_archives(&lease, &others)
+            .await
+            .expect("tends");
+        assert_eq!(
+            kept.dropped,
+            Vec::<String>::new(),
+            "{kind:?}: somebody of another domain has it still"
+        );
+        let keep = Keep {
+            domains: vec!["example.com".to_owned()],
+            before,
+        };
+        let dropped = fixture
+            .cold
+            .tend_archives(&lease, &keep)
+            .await
+            .expect("tends")
+            .dropped;
         assert_eq!(dropped, ["cold file 1", "cold file 2"], "{kind:?}");
         assert_eq!(fixture.catalogue().await, files[2..]);
-        let first =
-            fixture.cold.archived(fixture.romeo, &Filter::default(), End::Oldest, 1).await.expect("reads");
+        let first = fixture
+            .cold
+            .archived(fixture.romeo, &Filter::default(), End::Oldest, 1)
+            .await
+            .expect("reads");
         assert!(first[0].id > files[1].last && first[0].id != MessageId(0));
         assert_eq!(fixture.tidy().await.removed, 2);
         let (objects, known) = fixture.objects().await;
@@ -112,24 +216,47 @@ async fn files_that_no_domain_keeps_go_as_a_whole() {
 #[tokio::test]
 async fn a_message_that_is_retracted_in_its_file_is_read_as_its_tombstone() {
     let fixture = Fixture::new(Kind::Sqlite).await;
-    let (cold, jid) = (&fixture.cold, BareJid::parse("hall@conference.example.com").expect("an address"));
-    cold.write(Write::Room(RoomWrite::Create { jid: jid.clone(), time: 1, items: vec![] }))
-        .await
-        .expect("writes");
-    let claim = async || cold.claim_rooms(std::slice::from_ref(&jid)).await.expect("claims").remove(0);
+    let (cold, jid) = (
+        &fixture.cold,
+        BareJid::parse("hall@conference.example.com").expect("an address"),
+    );
+    cold.write(Write::Room(RoomWrite::Create {
+        jid: jid.clone(),
+        time: 1,
+        items: vec![],
+    }))
+    .await
+    .expect("writes");
+    let claim = async || {
+        cold.claim_rooms(std::slice::from_ref(&jid))
+            .await
+            .expect("claims")
+            .remove(0)
+    };
     let fence = claim().await.fence;
     let mut said = draft((fence.room, fence.room), 0, fixture.now - 1);
     said.stanza = "<message type='groupchat'><body>Villain</body></message>".into();
-    let id = cold.save_for_room(fence, vec![said; 600]).await.expect("saves")[0];
+    let id = cold
+        .save_for_room(fence, vec![said; 600])
+        .await
+        .expect("saves")[0];
     let newest = claim().await.newest;
     fixture.move_older(0).await;
     assert!(fixture.entries().await.iter().any(|entry| entry.id == id));
     assert_eq!(claim().await.newest, newest);
-    cold.write(Write::Room(RoomWrite::Retract { fence, id, tombstone: "<message/>".into() }))
-        .await
-        .expect("writes");
+    cold.write(Write::Room(RoomWrite::Retract {
+        fence,
+        id,
+        tombstone: "<message/>".into(),
+    }))
+    .await
+    .expect("writes");
     let read = all(&**cold, fence.room, &Filter::default(), End::Oldest, 500).await;
-    assert!(read[0].2 == "<message/>" && read[1].2.contains("Villain"), "{:?}", &read[..2]);
+    assert!(
+        read[0].2 == "<message/>" && read[1].2.contains("Villain"),
+        "{:?}",
+        &read[..2]
+    );
 }
 
 #[tokio::test]
@@ -137,12 +264,34 @@ async fn a_chat_message_that_is_retracted_in_its_file_is_a_tombstone_in_both_arc
     let fixture = Fixture::new(Kind::Sqlite).await;
     let owners = vec![fixture.romeo, fixture.juliet];
     fixture.move_older(0).await;
-    let id = fixture.entries().await.iter().find(|entry| entry.owner == fixture.juliet).expect("an entry").id;
-    let retract = Write::Retract { id, tombstone: "<message/>".into(), owners: owners.clone() };
+    let id = fixture
+        .entries()
+        .await
+        .iter()
+        .find(|entry| entry.owner == fixture.juliet)
+        .expect("an entry")
+        .id;
+    let retract = Write::Retract {
+        id,
+        tombstone: "<message/>".into(),
+        owners: owners.clone(),
+    };
     fixture.cold.write(retract).await.expect("writes");
     for owner in owners {
-        let filter = Filter { after: Some(MessageId(id.0 - 1)), ..Filter::default() };
-        let read = fixture.cold.archived(owner, &filter, End::Oldest, 2).await.expect("reads");
-        assert_eq!(read.iter().map(|saved| saved.stanza == "<message/>").collect::<Vec<_>>(), [true, false]);
+        let filter = Filter {
+            after: Some(MessageId(id.0 - 1)),
+            ..Filter::default()
+        };
+        let read = fixture
+            .cold
+            .archived(owner, &filter, End::Oldest, 2)
+            .await
+            .expect("reads");
+        assert_eq!(
+            read.iter()
+                .map(|saved| saved.stanza == "<message/>")
+                .collect::<Vec<_>>(),
+            [true, false]
+        );
     }
 }

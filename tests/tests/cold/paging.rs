@@ -11,31 +11,92 @@ fn filters(ids: &[MessageId], now: u64) -> Vec<Filter> {
     let some: Vec<MessageId> = ids.iter().copied().step_by(37).collect();
     vec![
         none(),
-        Filter { with: Some(NURSE), ..none() },
-        Filter { with: Some(RemoteJidHash(2)), ..none() },
-        Filter { with: Some(RemoteJidHash(77)), ..none() },
-        Filter { sent: true, ..none() },
-        Filter { start: Some(now - 120 * DAY), end: Some(now - 30 * DAY), ..none() },
-        Filter { start: Some(now - 150 * DAY), with: Some(NURSE), ..none() },
-        Filter { end: Some(now - 190 * DAY), ..none() },
-        Filter { after: Some(ids[100]), before: Some(ids[ids.len() - 100]), ..none() },
-        Filter { before: Some(ids[50]), ..none() },
-        Filter { after: Some(ids[ids.len() - 3]), ..none() },
-        Filter { ids: Some(some.clone()), ..none() },
-        Filter { ids: Some(some), with: Some(NURSE), ..none() },
-        Filter { ids: Some(vec![MessageId(u64::MAX >> 1)]), ..none() },
-        Filter { ids: Some(vec![]), ..none() },
+        Filter {
+            with: Some(NURSE),
+            ..none()
+        },
+        Filter {
+            with: Some(RemoteJidHash(2)),
+            ..none()
+        },
+        Filter {
+            with: Some(RemoteJidHash(77)),
+            ..none()
+        },
+        Filter {
+            sent: true,
+            ..none()
+        },
+        Filter {
+            start: Some(now - 120 * DAY),
+            end: Some(now - 30 * DAY),
+            ..none()
+        },
+        Filter {
+            start: Some(now - 150 * DAY),
+            with: Some(NURSE),
+            ..none()
+        },
+        Filter {
+            end: Some(now - 190 * DAY),
+            ..none()
+        },
+        Filter {
+            after: Some(ids[100]),
+            before: Some(ids[ids.len() - 100]),
+            ..none()
+        },
+        Filter {
+            before: Some(ids[50]),
+            ..none()
+        },
+        Filter {
+            after: Some(ids[ids.len() - 3]),
+            ..none()
+        },
+        Filter {
+            ids: Some(some.clone()),
+            ..none()
+        },
+        Filter {
+            ids: Some(some),
+            with: Some(NURSE),
+            ..none()
+        },
+        Filter {
+            ids: Some(vec![MessageId(u64::MAX >> 1)]),
+            ..none()
+        },
+        Filter {
+            ids: Some(vec![]),
+            ..none()
+        },
     ]
 }
 
 /// Everything in pages of two sizes from both ends, and how many there are.
-async fn read(store: &dyn Store, owner: AccountNumber, filters: &[Filter]) -> Vec<(Vec<Seen>, u64, u64)> {
+async fn read(
+    store: &dyn Store,
+    owner: AccountNumber,
+    filters: &[Filter],
+) -> Vec<(Vec<Seen>, u64, u64)> {
     let mut read = Vec::new();
     for filter in filters {
-        for (end, page) in [(End::Oldest, 50), (End::Newest, 50), (End::Oldest, 7), (End::Newest, 7)] {
+        for (end, page) in [
+            (End::Oldest, 50),
+            (End::Newest, 50),
+            (End::Oldest, 7),
+            (End::Newest, 7),
+        ] {
             let seen = all(store, owner, filter, end, page).await;
-            let count = store.count_archived(owner, filter, u64::MAX >> 1).await.expect("counts");
-            let capped = store.count_archived(owner, filter, 10).await.expect("counts");
+            let count = store
+                .count_archived(owner, filter, u64::MAX >> 1)
+                .await
+                .expect("counts");
+            let capped = store
+                .count_archived(owner, filter, 10)
+                .await
+                .expect("counts");
             read.push((seen, count, capped));
         }
     }
@@ -49,34 +110,68 @@ async fn pages_go_on_over_the_border_as_before() {
         let ids = |seen: Vec<Seen>| seen.into_iter().map(|seen| seen.0).collect::<Vec<_>>();
         let mut expected = Vec::new();
         for owner in [fixture.romeo, fixture.juliet] {
-            let ids = ids(all(&*fixture.store, owner, &Filter::default(), End::Oldest, 9_999).await);
+            let ids = ids(all(
+                &*fixture.store,
+                owner,
+                &Filter::default(),
+                End::Oldest,
+                9_999,
+            )
+            .await);
             let mut filters = filters(&ids, fixture.now);
             // By words too, where that is switched on here.
             if kind == Kind::Sqlite {
                 for text in ["ONLY", "both 123", "nobody"] {
-                    filters.push(Filter { text: Some(text.to_owned()), ..Filter::default() });
+                    filters.push(Filter {
+                        text: Some(text.to_owned()),
+                        ..Filter::default()
+                    });
                 }
             }
             expected.push((owner, read(&*fixture.store, owner, &filters).await, filters));
         }
-        let own =
-            fixture.store.count_archived(fixture.romeo, &Filter::default(), 9_999).await.expect("counts");
+        let own = fixture
+            .store
+            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .await
+            .expect("counts");
         assert_eq!(own, MESSAGES);
 
         let moved = fixture.move_older(60).await;
         assert!(moved.files >= 3, "{moved:?}");
-        assert!(moved.messages >= 480 && moved.messages < MESSAGES, "{moved:?}");
+        assert!(
+            moved.messages >= 480 && moved.messages < MESSAGES,
+            "{moved:?}"
+        );
         // It is in files only.
-        let own =
-            fixture.store.count_archived(fixture.romeo, &Filter::default(), 9_999).await.expect("counts");
+        let own = fixture
+            .store
+            .count_archived(fixture.romeo, &Filter::default(), 9_999)
+            .await
+            .expect("counts");
         assert_eq!(own + moved.messages, MESSAGES, "{kind:?}");
         for (owner, expected, filters) in &expected {
-            assert_eq!(&read(&*fixture.cold, *owner, filters).await, expected, "{kind:?}");
+            assert_eq!(
+                &read(&*fixture.cold, *owner, filters).await,
+                expected,
+                "{kind:?}"
+            );
         }
         // A second look costs no second move.
         assert_eq!(fixture.move_older(60).await.files, 0);
-        assert_eq!(fixture.cold.verify().await.expect("looks").findings, Vec::<String>::new());
-        assert_eq!(fixture.store.verify_archives().await.expect("looks").faults(), 0);
+        assert_eq!(
+            fixture.cold.verify().await.expect("looks").findings,
+            Vec::<String>::new()
+        );
+        assert_eq!(
+            fixture
+                .store
+                .verify_archives()
+                .await
+                .expect("looks")
+                .faults(),
+            0
+        );
     }
 }
 
@@ -86,8 +181,15 @@ async fn what_waits_waits_on() {
     for kind in BOTH {
         let fixture = Fixture::new(kind).await;
         let waiting = async || {
-            let waiting = fixture.cold.waiting(fixture.juliet, MessageId(0), 9_999).await.expect("reads");
-            waiting.into_iter().map(|saved| saved.id).collect::<Vec<_>>()
+            let waiting = fixture
+                .cold
+                .waiting(fixture.juliet, MessageId(0), 9_999)
+                .await
+                .expect("reads");
+            waiting
+                .into_iter()
+                .map(|saved| saved.id)
+                .collect::<Vec<_>>()
         };
         let before = waiting().await;
         assert!(before.len() > 100);
@@ -104,16 +206,36 @@ async fn what_waits_waits_on() {
 #[tokio::test]
 async fn a_second_server_asks_for_a_cold_page() {
     let fixture = Fixture::new(Kind::Postgres).await;
-    let expected = all(&*fixture.store, fixture.juliet, &Filter::default(), End::Oldest, 50).await;
+    let expected = all(
+        &*fixture.store,
+        fixture.juliet,
+        &Filter::default(),
+        End::Oldest,
+        50,
+    )
+    .await;
     fixture.move_older(60).await;
     let other = cold(&open(Kind::Postgres, &fixture.url).await, &fixture.bucket);
-    assert_eq!(all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await, expected);
+    assert_eq!(
+        all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+        expected
+    );
     let jid = xmpp_core::BareJid::parse(ROMEO).expect("an address");
-    fixture.cold.write(meerkat_storage::Write::RemoveAccount { jid }).await.expect("removes");
+    fixture
+        .cold
+        .write(meerkat_storage::Write::RemoveAccount { jid })
+        .await
+        .expect("removes");
     assert!(fixture.tidy().await.rewritten >= 3);
     // It remembers blocks of files that are gone, and reads the others.
-    assert_eq!(all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await, expected);
-    assert_eq!(all(&*other, fixture.romeo, &Filter::default(), End::Oldest, 50).await, []);
+    assert_eq!(
+        all(&*other, fixture.juliet, &Filter::default(), End::Oldest, 50).await,
+        expected
+    );
+    assert_eq!(
+        all(&*other, fixture.romeo, &Filter::default(), End::Oldest, 50).await,
+        []
+    );
 }
 
 /// A copy of the database takes the catalogue along; the files stay where they are.
@@ -121,19 +243,41 @@ async fn a_second_server_asks_for_a_cold_page() {
 async fn a_copied_database_knows_its_files() {
     let fixture = Fixture::new(Kind::Sqlite).await;
     fixture.move_older(60).await;
-    let expected = all(&*fixture.cold, fixture.romeo, &Filter::default(), End::Oldest, 50).await;
+    let expected = all(
+        &*fixture.cold,
+        fixture.romeo,
+        &Filter::default(),
+        End::Oldest,
+        50,
+    )
+    .await;
     let files = fixture.catalogue().await;
     fixture.store.close().await;
-    let url = meerkat_tests::postgres::PostgresServer::shared().database().await;
+    let url = meerkat_tests::postgres::PostgresServer::shared()
+        .database()
+        .await;
     let (from, to) = (
         meerkat_backends::sqlite::Options::new(&fixture.url),
         meerkat_backends::postgres::Options::new(&url).expect("a URL"),
     );
-    meerkat_backends::maintenance::copy::copy(&from, &to, &mut |_| {}).await.expect("copies");
+    meerkat_backends::maintenance::copy::copy(&from, &to, &mut |_| {})
+        .await
+        .expect("copies");
     let store = open(Kind::Postgres, &url).await;
-    let copied = store.catalogue().expect("it has one").cold_files(0, false, 99).await.expect("reads");
+    let copied = store
+        .catalogue()
+        .expect("it has one")
+        .cold_files(0, false, 99)
+        .await
+        .expect("reads");
     assert_eq!(copied, files);
     let copied = cold(&store, &fixture.bucket);
-    assert_eq!(all(&*copied, fixture.romeo, &Filter::default(), End::Oldest, 50).await, expected);
-    assert_eq!(copied.verify().await.expect("looks").findings, Vec::<String>::new());
+    assert_eq!(
+        all(&*copied, fixture.romeo, &Filter::default(), End::Oldest, 50).await,
+        expected
+    );
+    assert_eq!(
+        copied.verify().await.expect("looks").findings,
+        Vec::<String>::new()
+    );
 }

@@ -10,10 +10,24 @@ pub fn is_in_effect(server: &Server) {
     let login = |name, resource| Client::login(server.client_port(), name, resource);
     let (mut capulet, mut peter) = (login("capulet", "hall"), login("peter", "kitchen"));
 
-    let archive = ask(&mut capulet, "type='set'", "<query xmlns='urn:xmpp:mam:2'/>");
-    assert!(archive.contains("<retracted ") && !archive.contains("baggage"), "{archive}");
-    let inbox = ask(&mut capulet, "type='get'", "<inbox xmlns='urn:xmpp:inbox:1'/>");
-    assert!(inbox.contains("Thursday") && !inbox.contains("Wednesday"), "{inbox}");
+    let archive = ask(
+        &mut capulet,
+        "type='set'",
+        "<query xmlns='urn:xmpp:mam:2'/>",
+    );
+    assert!(
+        archive.contains("<retracted ") && !archive.contains("baggage"),
+        "{archive}"
+    );
+    let inbox = ask(
+        &mut capulet,
+        "type='get'",
+        "<inbox xmlns='urn:xmpp:inbox:1'/>",
+    );
+    assert!(
+        inbox.contains("Thursday") && !inbox.contains("Wednesday"),
+        "{inbox}"
+    );
 
     // The request reads the list of earlier profile files.
     let avatar = "<request xmlns='urn:xmpp:http:upload:0' filename='new.png' size='7'>\
@@ -21,22 +35,47 @@ pub fn is_in_effect(server: &Server) {
     let slot = ask(&mut capulet, "type='get' to='upload.localhost'", avatar);
     assert!(slot.contains("<put "), "{slot}");
 
-    let history = ask(&mut capulet, &format!("type='set' to='{ROOM}'"), "<query xmlns='urn:xmpp:mam:2'/>");
-    assert!(history.contains("affiliation='owner'") && history.contains("role='moderator'"), "{history}");
-    let form = ask(&mut peter, &format!("type='get' to='{ROOM}'"), "<query xmlns='jabber:iq:register'/>");
-    let switch = form.split_once("}offline").and_then(|(_, rest)| rest.split_once("</field>"));
-    assert!(switch.is_some_and(|(field, _)| field.ends_with("<value>1</value>")), "{form}");
+    let history = ask(
+        &mut capulet,
+        &format!("type='set' to='{ROOM}'"),
+        "<query xmlns='urn:xmpp:mam:2'/>",
+    );
+    assert!(
+        history.contains("affiliation='owner'") && history.contains("role='moderator'"),
+        "{history}"
+    );
+    let form = ask(
+        &mut peter,
+        &format!("type='get' to='{ROOM}'"),
+        "<query xmlns='jabber:iq:register'/>",
+    );
+    let switch = form
+        .split_once("}offline")
+        .and_then(|(_, rest)| rest.split_once("</field>"));
+    assert!(
+        switch.is_some_and(|(field, _)| field.ends_with("<value>1</value>")),
+        "{form}"
+    );
 
     // The default privacy list denies messages from a roster group.
     let mut mercutio = login("mercutio", "street");
     mercutio.send("<message to='capulet@localhost' type='chat'><body>A plague</body></message>");
-    assert!(mercutio.hear("</message>").contains("<service-unavailable "));
+    assert!(
+        mercutio
+            .hear("</message>")
+            .contains("<service-unavailable ")
+    );
 
     // The push registration has an encryption key.
     let mut service = login("herald", "push");
-    peter.send("<message to='capulet@localhost' type='chat'><body>Supper is served</body></message>");
+    peter.send(
+        "<message to='capulet@localhost' type='chat'><body>Supper is served</body></message>",
+    );
     let notification = service.hear("</iq>");
-    assert!(notification.contains("<encrypted xmlns='tigase:push:encrypt:0'"), "{notification}");
+    assert!(
+        notification.contains("<encrypted xmlns='tigase:push:encrypt:0'"),
+        "{notification}"
+    );
 }
 
 /// Returns all that the client receives up to the end of the answer. A ping marks that end.

@@ -37,11 +37,18 @@ fn a_postgres_database_opens_whole() {
         }
         // The stored configuration has a fixed port. The advertised address stays, as it is part of the stored data.
         let listen = format!("127.0.0.1:{}", free_port());
-        let variables = [("MEERKAT__STORAGE__POSTGRES__URL", &*url), ("MEERKAT__CLUSTER__LISTEN", &*listen)];
+        let variables = [
+            ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
+            ("MEERKAT__CLUSTER__LISTEN", &*listen),
+        ];
         let server = finds_everything(&version, "postgres", &variables);
         let cluster = &server.json(&["cluster", "status"])["cluster"]["status"];
         // The node that it was, and the log that it had: it joined nobody anew.
-        assert_eq!((&cluster["state"], &cluster["id"]), (&"up".into(), &1.into()), "{cluster}");
+        assert_eq!(
+            (&cluster["state"], &cluster["id"]),
+            (&"up".into(), &1.into()),
+            "{cluster}"
+        );
         assert!(cluster["term"].as_u64() > Some(1), "{cluster}");
     }
 }
@@ -51,17 +58,30 @@ fn accept(url: &str) {
     let config = format!("[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{url}'\n");
     let folder = Server::absent();
     let config = folder.file("meerkat.toml", &config);
-    tool(&["db", "accept", "--config", config.to_str().expect("UTF-8")], "").done();
+    tool(
+        &["db", "accept", "--config", config.to_str().expect("UTF-8")],
+        "",
+    )
+    .done();
 }
 
 /// Starts today's server on a copy of the version's data folder.
 pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> Server {
     let mut server = Server::absent();
     let mut tar = Command::new("tar");
-    tar.arg("-xzf").arg(version.join(format!("{store}.tar.gz"))).arg("-C").arg(server.folder());
+    tar.arg("-xzf")
+        .arg(version.join(format!("{store}.tar.gz")))
+        .arg("-C")
+        .arg(server.folder());
     assert!(tar.status().is_ok_and(|status| status.success()), "{tar:?}");
     let config = version.join(format!("{store}.toml"));
-    server.run(&[&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))], variables].concat());
+    server.run(
+        &[
+            &[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))],
+            variables,
+        ]
+        .concat(),
+    );
     server.started();
     server
 }
@@ -75,7 +95,10 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
     assert_eq!(file, "sonnet.txt", "{head}");
     juliet_finds_what_waits(&server);
     // What is new goes beside what is old.
-    assert_eq!(server.json(&["mam", "verify"])["mam"]["verify"]["faults"], 0);
+    assert_eq!(
+        server.json(&["mam", "verify"])["mam"]["verify"]["faults"],
+        0
+    );
     assert_eq!(
         server.json(&["mam", "count", "--user", "juliet@localhost"])["mam"]["count"][0]["messages"],
         9
@@ -93,8 +116,14 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
 fn the_room_remembers(server: &Server) {
     let mut nurse = Client::login(server.client_port(), "nurse", "kitchen");
     let join = "<x xmlns='http://jabber.org/protocol/muc'/>";
-    nurse.send(&format!("<presence to='ball@conference.localhost/Angelica'>{join}</presence>"));
-    assert!(nurse.hear("<subject>Masks</subject>").contains("Your mother craves a word with you"));
+    nurse.send(&format!(
+        "<presence to='ball@conference.localhost/Angelica'>{join}</presence>"
+    ));
+    assert!(
+        nurse
+            .hear("<subject>Masks</subject>")
+            .contains("Your mother craves a word with you")
+    );
 }
 
 /// Each with what was kept of it for its mechanism alone.
@@ -105,27 +134,49 @@ fn passwords_are_good(server: &Server) {
     let mut sha256 = Scram::<Sha256>::new("sha256", "secret", none()).expect("chance enough");
     for mechanism in [&mut sha1 as &mut dyn Mechanism, &mut sha256] {
         let mut client = Client::connected(port, "localhost");
-        let (name, message) = (mechanism.name().to_owned(), BASE64.encode(mechanism.initial()));
+        let (name, message) = (
+            mechanism.name().to_owned(),
+            BASE64.encode(mechanism.initial()),
+        );
         let sasl = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'";
         client.send(&format!("<auth {sasl} mechanism='{name}'>{message}</auth>"));
-        let answer = mechanism.response(&content(&client.hear("</challenge>"))).expect("a fair challenge");
-        client.send(&format!("<response {sasl}>{}</response>", BASE64.encode(answer)));
-        mechanism.success(&content(&client.hear("</success>"))).expect("the server has the password too");
+        let answer = mechanism
+            .response(&content(&client.hear("</challenge>")))
+            .expect("a fair challenge");
+        client.send(&format!(
+            "<response {sasl}>{}</response>",
+            BASE64.encode(answer)
+        ));
+        mechanism
+            .success(&content(&client.hear("</success>")))
+            .expect("the server has the password too");
     }
     // The `sasl` crate has no SHA-512: by PLAIN.
     Client::authenticated(port, "sha512");
 }
 
 fn content(element: &str) -> Vec<u8> {
-    let content = element.rsplit_once("</").and_then(|(before, _)| before.rsplit_once('>'));
-    BASE64.decode(content.expect("an element").1).expect("base64")
+    let content = element
+        .rsplit_once("</")
+        .and_then(|(before, _)| before.rsplit_once('>'));
+    BASE64
+        .decode(content.expect("an element").1)
+        .expect("base64")
 }
 
 fn path_of_upload(server: &Server) -> String {
     let files = &server.json(&["upload", "list"])["upload"]["list"];
-    let mut urls = files.as_array().expect("a list").iter().filter_map(|file| file["url"].as_str());
-    let url = urls.find(|url| url.ends_with("/sonnet.txt")).expect("a URL");
-    url.strip_prefix("https://files.example.com").expect("as it is configured").to_owned()
+    let mut urls = files
+        .as_array()
+        .expect("a list")
+        .iter()
+        .filter_map(|file| file["url"].as_str());
+    let url = urls
+        .find(|url| url.ends_with("/sonnet.txt"))
+        .expect("a URL");
+    url.strip_prefix("https://files.example.com")
+        .expect("as it is configured")
+        .to_owned()
 }
 
 /// By XMPP: messages that wait and a request, all of her archive with what is in files, and a word in it.
@@ -133,14 +184,21 @@ fn juliet_finds_what_waits(server: &Server) {
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     let mut came = String::new();
-    while !["He waits 1", "He waits 2", "He waits 3", "A friend of Romeo"]
-        .iter()
-        .all(|body| came.contains(body))
+    while ![
+        "He waits 1",
+        "He waits 2",
+        "He waits 3",
+        "A friend of Romeo",
+    ]
+    .iter()
+    .all(|body| came.contains(body))
     {
         came += &juliet.hear("</");
     }
     let mut found = |form: &str| {
-        juliet.send(&format!("<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'>{form}</query></iq>"));
+        juliet.send(&format!(
+            "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'>{form}</query></iq>"
+        ));
         juliet.hear("id='page'").matches("<result").count()
     };
     assert_eq!(found(""), 8);

@@ -12,12 +12,18 @@ const RECORDED: &str = include_str!("../../compat/log-targets.txt");
 #[test]
 fn each_recorded_target_selects_its_module() {
     let modules = modules();
-    let recorded: Vec<&str> = RECORDED.lines().filter(|line| !line.starts_with('#')).collect();
+    let recorded: Vec<&str> = RECORDED
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .collect();
     assert!(recorded.len() > 100, "{recorded:?}");
     for target in recorded {
         // The second filter disables the submodules, so that only the module itself can match.
         let filters = [format!("{target}=debug"), format!("{target}::=none")];
-        let filter = TargetFilter::new(LogLevel::Info, &filters.map(|text| text.parse().expect("a filter")));
+        let filter = TargetFilter::new(
+            LogLevel::Info,
+            &filters.map(|text| text.parse().expect("a filter")),
+        );
         let is_selected = |module: &String| filter.level(module) == LevelFilter::DEBUG;
         assert!(
             modules.iter().any(is_selected),
@@ -38,11 +44,22 @@ fn the_log_level_applies_to_every_crate() {
 fn modules() -> Vec<String> {
     let server = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server");
     let module = |file: &Path| {
-        let file = file.strip_prefix(&server).ok()?.to_str()?.strip_suffix(".rs")?;
+        let file = file
+            .strip_prefix(&server)
+            .ok()?
+            .to_str()?
+            .strip_suffix(".rs")?;
         let (directory, path) = file.split_once("src/")?;
-        let name = directory.strip_suffix('/').map_or("server".to_owned(), |name| format!("meerkat_{name}"));
-        let parts = path.split('/').filter(|part| !["mod", "lib"].contains(part));
+        let name = directory
+            .strip_suffix('/')
+            .map_or("server".to_owned(), |name| format!("meerkat_{name}"));
+        let parts = path
+            .split('/')
+            .filter(|part| !["mod", "lib"].contains(part));
         Some(parts.fold(name, |path, part| format!("{path}::{part}")))
     };
-    files_below(&server, &|_| false).iter().filter_map(|file| module(file)).collect()
+    files_below(&server, &|_| false)
+        .iter()
+        .filter_map(|file| module(file))
+        .collect()
 }

@@ -14,7 +14,11 @@ fn commands_and_their_options_are_there() {
         let help = text(&version, "help.txt");
         let commands: Vec<(&str, &str)> = help
             .split("\n$ ")
-            .map(|part| part.trim_start_matches("$ ").split_once('\n').expect("a text"))
+            .map(|part| {
+                part.trim_start_matches("$ ")
+                    .split_once('\n')
+                    .expect("a text")
+            })
             .collect();
         assert!(commands.len() > 50, "{} commands", commands.len());
         for (command, then) in commands {
@@ -25,8 +29,16 @@ fn commands_and_their_options_are_there() {
             let now = run(now, "").done();
             let gone: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
             assert_eq!(gone, [""; 0], "{command} of {}", version.display());
-            let demanded: Vec<String> = demanded(&now).difference(&demanded(then)).cloned().collect();
-            assert_eq!(demanded, [""; 0], "{command} went without that in {}", version.display());
+            let demanded: Vec<String> = demanded(&now)
+                .difference(&demanded(then))
+                .cloned()
+                .collect();
+            assert_eq!(
+                demanded,
+                [""; 0],
+                "{command} went without that in {}",
+                version.display()
+            );
         }
     }
 }
@@ -34,9 +46,16 @@ fn commands_and_their_options_are_there() {
 /// Of clap's text: each option, and whether it has a value; the values that it may have, variables and other names.
 fn options(help: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
-    for line in help.lines().map(str::trim_start).filter(|line| line.starts_with('-')) {
+    for line in help
+        .lines()
+        .map(str::trim_start)
+        .filter(|line| line.starts_with('-'))
+    {
         // Of values that have a sentence each there is a list.
-        if let Some((value, _)) = line.strip_prefix("- ").and_then(|line| line.split_once(':')) {
+        if let Some((value, _)) = line
+            .strip_prefix("- ")
+            .and_then(|line| line.split_once(':'))
+        {
             found.insert(format!("possible values: {value}"));
             continue;
         }
@@ -46,8 +65,14 @@ fn options(help: &str) -> BTreeSet<String> {
         found.extend(names.map(|name| format!("{name}{value}")));
     }
     let words: Vec<&str> = help.split_whitespace().collect();
-    for note in words.join(" ").split('[').skip(1).filter_map(|note| note.split(']').next()) {
-        let Some((kind @ ("possible values" | "env" | "aliases"), names)) = note.split_once(": ") else {
+    for note in words
+        .join(" ")
+        .split('[')
+        .skip(1)
+        .filter_map(|note| note.split(']').next())
+    {
+        let Some((kind @ ("possible values" | "env" | "aliases"), names)) = note.split_once(": ")
+        else {
             continue;
         };
         found.extend(names.split(", ").map(|name| format!("{kind}: {name}")));
@@ -57,9 +82,20 @@ fn options(help: &str) -> BTreeSet<String> {
 
 /// What a command line must have. The names of values are for people.
 fn demanded(help: &str) -> BTreeSet<String> {
-    let usage = help.lines().find(|line| line.starts_with("Usage: ")).expect("a usage");
+    let usage = help
+        .lines()
+        .find(|line| line.starts_with("Usage: "))
+        .expect("a usage");
     let words = usage.split(' ').filter(|word| word.starts_with(['-', '<']));
-    words.map(|word| if word.starts_with('<') { "<VALUE>".to_owned() } else { word.to_owned() }).collect()
+    words
+        .map(|word| {
+            if word.starts_with('<') {
+                "<VALUE>".to_owned()
+            } else {
+                word.to_owned()
+            }
+        })
+        .collect()
 }
 
 /// The file that the repository had then, with everything set that is there as an example.
@@ -84,9 +120,11 @@ fn configuration_keys_are_taken() {
 
 #[test]
 fn events_have_the_fields_that_they_had() {
-    let now: Value = serde_json::from_str(include_str!("../../../priv/events.schema.json")).expect("JSON");
+    let now: Value =
+        serde_json::from_str(include_str!("../../../priv/events.schema.json")).expect("JSON");
     for version in versions() {
-        let then: Value = serde_json::from_str(&text(&version, "events.schema.json")).expect("JSON");
+        let then: Value =
+            serde_json::from_str(&text(&version, "events.schema.json")).expect("JSON");
         // Words for people may be others.
         for part in ["$defs", "oneOf"] {
             assert_eq!(

@@ -21,8 +21,14 @@ fn answers_have_the_keys_that_they_had() {
         let server = start(&version);
         server.account("juliet");
         let port = server.client_port();
-        let _sessions = ["balcony", "chamber"].map(|resource| Client::login(port, "juliet", resource));
-        assert_eq!(say_again(&server, &version, "replies.txt", Kept::Keys), [""; 0], "{}", version.display());
+        let _sessions =
+            ["balcony", "chamber"].map(|resource| Client::login(port, "juliet", resource));
+        assert_eq!(
+            say_again(&server, &version, "replies.txt", Kept::Keys),
+            [""; 0],
+            "{}",
+            version.display()
+        );
     }
 }
 
@@ -32,7 +38,10 @@ fn metrics_and_pages_are_where_they_were() {
         let server = start(&version);
         let (_, page) = get(&address(&server, "metrics"), "/metrics");
         let (now, then) = (metrics(&page), text(&version, "metrics.txt"));
-        let gone: Vec<&str> = then.lines().filter(|metric| !now.contains(*metric)).collect();
+        let gone: Vec<&str> = then
+            .lines()
+            .filter(|metric| !now.contains(*metric))
+            .collect();
         assert_eq!(gone, [""; 0], "metrics of {}", version.display());
 
         let paths = text(&version, "paths.txt");
@@ -43,8 +52,14 @@ fn metrics_and_pages_are_where_they_were() {
             };
             let (head, _) = get(&address(&server, port), path);
             let head = head.to_lowercase();
-            assert!(head.starts_with(&format!("http/1.1 {status} ")), "{line}: {head}");
-            assert!(head.contains(&format!("content-type: {kind}")), "{line}: {head}");
+            assert!(
+                head.starts_with(&format!("http/1.1 {status} ")),
+                "{line}: {head}"
+            );
+            assert!(
+                head.contains(&format!("content-type: {kind}")),
+                "{line}: {head}"
+            );
         }
     }
 }
@@ -52,7 +67,11 @@ fn metrics_and_pages_are_where_they_were() {
 /// The first address of `http` or `metrics`.
 pub fn address(server: &Server, port: &str) -> String {
     let first = server.json(&["status"])["server"]["status"][port][0].take();
-    first.as_str().or_else(|| first["address"].as_str()).expect("an address").to_owned()
+    first
+        .as_str()
+        .or_else(|| first["address"].as_str())
+        .expect("an address")
+        .to_owned()
 }
 
 /// The head of the answer, and what follows it.
@@ -68,13 +87,18 @@ pub fn get(address: &str, path: &str) -> (String, String) {
 
 /// Each metric, and each value of each of its labels; also the label alone, whose values may be this server's own.
 fn metrics(page: &str) -> BTreeSet<String> {
-    let samples = page.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.rsplit_once(' '));
+    let samples = page
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .filter_map(|line| line.rsplit_once(' '));
     let mut found = BTreeSet::new();
     for (sample, _) in samples {
         let (name, labels) = sample.split_once('{').unwrap_or((sample, ""));
         found.insert(name.to_owned());
-        for (label, value) in
-            labels.trim_end_matches('}').split("\",").filter_map(|label| label.split_once("=\""))
+        for (label, value) in labels
+            .trim_end_matches('}')
+            .split("\",")
+            .filter_map(|label| label.split_once("=\""))
         {
             found.insert(format!("{name} {label}"));
             found.insert(format!("{name} {label}={}", value.trim_end_matches('"')));

@@ -9,8 +9,13 @@ use crate::server::{Server, tool};
 /// The folders of all versions that are kept.
 pub fn versions() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat");
-    let entries = std::fs::read_dir(folder).expect("it is there").flatten().map(|entry| entry.path());
-    let versions: Vec<PathBuf> = entries.filter(|path| path.join("help.txt").is_file()).collect();
+    let entries = std::fs::read_dir(folder)
+        .expect("it is there")
+        .flatten()
+        .map(|entry| entry.path());
+    let versions: Vec<PathBuf> = entries
+        .filter(|path| path.join("help.txt").is_file())
+        .collect();
     assert!(!versions.is_empty(), "no version is kept");
     versions
 }
@@ -25,22 +30,37 @@ const INPUT: &str = "nurse,localhost,secret\n";
 /// Says every command of that transcript once more. Gives what is missing in the answers.
 pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec<String> {
     let (transcript, config) = (text(version, name), version.join("sqlite.toml"));
-    let lines: Vec<Value> =
-        transcript.lines().map(|line| serde_json::from_str(line).expect("a line of JSON")).collect();
+    let lines: Vec<Value> = transcript
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("a line of JSON"))
+        .collect();
     assert!(
         !lines.is_empty() && lines.len().is_multiple_of(2),
         "{name}: a command and its answer, each a line"
     );
     let mut missing = Vec::new();
     for exchange in lines.chunks(2) {
-        let words =
-            exchange[0].as_array().expect("a command").iter().map(|word| word.as_str().expect("a word"));
+        let words = exchange[0]
+            .as_array()
+            .expect("a command")
+            .iter()
+            .map(|word| word.as_str().expect("a word"));
         let words: Vec<&str> = words.collect();
         // It reads the configuration of a server, and speaks to none.
         let said = if words[0] == "db" {
             let (config, data) = (config.to_string_lossy(), server.data());
             tool(
-                &[&words[..], &["--json", "--config", &config, "--data", &data.to_string_lossy()]].concat(),
+                &[
+                    &words[..],
+                    &[
+                        "--json",
+                        "--config",
+                        &config,
+                        "--data",
+                        &data.to_string_lossy(),
+                    ],
+                ]
+                .concat(),
                 "",
             )
         } else {
@@ -48,9 +68,14 @@ pub fn say_again(server: &Server, version: &Path, name: &str, kept: Kept) -> Vec
         };
         let now = serde_json::from_str(&said.out).unwrap_or(Value::Null);
         let lost = lacks(&exchange[1], &now, kept);
-        missing.extend(
-            lost.map(|lost| format!("{}: {lost}; it says {}{}", words.join(" "), said.out, said.error)),
-        );
+        missing.extend(lost.map(|lost| {
+            format!(
+                "{}: {lost}; it says {}{}",
+                words.join(" "),
+                said.out,
+                said.error
+            )
+        }));
     }
     missing
 }
@@ -70,12 +95,19 @@ pub enum Kept {
 pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
     match (then, now) {
         (Value::Object(then), Value::Object(now)) => then.iter().find_map(|(key, then)| {
-            let lost = now.get(key).map_or(Some("gone".to_owned()), |now| lacks(then, now, kept));
+            let lost = now
+                .get(key)
+                .map_or(Some("gone".to_owned()), |now| lacks(then, now, kept));
             lost.map(|lost| format!("{key} {lost}"))
         }),
         (Value::Array(then), Value::Array(now)) => match kept {
-            Kept::Values if then.len() != now.len() => Some(format!("has {}, not {}", now.len(), then.len())),
-            Kept::Values => then.iter().zip(now).find_map(|(then, now)| lacks(then, now, kept)),
+            Kept::Values if then.len() != now.len() => {
+                Some(format!("has {}, not {}", now.len(), then.len()))
+            }
+            Kept::Values => then
+                .iter()
+                .zip(now)
+                .find_map(|(then, now)| lacks(then, now, kept)),
             // All of a list are of one kind.
             Kept::Keys => match (then.first(), now.first()) {
                 (Some(then), Some(now)) => lacks(then, now, kept),
@@ -83,12 +115,15 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
                 (None, _) => None,
             },
             Kept::Members => {
-                let gone = then.iter().find(|then| now.iter().all(|now| lacks(then, now, kept).is_some()));
+                let gone = then
+                    .iter()
+                    .find(|then| now.iter().all(|now| lacks(then, now, kept).is_some()));
                 gone.map(|gone| format!("without {gone}"))
             }
         },
         _ if kept == Kept::Keys => {
-            let is_same = then.is_null() || std::mem::discriminant(then) == std::mem::discriminant(now);
+            let is_same =
+                then.is_null() || std::mem::discriminant(then) == std::mem::discriminant(now);
             (!is_same).then(|| format!("{now}, which was {then}"))
         }
         _ => (then != now).then(|| format!("{now}, not {then}")),
@@ -104,12 +139,24 @@ fn what_is_gone_is_told_from_what_is_new() {
     let renamed = json(r#"{"list":[{"jid":"a","years":1}],"old":null}"#);
     for kept in [Kept::Values, Kept::Keys, Kept::Members] {
         assert_eq!(lacks(&then, &more, kept), None);
-        assert!(lacks(&then, &renamed, kept).is_some_and(|lost| lost.starts_with("list")), "{kept:?}");
+        assert!(
+            lacks(&then, &renamed, kept).is_some_and(|lost| lost.starts_with("list")),
+            "{kept:?}"
+        );
     }
     assert_eq!(lacks(&then, &other, Kept::Keys), None);
-    assert_eq!(lacks(&then, &other, Kept::Values).as_deref(), Some("list has 2, not 1"));
+    assert_eq!(
+        lacks(&then, &other, Kept::Values).as_deref(),
+        Some("list has 2, not 1")
+    );
     assert_eq!(lacks(&then["list"], &other["list"], Kept::Members), None);
     assert!(lacks(&other["list"], &then["list"], Kept::Members).is_some());
-    assert_eq!(lacks(&json("[1]"), &json("[]"), Kept::Keys).as_deref(), Some("empty"));
-    assert_eq!(lacks(&json("1"), &json("\"1\""), Kept::Keys).as_deref(), Some("\"1\", which was 1"));
+    assert_eq!(
+        lacks(&json("[1]"), &json("[]"), Kept::Keys).as_deref(),
+        Some("empty")
+    );
+    assert_eq!(
+        lacks(&json("1"), &json("\"1\""), Kept::Keys).as_deref(),
+        Some("\"1\", which was 1")
+    );
 }

@@ -10,7 +10,8 @@ use crate::server::tool;
 const PRIVACY_LIST: &str = "<query xmlns='jabber:iq:privacy'><list name='quiet'>\
                             <item action='deny' order='1'><message/></item></list></query>";
 const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='tybalt@localhost'/></block>";
-const CONTACT: &str = "<query xmlns='jabber:iq:roster'><item jid='\u{1f98a}@montague.example'/></query>";
+const CONTACT: &str =
+    "<query xmlns='jabber:iq:roster'><item jid='\u{1f98a}@montague.example'/></query>";
 
 #[test]
 fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
@@ -18,16 +19,33 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     let mut server = open(&version, "sqlite", &[]);
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     let refusal = ask(&mut romeo, "type='set'", PRIVACY_LIST);
-    assert!(refusal.contains("type='wait'") && refusal.contains("upgrade"), "{refusal}");
+    assert!(
+        refusal.contains("type='wait'") && refusal.contains("upgrade"),
+        "{refusal}"
+    );
     let refusal = ask(&mut romeo, "type='set'", CONTACT);
     assert!(refusal.contains("<jid-malformed "), "{refusal}");
     succeeds(&mut romeo, BLOCK);
-    let export = server.json(&["account", "exportData", "--user", "romeo@localhost"]).to_string();
+    let export = server
+        .json(&["account", "exportData", "--user", "romeo@localhost"])
+        .to_string();
     assert!(!export.contains("privacy"), "{export}");
 
     let (config, data) = (version.join("sqlite.toml"), server.data());
     let config = config.to_str().expect("UTF-8");
-    tool(&["db", "migrate", "--finish", "--config", config, "--data", &data.to_string_lossy()], "").done();
+    tool(
+        &[
+            "db",
+            "migrate",
+            "--finish",
+            "--config",
+            config,
+            "--data",
+            &data.to_string_lossy(),
+        ],
+        "",
+    )
+    .done();
     succeeds(&mut romeo, PRIVACY_LIST);
 
     // A running server notices the new JID rules only at its next poll.
@@ -36,7 +54,10 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
     server.wait();
     server.run(&[("MEERKAT_CONFIG", config)]);
     server.started();
-    succeeds(&mut Client::login(server.client_port(), "romeo", "orchard"), CONTACT);
+    succeeds(
+        &mut Client::login(server.client_port(), "romeo", "orchard"),
+        CONTACT,
+    );
 }
 
 fn succeeds(client: &mut Client, payload: &str) {

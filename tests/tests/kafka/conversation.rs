@@ -29,7 +29,9 @@ async fn a_conversation_is_read_by_a_consumer() {
     juliet.hear("id='p'");
     // The largest there is, all of it escaped.
     let large = "\"\\".repeat(130_000);
-    romeo.send(&format!("<message to='juliet@localhost' type='chat' id='m3'><body>{large}</body></message>"));
+    romeo.send(&format!(
+        "<message to='juliet@localhost' type='chat' id='m3'><body>{large}</body></message>"
+    ));
     juliet.hear("</message>");
     // A chat state is nobody's to keep.
     romeo.send(
@@ -40,7 +42,16 @@ async fn a_conversation_is_read_by_a_consumer() {
     juliet.rest();
     romeo.send("<message to='juliet@localhost' type='chat' id='m4'><body>gone?</body></message><iq type='get' id='q'><ping xmlns='urn:xmpp:ping'/></iq>");
     romeo.hear("id='q'");
-    server.ctl(&["account", "banUser", "--user", "juliet@localhost", "--reason", "tired \"of\" it"]).done();
+    server
+        .ctl(&[
+            "account",
+            "banUser",
+            "--user",
+            "juliet@localhost",
+            "--reason",
+            "tired \"of\" it",
+        ])
+        .done();
     drained(&server);
 
     let accepted = events(&kafka, ACCEPTED);
@@ -52,7 +63,10 @@ async fn a_conversation_is_read_by_a_consumer() {
     }
     // The id is the one that the recipient saw.
     let id = accepted[0].1["id"].as_str().expect("an id");
-    assert!(heard.contains(&format!("by='juliet@localhost' id='{id}'")), "{id} is not in {heard}");
+    assert!(
+        heard.contains(&format!("by='juliet@localhost' id='{id}'")),
+        "{id} is not in {heard}"
+    );
     assert_eq!(accepted[0].1["from"], "romeo@localhost/orchard");
 
     let archived = events(&kafka, ARCHIVED);
@@ -60,20 +74,35 @@ async fn a_conversation_is_read_by_a_consumer() {
     let own: Vec<(&str, &Value, &Value)> = archived
         .iter()
         .filter(|(key, _)| key == "romeo@localhost")
-        .map(|(_, event)| (event["direction"].as_str().unwrap_or_default(), &event["with"], &event["id"]))
+        .map(|(_, event)| {
+            (
+                event["direction"].as_str().unwrap_or_default(),
+                &event["with"],
+                &event["id"],
+            )
+        })
         .collect();
-    assert_eq!(own.iter().map(|own| own.0).collect::<Vec<_>>(), ["sent", "received", "sent", "sent"]);
+    assert_eq!(
+        own.iter().map(|own| own.0).collect::<Vec<_>>(),
+        ["sent", "received", "sent", "sent"]
+    );
     assert!(own.iter().all(|own| own.1 == "juliet@localhost"));
     assert_eq!(own[0].2, &accepted[0].1["stanza_ids"]["romeo@localhost"]);
 
-    let accounts: Vec<Value> = events(&kafka, ACCOUNT).into_iter().map(|(_, event)| event).collect();
+    let accounts: Vec<Value> = events(&kafka, ACCOUNT)
+        .into_iter()
+        .map(|(_, event)| event)
+        .collect();
     let of = |account: &str| -> Vec<&str> {
         let own = accounts.iter().filter(|event| event["account"] == account);
         own.filter_map(|event| event["action"].as_str()).collect()
     };
     assert_eq!(of("romeo@localhost"), ["created"]);
     assert_eq!(of("juliet@localhost"), ["created", "banned"]);
-    let ban = accounts.iter().find(|event| event["action"] == "banned").expect("the ban");
+    let ban = accounts
+        .iter()
+        .find(|event| event["action"] == "banned")
+        .expect("the ban");
     assert_eq!(ban["reason"], "tired \"of\" it");
     passing(&kafka, id).await;
 }
@@ -89,22 +118,47 @@ async fn passing(kafka: &KafkaServer, first: &str) {
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
     // Romeo never showed that he is there, and Juliet had gone.
-    let pushed: Vec<_> =
-        found.iter().map(|(key, push)| (key.as_str(), push["message_id"].as_str())).collect();
-    assert_eq!(pushed, [("romeo@localhost", Some("m2")), ("juliet@localhost", Some("m4"))]);
+    let pushed: Vec<_> = found
+        .iter()
+        .map(|(key, push)| (key.as_str(), push["message_id"].as_str()))
+        .collect();
+    assert_eq!(
+        pushed,
+        [
+            ("romeo@localhost", Some("m2")),
+            ("juliet@localhost", Some("m4"))
+        ]
+    );
     let delivered = events(kafka, "meerkat.message.delivered");
-    let to_juliet: Vec<&Value> =
-        delivered.iter().filter(|(key, _)| key == "juliet@localhost").map(|(_, event)| event).collect();
+    let to_juliet: Vec<&Value> = delivered
+        .iter()
+        .filter(|(key, _)| key == "juliet@localhost")
+        .map(|(_, event)| event)
+        .collect();
     assert_eq!(to_juliet.len(), 3, "{to_juliet:?}");
-    assert_eq!((&to_juliet[0]["id"], &to_juliet[0]["message_id"]), (&json!(first), &json!("m1")));
-    assert_eq!(to_juliet[0]["sessions"], json!(["juliet@localhost/balcony"]));
+    assert_eq!(
+        (&to_juliet[0]["id"], &to_juliet[0]["message_id"]),
+        (&json!(first), &json!("m1"))
+    );
+    assert_eq!(
+        to_juliet[0]["sessions"],
+        json!(["juliet@localhost/balcony"])
+    );
     assert_eq!(to_juliet[2].get("id"), None, "a chat state is not saved");
     let told = |topic: &str, field: &str| -> Vec<Value> {
-        let own = events(kafka, topic).into_iter().filter(|(key, _)| key == "juliet@localhost");
+        let own = events(kafka, topic)
+            .into_iter()
+            .filter(|(key, _)| key == "juliet@localhost");
         own.map(|(_, mut event)| event[field].take()).collect()
     };
-    assert_eq!(told("meerkat.session", "action"), [json!("opened"), json!("closed")]);
-    assert_eq!(told("meerkat.presence", "available"), [json!(true), json!(false)]);
+    assert_eq!(
+        told("meerkat.session", "action"),
+        [json!("opened"), json!("closed")]
+    );
+    assert_eq!(
+        told("meerkat.presence", "available"),
+        [json!(true), json!(false)]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -112,11 +166,20 @@ async fn a_topic_that_is_missing_is_named_and_waited_for() {
     let _turn = turn().await;
     let kafka = KafkaServer::shared();
     let broker = kafka.broker();
-    let server = server(&kafka, &[("MEERKAT__STORAGE__KAFKA__TOPICS__MESSAGE_ARCHIVED", "")]);
+    let server = server(
+        &kafka,
+        &[("MEERKAT__STORAGE__KAFKA__TOPICS__MESSAGE_ARCHIVED", "")],
+    );
     server.account("romeo");
-    let status = until(&server, "in trouble", |status| !status["trouble"].is_null() && status["rows"] != 0);
+    let status = until(&server, "in trouble", |status| {
+        !status["trouble"].is_null() && status["rows"] != 0
+    });
     let trouble = status["trouble"].as_str().expect("a sentence");
-    for part in ["meerkat.account", broker.as_str(), "storage.kafka.topics.account"] {
+    for part in [
+        "meerkat.account",
+        broker.as_str(),
+        "storage.kafka.topics.account",
+    ] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
     until(&server, "said", |_| server.log().contains(trouble));

@@ -44,9 +44,17 @@ pub async fn prepared(kafka: KafkaServer) -> KafkaServer {
 
 /// The topics' names there, as a server is given them.
 pub fn topics(kafka: &KafkaServer) -> Vec<(String, String)> {
-    let variable = |topic: &str| topic.trim_start_matches("meerkat.").replace('.', "_").to_uppercase();
+    let variable = |topic: &str| {
+        topic
+            .trim_start_matches("meerkat.")
+            .replace('.', "_")
+            .to_uppercase()
+    };
     let name = |topic: &str| format!("MEERKAT__STORAGE__KAFKA__TOPICS__{}", variable(topic));
-    TOPICS.iter().map(|topic| (name(topic), kafka.topic(topic))).collect()
+    TOPICS
+        .iter()
+        .map(|topic| (name(topic), kafka.topic(topic)))
+        .collect()
 }
 
 pub const BROKERS: &str = "MEERKAT__STORAGE__KAFKA__BROKERS";
@@ -54,7 +62,10 @@ pub const BROKERS: &str = "MEERKAT__STORAGE__KAFKA__BROKERS";
 /// A server whose stream is there, and more variables.
 pub fn server(kafka: &KafkaServer, more: &[(&str, &str)]) -> Server {
     let (broker, topics) = (kafka.broker(), topics(kafka));
-    let topics: Vec<(&str, &str)> = topics.iter().map(|(name, topic)| (&**name, &**topic)).collect();
+    let topics: Vec<(&str, &str)> = topics
+        .iter()
+        .map(|(name, topic)| (&**name, &**topic))
+        .collect();
     Server::start_with(&[&[(BROKERS, &*broker)], &*topics, more].concat())
 }
 
@@ -71,7 +82,11 @@ pub fn until(server: &Server, what: &str, is: impl Fn(&Value) -> bool) -> Value 
         if is(&status) {
             return status;
         }
-        assert!(Instant::now() < end, "never {what}: {status}\n{}", server.log());
+        assert!(
+            Instant::now() < end,
+            "never {what}: {status}\n{}",
+            server.log()
+        );
         std::thread::sleep(Duration::from_millis(100));
     }
 }
@@ -86,9 +101,18 @@ pub fn drained(server: &Server) {
 pub fn events(kafka: &KafkaServer, topic: &str) -> Vec<(String, Value)> {
     let consumed = kafka.consume(topic).into_iter().map(|consumed| {
         let event: Value = serde_json::from_slice(&consumed.payload).expect("JSON");
-        let faults: Vec<String> = SCHEMA.iter_errors(&event).map(|fault| fault.to_string()).collect();
-        assert!(faults.is_empty(), "{event:#} is not as the schema says: {faults:?}");
-        assert_eq!(format!("meerkat.{}", event["event"].as_str().unwrap_or_default()), topic);
+        let faults: Vec<String> = SCHEMA
+            .iter_errors(&event)
+            .map(|fault| fault.to_string())
+            .collect();
+        assert!(
+            faults.is_empty(),
+            "{event:#} is not as the schema says: {faults:?}"
+        );
+        assert_eq!(
+            format!("meerkat.{}", event["event"].as_str().unwrap_or_default()),
+            topic
+        );
         (consumed.key, event)
     });
     consumed.collect()
@@ -104,17 +128,28 @@ pub fn body(event: &Value) -> String {
 /// Each once, as it came first.
 pub fn first_seen(events: impl Iterator<Item = (String, Value)>) -> Vec<(String, Value)> {
     let mut seen = std::collections::HashSet::new();
-    events.filter(|(_, event)| seen.insert(event["id"].to_string())).collect()
+    events
+        .filter(|(_, event)| seen.insert(event["id"].to_string()))
+        .collect()
 }
 
 pub fn metric(server: &Server, name: &str) -> f64 {
     let status = server.json(&["status"]);
-    let address = status["server"]["status"]["metrics"][0].as_str().expect("an address").to_owned();
+    let address = status["server"]["status"]["metrics"][0]
+        .as_str()
+        .expect("an address")
+        .to_owned();
     let mut stream = std::net::TcpStream::connect(address).expect("the metrics");
     use std::io::{Read, Write};
-    stream.write_all(b"GET /metrics HTTP/1.0\r\nHost: x\r\n\r\n").expect("asked");
+    stream
+        .write_all(b"GET /metrics HTTP/1.0\r\nHost: x\r\n\r\n")
+        .expect("asked");
     let mut page = String::new();
     stream.read_to_string(&mut page).expect("the page");
-    let line = page.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
-    line.unwrap_or_else(|| panic!("no {name} in {page}")).parse().expect("a number")
+    let line = page
+        .lines()
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
+    line.unwrap_or_else(|| panic!("no {name} in {page}"))
+        .parse()
+        .expect("a number")
 }

@@ -22,7 +22,9 @@ const PAIRS: usize = 4;
 const WINDOW: u64 = 16;
 /// How long they are killed and paused, each at least once; a minute where somebody has the time.
 fn killing() -> Duration {
-    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS").ok().and_then(|seconds| seconds.parse().ok());
+    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
+        .ok()
+        .and_then(|seconds| seconds.parse().ok());
     Duration::from_secs(seconds.unwrap_or(3))
 }
 
@@ -48,14 +50,21 @@ async fn two_servers_on_postgres() {
     let _turn = turn().await;
     let postgres = PostgresServer::start("");
     let url = postgres.database().await;
-    kill(&[("MEERKAT__STORAGE__MAIN", "postgres"), ("MEERKAT__STORAGE__POSTGRES__URL", &url)]).await;
+    kill(&[
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", &url),
+    ])
+    .await;
 }
 
 async fn kill(store: &[(&str, &str)]) {
     let kafka = prepared(KafkaServer::start()).await;
     let broker = kafka.broker();
     // Nobody is there to take the messages: all of them wait.
-    let usual = [(BROKERS, broker.as_str()), ("MEERKAT__LIMITS__OFFLINE_MESSAGES", "1000000")];
+    let usual = [
+        (BROKERS, broker.as_str()),
+        ("MEERKAT__LIMITS__OFFLINE_MESSAGES", "1000000"),
+    ];
     let variables = [&usual, store].concat();
     let mut servers = vec![Server::start_with(&variables)];
     for name in (0..PAIRS).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]) {
@@ -64,13 +73,19 @@ async fn kill(store: &[(&str, &str)]) {
     if !store.is_empty() {
         servers.push(Server::start_with(&variables));
     }
-    let doors: Vec<Arc<Door>> =
-        servers.iter().map(|server| Arc::new(Mutex::new(Some(server.client_port())))).collect();
+    let doors: Vec<Arc<Door>> = servers
+        .iter()
+        .map(|server| Arc::new(Mutex::new(Some(server.client_port()))))
+        .collect();
     let books: Vec<Arc<Book>> = (0..PAIRS).map(|_| Arc::default()).collect();
     let stop = Arc::new(AtomicBool::new(false));
     let senders: Vec<_> = (0..PAIRS)
         .map(|pair| {
-            let (door, book, stop) = (doors[pair % doors.len()].clone(), books[pair].clone(), stop.clone());
+            let (door, book, stop) = (
+                doors[pair % doors.len()].clone(),
+                books[pair].clone(),
+                stop.clone(),
+            );
             thread::spawn(move || {
                 while !stop.load(Ordering::Relaxed) {
                     let port = *door.lock().expect("nobody panicked");
@@ -86,14 +101,19 @@ async fn kill(store: &[(&str, &str)]) {
     println!("seed {seed}");
     let mut chance = seed;
     let mut below = |bound: u64| {
-        chance = chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        chance = chance
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
         (chance >> 33) % bound
     };
     let (begun, mut kills) = (Instant::now(), [0; 3]);
     while begun.elapsed() < killing() || kills.contains(&0) {
         thread::sleep(Duration::from_millis(300 + below(1_500)));
         // Each at least once, however slow the machine is.
-        let next = kills.iter().position(|count| *count == 0).map_or_else(|| below(3), |never| never as u64);
+        let next = kills
+            .iter()
+            .position(|count| *count == 0)
+            .map_or_else(|| below(3), |never| never as u64);
         match next {
             0 => {
                 kafka.tell("kill");
@@ -121,7 +141,9 @@ async fn kill(store: &[(&str, &str)]) {
         }
     }
     stop.store(true, Ordering::Relaxed);
-    senders.into_iter().for_each(|sender| sender.join().expect("a sender"));
+    senders
+        .into_iter()
+        .for_each(|sender| sender.join().expect("a sender"));
     drained(&servers[0]);
     account_for(&kafka, &books, kills);
 }
@@ -130,16 +152,28 @@ fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
     let all = events(kafka, ACCEPTED);
     let (count, mut told) = (all.len(), HashMap::<String, Vec<u64>>::new());
     for (key, event) in first_seen(all.into_iter()) {
-        told.entry(key).or_default().push(body(&event).parse().expect("a number"));
+        told.entry(key)
+            .or_default()
+            .push(body(&event).parse().expect("a number"));
     }
     let (mut acknowledged, mut once) = (0, 0);
     for (pair, book) in books.iter().enumerate() {
-        let told =
-            told.remove(&format!("receiver{pair}@localhost sender{pair}@localhost")).unwrap_or_default();
-        assert!(told.is_sorted_by(|one, next| one < next), "pair {pair} is out of order: {told:?}");
+        let told = told
+            .remove(&format!("receiver{pair}@localhost sender{pair}@localhost"))
+            .unwrap_or_default();
+        assert!(
+            told.is_sorted_by(|one, next| one < next),
+            "pair {pair} is out of order: {told:?}"
+        );
         let known = book.acknowledged.lock().expect("nobody panicked");
-        let missing: Vec<&u64> = known.iter().filter(|number| told.binary_search(number).is_err()).collect();
-        assert!(missing.is_empty(), "pair {pair}: acknowledged and never told: {missing:?}");
+        let missing: Vec<&u64> = known
+            .iter()
+            .filter(|number| told.binary_search(number).is_err())
+            .collect();
+        assert!(
+            missing.is_empty(),
+            "pair {pair}: acknowledged and never told: {missing:?}"
+        );
         acknowledged += known.len();
         once += told.len();
     }
@@ -154,7 +188,10 @@ fn account_for(kafka: &KafkaServer, books: &[Arc<Book>], kills: [u32; 3]) {
     );
     assert!(acknowledged > 100, "{acknowledged}");
     // The archives' entries, likewise: one for the sender and one for the recipient.
-    assert_eq!(first_seen(events(kafka, ARCHIVED).into_iter()).len(), once * 2);
+    assert_eq!(
+        first_seen(events(kafka, ARCHIVED).into_iter()).len(),
+        once * 2
+    );
 }
 
 /// Sends numbered messages and notes which the server acknowledged, until it dies.
@@ -165,8 +202,9 @@ fn send(port: SocketAddr, pair: usize, book: &Book, stop: &AtomicBool) -> Option
     let login = BASE64.encode(format!("\0sender{pair}\0secret"));
     stream.say(header)?;
     stream.hear("</stream:features>")?;
-    stream
-        .say(&format!("<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{login}</auth>"))?;
+    stream.say(&format!(
+        "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>{login}</auth>"
+    ))?;
     stream.hear("<success")?;
     stream.say(header)?;
     stream.hear("</stream:features>")?;
@@ -185,7 +223,10 @@ fn send(port: SocketAddr, pair: usize, book: &Book, stop: &AtomicBool) -> Option
         }
         stream.say("<r xmlns='urn:xmpp:sm:3'/>")?;
         let heard = stream.hear_answer()?;
-        book.acknowledged.lock().ok()?.extend(numbers.get(acknowledged..heard)?);
+        book.acknowledged
+            .lock()
+            .ok()?
+            .extend(numbers.get(acknowledged..heard)?);
         acknowledged = heard;
     }
     Some(())
@@ -199,8 +240,13 @@ struct Stream {
 impl Stream {
     fn connect(port: SocketAddr) -> Option<Stream> {
         let stream = TcpStream::connect(port).ok()?;
-        stream.set_read_timeout(Some(Duration::from_secs(20))).ok()?;
-        Some(Stream { stream, heard: String::new() })
+        stream
+            .set_read_timeout(Some(Duration::from_secs(20)))
+            .ok()?;
+        Some(Stream {
+            stream,
+            heard: String::new(),
+        })
     }
 
     fn say(&mut self, xml: &str) -> Option<()> {
@@ -215,8 +261,13 @@ impl Stream {
                 return Some(std::mem::replace(&mut self.heard, behind));
             }
             let mut buffer = [0; 4096];
-            let read = self.stream.read(&mut buffer).ok().filter(|read| *read > 0)?;
-            self.heard.push_str(std::str::from_utf8(&buffer[..read]).ok()?);
+            let read = self
+                .stream
+                .read(&mut buffer)
+                .ok()
+                .filter(|read| *read > 0)?;
+            self.heard
+                .push_str(std::str::from_utf8(&buffer[..read]).ok()?);
         }
     }
 

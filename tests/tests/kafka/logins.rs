@@ -24,32 +24,57 @@ const TOKEN_SECONDS: u64 = 6;
 
 /// `settings`: keys of `storage.kafka`, as in the environment.
 fn start(kafka: &KafkaServer, settings: &[(&str, &str)]) -> Server {
-    let (broker, authority) = (kafka.secure_broker(), kafka.authority().display().to_string());
+    let (broker, authority) = (
+        kafka.secure_broker(),
+        kafka.authority().display().to_string(),
+    );
     let usual = [("BROKERS", &*broker), ("TLS", "true"), ("CA", &*authority)];
-    let named =
-        |(key, value): &(&str, &str)| (format!("MEERKAT__STORAGE__KAFKA__{key}"), (*value).to_owned());
+    let named = |(key, value): &(&str, &str)| {
+        (
+            format!("MEERKAT__STORAGE__KAFKA__{key}"),
+            (*value).to_owned(),
+        )
+    };
     let variables: Vec<_> = usual.iter().chain(settings).map(named).collect();
-    Server::start_with(&variables.iter().map(|(name, value)| (&**name, &**value)).collect::<Vec<_>>())
+    Server::start_with(
+        &variables
+            .iter()
+            .map(|(name, value)| (&**name, &**value))
+            .collect::<Vec<_>>(),
+    )
 }
 
 fn doctor(server: &Server) -> String {
     let said = server.ctl(&["doctor"]).out;
-    said.lines().filter(|line| line.contains(" kafka ")).collect::<Vec<_>>().join("\n")
+    said.lines()
+        .filter(|line| line.contains(" kafka "))
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// The status and doctor both contain `words`.
 #[track_caller]
 fn fails_with(server: &Server, words: &str) {
     server.account("tybalt");
-    until(server, words, |status| status["trouble"].as_str().is_some_and(|trouble| trouble.contains(words)));
+    until(server, words, |status| {
+        status["trouble"]
+            .as_str()
+            .is_some_and(|trouble| trouble.contains(words))
+    });
     let found = doctor(server);
-    assert!(found.starts_with("FAILED ") && found.contains(words), "{words}: {found}");
+    assert!(
+        found.starts_with("FAILED ") && found.contains(words),
+        "{words}: {found}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_client_certificate_is_the_login() {
     let _turn = turn().await;
-    let (ours, stranger) = (KafkaServer::authority_alone(), KafkaServer::authority_alone());
+    let (ours, stranger) = (
+        KafkaServer::authority_alone(),
+        KafkaServer::authority_alone(),
+    );
     let file = |folder: &TempDir, name: &str| folder.path().join(name).display().to_string();
     let kafka = prepared(KafkaServer::start_with(&format!(
         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_SSL:SSL\n\
@@ -65,8 +90,14 @@ async fn a_client_certificate_is_the_login() {
     assert_eq!(events(&kafka, ACCOUNT).len(), 1);
 
     fails_with(&start(&kafka, &[]), "storage.kafka.certificate");
-    fails_with(&start(&kafka, &[("CERTIFICATE", &other), ("KEY", &other)]), "storage.kafka.certificate");
-    for (key, words) in [(other, "is not the private key"), (file(&ours, "missing"), "(storage.kafka.key)")] {
+    fails_with(
+        &start(&kafka, &[("CERTIFICATE", &other), ("KEY", &other)]),
+        "storage.kafka.certificate",
+    );
+    for (key, words) in [
+        (other, "is not the private key"),
+        (file(&ours, "missing"), "(storage.kafka.key)"),
+    ] {
         let mut server = Server::absent();
         server.run(&[
             (BROKERS, &kafka.secure_broker()),
@@ -75,7 +106,11 @@ async fn a_client_certificate_is_the_login() {
             ("MEERKAT__STORAGE__KAFKA__KEY", &key),
         ]);
         assert_ne!(server.wait(), Some(0));
-        assert!(server.log().contains(words) && !server.log().contains("BEGIN"), "{}", server.log());
+        assert!(
+            server.log().contains(words) && !server.log().contains("BEGIN"),
+            "{}",
+            server.log()
+        );
     }
 }
 
@@ -89,16 +124,27 @@ struct Provider {
 impl Provider {
     fn new() -> Provider {
         let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).expect("a key");
-        Provider { key, issued: AtomicUsize::new(0), hangs: AtomicBool::new(false) }
+        Provider {
+            key,
+            issued: AtomicUsize::new(0),
+            hangs: AtomicBool::new(false),
+        }
     }
 
     fn jwt(&self, seconds: u64) -> String {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs();
-        let claims =
-            json!({ "sub": "meerkat", "iss": "tests", "aud": "kafka", "iat": now, "exp": now + seconds + 1 });
+        let now = SystemTime::now()
+            .duration_since(UNIX_EPOCH)
+            .expect("after 1970")
+            .as_secs();
+        let claims = json!({ "sub": "meerkat", "iss": "tests", "aud": "kafka", "iat": now, "exp": now + seconds + 1 });
         let parts = [json!({ "alg": "ES256", "kid": "one" }), claims];
-        let signed = parts.map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
-        let signature = self.key.sign(&SystemRandom::new(), signed.as_bytes()).expect("signs");
+        let signed = parts
+            .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
+            .join(".");
+        let signature = self
+            .key
+            .sign(&SystemRandom::new(), signed.as_bytes())
+            .expect("signs");
         format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
     }
 
@@ -106,12 +152,13 @@ impl Provider {
     async fn broker(&self, folder: &TempDir) -> KafkaServer {
         let (x, y) = self.key.public_key().as_ref()[1..].split_at(32);
         let (x, y) = (URL_SAFE_NO_PAD.encode(x), URL_SAFE_NO_PAD.encode(y));
-        let keys =
-            json!({ "keys": [{ "kty": "EC", "crv": "P-256", "kid": "one", "use": "sig", "x": x, "y": y }] });
+        let keys = json!({ "keys": [{ "kty": "EC", "crv": "P-256", "kid": "one", "use": "sig", "x": x, "y": y }] });
         let file = folder.path().join("jwks.json");
         std::fs::write(&file, keys.to_string()).expect("writes");
-        let (listener, package) =
-            ("listener.name.sasl_ssl.oauthbearer", "org.apache.kafka.common.security.oauthbearer");
+        let (listener, package) = (
+            "listener.name.sasl_ssl.oauthbearer",
+            "org.apache.kafka.common.security.oauthbearer",
+        );
         prepared(KafkaServer::start_with(&format!(
             "sasl.enabled.mechanisms=OAUTHBEARER\n\
              {listener}.sasl.jaas.config={package}.OAuthBearerLoginModule required;\n\
@@ -131,13 +178,19 @@ impl Provider {
             while self.hangs.load(SeqCst) {
                 std::thread::sleep(Duration::from_millis(50));
             }
-            assert_eq!(request.body, "grant_type=client_credentials&scope=events%20write");
+            assert_eq!(
+                request.body,
+                "grant_type=client_credentials&scope=events%20write"
+            );
             if request.header("authorization") != Some(basic.as_str()) {
                 return Response::new(401, json!({ "error": "invalid_client" }).to_string());
             }
             self.issued.fetch_add(1, SeqCst);
             let token = self.jwt(TOKEN_SECONDS);
-            Response::new(200, json!({ "access_token": token, "expires_in": TOKEN_SECONDS }).to_string())
+            Response::new(
+                200,
+                json!({ "access_token": token, "expires_in": TOKEN_SECONDS }).to_string(),
+            )
         })
     }
 }
@@ -148,7 +201,10 @@ async fn tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat() {
     let (provider, folder) = (Arc::new(Provider::new()), TempDir::new().expect("a folder"));
     let (kafka, url) = (provider.broker(&folder).await, provider.clone().serve());
     let with_secret = |secret: &str| {
-        let client = [("OAUTH__CLIENT_ID", "meerkat"), ("OAUTH__CLIENT_SECRET", secret)];
+        let client = [
+            ("OAUTH__CLIENT_ID", "meerkat"),
+            ("OAUTH__CLIENT_SECRET", secret),
+        ];
         start(
             &kafka,
             &[
@@ -166,28 +222,53 @@ async fn tokens_of_an_endpoint_are_refreshed_and_its_outage_blocks_no_chat() {
     romeo.appear();
     let mut say = |text: &str| {
         let begun = Instant::now();
-        romeo.send(&format!("<message to='romeo@localhost' type='chat'><body>{text}</body></message>"));
+        romeo.send(&format!(
+            "<message to='romeo@localhost' type='chat'><body>{text}</body></message>"
+        ));
         romeo.hear("</message>");
-        assert!(begun.elapsed() < Duration::from_secs(3), "chat waits for the token endpoint");
+        assert!(
+            begun.elapsed() < Duration::from_secs(3),
+            "chat waits for the token endpoint"
+        );
     };
     // The first token has expired by then.
-    until(&server, "refreshed twice", |_| provider.issued.load(SeqCst) >= 3);
+    until(&server, "refreshed twice", |_| {
+        provider.issued.load(SeqCst) >= 3
+    });
     say("refreshed");
     drained(&server);
     let found = doctor(&server);
-    assert!(found.starts_with("ok ") && found.contains(&format!("a token from {url}")), "{found}");
-    assert!(found.contains("counts an event as kept"), "the admin client has no token: {found}");
+    assert!(
+        found.starts_with("ok ") && found.contains(&format!("a token from {url}")),
+        "{found}"
+    );
+    assert!(
+        found.contains("counts an event as kept"),
+        "the admin client has no token: {found}"
+    );
 
     provider.hangs.store(true, SeqCst);
     let is_named = |trouble: &str| trouble.contains("storage.kafka.oauth.token_url");
-    until(&server, "without a token", |status| status["trouble"].as_str().is_some_and(is_named));
+    until(&server, "without a token", |status| {
+        status["trouble"].as_str().is_some_and(is_named)
+    });
     say("outage");
     assert!(is_named(&doctor(&server)));
     provider.hangs.store(false, SeqCst);
     drained(&server);
     let accepted = first_seen(events(&kafka, ACCEPTED).into_iter());
-    assert_eq!(accepted.iter().map(|(_, event)| body(event)).collect::<Vec<_>>(), ["refreshed", "outage"]);
-    assert!(!server.log().contains(CLIENT_SECRET) && !server.log().contains("eyJ"), "{}", server.log());
+    assert_eq!(
+        accepted
+            .iter()
+            .map(|(_, event)| body(event))
+            .collect::<Vec<_>>(),
+        ["refreshed", "outage"]
+    );
+    assert!(
+        !server.log().contains(CLIENT_SECRET) && !server.log().contains("eyJ"),
+        "{}",
+        server.log()
+    );
 
     fails_with(&with_secret("wrong"), "invalid_client");
 }
@@ -197,13 +278,18 @@ async fn a_token_file_is_read_again() {
     let _turn = turn().await;
     let (provider, folder) = (Provider::new(), TempDir::new().expect("a folder"));
     let (kafka, file) = (provider.broker(&folder).await, folder.path().join("token"));
-    let settings = [OAUTHBEARER, ("OAUTH__TOKEN_PATH", file.to_str().expect("UTF-8"))];
+    let settings = [
+        OAUTHBEARER,
+        ("OAUTH__TOKEN_PATH", file.to_str().expect("UTF-8")),
+    ];
     std::fs::write(&file, provider.jwt(20) + "\n").expect("writes");
     let server = start(&kafka, &settings);
     server.account("romeo");
     drained(&server);
     let has_expired = |trouble: &str| trouble.contains("contains an expired token");
-    until(&server, "expired", |status| status["trouble"].as_str().is_some_and(has_expired));
+    until(&server, "expired", |status| {
+        status["trouble"].as_str().is_some_and(has_expired)
+    });
     std::fs::write(&file, provider.jwt(600)).expect("writes");
     server.account("juliet");
     drained(&server);

@@ -1,7 +1,10 @@
 //! The event stream of the real server in a real Apache Kafka: what a consumer reads, and what becomes of it when
 //! the broker, the server or both are killed.
 
-#[allow(dead_code, reason = "shared with the tests of meerkatctl, which use all of it")]
+#[allow(
+    dead_code,
+    reason = "shared with the tests of meerkatctl, which use all of it"
+)]
 #[path = "../meerkatctl/client.rs"]
 mod client;
 mod conversation;
@@ -11,6 +14,9 @@ mod kill;
 mod logins;
 mod msk;
 mod secure;
-#[allow(dead_code, reason = "shared with the tests of meerkatctl, which use all of it")]
+#[allow(
+    dead_code,
+    reason = "shared with the tests of meerkatctl, which use all of it"
+)]
 #[path = "../meerkatctl/server.rs"]
 mod server;

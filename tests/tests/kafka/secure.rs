@@ -48,7 +48,11 @@ impl Settings {
 
     fn doctor(&self, server: &Server) -> Said {
         let mut command = Command::new(&binaries().tool);
-        command.arg("doctor").arg("--data").arg(server.data()).envs(self.variables());
+        command
+            .arg("doctor")
+            .arg("--data")
+            .arg(server.data())
+            .envs(self.variables());
         run(command, "")
     }
 }
@@ -62,14 +66,26 @@ async fn every_mechanism_over_tls() {
     let _turn = turn().await;
     let kafka = prepared(KafkaServer::shared()).await;
     for mechanism in MECHANISMS {
-        let settings = Settings { mechanism, ..Settings::right(&kafka) };
+        let settings = Settings {
+            mechanism,
+            ..Settings::right(&kafka)
+        };
         let server = Server::start_with(&settings.variables());
         server.account("romeo");
         drained(&server);
         let said = settings.doctor(&server).out;
-        let found = said.lines().find(|line| line.contains(" kafka ")).unwrap_or_default();
-        assert!(found.starts_with("ok ") && found.contains(&settings.broker), "{said}");
-        assert!(!server.log().contains(USER.1) && !said.contains(USER.1), "the password is told");
+        let found = said
+            .lines()
+            .find(|line| line.contains(" kafka "))
+            .unwrap_or_default();
+        assert!(
+            found.starts_with("ok ") && found.contains(&settings.broker),
+            "{said}"
+        );
+        assert!(
+            !server.log().contains(USER.1) && !said.contains(USER.1),
+            "the password is told"
+        );
     }
     assert_eq!(events(&kafka, ACCOUNT).len(), MECHANISMS.len());
     wrong_settings(&kafka);
@@ -81,15 +97,42 @@ fn wrong_settings(kafka: &KafkaServer) {
     let right = Settings::right(kafka);
     // An authority that never signed the broker's certificate.
     let other = KafkaServer::authority_alone();
-    let stranger = other.path().join("authority.pem").to_str().expect("UTF-8").to_owned();
-    let password = |mechanism| Settings { mechanism, password: "wrong", ..right.clone() };
+    let stranger = other
+        .path()
+        .join("authority.pem")
+        .to_str()
+        .expect("UTF-8")
+        .to_owned();
+    let password = |mechanism| Settings {
+        mechanism,
+        password: "wrong",
+        ..right.clone()
+    };
     let faults = [
         (password("PLAIN"), "storage.kafka.password"),
         (password("SCRAM-SHA-256"), "storage.kafka.password"),
         (password("SCRAM-SHA-512"), "storage.kafka.password"),
-        (Settings { authority: stranger, ..right.clone() }, "storage.kafka.ca"),
-        (Settings { tls: "false", ..right.clone() }, "storage.kafka.tls"),
-        (Settings { broker: kafka.broker(), ..right.clone() }, "storage.kafka.tls"),
+        (
+            Settings {
+                authority: stranger,
+                ..right.clone()
+            },
+            "storage.kafka.ca",
+        ),
+        (
+            Settings {
+                tls: "false",
+                ..right.clone()
+            },
+            "storage.kafka.tls",
+        ),
+        (
+            Settings {
+                broker: kafka.broker(),
+                ..right.clone()
+            },
+            "storage.kafka.tls",
+        ),
     ];
     let mut server = Server::absent();
     for (number, (settings, key)) in faults.iter().enumerate() {
@@ -101,27 +144,45 @@ fn wrong_settings(kafka: &KafkaServer) {
         }
         let mut mercutio = Client::login(server.client_port(), "mercutio", "street");
         mercutio.appear();
-        mercutio
-            .send(&format!("<message to='mercutio@localhost' type='chat'><body>{number}</body></message>"));
+        mercutio.send(&format!(
+            "<message to='mercutio@localhost' type='chat'><body>{number}</body></message>"
+        ));
         mercutio.hear("</message>");
-        let names = |told: &str| [&*settings.broker, key].iter().all(|part| told.contains(part));
-        until(&server, "in trouble for that reason", |status| status["trouble"].as_str().is_some_and(names));
+        let names = |told: &str| {
+            [&*settings.broker, key]
+                .iter()
+                .all(|part| told.contains(part))
+        };
+        until(&server, "in trouble for that reason", |status| {
+            status["trouble"].as_str().is_some_and(names)
+        });
         // The driver has several sentences for one fault, of which the log has the first.
-        let is_said = |log: &str| log.lines().any(|line| line.contains("takes nothing") && names(line));
-        until(&server, "said", |_| server.log().get(before..).is_some_and(is_said));
+        let is_said = |log: &str| {
+            log.lines()
+                .any(|line| line.contains("takes nothing") && names(line))
+        };
+        until(&server, "said", |_| {
+            server.log().get(before..).is_some_and(is_said)
+        });
         let said = settings.doctor(&server);
         let failed = said
             .out
             .lines()
             .any(|line| line.starts_with("FAILED ") && line.contains(" kafka ") && names(line));
         assert!(failed, "{key}: {}", said.out);
-        assert!(!server.log().contains(USER.1) && !said.out.contains(USER.1), "the password is told");
+        assert!(
+            !server.log().contains(USER.1) && !said.out.contains(USER.1),
+            "the password is told"
+        );
         server.signal("-TERM");
         assert_eq!(server.wait(), Some(0));
     }
     server.run(&right.variables());
     server.started();
     drained(&server);
-    let told: Vec<String> = events(kafka, ACCEPTED).iter().map(|(_, event)| body(event)).collect();
+    let told: Vec<String> = events(kafka, ACCEPTED)
+        .iter()
+        .map(|(_, event)| body(event))
+        .collect();
     assert_eq!(told, ["0", "1", "2", "3", "4", "5"]);
 }

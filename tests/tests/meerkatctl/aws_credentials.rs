@@ -16,7 +16,10 @@ use crate::server::Server;
 
 const DIRECT: (&str, &str) = ("MEERKAT__STORAGE__S3__PUT", "direct");
 /// Clients are only told this address.
-const CLIENT_ENDPOINT: (&str, &str) = ("MEERKAT__STORAGE__S3__CLIENT_ENDPOINT", "https://localhost:9");
+const CLIENT_ENDPOINT: (&str, &str) = (
+    "MEERKAT__STORAGE__S3__CLIENT_ENDPOINT",
+    "https://localhost:9",
+);
 
 fn start(endpoint: &str, bucket: &str, aws: &[(&str, String)], more: &[(&str, &str)]) -> Server {
     let mut variables = offline();
@@ -31,22 +34,40 @@ fn start(endpoint: &str, bucket: &str, aws: &[(&str, String)], more: &[(&str, &s
 }
 
 fn session(name: &str, seconds: u64) -> Option<Session> {
-    let (access_key, secret_key, token) =
-        (format!("ASIA{name}"), format!("secret-{name}"), format!("token+{name}/="));
-    Some(Session { access_key, secret_key, token, seconds })
+    let (access_key, secret_key, token) = (
+        format!("ASIA{name}"),
+        format!("secret-{name}"),
+        format!("token+{name}/="),
+    );
+    Some(Session {
+        access_key,
+        secret_key,
+        token,
+        seconds,
+    })
 }
 
 fn environment(access_key: &str, secret_key: &str) -> Variables {
-    vec![("AWS_ACCESS_KEY_ID", access_key.to_owned()), ("AWS_SECRET_ACCESS_KEY", secret_key.to_owned())]
+    vec![
+        ("AWS_ACCESS_KEY_ID", access_key.to_owned()),
+        ("AWS_SECRET_ACCESS_KEY", secret_key.to_owned()),
+    ]
 }
 
 /// An S3 that holds one object and accepts any signature; and the `Authorization` and session token of its last request.
 fn lenient_s3() -> (String, Arc<Mutex<String>>) {
-    let (last, object) = (Arc::new(Mutex::new(String::new())), Mutex::new(String::new()));
+    let (last, object) = (
+        Arc::new(Mutex::new(String::new())),
+        Mutex::new(String::new()),
+    );
     let seen = last.clone();
     let url = http_mock::serve(move |request| {
         let header = |name| request.header(name).unwrap_or_default();
-        *seen.lock() = format!("{} {}", header("authorization"), header("x-amz-security-token"));
+        *seen.lock() = format!(
+            "{} {}",
+            header("authorization"),
+            header("x-amz-security-token")
+        );
         match request.method.as_str() {
             "PUT" => object.lock().clone_from(&request.body),
             "GET" if request.target.contains("GetObject") => {
@@ -68,8 +89,12 @@ fn put_url(juliet: &mut Client) -> String {
         "<iq type='get' id='s' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='a' size='6'/></iq>",
     );
     let answer = juliet.hear("</iq>");
-    let url = answer.split("<put url='").nth(1).and_then(|rest| rest.split('\'').next());
-    url.unwrap_or_else(|| panic!("no slot: {answer}")).replace("&amp;", "&")
+    let url = answer
+        .split("<put url='")
+        .nth(1)
+        .and_then(|rest| rest.split('\'').next());
+    url.unwrap_or_else(|| panic!("no slot: {answer}"))
+        .replace("&amp;", "&")
 }
 
 #[track_caller]
@@ -84,7 +109,10 @@ fn until(server: &Server, mut is_so: impl FnMut() -> bool) {
 /// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are empty here.
 #[test]
 fn every_source_signs_requests_that_s3_accepts() {
-    let (s3, folder) = (S3Server::shared(), tempfile::TempDir::new().expect("a folder"));
+    let (s3, folder) = (
+        S3Server::shared(),
+        tempfile::TempDir::new().expect("a folder"),
+    );
     let (endpoint, bucket) = (format!("http://127.0.0.1:{}", s3.port()), s3.bucket());
     let (access_key, secret_key) = (ACCESS_KEY.to_owned(), SECRET_KEY.to_owned());
     let aws = CredentialServices::start(Some(Session {
@@ -94,7 +122,8 @@ fn every_source_signs_requests_that_s3_accepts() {
         seconds: 3600,
     }));
     let profile = folder.path().join("credentials");
-    let text = format!("[chat]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n");
+    let text =
+        format!("[chat]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n");
     std::fs::write(&profile, text).expect("writes");
     let profile = vec![
         ("AWS_SHARED_CREDENTIALS_FILE", profile.display().to_string()),
@@ -105,7 +134,10 @@ fn every_source_signs_requests_that_s3_accepts() {
     for (source, more) in [
         ("the EC2 instance role", aws.instance()),
         ("the container credentials endpoint", aws.ecs()),
-        ("the container credentials endpoint", aws.pod_identity(folder.path())),
+        (
+            "the container credentials endpoint",
+            aws.pod_identity(folder.path()),
+        ),
         ("the web identity role", aws.web_identity(folder.path())),
         ("the AWS profile", profile),
         ("the environment", environment(ACCESS_KEY, SECRET_KEY)),
@@ -114,9 +146,13 @@ fn every_source_signs_requests_that_s3_accepts() {
         let server = start(&endpoint, &bucket, &variables, &[]);
         // On a busy machine the mock may miss the SDK's time limit of one second.
         until(&server, || server.ctl(&["upload", "test"]).code == 0);
-        until(&server, || finding(&server, "s3 credentials").starts_with("ok "));
+        until(&server, || {
+            finding(&server, "s3 credentials").starts_with("ok ")
+        });
         assert!(
-            server.log().contains(&format!("loaded AWS credentials source={source}")),
+            server
+                .log()
+                .contains(&format!("loaded AWS credentials source={source}")),
             "{}",
             server.log()
         );
@@ -124,7 +160,10 @@ fn every_source_signs_requests_that_s3_accepts() {
     }
     let server = start(&endpoint, &bucket, &environment(ACCESS_KEY, "wrong"), &[]);
     let refused = server.ctl(&["upload", "test"]).refused();
-    assert!(refused.contains("rejects the credentials from the environment"), "{refused}");
+    assert!(
+        refused.contains("rejects the credentials from the environment"),
+        "{refused}"
+    );
 }
 
 #[test]
@@ -134,7 +173,8 @@ fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
     let signs_as = |name: &str| {
         server.ctl(&["upload", "test"]).done();
         let last = last.lock();
-        last.contains(&format!("Credential=ASIA{name}/")) && last.ends_with(&format!(" token+{name}/="))
+        last.contains(&format!("Credential=ASIA{name}/"))
+            && last.ends_with(&format!(" token+{name}/="))
     };
     assert!(signs_as("ONE"));
     aws.issue(session("TWO", 16));
@@ -146,7 +186,10 @@ fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
         server.log().contains("failed to load AWS credentials")
     });
     until(&server, || {
-        server.ctl(&["upload", "test"]).error.contains("from the container credentials endpoint")
+        server
+            .ctl(&["upload", "test"])
+            .error
+            .contains("from the container credentials endpoint")
     });
     aws.issue(session("THREE", 3600));
     until(&server, || server.ctl(&["upload", "test"]).code == 0);
@@ -156,35 +199,77 @@ fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
 #[test]
 fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
     let ((endpoint, _), aws) = (lenient_s3(), CredentialServices::start(session("ONE", 120)));
-    let server = start(&endpoint, "files", &aws.instance(), &[DIRECT, CLIENT_ENDPOINT]);
+    let server = start(
+        &endpoint,
+        "files",
+        &aws.instance(),
+        &[DIRECT, CLIENT_ENDPOINT],
+    );
     server.account("juliet");
-    let url = put_url(&mut Client::login(server.client_port(), "juliet", "balcony"));
-    assert_eq!(parameter(&url, "X-Amz-Security-Token"), Some("token%2BONE%2F%3D"));
-    assert!(is_presigned("PUT", &url, "content-length:6\nhost:localhost:9\n", None, "secret-ONE"), "{url}");
-    let seconds: u64 =
-        parameter(&url, "X-Amz-Expires").and_then(|text| text.parse().ok()).expect("a lifetime");
+    let url = put_url(&mut Client::login(
+        server.client_port(),
+        "juliet",
+        "balcony",
+    ));
+    assert_eq!(
+        parameter(&url, "X-Amz-Security-Token"),
+        Some("token%2BONE%2F%3D")
+    );
+    assert!(
+        is_presigned(
+            "PUT",
+            &url,
+            "content-length:6\nhost:localhost:9\n",
+            None,
+            "secret-ONE"
+        ),
+        "{url}"
+    );
+    let seconds: u64 = parameter(&url, "X-Amz-Expires")
+        .and_then(|text| text.parse().ok())
+        .expect("a lifetime");
     assert!((60..=120).contains(&seconds), "{url}");
-    assert!(server.log().contains("presigned S3 URLs expire early"), "{}", server.log());
+    assert!(
+        server.log().contains("presigned S3 URLs expire early"),
+        "{}",
+        server.log()
+    );
     let found = finding(&server, "s3 credentials");
-    assert!(found.starts_with("warning ") && found.contains("expire before their slots"), "{found}");
+    assert!(
+        found.starts_with("warning ") && found.contains("expire before their slots"),
+        "{found}"
+    );
 }
 
 #[test]
 fn the_environment_supplies_region_and_token_only_without_configured_keys() {
     let (endpoint, last) = lenient_s3();
     let mut aws = environment("ASIAENV", "secret-of-the-environment");
-    aws.extend([("AWS_SESSION_TOKEN", "session".to_owned()), ("AWS_REGION", "eu-north-1".to_owned())]);
-    let keys =
-        [("MEERKAT__STORAGE__S3__ACCESS_KEY", "OWN"), ("MEERKAT__STORAGE__S3__SECRET_KEY", "own-secret")];
+    aws.extend([
+        ("AWS_SESSION_TOKEN", "session".to_owned()),
+        ("AWS_REGION", "eu-north-1".to_owned()),
+    ]);
+    let keys = [
+        ("MEERKAT__STORAGE__S3__ACCESS_KEY", "OWN"),
+        ("MEERKAT__STORAGE__S3__SECRET_KEY", "own-secret"),
+    ];
     for (more, key, region, token) in [
         (&[][..], "ASIAENV", "eu-north-1", "session"),
-        (&[("MEERKAT__STORAGE__S3__REGION", "sa-east-1")][..], "ASIAENV", "sa-east-1", "session"),
+        (
+            &[("MEERKAT__STORAGE__S3__REGION", "sa-east-1")][..],
+            "ASIAENV",
+            "sa-east-1",
+            "session",
+        ),
         (&keys[..], "OWN", "us-east-1", ""),
     ] {
-        start(&endpoint, "files", &aws, more).ctl(&["upload", "test"]).done();
+        start(&endpoint, "files", &aws, more)
+            .ctl(&["upload", "test"])
+            .done();
         let last = last.lock().clone();
         assert!(
-            last.contains(&format!("Credential={key}/")) && last.contains(&format!("/{region}/s3/")),
+            last.contains(&format!("Credential={key}/"))
+                && last.contains(&format!("/{region}/s3/")),
             "{last}"
         );
         assert!(last.ends_with(&format!(" {token}")), "{last}");
@@ -194,24 +279,40 @@ fn the_environment_supplies_region_and_token_only_without_configured_keys() {
 #[test]
 fn missing_credentials_are_explained() {
     let ((endpoint, _), folder) = (lenient_s3(), tempfile::TempDir::new().expect("a folder"));
-    let (denying, working) =
-        (CredentialServices::start(None), CredentialServices::start(session("ONE", 3600)));
-    let broken_token = ("AWS_CONTAINER_AUTHORIZATION_TOKEN", format!("{WORKLOAD_TOKEN}\n"));
+    let (denying, working) = (
+        CredentialServices::start(None),
+        CredentialServices::start(session("ONE", 3600)),
+    );
+    let broken_token = (
+        "AWS_CONTAINER_AUTHORIZATION_TOKEN",
+        format!("{WORKLOAD_TOKEN}\n"),
+    );
     for (variables, words) in [
-        (Vec::new(), ["no AWS credentials were found", "AWS_EC2_METADATA_DISABLED"]),
+        (
+            Vec::new(),
+            ["no AWS credentials were found", "AWS_EC2_METADATA_DISABLED"],
+        ),
         // A role that fails must not be replaced by the machine's.
         (
             [denying.web_identity(folder.path()), working.instance()].concat(),
             ["web identity role", "AccessDenied"],
         ),
-        ([working.ecs(), vec![broken_token]].concat(), ["container credentials", "line break"]),
+        (
+            [working.ecs(), vec![broken_token]].concat(),
+            ["container credentials", "line break"],
+        ),
     ] {
         let server = start(&endpoint, "files", &variables, &[]);
-        let (refused, found) =
-            (server.ctl(&["upload", "test"]).refused(), finding(&server, "s3 credentials"));
+        let (refused, found) = (
+            server.ctl(&["upload", "test"]).refused(),
+            finding(&server, "s3 credentials"),
+        );
         assert!(found.starts_with("FAILED "), "{found}");
         for text in [refused, found, server.log()] {
-            assert!(words.iter().all(|word| text.contains(word)) && !text.contains(WORKLOAD_TOKEN), "{text}");
+            assert!(
+                words.iter().all(|word| text.contains(word)) && !text.contains(WORKLOAD_TOKEN),
+                "{text}"
+            );
         }
     }
 }

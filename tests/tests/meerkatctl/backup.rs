@@ -16,11 +16,17 @@ fn text(path: &Path) -> &str {
 }
 
 fn back_up(server: &Server, to: &Path) -> Said {
-    tool(&["db", "backup", text(to), "--data", text(&server.data())], "")
+    tool(
+        &["db", "backup", text(to), "--data", text(&server.data())],
+        "",
+    )
 }
 
 fn restore(server: &Server, from: &Path) -> Said {
-    tool(&["db", "restore", text(from), "--data", text(&server.data())], "")
+    tool(
+        &["db", "restore", text(from), "--data", text(&server.data())],
+        "",
+    )
 }
 
 fn message(to: &str, body: &str) -> String {
@@ -30,21 +36,41 @@ fn message(to: &str, body: &str) -> String {
 /// The server's id of the message that a client has just got.
 fn stanza_id(heard: &str) -> String {
     let behind = heard.split("<stanza-id ").last().expect("an id");
-    behind.split("id='").nth(1).and_then(|id| id.split('\'').next()).expect("its value").to_owned()
+    behind
+        .split("id='")
+        .nth(1)
+        .and_then(|id| id.split('\'').next())
+        .expect("its value")
+        .to_owned()
 }
 
 fn roster(client: &mut Client, version: &str) -> String {
-    client.send(&format!("<iq type='get' id='r'><query xmlns='jabber:iq:roster' ver='{version}'/></iq>"));
+    client.send(&format!(
+        "<iq type='get' id='r'><query xmlns='jabber:iq:roster' ver='{version}'/></iq>"
+    ));
     let head = client.hear("id='r'") + &client.hear(">");
-    if head.ends_with("/>") { head } else { head + &client.hear("</iq>") }
+    if head.ends_with("/>") {
+        head
+    } else {
+        head + &client.hear("</iq>")
+    }
 }
 
 #[test]
 fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     let server = Server::start_with(&COLD);
-    ["juliet", "romeo"].iter().for_each(|name| server.account(name));
+    ["juliet", "romeo"]
+        .iter()
+        .for_each(|name| server.account(name));
     server
-        .ctl(&["roster", "addContact", "--user", "juliet@localhost", "--contact", "nurse@localhost"])
+        .ctl(&[
+            "roster",
+            "addContact",
+            "--user",
+            "juliet@localhost",
+            "--contact",
+            "nurse@localhost",
+        ])
         .done();
     let (put, get) = slot(&server, "a.txt", 6);
     assert_eq!(ask(&server, "PUT", &put, "tototo"), "201");
@@ -53,41 +79,72 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     juliet.appear();
     romeo.send(&message("juliet", "long ago"));
     juliet.hear("long ago");
-    server.ctl(&["mam", "cold", "move", "--before", "2100-01-01"]).done();
+    server
+        .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
+        .done();
 
     // The last of it is acknowledged a moment before the backup, or waits.
     juliet.send("<enable xmlns='urn:xmpp:sm:3'/>");
     juliet.hear("<enabled");
     romeo.send(&message("juliet", "acknowledged"));
     juliet.hear("acknowledged");
-    juliet.send("<a xmlns='urn:xmpp:sm:3' h='1'/><iq type='get' id='p'><ping xmlns='urn:xmpp:ping'/></iq>");
+    juliet.send(
+        "<a xmlns='urn:xmpp:sm:3' h='1'/><iq type='get' id='p'><ping xmlns='urn:xmpp:ping'/></iq>",
+    );
     juliet.hear("id='p'");
     let backups = server.folder().join("my backups");
     fs::create_dir(&backups).expect("a folder");
     let backup = backups.join("of today");
     let said = back_up(&server, &backup).done();
-    for part in ["database      2 accounts, 1 MB\n", "uploads       1 files, 1 MB\n", "cold archive  1 files"]
-    {
+    for part in [
+        "database      2 accounts, 1 MB\n",
+        "uploads       1 files, 1 MB\n",
+        "cold archive  1 files",
+    ] {
         assert!(said.contains(part), "{part} is not in {said}");
     }
-    assert!(said.contains(&format!("{} has all of it, after ", backup.display())), "{said}");
-    assert_eq!(backup.metadata().expect("a folder").permissions().mode() & 0o777, 0o700);
-    assert_eq!(fs::read_dir(&backups).expect("a folder").count(), 1, "nothing is left beside it");
+    assert!(
+        said.contains(&format!("{} has all of it, after ", backup.display())),
+        "{said}"
+    );
+    assert_eq!(
+        backup.metadata().expect("a folder").permissions().mode() & 0o777,
+        0o700
+    );
+    assert_eq!(
+        fs::read_dir(&backups).expect("a folder").count(),
+        1,
+        "nothing is left beside it"
+    );
 
     // What comes later is lost with the server, and clients have seen it.
     romeo.send(&message("juliet", "too late"));
     let lost = stanza_id(&(juliet.hear("too late") + &juliet.hear("</message>")));
     server
-        .ctl(&["roster", "addContact", "--user", "juliet@localhost", "--contact", "paris@localhost"])
+        .ctl(&[
+            "roster",
+            "addContact",
+            "--user",
+            "juliet@localhost",
+            "--contact",
+            "paris@localhost",
+        ])
         .done();
     let seen = roster(&mut juliet, "");
-    let version = seen.split(" ver='").nth(1).and_then(|ver| ver.split('\'').next()).expect("a version");
+    let version = seen
+        .split(" ver='")
+        .nth(1)
+        .and_then(|ver| ver.split('\'').next())
+        .expect("a version");
     let (backup, _kept) = moved(&backup);
     drop(server);
 
     let mut server = Server::absent();
     let said = restore(&server, &backup).done();
-    assert!(said.ends_with(": start the server\n") && said.contains("2 accounts"), "{said}");
+    assert!(
+        said.ends_with(": start the server\n") && said.contains("2 accounts"),
+        "{said}"
+    );
     server.run(&COLD);
     server.started();
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
@@ -95,13 +152,26 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
     juliet.appear();
     romeo.send(&message("juliet", "new"));
     let heard = juliet.hear("new") + &juliet.hear("</message>");
-    assert!(!heard.contains("acknowledged") && !heard.contains("too late"), "{heard}");
+    assert!(
+        !heard.contains("acknowledged") && !heard.contains("too late"),
+        "{heard}"
+    );
     assert_ne!(stanza_id(&heard), lost, "another message has had this id");
     // As many changes as the old server had seen: the version would be the same.
     server
-        .ctl(&["roster", "addContact", "--user", "juliet@localhost", "--contact", "tybalt@localhost"])
+        .ctl(&[
+            "roster",
+            "addContact",
+            "--user",
+            "juliet@localhost",
+            "--contact",
+            "tybalt@localhost",
+        ])
         .done();
-    assert!(roster(&mut juliet, version).contains("<query"), "the client has another roster");
+    assert!(
+        roster(&mut juliet, version).contains("<query"),
+        "the client has another roster"
+    );
 
     assert_eq!(ask(&server, "GET", &get, ""), "200");
     juliet.send("<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'/></iq>");
@@ -116,7 +186,11 @@ fn a_restored_server_has_what_was_acknowledged_and_repeats_nothing() {
 fn moved(backup: &Path) -> (PathBuf, tempfile::TempDir) {
     let kept = tempfile::tempdir().expect("a folder");
     let to = kept.path().join("backup");
-    let status = Command::new("cp").arg("-a").args([backup, &to]).status().expect("cp starts");
+    let status = Command::new("cp")
+        .arg("-a")
+        .args([backup, &to])
+        .status()
+        .expect("cp starts");
     assert!(status.success());
     (to, kept)
 }
@@ -124,7 +198,9 @@ fn moved(backup: &Path) -> (PathBuf, tempfile::TempDir) {
 #[test]
 fn what_waits_is_delivered_by_the_restored_server() {
     let mut server = Server::start();
-    ["juliet", "romeo"].iter().for_each(|name| server.account(name));
+    ["juliet", "romeo"]
+        .iter()
+        .for_each(|name| server.account(name));
     let mut romeo = Client::login(server.client_port(), "romeo", "orchard");
     romeo.send(&message("juliet", "waits"));
     romeo.send("</stream:stream>");
@@ -152,27 +228,52 @@ fn a_backup_is_whole_or_not_there() {
     let there = back_up(&server, &backup).refused();
     assert_eq!(
         there,
-        format!("{} is there already, and is not written over: name another", backup.display())
+        format!(
+            "{} is there already, and is not written over: name another",
+            backup.display()
+        )
     );
     back_up(&server, &folder.join("new/parents/backup/")).done();
     assert!(folder.join("new/parents/backup/meerkat.db").is_file());
     fs::create_dir(folder.join("next.unfinished")).expect("a folder");
-    assert!(back_up(&server, &folder.join("next")).refused().contains("or was left by one that was cut off"));
+    assert!(
+        back_up(&server, &folder.join("next"))
+            .refused()
+            .contains("or was left by one that was cut off")
+    );
 
     // A disk of its own, smaller than the database.
     let disk = folder.join("small");
     fs::create_dir(&disk).expect("a folder");
     let mut small = Command::new("unshare");
-    let mount = "mount -t tmpfs -o size=64k tmpfs \"$0\" && { \"$@\"; code=$?; ls -A \"$0\"; exit $code; }";
-    small.args(["-m", "bash", "-c", mount]).arg(&disk).arg(&binaries().tool);
-    small.args(["db", "backup"]).arg(disk.join("backup")).arg("--data").arg(server.data());
+    let mount =
+        "mount -t tmpfs -o size=64k tmpfs \"$0\" && { \"$@\"; code=$?; ls -A \"$0\"; exit $code; }";
+    small
+        .args(["-m", "bash", "-c", mount])
+        .arg(&disk)
+        .arg(&binaries().tool);
+    small
+        .args(["db", "backup"])
+        .arg(disk.join("backup"))
+        .arg("--data")
+        .arg(server.data());
     let full = run(small, "").refused();
-    assert!(full.contains("there is no room left for") && full.contains("small/backup"), "{full}");
+    assert!(
+        full.contains("there is no room left for") && full.contains("small/backup"),
+        "{full}"
+    );
 
-    let postgres =
-        [("MEERKAT__STORAGE__MAIN", "postgres"), ("MEERKAT__STORAGE__POSTGRES__URL", "postgres://a@b/c")];
+    let postgres = [
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", "postgres://a@b/c"),
+    ];
     let mut other = Command::new(&binaries().tool);
-    other.args(["db", "backup"]).arg(folder.join("other")).arg("--data").arg(server.data()).envs(postgres);
+    other
+        .args(["db", "backup"])
+        .arg(folder.join("other"))
+        .arg("--data")
+        .arg(server.data())
+        .envs(postgres);
     assert!(run(other, "").refused().contains("pg_dump"));
 }
 
@@ -183,15 +284,27 @@ fn a_restore_is_refused_with_a_reason() {
     let backup = server.folder().join("backup");
     back_up(&server, &backup).done();
     let running = restore(&server, &backup).refused();
-    assert!(running.contains(" serves ") && running.contains("stop that one"), "{running}");
+    assert!(
+        running.contains(" serves ") && running.contains("stop that one"),
+        "{running}"
+    );
     server.ctl(&["stop"]).done();
     server.wait();
     let has_data = restore(&server, &backup).refused();
-    assert!(has_data.contains("meerkat.db is there already, and nothing is written over data"), "{has_data}");
+    assert!(
+        has_data.contains("meerkat.db is there already, and nothing is written over data"),
+        "{has_data}"
+    );
 
     let empty = Server::absent();
     let none = restore(&empty, server.folder()).refused();
-    assert_eq!(none, format!("{} is no backup: it has no meerkat.db", server.folder().display()));
+    assert_eq!(
+        none,
+        format!(
+            "{} is no backup: it has no meerkat.db",
+            server.folder().display()
+        )
+    );
     let file = backup.join("meerkat.db");
     let whole = fs::read(&file).expect("a database");
     let changed = |at: usize, bytes: &[u8]| {
@@ -202,7 +315,10 @@ fn a_restore_is_refused_with_a_reason() {
     };
     // https://www.sqlite.org/fileformat.html: `user_version`, then pages, then what a database begins with.
     let newer = changed(60, &99u32.to_be_bytes());
-    assert!(newer.contains("has schema 99, which a newer Meerkat made"), "{newer}");
+    assert!(
+        newer.contains("has schema 99, which a newer Meerkat made"),
+        "{newer}"
+    );
     for damaged in [changed(4096, &[0xff; 64]), changed(0, b"hello")] {
         assert!(damaged.contains("is damaged, or no backup"), "{damaged}");
     }

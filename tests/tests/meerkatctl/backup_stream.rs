@@ -13,15 +13,23 @@ use crate::uploads::{ask, slot};
 /// Runs a script in the server's folder. `ctl` is the tool for its data directory, without a temporary directory.
 fn shell(server: &Server, script: &str) -> Said {
     let mut shell = Command::new("bash");
-    let script = format!("set -o pipefail; ctl() {{ TMPDIR=/absent \"$0\" \"$@\" --data data; }}; {script}");
-    shell.args(["-ec", &script]).arg(&binaries().tool).current_dir(server.folder());
+    let script =
+        format!("set -o pipefail; ctl() {{ TMPDIR=/absent \"$0\" \"$@\" --data data; }}; {script}");
+    shell
+        .args(["-ec", &script])
+        .arg(&binaries().tool)
+        .current_dir(server.folder());
     run(shell, "")
 }
 
 fn back_up(server: &Server) -> PathBuf {
     let said = shell(server, "ctl db backup - | cat > backup.tar");
     assert_eq!((said.code, said.out.as_str()), (0, ""), "{}", said.error);
-    assert!(said.error.contains("the archive has all of it"), "{}", said.error);
+    assert!(
+        said.error.contains("the archive has all of it"),
+        "{}",
+        said.error
+    );
     server.folder().join("backup.tar")
 }
 
@@ -30,11 +38,17 @@ fn data(server: &Server) -> Vec<(PathBuf, Vec<u8>)> {
     let mut files = files_below(&server.data(), &|_| false);
     files.retain(|file| file.extension().is_none_or(|ending| ending != "lock"));
     files.sort();
-    files.into_iter().map(|file| (file.clone(), fs::read(file).expect("a file"))).collect()
+    files
+        .into_iter()
+        .map(|file| (file.clone(), fs::read(file).expect("a file")))
+        .collect()
 }
 
 fn restore(server: &Server, archive: &Path, options: &str) -> Said {
-    shell(server, &format!("ctl db restore {options} - < {}", archive.display()))
+    shell(
+        server,
+        &format!("ctl db restore {options} - < {}", archive.display()),
+    )
 }
 
 #[test]
@@ -50,27 +64,49 @@ fn an_archive_of_a_running_server_is_restored() {
     let archive = back_up(&server);
     assert!(!staging.exists());
     // tar(1) reads the archive, and the tool reads tar's.
-    shell(&server, "mkdir unpacked; tar -xf backup.tar -C unpacked; tar -cf repacked.tar -C unpacked .")
-        .done();
+    shell(
+        &server,
+        "mkdir unpacked; tar -xf backup.tar -C unpacked; tar -cf repacked.tar -C unpacked .",
+    )
+    .done();
 
     let mut other = Server::absent();
-    assert!(restore(&other, &server.folder().join("repacked.tar"), "").done().contains("1 accounts"));
+    assert!(
+        restore(&other, &server.folder().join("repacked.tar"), "")
+            .done()
+            .contains("1 accounts")
+    );
     other.run(&[]);
     other.started();
     drop(Client::login(other.client_port(), "juliet", "balcony"));
     assert_eq!(ask(&other, "GET", &get, ""), "200");
 
     server.account("romeo");
-    assert!(restore(&server, &archive, "--replace").refused().contains("stop that one"));
+    assert!(
+        restore(&server, &archive, "--replace")
+            .refused()
+            .contains("stop that one")
+    );
     server.signal("-KILL");
     server.wait();
-    assert!(restore(&server, &archive, "").refused().contains("--replace"));
+    assert!(
+        restore(&server, &archive, "")
+            .refused()
+            .contains("--replace")
+    );
     restore(&server, &archive, "--replace").done();
     let old = "MEERKAT__STORAGE__SQLITE__PATH=data/meerkat.db.replaced ctl db status";
-    assert!(shell(&server, old).done().contains("accounts  2\n"), "the old database is kept, with its log");
+    assert!(
+        shell(&server, old).done().contains("accounts  2\n"),
+        "the old database is kept, with its log"
+    );
     server.run(&[]);
     server.started();
-    assert!(shell(&server, "ctl db status").done().contains("accounts  1\n"));
+    assert!(
+        shell(&server, "ctl db status")
+            .done()
+            .contains("accounts  1\n")
+    );
     assert_eq!(ask(&server, "GET", &get, ""), "200");
 }
 
@@ -82,13 +118,23 @@ fn a_bad_archive_changes_nothing() {
     server.ctl(&["stop"]).done();
     server.wait();
     let (before, bad) = (data(&server), server.folder().join("bad.tar"));
-    for length in [0, 100, 512, whole.len() / 2, whole.len() - 1024, whole.len() - 1] {
+    for length in [
+        0,
+        100,
+        512,
+        whole.len() / 2,
+        whole.len() - 1024,
+        whole.len() - 1,
+    ] {
         fs::write(&bad, &whole[..length]).expect("a file");
         let why = restore(&server, &bad, "--replace").refused();
         assert!(why.contains("empty or truncated"), "{length} bytes: {why}");
     }
-    shell(&server, "mkdir uploads; echo x > uploads/x; ln -s x uploads/soft; ln uploads/x uploads/hard")
-        .done();
+    shell(
+        &server,
+        "mkdir uploads; echo x > uploads/x; ln -s x uploads/soft; ln uploads/x uploads/hard",
+    )
+    .done();
     for entries in [
         "uploads/soft",
         "uploads/x uploads/hard",
@@ -96,13 +142,23 @@ fn a_bad_archive_changes_nothing() {
         "--transform \"s,.*,$PWD/outside,\" uploads/x",
         "--transform s,.*,meerkat.toml, uploads/x",
     ] {
-        shell(&server, &format!("cp backup.tar bad.tar; tar -rPf bad.tar {entries}")).done();
+        shell(
+            &server,
+            &format!("cp backup.tar bad.tar; tar -rPf bad.tar {entries}"),
+        )
+        .done();
         let why = restore(&server, &bad, "--replace").refused();
         assert!(why.starts_with("the archive contains "), "{entries}: {why}");
     }
-    assert!(shell(&server, "yes | ctl db restore --replace -").refused().contains("not an uncompressed tar"));
     assert!(
-        shell(&server, "tar -c uploads/x | ctl db restore --replace -").refused().contains("no meerkat.db")
+        shell(&server, "yes | ctl db restore --replace -")
+            .refused()
+            .contains("not an uncompressed tar")
+    );
+    assert!(
+        shell(&server, "tar -c uploads/x | ctl db restore --replace -")
+            .refused()
+            .contains("no meerkat.db")
     );
     assert!(data(&server) == before && !server.folder().join("outside").exists());
 }
@@ -114,12 +170,21 @@ fn an_archive_that_cannot_arrive_intact_is_an_error() {
         let mut tool = Command::new(&binaries().tool);
         tool.args(["db", command, "-", "--data"]).arg(server.data());
         let said = on_terminal(&tool);
-        assert!(said.code == 2 && said.out.contains(" a terminal: redirect "), "{}", said.out);
+        assert!(
+            said.code == 2 && said.out.contains(" a terminal: redirect "),
+            "{}",
+            said.out
+        );
     }
     assert_eq!(shell(&server, "ctl db backup - --json").code, 2);
     let mut tool = Command::new(&binaries().tool);
-    tool.args(["db", "backup", "-", "--data"]).arg(server.data()).stdin(Stdio::null());
-    let full = tool.stdout(File::create("/dev/full").expect("a device")).output().expect("it ends");
+    tool.args(["db", "backup", "-", "--data"])
+        .arg(server.data())
+        .stdin(Stdio::null());
+    let full = tool
+        .stdout(File::create("/dev/full").expect("a device"))
+        .output()
+        .expect("it ends");
     assert_eq!(full.status.code(), Some(1));
     assert!(String::from_utf8_lossy(&full.stderr).starts_with("failed to write the archive"));
 }

@@ -14,9 +14,9 @@ struct Bucket {
     object: Vec<u8>,
 }
 
-const LOCKED: &str =
-    "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
-const VERSIONED: &str = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+const LOCKED: &str = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
+const VERSIONED: &str =
+    "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
 const EXPIRING: &str = "<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/><NoncurrentVersionExpiration>\
      <NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>";
 const REFUSED: &str = "<Error><Code>InvalidRequest</Code><Message>Content-MD5 OR x-amz-checksum- HTTP header is required \
@@ -45,13 +45,21 @@ fn serve(mut stream: &TcpStream, bucket: &Mutex<Bucket>) {
             }
         }
         let head = String::from_utf8(head).expect("text").to_lowercase();
-        let length =
-            head.split("\r\ncontent-length: ").nth(1).and_then(|rest| rest.lines().next()?.parse().ok());
+        let length = head
+            .split("\r\ncontent-length: ")
+            .nth(1)
+            .and_then(|rest| rest.lines().next()?.parse().ok());
         let mut body = vec![0; length.unwrap_or(0)];
         reader.read_exact(&mut body).expect("what was announced");
         let (status, body) = answer(&head, body, &mut bucket.lock().expect("no panic"));
-        let head = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n", body.len());
-        if stream.write_all(&[head.as_bytes(), &body].concat()).is_err() {
+        let head = format!(
+            "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n",
+            body.len()
+        );
+        if stream
+            .write_all(&[head.as_bytes(), &body].concat())
+            .is_err()
+        {
             return;
         }
     }
@@ -60,7 +68,10 @@ fn serve(mut stream: &TcpStream, bucket: &Mutex<Bucket>) {
 fn answer(head: &str, body: Vec<u8>, bucket: &mut Bucket) -> (&'static str, Vec<u8>) {
     let target = head.split(' ').nth(1).unwrap_or_default();
     let question = target.split_once('?').map_or("", |(_, question)| question);
-    let setting = bucket.settings.iter().find(|(name, _)| question.starts_with(name));
+    let setting = bucket
+        .settings
+        .iter()
+        .find(|(name, _)| question.starts_with(name));
     match (head.split(' ').next().unwrap_or_default(), setting) {
         ("put", _) if bucket.takes_no_object => ("400 Bad Request", REFUSED.into()),
         ("put", _) => {
@@ -71,7 +82,10 @@ fn answer(head: &str, body: Vec<u8>, bucket: &mut Bucket) -> (&'static str, Vec<
         (_, Some((_, setting))) => ("200 OK", (*setting).into()),
         _ if question.contains("list-type") => ("200 OK", "<ListBucketResult/>".into()),
         _ if question.contains("getobject") => ("200 OK", bucket.object.clone()),
-        _ => ("404 Not Found", "<Error><Code>NoSuchConfiguration</Code></Error>".into()),
+        _ => (
+            "404 Not Found",
+            "<Error><Code>NoSuchConfiguration</Code></Error>".into(),
+        ),
     }
 }
 
@@ -92,12 +106,26 @@ fn upload_test_says_that_a_bucket_has_object_lock_or_versions() {
     };
     assert_eq!(test(&[]).lines().count(), 1);
     let said = test(&[("versioning", VERSIONED)]);
-    assert!(said.contains("has versions") && said.contains("a lifecycle rule"), "{said}");
-    assert_eq!(test(&[("versioning", VERSIONED), ("lifecycle", EXPIRING)]).lines().count(), 1);
+    assert!(
+        said.contains("has versions") && said.contains("a lifecycle rule"),
+        "{said}"
+    );
+    assert_eq!(
+        test(&[("versioning", VERSIONED), ("lifecycle", EXPIRING)])
+            .lines()
+            .count(),
+        1
+    );
     let said = test(&[("object-lock", LOCKED)]);
-    assert!(said.contains("has Object Lock") && said.contains("storage.s3.bucket"), "{said}");
+    assert!(
+        said.contains("has Object Lock") && said.contains("storage.s3.bucket"),
+        "{said}"
+    );
 
     bucket.lock().expect("no panic").takes_no_object = true;
     let refused = server.ctl(&["upload", "test"]).refused();
-    assert!(refused.contains("has Object Lock") && refused.contains("storage.s3.bucket"), "{refused}");
+    assert!(
+        refused.contains("has Object Lock") && refused.contains("storage.s3.bucket"),
+        "{refused}"
+    );
 }

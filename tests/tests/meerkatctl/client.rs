@@ -32,7 +32,10 @@ impl Client {
     pub fn connected(server: SocketAddr, domain: &str) -> Client {
         let stream = TcpStream::connect(server).expect("a connection");
         stream.set_read_timeout(Some(PATIENCE)).expect("a time-out");
-        let mut client = Client { stream, heard: String::new() };
+        let mut client = Client {
+            stream,
+            heard: String::new(),
+        };
         client.open(domain);
         client
     }
@@ -78,13 +81,16 @@ impl Client {
             let mut buffer = [0; 4096];
             let read = self.stream.read(&mut buffer).expect("something to read");
             assert_ne!(read, 0, "it ended with {:?}, without {what}", self.heard);
-            self.heard.push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
+            self.heard
+                .push_str(std::str::from_utf8(&buffer[..read]).expect("UTF-8"));
         }
     }
 
     /// What comes until the server closes.
     pub fn rest(mut self) -> String {
-        self.stream.read_to_string(&mut self.heard).expect("the end");
+        self.stream
+            .read_to_string(&mut self.heard)
+            .expect("the end");
         self.heard
     }
 }

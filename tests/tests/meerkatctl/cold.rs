@@ -42,13 +42,21 @@ fn old_messages_are_moved_read_and_looked_over() {
 
     let moving = ["mam", "cold", "move", "--before", "2100-01-01"];
     let dry = server.ctl(&[&moving[..], &["--dry-run"]].concat()).done();
-    assert_eq!(dry, "4 messages would be moved, in 1 file; nothing was moved\n");
+    assert_eq!(
+        dry,
+        "4 messages would be moved, in 1 file; nothing was moved\n"
+    );
     assert_eq!(s3.objects(&bucket), []);
     let said = server.ctl(&moving).done();
     let objects = s3.objects(&bucket);
-    let [(key, bytes)] = &objects[..] else { panic!("{objects:?}") };
+    let [(key, bytes)] = &objects[..] else {
+        panic!("{objects:?}")
+    };
     assert!(key.starts_with("cold/"), "{key}");
-    assert_eq!(said, format!("4 messages moved, in 1 file of {bytes} bytes\n"));
+    assert_eq!(
+        said,
+        format!("4 messages moved, in 1 file of {bytes} bytes\n")
+    );
     let again = &server.json(&moving)["mam"]["cold"];
     assert_eq!(
         (&again["files"], &again["message"]),
@@ -61,13 +69,22 @@ fn old_messages_are_moved_read_and_looked_over() {
     assert_eq!(server.ctl(&["mam", "count"]).done(), count);
     let verify = ["mam", "cold", "verify"];
     let seen = format!("1 files, {bytes} bytes, 4 messages, 8 entries in archives\n");
-    assert_eq!(server.ctl(&verify).done(), seen.clone() + "Every file is what the catalogue says\n");
+    assert_eq!(
+        server.ctl(&verify).done(),
+        seen.clone() + "Every file is what the catalogue says\n"
+    );
 
     // Byte by byte as before, and whole with an operator.
     assert_eq!(page(&server, "romeo"), before);
-    let export = server.ctl(&["account", "exportData", "--user", "juliet@localhost"]).done();
+    let export = server
+        .ctl(&["account", "exportData", "--user", "juliet@localhost"])
+        .done();
     let export: Value = serde_json::from_str(&export).expect("JSON");
-    assert_eq!(export["archive"].as_array().map(Vec::len), Some(4), "{export}");
+    assert_eq!(
+        export["archive"].as_array().map(Vec::len),
+        Some(4),
+        "{export}"
+    );
 
     // What is remembered needs no S3; a server that was started anew remembers nothing.
     s3.tell("kill");
@@ -76,18 +93,32 @@ fn old_messages_are_moved_read_and_looked_over() {
     server.wait();
     run(&mut server, &s3, &bucket);
     let refused = page_error(&server);
-    assert!(refused.contains("type='error'") && refused.contains("type='wait'"), "{refused}");
+    assert!(
+        refused.contains("type='error'") && refused.contains("type='wait'"),
+        "{refused}"
+    );
     assert!(!refused.contains("<result"), "{refused}");
     let said = server.ctl(&verify);
     assert_eq!((said.code, &*said.error), (1, "There is 1 fault\n"));
-    assert!(said.out.starts_with(&seen.replace("4 messages, 8", "0 messages, 0")), "{}", said.out);
-    assert!(said.out.lines().count() == 2 && said.out.contains("storage.s3"), "{}", said.out);
+    assert!(
+        said.out
+            .starts_with(&seen.replace("4 messages, 8", "0 messages, 0")),
+        "{}",
+        said.out
+    );
+    assert!(
+        said.out.lines().count() == 2 && said.out.contains("storage.s3"),
+        "{}",
+        said.out
+    );
     s3.tell("start");
     assert_eq!(page(&server, "romeo"), before);
 
     // With both accounts the file goes.
     for user in ["romeo@localhost", "juliet@localhost"] {
-        server.ctl(&["account", "removeUser", "--user", user]).done();
+        server
+            .ctl(&["account", "removeUser", "--user", user])
+            .done();
     }
     let begun = std::time::Instant::now();
     while !s3.objects(&bucket).is_empty() {
@@ -110,21 +141,34 @@ fn what_is_cold_outlives_its_setting() {
     let before = page(&server, "romeo");
     let unset = "modules.mam.cold.after_days is \"none\": give the time by --before";
     assert_eq!(server.ctl(&["mam", "cold", "move"]).refused(), unset);
-    server.ctl(&["mam", "cold", "move", "--before", "2100-01-01"]).done();
+    server
+        .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
+        .done();
     server.ctl(&["stop"]).done();
     server.wait();
     server.run(&[]);
     server.started();
     assert_eq!(page(&server, "romeo"), before);
     let unset = "modules.mam.cold.store is not set: nothing says where to";
-    assert_eq!(server.ctl(&["mam", "cold", "move", "--before", "2100-01-01"]).refused(), unset);
+    assert_eq!(
+        server
+            .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
+            .refused(),
+        unset
+    );
 }
 
 #[test]
 fn without_a_cold_archive_that_is_said() {
     let server = Server::start();
-    let unset = "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
-    assert_eq!(server.ctl(&["mam", "cold", "move", "--before", "2100-01-01"]).refused(), unset);
+    let unset =
+        "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
+    assert_eq!(
+        server
+            .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
+            .refused(),
+        unset
+    );
     assert_eq!(server.ctl(&["mam", "cold", "verify"]).refused(), unset);
     server.ctl(&["mam", "cold"]).wrong_usage();
 }

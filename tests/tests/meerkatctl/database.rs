@@ -11,8 +11,15 @@ use crate::server::{Said, Server, binaries, run};
 /// `meerkatctl db`, in the environment of a server that would be started in this folder.
 fn db(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     let mut command = std::process::Command::new(&binaries().tool);
-    command.args(["db"]).args(arguments).arg("--data").arg(server.data());
-    command.env_remove("MEERKAT_CONFIG").env_remove("MEERKAT_DATA").envs(variables.iter().copied());
+    command
+        .args(["db"])
+        .args(arguments)
+        .arg("--data")
+        .arg(server.data());
+    command
+        .env_remove("MEERKAT_CONFIG")
+        .env_remove("MEERKAT_DATA")
+        .envs(variables.iter().copied());
     run(command, "")
 }
 
@@ -27,22 +34,49 @@ fn an_sqlite_file_is_made_looked_at_and_checked() {
     let mut server = Server::absent();
     let missing = db(&server, &[], &["status"]);
     assert_eq!(missing.code, 1);
-    assert!(missing.error.contains("meerkat.db is not there"), "{}", missing.error);
+    assert!(
+        missing.error.contains("meerkat.db is not there"),
+        "{}",
+        missing.error
+    );
     let made = db(&server, &[], &["migrate"]).done();
     let newest = status(&server)["newestSchema"].take();
-    assert!(made.contains(&format!("schema    {newest}, the newest\n")), "{made}");
+    assert!(
+        made.contains(&format!("schema    {newest}, the newest\n")),
+        "{made}"
+    );
     server.run(&[]);
     server.started();
     server
-        .ctl(&["account", "registerUser", "--domain", "localhost", "--username", "juliet", "--password", "x"])
+        .ctl(&[
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--username",
+            "juliet",
+            "--password",
+            "x",
+        ])
         .done();
     // Beside the server.
     let status = status(&server);
-    assert_eq!((&status["store"], &status["accounts"]), (&"sqlite".into(), &1.into()), "{status}");
-    assert_eq!(db(&server, &[], &["check"]).done(), "nothing contradicts itself\n");
+    assert_eq!(
+        (&status["store"], &status["accounts"]),
+        (&"sqlite".into(), &1.into()),
+        "{status}"
+    );
+    assert_eq!(
+        db(&server, &[], &["check"]).done(),
+        "nothing contradicts itself\n"
+    );
     let refused = db(&server, &[], &["migrate"]);
     assert_eq!(refused.code, 1);
-    assert!(refused.error.contains("serves") && refused.error.contains("already"), "{}", refused.error);
+    assert!(
+        refused.error.contains("serves") && refused.error.contains("already"),
+        "{}",
+        refused.error
+    );
 }
 
 #[test]
@@ -53,29 +87,49 @@ fn an_upgrade_is_seen_and_finished_while_the_server_runs() {
     runtime.block_on(async {
         let file = SqliteConnectOptions::new().filename(server.data().join("meerkat.db"));
         let mut file = file.create_if_missing(true).connect().await.expect("makes");
-        sqlx::raw_sql(AssertSqlSafe(released::sqlite())).execute(&mut file).await.expect("valid SQL");
+        sqlx::raw_sql(AssertSqlSafe(released::sqlite()))
+            .execute(&mut file)
+            .await
+            .expect("valid SQL");
         file.close().await.expect("closes");
     });
     let before = db(&server, &[], &["status"]).done();
     let newest = status(&server)["newestSchema"].take();
-    assert!(before.contains(&format!("schema    9; {newest} is the newest\n")), "{before}");
+    assert!(
+        before.contains(&format!("schema    9; {newest} is the newest\n")),
+        "{before}"
+    );
 
     server.run(&[]);
     server.started();
     server.account("juliet");
-    let sentence = format!("9; {newest} is prepared, and not finished: older servers may use it too\n");
+    let sentence =
+        format!("9; {newest} is prepared, and not finished: older servers may use it too\n");
     let prepared = db(&server, &[], &["status"]).done();
-    assert!(prepared.contains(&format!("schema    {sentence}")), "{prepared}");
+    assert!(
+        prepared.contains(&format!("schema    {sentence}")),
+        "{prepared}"
+    );
     assert!(prepared.contains("\nfinish    from 20"), "{prepared}");
     let checked = db(&server, &[], &["check"]).done();
-    assert_eq!(checked, format!("nothing contradicts itself\nthe schema is {sentence}"));
+    assert_eq!(
+        checked,
+        format!("nothing contradicts itself\nthe schema is {sentence}")
+    );
 
     let finished = db(&server, &[], &["migrate", "--finish"]).done();
-    assert!(finished.contains(&format!("schema    {newest}, the newest\n")), "{finished}");
+    assert!(
+        finished.contains(&format!("schema    {newest}, the newest\n")),
+        "{finished}"
+    );
     assert!(!finished.contains("\nfinish "), "{finished}");
     server.account("romeo");
     let status = status(&server);
-    assert_eq!([&status["schema"], &status["preparedSchema"]], [&newest; 2], "{status}");
+    assert_eq!(
+        [&status["schema"], &status["preparedSchema"]],
+        [&newest; 2],
+        "{status}"
+    );
     assert_eq!(status["accounts"], 2, "{status}");
 }
 
@@ -97,17 +151,41 @@ fn a_postgres_database_is_made_served_and_checked() {
     server.run(&variables);
     server.started();
     server
-        .ctl(&["account", "registerUser", "--domain", "localhost", "--username", "juliet", "--password", "x"])
+        .ctl(&[
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--username",
+            "juliet",
+            "--password",
+            "x",
+        ])
         .done();
     let status = db(&server, &variables, &["status"]).done();
-    assert!(status.contains("accounts  1\n") && status.contains("PostgreSQL 15"), "{status}");
-    assert!(!status.contains("secret"), "the password is shown: {status}");
-    assert!(status.contains("words     of all messages can be found\n"), "{status}");
+    assert!(
+        status.contains("accounts  1\n") && status.contains("PostgreSQL 15"),
+        "{status}"
+    );
+    assert!(
+        !status.contains("secret"),
+        "the password is shown: {status}"
+    );
+    assert!(
+        status.contains("words     of all messages can be found\n"),
+        "{status}"
+    );
     // Which server does what one at a time does.
-    while !db(&server, &variables, &["status"]).done().contains("job       expiry: ") {
+    while !db(&server, &variables, &["status"])
+        .done()
+        .contains("job       expiry: ")
+    {
         std::thread::sleep(std::time::Duration::from_millis(50));
     }
-    assert_eq!(db(&server, &variables, &["check"]).done(), "nothing contradicts itself\n");
+    assert_eq!(
+        db(&server, &variables, &["check"]).done(),
+        "nothing contradicts itself\n"
+    );
 
     runtime.block_on(async {
         let database = url.rsplit('/').next().and_then(|name| name.split('?').next()).expect("a name");
@@ -117,7 +195,11 @@ fn a_postgres_database_is_made_served_and_checked() {
     });
     let found = db(&server, &variables, &["check"]);
     assert_eq!(found.code, 1);
-    for finding in ["1 entries whose message is gone", "1 entries of accounts", "1 accounts with a number"] {
+    for finding in [
+        "1 entries whose message is gone",
+        "1 entries of accounts",
+        "1 accounts with a number",
+    ] {
         assert!(found.out.contains(finding), "{}", found.out);
     }
 }
@@ -129,14 +211,24 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
     let postgres = PostgresServer::start("fsync = off");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let url = runtime.block_on(postgres.database());
-    let database = url.rsplit('/').next().and_then(|name| name.split('?').next()).expect("a name");
+    let database = url
+        .rsplit('/')
+        .next()
+        .and_then(|name| name.split('?').next())
+        .expect("a name");
     let execute = |sql: &str| runtime.block_on(postgres.execute(database, sql));
-    let variables = [("MEERKAT__STORAGE__MAIN", "postgres"), ("MEERKAT__STORAGE__POSTGRES__URL", &*url)];
+    let variables = [
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
+    ];
     let mut server = Server::absent();
     server.run(&variables);
     server.started();
     server.account("juliet");
-    while !db(&server, &variables, &["status"]).done().contains("job       expiry: ") {
+    while !db(&server, &variables, &["status"])
+        .done()
+        .contains("job       expiry: ")
+    {
         std::thread::sleep(std::time::Duration::from_millis(50));
     }
     server.signal("-STOP");
@@ -149,9 +241,14 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
     );
     server.signal("-CONT");
     // The file is due now, and the server looks at once.
-    server.ctl(&["account", "removeUser", "--user", "juliet@localhost"]).done();
+    server
+        .ctl(&["account", "removeUser", "--user", "juliet@localhost"])
+        .done();
     for _ in 0..100 {
-        if server.log().contains("the lease of expiry is not held any more") {
+        if server
+            .log()
+            .contains("the lease of expiry is not held any more")
+        {
             break;
         }
         std::thread::sleep(std::time::Duration::from_millis(50));
@@ -159,7 +256,10 @@ fn a_server_that_slept_does_nothing_of_a_job_that_is_anothers() {
     // It raises an error where it is gone.
     execute("DO $$ BEGIN ASSERT (SELECT count(*) FROM file WHERE owner IS NULL) = 1; END $$");
     let status = db(&server, &variables, &["status"]).done();
-    assert!(status.contains("job       expiry: another since"), "{status}");
+    assert!(
+        status.contains("job       expiry: another since"),
+        "{status}"
+    );
 }
 
 #[test]
@@ -167,12 +267,24 @@ fn a_server_waits_for_its_database_and_says_so() {
     let postgres = PostgresServer::stopped("");
     let url = postgres.url("postgres");
     let mut server = Server::absent();
-    server.run(&[("MEERKAT__STORAGE__MAIN", "postgres"), ("MEERKAT__STORAGE__POSTGRES__URL", &url)]);
-    let place = format!("127.0.0.1:{} (storage.postgres.url) cannot be reached", postgres.port());
+    server.run(&[
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", &url),
+    ]);
+    let place = format!(
+        "127.0.0.1:{} (storage.postgres.url) cannot be reached",
+        postgres.port()
+    );
     while !server.log().contains(&place) {
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
-    assert!(server.log().contains("The database is not there yet: waiting for it"), "{}", server.log());
+    assert!(
+        server
+            .log()
+            .contains("The database is not there yet: waiting for it"),
+        "{}",
+        server.log()
+    );
     postgres.tell("start");
     server.started();
 }

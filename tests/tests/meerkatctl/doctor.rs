@@ -15,7 +15,11 @@ use crate::server::{Said, Server, binaries, run};
 /// The tool in the environment of a server that would be started in this folder.
 pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -> Said {
     let mut command = std::process::Command::new(&binaries().tool);
-    command.arg("doctor").args(arguments).arg("--data").arg(server.data());
+    command
+        .arg("doctor")
+        .args(arguments)
+        .arg("--data")
+        .arg(server.data());
     for name in ["MEERKAT_CTL", "MEERKAT_CONFIG", "MEERKAT_DATA"] {
         command.env_remove(name);
     }
@@ -25,16 +29,25 @@ pub fn doctor(server: &Server, variables: &[(&str, &str)], arguments: &[&str]) -
 
 /// What was said of a check, each as `level seen`.
 pub fn of<'a>(report: &'a Value, check: &str) -> Vec<String> {
-    let findings = report["data"]["server"]["doctor"]["findings"].as_array().expect("a list");
+    let findings = report["data"]["server"]["doctor"]["findings"]
+        .as_array()
+        .expect("a list");
     let text = |value: &'a Value| value.as_str().unwrap_or_default();
-    let of_check = findings.iter().filter(|finding| text(&finding["check"]) == check);
-    of_check.map(|finding| format!("{} {}", text(&finding["level"]), text(&finding["seen"]))).collect()
+    let of_check = findings
+        .iter()
+        .filter(|finding| text(&finding["check"]) == check);
+    of_check
+        .map(|finding| format!("{} {}", text(&finding["level"]), text(&finding["seen"])))
+        .collect()
 }
 
 #[track_caller]
 pub fn expect(report: &Value, check: &str, expected: &str) {
     let found = of(report, check);
-    assert!(found.iter().any(|said| said.contains(expected)), "{check}: {expected}\nis not in\n{report:#}");
+    assert!(
+        found.iter().any(|said| said.contains(expected)),
+        "{check}: {expected}\nis not in\n{report:#}"
+    );
 }
 
 pub fn json(said: &Said) -> Value {
@@ -42,13 +55,19 @@ pub fn json(said: &Said) -> Value {
 }
 
 /// A certificate of an authority of its own; the authority's lies beside it.
-pub fn certificate(folder: &Path, name: &str, hosts: &[&str], years: (i32, i32)) -> (PathBuf, PathBuf) {
+pub fn certificate(
+    folder: &Path,
+    name: &str,
+    hosts: &[&str],
+    years: (i32, i32),
+) -> (PathBuf, PathBuf) {
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().expect("a key");
     let authority = CertifiedIssuer::self_signed(authority, key).expect("signs");
     let mut params =
-        CertificateParams::new(hosts.iter().map(ToString::to_string).collect::<Vec<_>>()).expect("names");
+        CertificateParams::new(hosts.iter().map(ToString::to_string).collect::<Vec<_>>())
+            .expect("names");
     params.distinguished_name.push(DnType::CommonName, name);
     params.not_before = rcgen::date_time_ymd(years.0, 1, 1);
     params.not_after = rcgen::date_time_ymd(years.1, 1, 1);
@@ -74,12 +93,18 @@ fn all_is_well() {
         "xmpp.example.test. 60 IN A 127.0.0.1".to_owned(),
         "xmpp.example.test. 60 IN AAAA ::1".to_owned(),
         "example.test. 60 IN A 127.0.0.1".to_owned(),
-        format!("_xmpp-server._tcp.conference.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
+        format!(
+            "_xmpp-server._tcp.conference.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."
+        ),
         format!("_xmpp-server._tcp.pubsub.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
     ]);
     let postgres = PostgresServer::start("");
     let url = postgres.url("postgres");
-    let hosts = ["example.test", "conference.example.test", "pubsub.example.test"];
+    let hosts = [
+        "example.test",
+        "conference.example.test",
+        "pubsub.example.test",
+    ];
     let (certificate, key) = certificate(server.folder(), "good", &hosts, (2020, 4000));
     server.file("converse.min.js", "");
     let authority = server.folder().join("good.authority");
@@ -87,7 +112,10 @@ fn all_is_well() {
     let variables = [
         ("MEERKAT__GENERAL__HOSTS", "example.test".to_owned()),
         ("MEERKAT__GENERAL__ADMINS", "admin@example.test".to_owned()),
-        ("MEERKAT__MODULES__WEB_CLIENT__PATH", text(&server.folder().display())),
+        (
+            "MEERKAT__MODULES__WEB_CLIENT__PATH",
+            text(&server.folder().display()),
+        ),
         ("MEERKAT__LISTEN__C2S__0__IP", "::".to_owned()),
         ("MEERKAT__GENERAL__DATA_DIR", text(&server.data().display())),
         ("MEERKAT__GENERAL__NAME_SERVERS", text(&names.address())),
@@ -103,14 +131,20 @@ fn all_is_well() {
         ("MEERKAT__LISTEN__METRICS__0__PORT", "0".to_owned()),
         ("MEERKAT__LIMITS__CONNECTIONS", "100".to_owned()),
         ("MEERKAT__LIMITS__CONNECTIONS_PER_ADDRESS", "50".to_owned()),
-        ("MEERKAT__TLS__CERTIFICATES__0__CERTIFICATE", text(&certificate.display())),
+        (
+            "MEERKAT__TLS__CERTIFICATES__0__CERTIFICATE",
+            text(&certificate.display()),
+        ),
         ("MEERKAT__TLS__CERTIFICATES__0__KEY", text(&key.display())),
         ("MEERKAT__STORAGE__MAIN", "postgres".to_owned()),
         ("MEERKAT__STORAGE__POSTGRES__URL", url),
         // What this machine trusts.
         ("SSL_CERT_FILE", text(&authority.display())),
     ];
-    let variables: Vec<(&str, &str)> = variables.iter().map(|(name, value)| (*name, &**value)).collect();
+    let variables: Vec<(&str, &str)> = variables
+        .iter()
+        .map(|(name, value)| (*name, &**value))
+        .collect();
 
     // Before there is a server.
     let before = doctor(&server, &variables, &["--json"]);
@@ -123,7 +157,11 @@ fn all_is_well() {
         &format!("ok clients are sent to xmpp.example.test:{starttls} (127.0.0.1, ::1)"),
     );
     expect(&report, "certificate example.test", "good.crt is for it");
-    expect(&report, &format!("c2s [::]:{starttls}"), "ok free for the server");
+    expect(
+        &report,
+        &format!("c2s [::]:{starttls}"),
+        "ok free for the server",
+    );
     expect(&report, "postgres", "its schema is 0");
 
     server.run(&variables);
@@ -132,10 +170,26 @@ fn all_is_well() {
     let report = json(&after);
     assert_eq!(after.code, 0, "{report:#}");
     assert_eq!(report["data"]["server"]["doctor"]["failed"], 0);
-    expect(&report, "configuration", "ok no file, so the defaults: no fault, and the server runs with it");
-    expect(&report, "credentials", "ok no password that everybody knows");
-    expect(&report, &format!("c2s [::]:{starttls}"), "ok stream, STARTTLS, TLS 1.3, stream, in");
-    expect(&report, &format!("c2s [::]:{direct}"), "ok TLS 1.3, stream, in");
+    expect(
+        &report,
+        "configuration",
+        "ok no file, so the defaults: no fault, and the server runs with it",
+    );
+    expect(
+        &report,
+        "credentials",
+        "ok no password that everybody knows",
+    );
+    expect(
+        &report,
+        &format!("c2s [::]:{starttls}"),
+        "ok stream, STARTTLS, TLS 1.3, stream, in",
+    );
+    expect(
+        &report,
+        &format!("c2s [::]:{direct}"),
+        "ok TLS 1.3, stream, in",
+    );
     expect(
         &report,
         "postgres",
@@ -145,28 +199,62 @@ fn all_is_well() {
         ),
     );
     expect(&report, "postgres", "a row was written, read and deleted");
-    for feature in ["chat", "rooms", "pubsub", "federation", "uploads", "invitations", "web client"] {
-        expect(&report, &format!("{feature} example.test"), "reaches this server");
+    for feature in [
+        "chat",
+        "rooms",
+        "pubsub",
+        "federation",
+        "uploads",
+        "invitations",
+        "web client",
+    ] {
+        expect(
+            &report,
+            &format!("{feature} example.test"),
+            "reaches this server",
+        );
     }
-    expect(&report, "administrator", "ok admin@example.test is configured; the account is not created yet");
+    expect(
+        &report,
+        "administrator",
+        "ok admin@example.test is configured; the account is not created yet",
+    );
     expect(&report, "clock", "ok the clock of the database");
-    let findings = report["data"]["server"]["doctor"]["findings"].as_array().expect("a list");
+    let findings = report["data"]["server"]["doctor"]["findings"]
+        .as_array()
+        .expect("a list");
     let kinds = |word: &str| {
-        findings.iter().filter(|f| f["check"].as_str().is_some_and(|check| check.starts_with(word))).count()
+        findings
+            .iter()
+            .filter(|f| {
+                f["check"]
+                    .as_str()
+                    .is_some_and(|check| check.starts_with(word))
+            })
+            .count()
     };
     assert_eq!(
-        (kinds("http"), kinds("metrics"), kinds("disk"), kinds("memory"), kinds("limits")),
+        (
+            kinds("http"),
+            kinds("metrics"),
+            kinds("disk"),
+            kinds("memory"),
+            kinds("limits")
+        ),
         (2, 1, 1, 1, 1)
     );
     // What depends on the machine may be worth a warning, and nothing else may.
     let machine = ["disk", "memory", "postgres"];
-    let warned = findings
-        .iter()
-        .filter(|f| f["level"] == "warning" && !machine.contains(&f["check"].as_str().unwrap_or_default()));
+    let warned = findings.iter().filter(|f| {
+        f["level"] == "warning" && !machine.contains(&f["check"].as_str().unwrap_or_default())
+    });
     assert_eq!(warned.collect::<Vec<_>>(), Vec::<&Value>::new());
     let people = doctor(&server, &variables, &[]).done();
     assert!(
-        people.lines().last().is_some_and(|line| line.ends_with(" with a warning, 0 failed")),
+        people
+            .lines()
+            .last()
+            .is_some_and(|line| line.ends_with(" with a warning, 0 failed")),
         "{people}"
     );
 
@@ -174,9 +262,19 @@ fn all_is_well() {
     postgres.tell("stop");
     let without = doctor(&server, &variables, &[]);
     assert_eq!(without.code, 1);
-    let place = format!("127.0.0.1:{} (storage.postgres.url) cannot be reached", postgres.port());
-    let line = without.out.lines().find(|line| line.starts_with("FAILED") && line.contains(&place));
-    assert!(line.is_some_and(|line| line.contains("is PostgreSQL running")), "{}", without.out);
+    let place = format!(
+        "127.0.0.1:{} (storage.postgres.url) cannot be reached",
+        postgres.port()
+    );
+    let line = without
+        .out
+        .lines()
+        .find(|line| line.starts_with("FAILED") && line.contains(&place));
+    assert!(
+        line.is_some_and(|line| line.contains("is PostgreSQL running")),
+        "{}",
+        without.out
+    );
 }
 
 #[test]
@@ -224,20 +322,48 @@ fn much_is_wrong() {
         "dns lost.test",
         "failed clients are sent to nowhere.test:5222, and nowhere.test has no address",
     );
-    expect(&report, "dns lost.test", &format!("ok other servers are sent to xmpp.test:{s2s}"));
-    expect(&report, "dns absent.test", "warning no other server finds it");
-    expect(&report, "dns absent.test", "failed no client finds it: no SRV record, and no address");
-    expect(&report, "certificate", "expired.crt (denied.test) has expired");
+    expect(
+        &report,
+        "dns lost.test",
+        &format!("ok other servers are sent to xmpp.test:{s2s}"),
+    );
+    expect(
+        &report,
+        "dns absent.test",
+        "warning no other server finds it",
+    );
+    expect(
+        &report,
+        "dns absent.test",
+        "failed no client finds it: no SRV record, and no address",
+    );
+    expect(
+        &report,
+        "certificate",
+        "expired.crt (denied.test) has expired",
+    );
     expect(&report, "certificate", "failed tls.certificates[1].key: ");
-    expect(&report, "certificate absent.test", "failed no certificate has its name");
-    expect(&report, &format!("c2s 127.0.0.1:{port}"), "failed Address already in use");
+    expect(
+        &report,
+        "certificate absent.test",
+        "failed no certificate has its name",
+    );
+    expect(
+        &report,
+        &format!("c2s 127.0.0.1:{port}"),
+        "failed Address already in use",
+    );
     let place = format!(
         "failed the database postgres at 127.0.0.1:{} (storage.postgres.url) cannot be used",
         postgres.port()
     );
     expect(&report, "postgres", &place);
     expect(&report, "postgres", "look at the URL's user and password");
-    assert!(!said.out.contains("wrong@"), "a password is shown: {}", said.out);
+    assert!(
+        !said.out.contains("wrong@"),
+        "a password is shown: {}",
+        said.out
+    );
 
     // No configuration at all, and each of its faults with its place.
     server.file(
@@ -246,21 +372,38 @@ fn much_is_wrong() {
     );
     let said = doctor(&server, &[], &["--config", config]);
     assert_eq!(said.code, 1);
-    assert!(said.out.contains("meerkat.toml:2: general.host: unknown key"), "{}", said.out);
     assert!(
-        said.out.contains("meerkat.toml:4: storage.postgres.url: has a password that everybody knows"),
+        said.out
+            .contains("meerkat.toml:2: general.host: unknown key"),
         "{}",
         said.out
     );
-    let allowed = doctor(&server, &[("MEERKAT__GENERAL__ENVIRONMENT", "development")], &["--config", config]);
-    assert!(!allowed.out.contains("a password that everybody knows"), "{}", allowed.out);
+    assert!(
+        said.out
+            .contains("meerkat.toml:4: storage.postgres.url: has a password that everybody knows"),
+        "{}",
+        said.out
+    );
+    let allowed = doctor(
+        &server,
+        &[("MEERKAT__GENERAL__ENVIRONMENT", "development")],
+        &["--config", config],
+    );
+    assert!(
+        !allowed.out.contains("a password that everybody knows"),
+        "{}",
+        allowed.out
+    );
 }
 
 /// A server that may have such a password says so itself.
 #[test]
 fn a_password_that_everybody_knows() {
     let server = Server::absent();
-    let url = [("MEERKAT__STORAGE__POSTGRES__URL", "postgres://meerkat:meerkat@db.invalid:5432/meerkat")];
+    let url = [(
+        "MEERKAT__STORAGE__POSTGRES__URL",
+        "postgres://meerkat:meerkat@db.invalid:5432/meerkat",
+    )];
     let mut refused = server.command(&url);
     refused.arg("--check");
     let said = run(refused, "");
@@ -273,7 +416,10 @@ fn a_password_that_everybody_knows() {
     for allowed in [
         [url[0], ("MEERKAT__GENERAL__ENVIRONMENT", "development")],
         [
-            ("MEERKAT__STORAGE__POSTGRES__URL", "postgres://meerkat:meerkat@127.0.0.1:15432/meerkat"),
+            (
+                "MEERKAT__STORAGE__POSTGRES__URL",
+                "postgres://meerkat:meerkat@127.0.0.1:15432/meerkat",
+            ),
             ("A", "b"),
         ],
     ] {

@@ -10,9 +10,17 @@ use serde_json::Value;
 use crate::doctor::{certificate, doctor, expect, json, of};
 use crate::server::Server;
 
-const WEB: [&str; 3] = ["uploads example.test", "invitations example.test", "web client example.test"];
-const ALL_NAMES: [&str; 4] =
-    ["example.test", "xmpp.example.test", "conference.example.test", "pubsub.example.test"];
+const WEB: [&str; 3] = [
+    "uploads example.test",
+    "invitations example.test",
+    "web client example.test",
+];
+const ALL_NAMES: [&str; 4] = [
+    "example.test",
+    "xmpp.example.test",
+    "conference.example.test",
+    "pubsub.example.test",
+];
 
 /// A server for example.test on the machine xmpp.example.test. It listens on 127.0.0.1 only, so any other loopback address
 /// stands for a machine that refuses connections.
@@ -46,15 +54,21 @@ impl Deployment {
 
     /// Everything that docs/install/debian.md asks for when the domain's address belongs to a web site.
     fn complete() -> Deployment {
-        let mut deployment = Deployment { certificate_names: ALL_NAMES.to_vec(), ..Deployment::minimal() };
+        let mut deployment = Deployment {
+            certificate_names: ALL_NAMES.to_vec(),
+            ..Deployment::minimal()
+        };
         for service in ["conference", "pubsub"] {
             let port = deployment.s2s;
-            let record =
-                format!("_xmpp-server._tcp.{service}.example.test. 60 IN SRV 0 5 {port} xmpp.example.test.");
+            let record = format!(
+                "_xmpp-server._tcp.{service}.example.test. 60 IN SRV 0 5 {port} xmpp.example.test."
+            );
             deployment.records.push(record);
         }
         let url = deployment.url();
-        deployment.record("example.test. 60 IN A 127.0.0.2").set("MEERKAT__GENERAL__HTTP_URL", &url)
+        deployment
+            .record("example.test. 60 IN A 127.0.0.2")
+            .set("MEERKAT__GENERAL__HTTP_URL", &url)
     }
 
     fn url(&self) -> String {
@@ -73,7 +87,9 @@ impl Deployment {
 
     /// Starts the server. Returns the exit code and the report of `doctor`.
     fn examine(&self) -> (i32, Value) {
-        let Deployment { c2s, s2s, machine, .. } = self;
+        let Deployment {
+            c2s, s2s, machine, ..
+        } = self;
         let records = [
             format!("_xmpp-client._tcp.example.test. 60 IN SRV 0 5 {c2s} xmpp.example.test."),
             format!("_xmpp-server._tcp.example.test. 60 IN SRV 0 5 {s2s} xmpp.example.test."),
@@ -81,7 +97,12 @@ impl Deployment {
         ];
         let names = NameServer::start(&[&records[..], &self.records[..]].concat());
         let mut server = Server::absent();
-        let (certificate, key) = certificate(server.folder(), "tls", &self.certificate_names, (2020, 4000));
+        let (certificate, key) = certificate(
+            server.folder(),
+            "tls",
+            &self.certificate_names,
+            (2020, 4000),
+        );
         server.file("converse.min.js", "");
         let text = |value: &dyn std::fmt::Display| value.to_string();
         let variables = [
@@ -97,13 +118,25 @@ impl Deployment {
             ("MEERKAT__LISTEN__HTTP__1__PORT", text(&self.https)),
             ("MEERKAT__LIMITS__CONNECTIONS", "100".to_owned()),
             ("MEERKAT__LIMITS__CONNECTIONS_PER_ADDRESS", "50".to_owned()),
-            ("MEERKAT__MODULES__WEB_CLIENT__PATH", text(&server.folder().display())),
-            ("MEERKAT__TLS__CERTIFICATES__0__CERTIFICATE", text(&certificate.display())),
+            (
+                "MEERKAT__MODULES__WEB_CLIENT__PATH",
+                text(&server.folder().display()),
+            ),
+            (
+                "MEERKAT__TLS__CERTIFICATES__0__CERTIFICATE",
+                text(&certificate.display()),
+            ),
             ("MEERKAT__TLS__CERTIFICATES__0__KEY", text(&key.display())),
-            ("SSL_CERT_FILE", text(&server.folder().join("tls.authority").display())),
+            (
+                "SSL_CERT_FILE",
+                text(&server.folder().join("tls.authority").display()),
+            ),
         ];
-        let variables: Vec<(&str, &str)> =
-            variables.iter().chain(&self.variables).map(|(name, value)| (*name, value.as_str())).collect();
+        let variables: Vec<(&str, &str)> = variables
+            .iter()
+            .chain(&self.variables)
+            .map(|(name, value)| (*name, value.as_str()))
+            .collect();
         server.run(&variables);
         server.started();
         let said = doctor(&server, &[], &["--json"]);
@@ -113,8 +146,12 @@ impl Deployment {
 
 #[track_caller]
 fn expect_advice(report: &Value, check: &str, expected: &str) {
-    let findings = report["data"]["server"]["doctor"]["findings"].as_array().expect("a list");
-    let is_found = findings.iter().any(|finding| finding["check"] == check && finding["advice"] == expected);
+    let findings = report["data"]["server"]["doctor"]["findings"]
+        .as_array()
+        .expect("a list");
+    let is_found = findings
+        .iter()
+        .any(|finding| finding["check"] == check && finding["advice"] == expected);
     assert!(is_found, "{check}: {expected}\nis not in\n{report:#}");
 }
 
@@ -124,8 +161,14 @@ fn web_site(status: u16) -> u16 {
     let port = listener.local_addr().expect("bound").port();
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
-            BufReader::new(&stream).lines().map_while(Result::ok).find(String::is_empty);
-            let _ = write!(stream, "HTTP/1.1 {status} Status\r\nContent-Length: 0\r\n\r\n");
+            BufReader::new(&stream)
+                .lines()
+                .map_while(Result::ok)
+                .find(String::is_empty);
+            let _ = write!(
+                stream,
+                "HTTP/1.1 {status} Status\r\nContent-Length: 0\r\n\r\n"
+            );
         }
     });
     port
@@ -141,51 +184,106 @@ fn a_domain_without_an_address_has_dead_urls() {
         deployment.url()
     );
     for check in WEB {
-        expect(&report, check, &format!("failed https://example.test:{} is dead", deployment.https));
+        expect(
+            &report,
+            check,
+            &format!("failed https://example.test:{} is dead", deployment.https),
+        );
         expect_advice(&report, check, &advice);
     }
-    expect(&report, "chat example.test", "ok example.test reaches this server");
-    expect(&report, "federation example.test", "ok example.test reaches this server");
-    for (check, name) in [("rooms example.test", "conference"), ("pubsub example.test", "pubsub")] {
-        expect(&report, check, &format!("warning {name}.example.test has no DNS record"));
-        expect(&report, check, &format!("warning the certificate lacks the name {name}.example.test"));
+    expect(
+        &report,
+        "chat example.test",
+        "ok example.test reaches this server",
+    );
+    expect(
+        &report,
+        "federation example.test",
+        "ok example.test reaches this server",
+    );
+    for (check, name) in [
+        ("rooms example.test", "conference"),
+        ("pubsub example.test", "pubsub"),
+    ] {
+        expect(
+            &report,
+            check,
+            &format!("warning {name}.example.test has no DNS record"),
+        );
+        expect(
+            &report,
+            check,
+            &format!("warning the certificate lacks the name {name}.example.test"),
+        );
         let record = format!(
             "_xmpp-server._tcp.{name}.example.test. 3600 IN SRV 0 5 {} xmpp.example.test.",
             deployment.s2s
         );
         expect_advice(&report, check, &format!("add to the zone: {record}"));
     }
-    let record =
-        format!("_xmpps-server._tcp.example.test. 3600 IN SRV 0 5 {} THIS-MACHINE.", deployment.s2s_direct);
-    expect_advice(&report, "dns example.test", &format!("add to the zone: {record}"));
+    let record = format!(
+        "_xmpps-server._tcp.example.test. 3600 IN SRV 0 5 {} THIS-MACHINE.",
+        deployment.s2s_direct
+    );
+    expect_advice(
+        &report,
+        "dns example.test",
+        &format!("add to the zone: {record}"),
+    );
     expect(&report, "administrator", "warning none is configured");
 }
 
 #[test]
 fn a_domain_whose_address_is_another_machine_fails() {
-    let (code, report) = Deployment::minimal().record("example.test. 60 IN A 127.0.0.2").examine();
+    let (code, report) = Deployment::minimal()
+        .record("example.test. 60 IN A 127.0.0.2")
+        .examine();
     assert_eq!(code, 1);
     for check in WEB {
-        expect(&report, check, "leads to 127.0.0.2, which is not this server's address");
+        expect(
+            &report,
+            check,
+            "leads to 127.0.0.2, which is not this server's address",
+        );
     }
 }
 
 #[test]
 fn development_has_only_warnings() {
-    let (code, report) = Deployment::minimal().set("MEERKAT__GENERAL__ENVIRONMENT", "development").examine();
+    let (code, report) = Deployment::minimal()
+        .set("MEERKAT__GENERAL__ENVIRONMENT", "development")
+        .examine();
     assert_eq!(code, 0, "{report:#}");
-    expect(&report, "uploads example.test", "warning https://example.test");
+    expect(
+        &report,
+        "uploads example.test",
+        "warning https://example.test",
+    );
 }
 
 #[test]
 fn localhost_has_no_failure() {
     let server = Server::start();
     let report = json(&doctor(&server, &[], &["--json"]));
-    for feature in ["chat", "rooms", "pubsub", "federation", "uploads", "invitations"] {
+    for feature in [
+        "chat",
+        "rooms",
+        "pubsub",
+        "federation",
+        "uploads",
+        "invitations",
+    ] {
         let found = of(&report, &format!("{feature} localhost"));
-        assert!(matches!(&found[..], [one] if one.starts_with("ok ")), "{feature}: {found:?}");
+        assert!(
+            matches!(&found[..], [one] if one.starts_with("ok ")),
+            "{feature}: {found:?}"
+        );
     }
-    expect(&report, "web client localhost", "warning its files are not installed");
+    expect(
+        &report,
+        "web client localhost",
+        "warning its files are not installed",
+    );
     expect(&report, "administrator", "ok none is configured");
 }
 
@@ -193,7 +291,10 @@ fn localhost_has_no_failure() {
 fn a_host_beside_a_web_site_passes() {
     let (code, report) = Deployment::complete().examine();
     assert_eq!(code, 0, "{report:#}");
-    for check in WEB.into_iter().chain(["rooms example.test", "pubsub example.test"]) {
+    for check in WEB
+        .into_iter()
+        .chain(["rooms example.test", "pubsub example.test"])
+    {
         expect(&report, check, "reaches this server");
     }
 }
@@ -202,21 +303,34 @@ fn a_host_beside_a_web_site_passes() {
 fn the_host_of_the_urls_must_be_in_the_certificate() {
     // The second machine cannot reach itself by name, and still sees its own certificate.
     for machine in ["127.0.0.1", "127.0.0.3"] {
-        let deployment =
-            Deployment { machine, certificate_names: vec!["example.test"], ..Deployment::complete() };
+        let deployment = Deployment {
+            machine,
+            certificate_names: vec!["example.test"],
+            ..Deployment::complete()
+        };
         let (code, report) = deployment.examine();
         assert_eq!(code, 1);
-        let seen = format!("failed {}: the certificate lacks the name xmpp.example.test", deployment.url());
+        let seen = format!(
+            "failed {}: the certificate lacks the name xmpp.example.test",
+            deployment.url()
+        );
         expect(&report, "uploads example.test", &seen);
     }
 }
 
 #[test]
 fn nat_without_hairpinning_has_only_warnings() {
-    let (code, report) = Deployment { machine: "127.0.0.3", ..Deployment::complete() }.examine();
+    let (code, report) = Deployment {
+        machine: "127.0.0.3",
+        ..Deployment::complete()
+    }
+    .examine();
     assert_eq!(code, 0, "{report:#}");
-    for check in WEB.into_iter().chain(["chat example.test", "rooms example.test", "federation example.test"])
-    {
+    for check in WEB.into_iter().chain([
+        "chat example.test",
+        "rooms example.test",
+        "federation example.test",
+    ]) {
         expect(&report, check, "warning cannot reach ");
     }
 }
@@ -230,9 +344,21 @@ fn a_url_that_leads_to_a_web_site_fails() {
         .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &uploads)
         .examine();
     assert_eq!(code, 1);
-    expect(&report, "invitations example.test", &format!("failed {pages} leads to another web server"));
-    expect(&report, "invitations example.test", &format!("warning {pages} has no TLS"));
-    expect(&report, "uploads example.test", &format!("warning {uploads} refuses requests from this machine"));
+    expect(
+        &report,
+        "invitations example.test",
+        &format!("failed {pages} leads to another web server"),
+    );
+    expect(
+        &report,
+        "invitations example.test",
+        &format!("warning {pages} has no TLS"),
+    );
+    expect(
+        &report,
+        "uploads example.test",
+        &format!("warning {uploads} refuses requests from this machine"),
+    );
 }
 
 #[test]
@@ -240,8 +366,14 @@ fn a_url_that_leads_to_another_meerkat_fails() {
     let port = free_port();
     let _other = Server::start_with(&[("MEERKAT__LISTEN__HTTP__0__PORT", &port.to_string())]);
     let url = format!("http://xmpp.example.test:{port}");
-    let (code, report) = Deployment::complete().set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url).examine();
+    let (code, report) = Deployment::complete()
+        .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url)
+        .examine();
     assert_eq!(code, 1);
-    expect(&report, "uploads example.test", &format!("failed {url} leads to a different Meerkat server"));
+    expect(
+        &report,
+        "uploads example.test",
+        &format!("failed {url} leads to a different Meerkat server"),
+    );
     expect(&report, "invitations example.test", "reaches this server");
 }

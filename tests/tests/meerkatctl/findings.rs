@@ -6,6 +6,9 @@ use crate::server::Server;
 #[track_caller]
 pub fn finding(server: &Server, check: &str) -> String {
     let said = server.ctl(&["doctor"]).out;
-    let line = said.lines().find(|line| line.contains(&format!(" {check} ")));
-    line.unwrap_or_else(|| panic!("no {check} in {said}")).to_owned()
+    let line = said
+        .lines()
+        .find(|line| line.contains(&format!(" {check} ")));
+    line.unwrap_or_else(|| panic!("no {check} in {said}"))
+        .to_owned()
 }

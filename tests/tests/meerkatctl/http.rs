@@ -29,8 +29,15 @@ pub fn slot(server: &Server, file: &str, size: u64) -> (String, String) {
     ));
     let answer = juliet.hear("</iq>");
     let url = |name: &str| {
-        let behind = answer.split(&format!("<{name} url='")).nth(1).expect("a URL");
-        let url = behind.split('\'').next().expect("its end").replace("&amp;", "&");
+        let behind = answer
+            .split(&format!("<{name} url='"))
+            .nth(1)
+            .expect("a URL");
+        let url = behind
+            .split('\'')
+            .next()
+            .expect("its end")
+            .replace("&amp;", "&");
         url[url.find("/upload/").expect("a path")..].to_owned()
     };
     (url("put"), url("get"))

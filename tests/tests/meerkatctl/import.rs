@@ -32,10 +32,23 @@ line 9: a quoted field ends with a quote, behind which a comma follows
 fn every_bad_line_is_named_and_the_others_make_accounts() {
     let server = Server::start();
     let file = server.file("users.csv", CSV);
-    let said = server.ctl(&["account", "importUsers", "--filename", file.to_str().expect("UTF-8")]);
-    assert_eq!((said.code, said.out.as_str(), said.error.as_str()), (1, "3 accounts were made\n", REFUSED));
-    let users = server.ctl(&["account", "listUsers", "--domain", "localhost"]).done();
-    assert_eq!(users, "benvolio@localhost\njuliet@localhost\nromeo@localhost\n");
+    let said = server.ctl(&[
+        "account",
+        "importUsers",
+        "--filename",
+        file.to_str().expect("UTF-8"),
+    ]);
+    assert_eq!(
+        (said.code, said.out.as_str(), said.error.as_str()),
+        (1, "3 accounts were made\n", REFUSED)
+    );
+    let users = server
+        .ctl(&["account", "listUsers", "--domain", "localhost"])
+        .done();
+    assert_eq!(
+        users,
+        "benvolio@localhost\njuliet@localhost\nromeo@localhost\n"
+    );
     let check = ["account", "checkPassword", "--user", "juliet@localhost"];
     server.ctl_with_input(&check, "art, \"thou\"\n").done();
 }
@@ -47,7 +60,10 @@ fn from_standard_input_and_as_json() {
     let said = server.ctl_with_input(&import, "romeo@localhost,a\n");
     let result = json!({ "status": "Completed", "created": 1, "refused": [] });
     let value: serde_json::Value = serde_json::from_str(&said.done()).expect("JSON");
-    assert_eq!(value, json!({ "data": { "account": { "importUsers": result } } }));
+    assert_eq!(
+        value,
+        json!({ "data": { "account": { "importUsers": result } } })
+    );
 
     let said = server.ctl_with_input(&import, "romeo@localhost,a\njuliet@localhost,b\n");
     assert_eq!(said.code, 1);
@@ -56,7 +72,10 @@ fn from_standard_input_and_as_json() {
     let result = json!({ "status": "Completed with errors", "created": 1, "refused": refused });
     let value: serde_json::Value = serde_json::from_str(&said.out).expect("JSON");
     assert_eq!(value["data"]["account"]["importUsers"], result);
-    assert_eq!(said.error, format!("line 1: {message}\n1 line was refused\n"));
+    assert_eq!(
+        said.error,
+        format!("line 1: {message}\n1 line was refused\n")
+    );
 }
 
 #[test]
@@ -64,14 +83,32 @@ fn what_cannot_be_read_imports_nothing() {
     let server = Server::start();
     let missing = server.folder().join("missing.csv");
     let missing = missing.to_str().expect("UTF-8");
-    let said = server.ctl(&["account", "importUsers", "--filename", missing]).wrong_usage();
-    assert!(said.starts_with(&format!("{missing} cannot be read: ")), "{said}");
+    let said = server
+        .ctl(&["account", "importUsers", "--filename", missing])
+        .wrong_usage();
+    assert!(
+        said.starts_with(&format!("{missing} cannot be read: ")),
+        "{said}"
+    );
 
     let file = server.file("latin1.csv", "");
     std::fs::write(&file, b"a@localhost,x\nb@localhost,\xe9t\xe9\n").expect("written");
-    let said = server.ctl(&["account", "importUsers", "--filename", file.to_str().expect("UTF-8")]);
-    assert_eq!(said.wrong_usage(), "line 2 is not UTF-8; nothing was imported\n");
-    assert_eq!(server.ctl(&["account", "countUsers", "--domain", "localhost"]).done(), "0\n");
+    let said = server.ctl(&[
+        "account",
+        "importUsers",
+        "--filename",
+        file.to_str().expect("UTF-8"),
+    ]);
+    assert_eq!(
+        said.wrong_usage(),
+        "line 2 is not UTF-8; nothing was imported\n"
+    );
+    assert_eq!(
+        server
+            .ctl(&["account", "countUsers", "--domain", "localhost"])
+            .done(),
+        "0\n"
+    );
 }
 
 /// Far more than one request holds, with line numbers that count on over the parts, and a row that is
@@ -97,15 +134,28 @@ fn a_bar_is_drawn_on_a_terminal_alone() {
     let on_terminal = |name: &str, options: &str| {
         let list = server.file("users.csv", &format!("{name}@localhost,x\n"));
         let (tool, socket) = (binaries().tool.display(), server.socket());
-        let import = format!("{tool} --socket {} account importUsers {options}", socket.display());
+        let import = format!(
+            "{tool} --socket {} account importUsers {options}",
+            socket.display()
+        );
         let mut command = Command::new("script");
-        command.args(["-qec", &format!("{import} --filename {}", list.display()), "/dev/null"]);
+        command.args([
+            "-qec",
+            &format!("{import} --filename {}", list.display()),
+            "/dev/null",
+        ]);
         run(command, "").out
     };
     let seen = on_terminal("romeo", "");
-    assert!(seen.contains("] 100 %  1 account") && seen.contains("1 account was made"), "{seen:?}");
+    assert!(
+        seen.contains("] 100 %  1 account") && seen.contains("1 account was made"),
+        "{seen:?}"
+    );
     let seen = on_terminal("juliet", "--json");
-    assert!(seen.contains(r#""created":1"#) && !seen.contains('%'), "{seen:?}");
+    assert!(
+        seen.contains(r#""created":1"#) && !seen.contains('%'),
+        "{seen:?}"
+    );
 }
 
 /// Half of them by keys, under MongooseIM's names, and half by passwords. What was imported before is passed over when the
@@ -115,20 +165,39 @@ fn hundreds_of_accounts_by_keys_and_by_passwords() {
     let server = Server::start();
     let keys: Vec<String> = ScramHash::ALL.into_iter().map(mongoose).collect();
     let row = |number: usize| match number % 2 {
-        0 => format!("user{number},localhost,,\"==MULTI_SCRAM==,4096,{}\"\n", keys.join(",")),
+        0 => format!(
+            "user{number},localhost,,\"==MULTI_SCRAM==,4096,{}\"\n",
+            keys.join(",")
+        ),
         _ => format!("user{number},localhost,secret,\n"),
     };
     let names = "username,server,password,pass_details\n";
-    let list = |count| (0..count).map(row).fold(names.to_owned(), |list, row| list + &row);
+    let list = |count| {
+        (0..count)
+            .map(row)
+            .fold(names.to_owned(), |list, row| list + &row)
+    };
     let import = ["account", "importUsers"];
-    assert_eq!(server.ctl_with_input(&import, &list(100)).done(), "100 accounts were made\n");
+    assert_eq!(
+        server.ctl_with_input(&import, &list(100)).done(),
+        "100 accounts were made\n"
+    );
 
     let said = server.ctl_with_input(&import, &list(400));
-    assert_eq!((said.code, said.out.as_str()), (1, "300 accounts were made\n"));
+    assert_eq!(
+        (said.code, said.out.as_str()),
+        (1, "300 accounts were made\n")
+    );
     let refused: Vec<&str> = said.error.lines().collect();
     assert_eq!(refused.len(), 101);
     for (number, line) in refused[..100].iter().enumerate() {
-        assert_eq!(*line, format!("line {}: the account user{number}@localhost exists already", number + 2));
+        assert_eq!(
+            *line,
+            format!(
+                "line {}: the account user{number}@localhost exists already",
+                number + 2
+            )
+        );
     }
     assert_eq!(refused[100], "100 lines were refused");
     for name in ["user0", "user1", "user398", "user399"] {
@@ -138,18 +207,22 @@ fn hundreds_of_accounts_by_keys_and_by_passwords() {
 
 /// Of the password of `Client::login`.
 fn mongoose(hash: ScramHash) -> String {
-    let secret = ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 4096).expect("a fair password");
+    let secret =
+        ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 4096).expect("a fair password");
     let [salt, stored_key, server_key] =
         [secret.salt, secret.stored_key, secret.server_key].map(|part| BASE64.encode(part));
-    format!("==={}==={salt}|{stored_key}|{server_key}", hash.name().replace('-', ""))
+    format!(
+        "==={}==={salt}|{stored_key}|{server_key}",
+        hash.name().replace('-', "")
+    )
 }
 
 /// ejabberd and Prosody keep one hash: its accounts can be used, and the operator learns of the mechanisms that cannot.
 #[test]
 fn a_hash_without_keys_is_reported() {
     let server = Server::start();
-    let secret =
-        ScramSecret::derive(ScramHash::Sha1, "secret", b"a salt of 16 byt", 4096).expect("a password");
+    let secret = ScramSecret::derive(ScramHash::Sha1, "secret", b"a salt of 16 byt", 4096)
+        .expect("a password");
     let [salt, stored_key, server_key] =
         [secret.salt, secret.stored_key, secret.server_key].map(|part| BASE64.encode(part));
     let names = "username;server_host;password;serverkey;salt;iterationcount\n";
@@ -166,7 +239,13 @@ fn a_hash_without_keys_is_reported() {
 
     // Who shows the password gets the others.
     Client::login(server.client_port(), "romeo", "orchard");
-    assert!(server.log().contains("keys were added to those of a password"), "{}", server.log());
+    assert!(
+        server
+            .log()
+            .contains("keys were added to those of a password"),
+        "{}",
+        server.log()
+    );
 }
 
 #[test]
@@ -175,15 +254,32 @@ fn white_space_never_enters_a_password_silently() {
     let csv = "anna, localhost, secret1\nben, localhost, \"a, b\" \ncara,localhost,\" kept \"\n\
                dan@localhost, unclear\neve,localhost,unclear \nfay,localhost,unclear\u{a0}\ngus, localhost,  unclear\n";
     let said = server.ctl_with_input(&["account", "importUsers"], csv);
-    assert_eq!((said.code, said.out.as_str()), (1, "3 accounts were made\n"));
+    assert_eq!(
+        (said.code, said.out.as_str()),
+        (1, "3 accounts were made\n")
+    );
     for line in 4..=7 {
         let message = format!("line {line}: the password begins or ends with white space");
         assert!(said.error.contains(&message), "{}", said.error);
     }
     let reordered = "Domain; Password; User\nlocalhost; secret2; hal\n";
-    server.ctl_with_input(&["account", "importUsers"], reordered).done();
-    for (user, password) in [("anna", "secret1"), ("ben", "a, b"), ("cara", " kept "), ("hal", "secret2")] {
-        let check = ["account", "checkPassword", "--user", &format!("{user}@localhost")];
-        server.ctl_with_input(&check, &format!("{password}\n")).done();
+    server
+        .ctl_with_input(&["account", "importUsers"], reordered)
+        .done();
+    for (user, password) in [
+        ("anna", "secret1"),
+        ("ben", "a, b"),
+        ("cara", " kept "),
+        ("hal", "secret2"),
+    ] {
+        let check = [
+            "account",
+            "checkPassword",
+            "--user",
+            &format!("{user}@localhost"),
+        ];
+        server
+            .ctl_with_input(&check, &format!("{password}\n"))
+            .done();
     }
 }

@@ -18,8 +18,14 @@ fn started_waits_for_a_server_that_comes_later() {
     assert!(!waiting.is_finished());
     server.run(&[]);
     let said = waiting.join().expect("it ends");
-    assert!(said.starts_with("The server meerkat@") && said.ends_with(" is ready\n"), "{said}");
-    assert_eq!(server.json(&["started"])["server"]["started"]["ready"], true);
+    assert!(
+        said.starts_with("The server meerkat@") && said.ends_with(" is ready\n"),
+        "{said}"
+    );
+    assert_eq!(
+        server.json(&["started"])["server"]["started"]["ready"],
+        true
+    );
 }
 
 #[test]
@@ -35,22 +41,46 @@ fn status_says_what_is_served_and_where() {
     assert_eq!(status["version"], env!("CARGO_PKG_VERSION"));
     assert_eq!(status["hosts"], json!(["localhost", "capulet.example"]));
     assert_eq!(status["dataDir"], server.data().to_str().expect("UTF-8"));
-    assert_eq!((&status["sessions"], &status["ready"]), (&json!(0), &json!(true)));
+    assert_eq!(
+        (&status["sessions"], &status["ready"]),
+        (&json!(0), &json!(true))
+    );
     assert_eq!(status["clients"][0]["tls"], "none");
-    assert_eq!(status["conditions"], json!(["store: good", "listeners: good"]));
+    assert_eq!(
+        status["conditions"],
+        json!(["store: good", "listeners: good"])
+    );
 
     let text = server.ctl(&["status"]).done();
     let first = text.lines().next().expect("a line");
-    let expected =
-        format!(" is running, version {}, process {}, up ", env!("CARGO_PKG_VERSION"), status["pid"]);
-    assert!(first.starts_with("The server meerkat@") && first.contains(&expected), "{text}");
-    assert!(text.contains("\n  serves    localhost, capulet.example\n"), "{text}");
-    assert!(text.contains(" (no TLS)\n") && text.contains("\n  sessions  0\n"), "{text}");
+    let expected = format!(
+        " is running, version {}, process {}, up ",
+        env!("CARGO_PKG_VERSION"),
+        status["pid"]
+    );
+    assert!(
+        first.starts_with("The server meerkat@") && first.contains(&expected),
+        "{text}"
+    );
+    assert!(
+        text.contains("\n  serves    localhost, capulet.example\n"),
+        "{text}"
+    );
+    assert!(
+        text.contains(" (no TLS)\n") && text.contains("\n  sessions  0\n"),
+        "{text}"
+    );
     assert!(text.ends_with("\n  ready     yes\n"), "{text}");
 
     let version = env!("CARGO_PKG_VERSION");
-    assert_eq!(server.ctl(&["version"]).done(), format!("meerkatctl {version}\nmeerkat {version}\n"));
-    assert_eq!(server.json(&["version"]), json!({ "server": { "version": { "version": version } } }));
+    assert_eq!(
+        server.ctl(&["version"]).done(),
+        format!("meerkatctl {version}\nmeerkat {version}\n")
+    );
+    assert_eq!(
+        server.json(&["version"]),
+        json!({ "server": { "version": { "version": version } } })
+    );
 }
 
 #[test]
@@ -73,15 +103,23 @@ fn stop_ends_the_streams_and_waits() {
     // What it had is there when it starts again, and what it says as JSON.
     server.run(&[]);
     server.started();
-    server.ctl(&["account", "checkUser", "--user", "juliet@localhost"]).done();
-    assert_eq!(server.json(&["stop"]), json!({ "server": { "stop": "The server has stopped" } }));
+    server
+        .ctl(&["account", "checkUser", "--user", "juliet@localhost"])
+        .done();
+    assert_eq!(
+        server.json(&["stop"]),
+        json!({ "server": { "stop": "The server has stopped" } })
+    );
     assert_eq!(server.wait(), Some(0));
 }
 
 #[test]
 fn stop_without_waiting() {
     let mut server = Server::start();
-    assert_eq!(server.ctl(&["stop", "--no-wait"]).done(), "The server stops\n");
+    assert_eq!(
+        server.ctl(&["stop", "--no-wait"]).done(),
+        "The server stops\n"
+    );
     assert_eq!(server.wait(), Some(0));
 }
 
@@ -96,7 +134,8 @@ fn a_signal_stops_it_as_well() {
 #[test]
 fn only_its_owner_may_command_it() {
     let server = Server::start();
-    let mode = |path: &std::path::Path| path.metadata().expect("it is there").permissions().mode() & 0o777;
+    let mode =
+        |path: &std::path::Path| path.metadata().expect("it is there").permissions().mode() & 0o777;
     assert_eq!(mode(&server.socket()), 0o600);
     assert_eq!(mode(&server.data()), 0o700);
 }
@@ -112,9 +151,15 @@ fn what_a_killed_server_left_is_replaced_and_a_live_one_is_not() {
     server.started();
 
     // Another one beside it, which does not even share the database.
-    let output = server.command(&[("MEERKAT__STORAGE__MAIN", "memory")]).output().expect("it ends");
+    let output = server
+        .command(&[("MEERKAT__STORAGE__MAIN", "memory")])
+        .output()
+        .expect("it ends");
     assert_eq!(output.status.code(), Some(1));
     let error = String::from_utf8(output.stderr).expect("UTF-8");
-    assert!(error.contains("a server answers on ") && error.contains("ctl.sock already"), "{error}");
+    assert!(
+        error.contains("a server answers on ") && error.contains("ctl.sock already"),
+        "{error}"
+    );
     server.ctl(&["status"]).done();
 }

@@ -14,22 +14,29 @@ use crate::server::Server;
 /// 5.1 wants such attributes ignored.) `Err`: the challenge.
 fn log_in(server: &Server, domain: &str) -> Result<(), String> {
     let mut client = Client::connected(server.client_port(), domain);
-    let mut scram =
-        Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None).expect("there is chance enough");
+    let mut scram = Scram::<Sha256>::new("tybalt", "secret", ChannelBinding::None)
+        .expect("there is chance enough");
     let first = BASE64.encode(scram.initial());
     client.send(&format!(
         "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-256'>{first}</auth>"
     ));
     client.hear("<challenge xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>");
     let challenge = client.hear("</challenge>");
-    let challenge = BASE64.decode(challenge.trim_end_matches("</challenge>")).expect("base64");
+    let challenge = BASE64
+        .decode(challenge.trim_end_matches("</challenge>"))
+        .expect("base64");
     let text = String::from_utf8(challenge.clone()).expect("text");
-    let names: Vec<&str> = text.split(',').filter_map(|attribute| attribute.get(..2)).collect();
+    let names: Vec<&str> = text
+        .split(',')
+        .filter_map(|attribute| attribute.get(..2))
+        .collect();
     if names != ["r=", "s=", "i="] {
         return Err(text);
     }
     let proof = BASE64.encode(scram.response(&challenge).expect("a fair challenge"));
-    client.send(&format!("<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{proof}</response>"));
+    client.send(&format!(
+        "<response xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>{proof}</response>"
+    ));
     client.hear("<success");
     Ok(())
 }
@@ -44,14 +51,24 @@ fn a_client_that_fails_on_new_attributes_logs_in_without_downgrade_protection() 
     server.run(&[("MEERKAT_CONFIG", file.to_str().expect("UTF-8"))]);
     server.started();
     for domain in ["localhost", "capulet.example"] {
-        let register = ["account", "registerUser", "--domain", domain, "--username", "tybalt"];
+        let register = [
+            "account",
+            "registerUser",
+            "--domain",
+            domain,
+            "--username",
+            "tybalt",
+        ];
         server.ctl_with_input(&register, "secret\n").done();
     }
     let refused = log_in(&server, "localhost").expect_err("the attribute is there by default");
     assert!(refused.contains(",h="), "{refused}");
     assert_eq!(log_in(&server, "capulet.example"), Ok(()));
 
-    server.file("meerkat.toml", &format!("{hosts}auth.downgrade_protection = false\n"));
+    server.file(
+        "meerkat.toml",
+        &format!("{hosts}auth.downgrade_protection = false\n"),
+    );
     server.ctl(&["server", "reload"]).done();
     assert_eq!(log_in(&server, "localhost"), Ok(()));
 }

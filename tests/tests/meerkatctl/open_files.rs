@@ -34,14 +34,26 @@ fn exchange(address: SocketAddr, request: &str) -> String {
 
 fn get(server: &Server, path: &str) -> String {
     let log = server.log();
-    let port = log.split("metrics   http://localhost:").nth(1).and_then(|rest| rest.split('/').next());
-    let address = format!("127.0.0.1:{}", port.expect("a metrics port")).parse().expect("an address");
-    exchange(address, &format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
+    let port = log
+        .split("metrics   http://localhost:")
+        .nth(1)
+        .and_then(|rest| rest.split('/').next());
+    let address = format!("127.0.0.1:{}", port.expect("a metrics port"))
+        .parse()
+        .expect("an address");
+    exchange(
+        address,
+        &format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"),
+    )
 }
 
 fn set_limits(server: &Server, limits: &str) {
     let mut prlimit = Command::new("prlimit");
-    prlimit.args(["--pid", &server.pid().to_string(), &format!("--nofile={limits}")]);
+    prlimit.args([
+        "--pid",
+        &server.pid().to_string(),
+        &format!("--nofile={limits}"),
+    ]);
     run(prlimit, "").done();
 }
 
@@ -49,18 +61,28 @@ fn set_limits(server: &Server, limits: &str) {
 fn the_soft_limit_is_raised_to_the_hard_one() {
     let server = start("64:1024", &[("MEERKAT__LIMITS__CONNECTIONS", "500")]);
     let address = server.client_port();
-    let _clients: Vec<Client> = (0..100).map(|_| Client::connected(address, "localhost")).collect();
+    let _clients: Vec<Client> = (0..100)
+        .map(|_| Client::connected(address, "localhost"))
+        .collect();
     let log = server.log();
-    assert!(log.contains("raised the open-file limit") && !log.contains("limit is too low"), "{log}");
+    assert!(
+        log.contains("raised the open-file limit") && !log.contains("limit is too low"),
+        "{log}"
+    );
     let report = server.ctl(&["doctor"]).out;
-    assert!(report.contains("this server may have 1024 files open"), "{report}");
+    assert!(
+        report.contains("this server may have 1024 files open"),
+        "{report}"
+    );
 }
 
 #[test]
 fn a_full_server_refuses_connections_and_answers_probes() {
     let server = start("128:128", &[]);
     assert!(
-        server.log().contains("the open-file limit is too low for limits.connections"),
+        server
+            .log()
+            .contains("the open-file limit is too low for limits.connections"),
         "{}",
         server.log()
     );
@@ -76,21 +98,41 @@ fn a_full_server_refuses_connections_and_answers_probes() {
     assert!(get(&server, "/healthz").starts_with("HTTP/1.1 200"));
     assert!(get(&server, "/readyz").starts_with("HTTP/1.1 200"));
     let metrics = get(&server, "/metrics");
-    let refusals =
-        metrics.lines().find_map(|line| line.strip_prefix("meerkat_refusals_total{bound=\"open_files\"} "));
-    assert!(refusals.and_then(|count| count.parse::<u32>().ok()) > Some(50), "{refusals:?}");
+    let refusals = metrics
+        .lines()
+        .find_map(|line| line.strip_prefix("meerkat_refusals_total{bound=\"open_files\"} "));
+    assert!(
+        refusals.and_then(|count| count.parse::<u32>().ok()) > Some(50),
+        "{refusals:?}"
+    );
     let http = server.json(&["status"])["server"]["status"]["http"][0]["address"].take();
-    let http = http.as_str().expect("an address").parse().expect("an address");
+    let http = http
+        .as_str()
+        .expect("an address")
+        .parse()
+        .expect("an address");
     assert_eq!(exchange(http, ""), "", "every public port refuses");
-    assert!(server.ctl(&["doctor"]).out.contains("it is full, and refuses new connections"));
+    assert!(
+        server
+            .ctl(&["doctor"])
+            .out
+            .contains("it is full, and refuses new connections")
+    );
     server.account("romeo");
     juliet.send("<message to='romeo@localhost' type='chat'><body>saved</body></message>");
     juliet.appear();
-    assert_eq!(server.log().matches(REFUSING).count(), 1, "{}", server.log());
+    assert_eq!(
+        server.log().matches(REFUSING).count(),
+        1,
+        "{}",
+        server.log()
+    );
 
     for mut stream in silent.into_iter().take(20) {
         stream.write_all(b"\x04").expect("sent");
-        stream.read_to_end(&mut Vec::new()).expect("the server closes it");
+        stream
+            .read_to_end(&mut Vec::new())
+            .expect("the server closes it");
     }
     let mut romeo = Client::login(address, "romeo", "orchard");
     romeo.appear();
@@ -109,5 +151,13 @@ fn a_listener_recovers_when_no_descriptor_was_left() {
     let mut answer = String::new();
     waiting.read_to_string(&mut answer).expect("an answer");
     assert!(answer.contains("<xml-not-well-formed "), "{answer}");
-    assert_eq!(server.log().matches("failed to accept a connection").count(), 1, "{}", server.log());
+    assert_eq!(
+        server
+            .log()
+            .matches("failed to accept a connection")
+            .count(),
+        1,
+        "{}",
+        server.log()
+    );
 }

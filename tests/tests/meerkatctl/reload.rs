@@ -35,19 +35,32 @@ fn it_says_what_it_applied_and_what_needs_a_restart() {
     let host = json!({
         "key": "general.hosts", "old": "[\"localhost\"]", "new": "[\"localhost\", \"capulet.example\"]"
     });
-    let again = json!({ "applied": [], "newConnections": [], "needRestart": [host], "refused": [] });
-    assert_eq!(server.json(&RELOAD), json!({ "server": { "reload": again } }));
+    let again =
+        json!({ "applied": [], "newConnections": [], "needRestart": [host], "refused": [] });
+    assert_eq!(
+        server.json(&RELOAD),
+        json!({ "server": { "reload": again } })
+    );
 }
 
 #[test]
 fn all_faults_are_named_and_nothing_is_applied() {
     let server = start("general.log_level = \"warn\"\n");
-    server.file("meerkat.toml", "[general]\nlog_level = \"loud\"\nhots = []\n");
+    server.file(
+        "meerkat.toml",
+        "[general]\nlog_level = \"loud\"\nhots = []\n",
+    );
     let said = server.ctl(&RELOAD).refused();
     let lines: Vec<&str> = said.lines().collect();
     assert_eq!(lines.len(), 2, "{said}");
-    assert!(lines[0].contains("meerkat.toml:2: general.log_level: "), "{said}");
-    assert!(lines[1].contains("meerkat.toml:3: general.hots: unknown key"), "{said}");
+    assert!(
+        lines[0].contains("meerkat.toml:2: general.log_level: "),
+        "{said}"
+    );
+    assert!(
+        lines[1].contains("meerkat.toml:3: general.hots: unknown key"),
+        "{said}"
+    );
     assert_eq!(server.ctl(&["server", "getLoglevel"]).done(), "warn\n");
     let said = server.ctl(&[&RELOAD[..], &["--json"]].concat());
     assert_eq!(said.code, 1);
@@ -63,7 +76,11 @@ fn certificates_that_cannot_be_used_are_refused() {
     );
     let said = server.ctl(&RELOAD);
     assert_eq!(said.code, 1);
-    assert!(said.out.contains("tls.certificates[0]: (absent) -> "), "{}", said.out);
+    assert!(
+        said.out.contains("tls.certificates[0]: (absent) -> "),
+        "{}",
+        said.out
+    );
     assert!(said.error.contains("/nowhere/tls."), "{}", said.error);
 }
 
@@ -72,8 +89,14 @@ fn certificates_that_cannot_be_used_are_refused() {
 #[test]
 fn the_database_needs_a_restart() {
     let server = start("");
-    server.file("meerkat.toml", "general.data_dir = \"/elsewhere\"\nstorage.sqlite.readers = 2\n");
-    assert_eq!(server.ctl(&RELOAD).done(), "Needs a restart:\n  storage.sqlite.readers: 4 -> 2\n");
+    server.file(
+        "meerkat.toml",
+        "general.data_dir = \"/elsewhere\"\nstorage.sqlite.readers = 2\n",
+    );
+    assert_eq!(
+        server.ctl(&RELOAD).done(),
+        "Needs a restart:\n  storage.sqlite.readers: 4 -> 2\n"
+    );
 }
 
 #[test]
@@ -85,7 +108,9 @@ fn sighup_does_and_logs_the_same() {
     server.signal("-HUP");
     let changes = || {
         let log = server.log();
-        log.lines().filter(|line| line.contains("a change of the configuration: applied")).count()
+        log.lines()
+            .filter(|line| line.contains("a change of the configuration: applied"))
+            .count()
     };
     for _ in 0..300 {
         if changes() == 2 {
@@ -94,8 +119,14 @@ fn sighup_does_and_logs_the_same() {
         sleep(Duration::from_millis(100));
     }
     let log = server.log();
-    assert!(log.contains("key=\"limits.roster_items\" old=\"5000\" new=\"7\""), "{log}");
-    assert!(log.contains("key=\"limits.roster_items\" old=\"7\" new=\"8\""), "{log}");
+    assert!(
+        log.contains("key=\"limits.roster_items\" old=\"5000\" new=\"7\""),
+        "{log}"
+    );
+    assert!(
+        log.contains("key=\"limits.roster_items\" old=\"7\" new=\"8\""),
+        "{log}"
+    );
 
     // A fault is logged, and changes nothing.
     server.file("meerkat.toml", "nonsense\n");
@@ -114,12 +145,23 @@ fn the_log_level() {
     let server = start("");
     let level = || server.ctl(&["server", "getLoglevel"]).done();
     assert_eq!(level(), "info\n");
-    assert_eq!(server.json(&["server", "getLoglevel"]), json!({ "server": { "getLoglevel": "INFO" } }));
-    let set = |level| server.ctl(&["server", "setLoglevel", "--level", level]).done();
+    assert_eq!(
+        server.json(&["server", "getLoglevel"]),
+        json!({ "server": { "getLoglevel": "INFO" } })
+    );
+    let set = |level| {
+        server
+            .ctl(&["server", "setLoglevel", "--level", level])
+            .done()
+    };
     assert_eq!(set("DEBUG"), "The log level is debug\n");
     assert_eq!(level(), "debug\n");
-    for (word, meant) in [("warning", "warn\n"), ("ALL", "trace\n"), ("none", "none\n"), ("error", "error\n")]
-    {
+    for (word, meant) in [
+        ("warning", "warn\n"),
+        ("ALL", "trace\n"),
+        ("none", "none\n"),
+        ("error", "error\n"),
+    ] {
         set(word);
         assert_eq!(level(), meant);
     }
@@ -128,6 +170,9 @@ fn the_log_level() {
         "The log level is warn"
     );
     // A reload brings back what the configuration says.
-    assert_eq!(server.ctl(&RELOAD).done(), "Applied:\n  general.log_level: \"warn\" -> \"info\"\n");
+    assert_eq!(
+        server.ctl(&RELOAD).done(),
+        "Applied:\n  general.log_level: \"warn\" -> \"info\"\n"
+    );
     assert_eq!(level(), "info\n");
 }

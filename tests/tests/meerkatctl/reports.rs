@@ -16,10 +16,18 @@ fn report(client: &mut Client, jid: &str, report: &str) {
 /// Sorted by JID and without times: two reports can fall into the same millisecond.
 fn list(server: &Server, options: &[&str]) -> Vec<Value> {
     let mut answer = server.json(&[&["report", "list"], options].concat());
-    let Value::Array(mut reports) = answer["report"]["list"].take() else { panic!("no list") };
-    assert!(reports.is_sorted_by_key(|report| report["time"].to_string()), "{reports:?}");
+    let Value::Array(mut reports) = answer["report"]["list"].take() else {
+        panic!("no list")
+    };
+    assert!(
+        reports.is_sorted_by_key(|report| report["time"].to_string()),
+        "{reports:?}"
+    );
     for report in &mut reports {
-        report.as_object_mut().and_then(|fields| fields.remove("time")).expect("a time");
+        report
+            .as_object_mut()
+            .and_then(|fields| fields.remove("time"))
+            .expect("a time");
     }
     reports.sort_by_key(|report| report["jid"].to_string());
     reports
@@ -37,7 +45,11 @@ fn reports_are_listed_filtered_and_deleted() {
         <stanza-id xmlns='urn:xmpp:sid:0' by='juliet@localhost' id='s1'/></report>";
     report(&mut juliet, "apothecary@mantua.example", current);
     report(&mut juliet, "paris@verona.example", "");
-    report(&mut romeo, "tybalt@verona.example", "<report xmlns='urn:xmpp:reporting:0'><abuse/></report>");
+    report(
+        &mut romeo,
+        "tybalt@verona.example",
+        "<report xmlns='urn:xmpp:reporting:0'><abuse/></report>",
+    );
 
     let spam = json!({
         "reporter": "juliet@localhost", "jid": "apothecary@mantua.example", "reason": "spam",
@@ -47,18 +59,31 @@ fn reports_are_listed_filtered_and_deleted() {
         "reporter": "romeo@localhost", "jid": "tybalt@verona.example", "reason": "abuse", "text": "", "stanzaIds": [],
     });
     assert_eq!(list(&server, &[]), [spam, abuse.clone()]);
-    assert_eq!(list(&server, &["--limit", "1"]), std::slice::from_ref(&abuse));
-    assert_eq!(list(&server, &["--jid", "verona.example"]), std::slice::from_ref(&abuse));
-    let text = server.ctl(&["report", "list", "--jid", "apothecary@mantua.example"]).done();
+    assert_eq!(
+        list(&server, &["--limit", "1"]),
+        std::slice::from_ref(&abuse)
+    );
+    assert_eq!(
+        list(&server, &["--jid", "verona.example"]),
+        std::slice::from_ref(&abuse)
+    );
+    let text = server
+        .ctl(&["report", "list", "--jid", "apothecary@mantua.example"])
+        .done();
     let line = "juliet@localhost reported apothecary@mantua.example, reason \"spam\", text \"Sells poison\", \
         stanza IDs [\"s1\"]\n";
     assert_eq!(text.split_once("  ").map(|(_time, rest)| rest), Some(line));
 
     let delete = ["report", "delete", "--jid", "mantua.example"];
     assert_eq!(server.ctl(&delete).done(), "Reports deleted: 1\n");
-    assert_eq!(server.ctl(&delete).refused(), "there is no report about mantua.example");
+    assert_eq!(
+        server.ctl(&delete).refused(),
+        "there is no report about mantua.example"
+    );
     assert_eq!(list(&server, &[]), [abuse]);
-    server.ctl(&["account", "removeUser", "--user", "romeo@localhost"]).done();
+    server
+        .ctl(&["account", "removeUser", "--user", "romeo@localhost"])
+        .done();
     assert_eq!(server.ctl(&["report", "list"]).done(), "");
 }
 
@@ -67,7 +92,10 @@ fn an_account_keeps_its_newest_reports_and_one_for_each_jid() {
     let server = Server::start_with(&[("MEERKAT__MODULES__BLOCKING__REPORTS_PER_ACCOUNT", "2")]);
     server.account("juliet");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
-    let long = format!("<report xmlns='urn:xmpp:reporting:1'><text>{}</text></report>", "é".repeat(3_000));
+    let long = format!(
+        "<report xmlns='urn:xmpp:reporting:1'><text>{}</text></report>",
+        "é".repeat(3_000)
+    );
     for jid in ["a.example", "b.example", "c.example", "c.example"] {
         report(&mut juliet, jid, &long);
     }
@@ -91,7 +119,10 @@ fn the_text_of_a_report_cannot_control_the_terminal() {
     );
     for options in [&["report", "list"][..], &["report", "list", "--json"]] {
         let printed = server.ctl(options).done();
-        assert!(printed.contains(r#""a\u009b2J\nb\r\u202e\"<c>""#), "{printed}");
+        assert!(
+            printed.contains(r#""a\u009b2J\nb\r\u202e\"<c>""#),
+            "{printed}"
+        );
         assert_eq!(printed.lines().count(), 1, "{printed}");
     }
     assert_eq!(list(&server, &[])[0]["text"], "a\u{9b}2J\nb\r\u{202e}\"<c>");

@@ -8,13 +8,24 @@ fn a_room_from_its_making_to_its_end() {
     let server = Server::start();
     server.account("romeo");
     server.account("juliet");
-    let muc = |words: &str| server.ctl(&format!("muc {words} --room {HALL}").split(' ').collect::<Vec<_>>());
-    assert_eq!(muc("listRoomUsers").refused(), format!("there is no room {HALL}"));
+    let muc = |words: &str| {
+        server.ctl(
+            &format!("muc {words} --room {HALL}")
+                .split(' ')
+                .collect::<Vec<_>>(),
+        )
+    };
+    assert_eq!(
+        muc("listRoomUsers").refused(),
+        format!("there is no room {HALL}")
+    );
     let long_nick = "r".repeat(200);
     assert!(
-        muc(&format!("createInstantRoom --owner romeo@localhost --nick {long_nick}"))
-            .refused()
-            .contains("nick")
+        muc(&format!(
+            "createInstantRoom --owner romeo@localhost --nick {long_nick}"
+        ))
+        .refused()
+        .contains("nick")
     );
     muc("createInstantRoom --owner romeo@localhost").done();
     assert_eq!(
@@ -22,17 +33,41 @@ fn a_room_from_its_making_to_its_end() {
         format!("the room {HALL} exists already")
     );
     muc("changeRoomConfiguration --set membersonly=1 --set roomname=Feast").done();
-    assert!(muc("changeRoomConfiguration --set torches=1").refused().starts_with("torches=1 is not"));
+    assert!(
+        muc("changeRoomConfiguration --set torches=1")
+            .refused()
+            .starts_with("torches=1 is not")
+    );
     assert!(muc("getRoomConfig").done().contains("membersonly=1\n"));
     muc("changeRoomConfiguration --set enablelogging=0").done();
-    assert!(muc("getRoomConfig").done().contains("enablearchiving=0\nenablelogging=0\n"));
+    assert!(
+        muc("getRoomConfig")
+            .done()
+            .contains("enablearchiving=0\nenablelogging=0\n")
+    );
     muc("changeRoomConfiguration --set enablelogging=1 --set enablearchiving=0").done();
-    assert!(muc("getRoomConfig").done().contains("enablearchiving=0\nenablelogging=1\n"));
-    assert_eq!(server.json(&["muc", "listRooms"])["muc"]["listRooms"][0]["title"], "Feast");
-    assert!(!server.ctl(&["account", "listUsers", "--domain", "localhost"]).done().contains(HALL));
+    assert!(
+        muc("getRoomConfig")
+            .done()
+            .contains("enablearchiving=0\nenablelogging=1\n")
+    );
+    assert_eq!(
+        server.json(&["muc", "listRooms"])["muc"]["listRooms"][0]["title"],
+        "Feast"
+    );
+    assert!(
+        !server
+            .ctl(&["account", "listUsers", "--domain", "localhost"])
+            .done()
+            .contains(HALL)
+    );
 
     muc("inviteUser --sender romeo@localhost --recipient juliet@localhost").done();
-    assert!(muc("listRoomAffiliations --affiliation MEMBER").done().contains("juliet@localhost"));
+    assert!(
+        muc("listRoomAffiliations --affiliation MEMBER")
+            .done()
+            .contains("juliet@localhost")
+    );
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
     juliet.appear();
     juliet.hear("<invite from='romeo@localhost'");
@@ -40,14 +75,21 @@ fn a_room_from_its_making_to_its_end() {
         ("sendMessageToRoom --body Welcome", "<body>Welcome"),
         ("setUserRole --nick rose --role visitor", "role='visitor'"),
         ("kickUser --nick rose", "code='307'"),
-        ("setUserAffiliation --user juliet@localhost --affiliation admin", "affiliation='admin'"),
+        (
+            "setUserAffiliation --user juliet@localhost --affiliation admin",
+            "affiliation='admin'",
+        ),
         ("deleteRoom --reason Day", "<destroy><reason>Day"),
     ] {
         juliet.send(&format!(
             "<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
         ));
         juliet.hear("<subject");
-        assert!(muc("listRoomUsers").done().contains("juliet@localhost/balcony"));
+        assert!(
+            muc("listRoomUsers")
+                .done()
+                .contains("juliet@localhost/balcony")
+        );
         muc(command).done();
         juliet.hear(sign);
     }
@@ -60,8 +102,9 @@ fn occupants_are_told_when_the_server_stops() {
     let server = Server::start();
     server.account("juliet");
     let mut juliet = Client::login(server.client_port(), "juliet", "balcony");
-    juliet
-        .send(&format!("<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"));
+    juliet.send(&format!(
+        "<presence to='{HALL}/rose'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
+    ));
     juliet.hear("<subject");
     server.ctl(&["stop"]).done();
     juliet.hear("code='332'");

@@ -30,7 +30,10 @@ impl Server {
     }
 
     pub fn start_with(variables: &[(&str, &str)]) -> Server {
-        let mut server = Server { child: None, folder: TempDir::new().expect("a folder") };
+        let mut server = Server {
+            child: None,
+            folder: TempDir::new().expect("a folder"),
+        };
         server.run(variables);
         server.started();
         server
@@ -45,7 +48,10 @@ impl Server {
 
     /// A folder, and nobody there yet.
     pub fn absent() -> Server {
-        Server { child: None, folder: TempDir::new().expect("a folder") }
+        Server {
+            child: None,
+            folder: TempDir::new().expect("a folder"),
+        }
     }
 
     /// Starts the process, and does not wait.
@@ -54,7 +60,11 @@ impl Server {
     }
 
     pub fn spawn(&mut self, mut command: Command) {
-        let log = File::options().create(true).append(true).open(self.log_file()).expect("a log");
+        let log = File::options()
+            .create(true)
+            .append(true)
+            .open(self.log_file())
+            .expect("a log");
         let errors = log.try_clone().expect("a log");
         let child = command.stdout(log).stderr(errors).spawn();
         let child = child.expect("the server starts");
@@ -67,7 +77,9 @@ impl Server {
         command.arg("--data").arg(self.data());
         command.current_dir(self.folder.path()).stdin(Stdio::null());
         for (name, _) in std::env::vars_os() {
-            if name.to_string_lossy().starts_with("MEERKAT") || name.to_string_lossy().starts_with("CARGO") {
+            if name.to_string_lossy().starts_with("MEERKAT")
+                || name.to_string_lossy().starts_with("CARGO")
+            {
                 command.env_remove(name);
             }
         }
@@ -100,7 +112,14 @@ impl Server {
     }
 
     pub fn ctl_with_input(&self, arguments: &[&str], input: &str) -> Said {
-        tool(&[&["--socket", self.socket().to_str().expect("UTF-8")], arguments].concat(), input)
+        tool(
+            &[
+                &["--socket", self.socket().to_str().expect("UTF-8")],
+                arguments,
+            ]
+            .concat(),
+            input,
+        )
     }
 
     /// The JSON of a command that is done.
@@ -111,13 +130,22 @@ impl Server {
     }
 
     pub fn account(&self, name: &str) {
-        let arguments = ["account", "registerUser", "--domain", "localhost", "--username", name];
+        let arguments = [
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--username",
+            name,
+        ];
         self.ctl_with_input(&arguments, "secret\n").done();
     }
 
     pub fn client_port(&self) -> SocketAddr {
         let status = self.json(&["status"]);
-        let address = status["server"]["status"]["clients"][0]["address"].as_str().expect("an address");
+        let address = status["server"]["status"]["clients"][0]["address"]
+            .as_str()
+            .expect("an address");
         address.parse().expect("an address")
     }
 
@@ -151,7 +179,11 @@ impl Server {
     pub fn wait_for_log(&self, text: &str) {
         let begun = Instant::now();
         while !self.log().contains(text) {
-            assert!(begun.elapsed() < Duration::from_secs(60), "{text} is not in {}", self.log());
+            assert!(
+                begun.elapsed() < Duration::from_secs(60),
+                "{text} is not in {}",
+                self.log()
+            );
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -162,12 +194,23 @@ impl Server {
 
     pub fn signal(&self, signal: &str) {
         let pid = self.pid().to_string();
-        assert!(Command::new("kill").args([signal, &pid]).status().expect("kill runs").success());
+        assert!(
+            Command::new("kill")
+                .args([signal, &pid])
+                .status()
+                .expect("kill runs")
+                .success()
+        );
     }
 
     /// The exit code, once it has ended.
     pub fn wait(&mut self) -> Option<i32> {
-        self.child.take().expect("it runs").wait().expect("it ends").code()
+        self.child
+            .take()
+            .expect("it runs")
+            .wait()
+            .expect("it ends")
+            .code()
     }
 }
 
@@ -184,7 +227,11 @@ impl Said {
     /// What it printed; it is a fault if it was not done.
     #[track_caller]
     pub fn done(self) -> String {
-        assert_eq!(self.code, 0, "it printed {:?} and {:?}", self.out, self.error);
+        assert_eq!(
+            self.code, 0,
+            "it printed {:?} and {:?}",
+            self.out, self.error
+        );
         assert_eq!(self.error, "");
         self.out
     }
@@ -207,18 +254,37 @@ impl Said {
 /// The tool, with nothing of this process's environment that concerns it.
 pub fn tool(arguments: &[&str], input: &str) -> Said {
     let mut command = Command::new(&binaries().tool);
-    command.args(arguments).env_remove("MEERKAT_CTL").env_remove("MEERKAT_DATA").env_remove("MEERKAT_CONFIG");
+    command
+        .args(arguments)
+        .env_remove("MEERKAT_CTL")
+        .env_remove("MEERKAT_DATA")
+        .env_remove("MEERKAT_CONFIG");
     run(command, input)
 }
 
 pub fn run(mut command: Command, input: &str) -> Said {
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     let mut child = command.spawn().expect("it starts");
     // It need not read what it is given.
-    let _ = child.stdin.take().expect("its input").write_all(input.as_bytes());
-    let Output { status, stdout, stderr } = child.wait_with_output().expect("it ends");
+    let _ = child
+        .stdin
+        .take()
+        .expect("its input")
+        .write_all(input.as_bytes());
+    let Output {
+        status,
+        stdout,
+        stderr,
+    } = child.wait_with_output().expect("it ends");
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    Said { code: status.code().expect("an exit code"), out: text(stdout), error: text(stderr) }
+    Said {
+        code: status.code().expect("an exit code"),
+        out: text(stdout),
+        error: text(stderr),
+    }
 }
 
 /// Runs a command on a pseudo-terminal. Both of its outputs are in `out`.
@@ -229,7 +295,11 @@ pub fn on_terminal(command: &Command) -> Said {
 
 fn wrap(wrapper: &[&str], inner: &Command) -> Command {
     let mut command = Command::new(wrapper[0]);
-    command.args(&wrapper[1..]).arg(inner.get_program()).args(inner.get_args()).stdin(Stdio::null());
+    command
+        .args(&wrapper[1..])
+        .arg(inner.get_program())
+        .args(inner.get_args())
+        .stdin(Stdio::null());
     for (name, value) in inner.get_envs() {
         match value {
             Some(value) => command.env(name, value),
@@ -250,17 +320,29 @@ pub struct Binaries {
 /// The binaries that `tests/run` has built; else they are built now, as these tests were.
 pub fn binaries() -> &'static Binaries {
     static BINARIES: OnceLock<Binaries> = OnceLock::new();
-    BINARIES.get_or_init(|| match std::env::var_os("MEERKAT_BIN").map(PathBuf::from) {
-        Some(server) => Binaries { tool: server.with_file_name("meerkatctl"), server },
-        None => build(),
-    })
+    BINARIES.get_or_init(
+        || match std::env::var_os("MEERKAT_BIN").map(PathBuf::from) {
+            Some(server) => Binaries {
+                tool: server.with_file_name("meerkatctl"),
+                server,
+            },
+            None => build(),
+        },
+    )
 }
 
 /// With the whole workspace's features, or all that they depend on would be built once more. They are made for
 /// `server/tests/binaries.rs`.
 fn build() -> Binaries {
     let mut build = Command::new(env!("CARGO"));
-    build.args(["test", "--quiet", "--workspace", "--no-run", "--test", "binaries"]);
+    build.args([
+        "test",
+        "--quiet",
+        "--workspace",
+        "--no-run",
+        "--test",
+        "binaries",
+    ]);
     build.args(["--message-format", "json"]);
     build.current_dir(env!("CARGO_MANIFEST_DIR"));
     if !cfg!(debug_assertions) {
@@ -269,11 +351,20 @@ fn build() -> Binaries {
     let output = build.stderr(Stdio::inherit()).output().expect("cargo runs");
     assert!(output.status.success(), "the binaries are not built");
     let lines = output.stdout.split(|byte| *byte == b'\n');
-    let messages: Vec<Value> = lines.filter_map(|line| serde_json::from_slice(line).ok()).collect();
+    let messages: Vec<Value> = lines
+        .filter_map(|line| serde_json::from_slice(line).ok())
+        .collect();
     let built = |name: &str| {
-        let mut made = messages.iter().filter(|message| message["target"]["name"] == name);
-        let path = made.find_map(|message| message["executable"].as_str()).expect("an executable");
+        let mut made = messages
+            .iter()
+            .filter(|message| message["target"]["name"] == name);
+        let path = made
+            .find_map(|message| message["executable"].as_str())
+            .expect("an executable");
         PathBuf::from(path)
     };
-    Binaries { server: built("meerkat"), tool: built("meerkatctl") }
+    Binaries {
+        server: built("meerkat"),
+        tool: built("meerkatctl"),
+    }
 }

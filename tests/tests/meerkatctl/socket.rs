@@ -13,7 +13,9 @@ struct Peer(BufReader<UnixStream>);
 impl Peer {
     fn new(server: &Server) -> Peer {
         let stream = UnixStream::connect(server.socket()).expect("a connection");
-        stream.set_read_timeout(Some(Duration::from_secs(30))).expect("a time-out");
+        stream
+            .set_read_timeout(Some(Duration::from_secs(30)))
+            .expect("a time-out");
         Peer(BufReader::new(stream))
     }
 
@@ -34,7 +36,9 @@ impl Peer {
 }
 
 fn refused(line: &Value) -> &str {
-    line["refused"]["code"].as_str().unwrap_or_else(|| panic!("not refused: {line}"))
+    line["refused"]["code"]
+        .as_str()
+        .unwrap_or_else(|| panic!("not refused: {line}"))
 }
 
 #[test]
@@ -46,7 +50,15 @@ fn requests_of_a_connection_are_answered_in_turn() {
     let list = br#"{"version":1,"command":{"account":{"listUsers":{"domain":"localhost"}}}}"#;
     peer.send(&[&count[..], b"\n", list, b"\n", count, b"\n"].concat());
     let answers: Vec<String> = (0..4).map(|_| peer.line().to_string()).collect();
-    assert_eq!(answers, [r#"{"done":1}"#, r#"{"item":"juliet@localhost"}"#, r#"{"end":1}"#, r#"{"done":1}"#]);
+    assert_eq!(
+        answers,
+        [
+            r#"{"done":1}"#,
+            r#"{"item":"juliet@localhost"}"#,
+            r#"{"end":1}"#,
+            r#"{"done":1}"#
+        ]
+    );
 }
 
 #[test]
@@ -99,7 +111,10 @@ fn connections_have_a_bound() {
     let mut one_more = Peer::new(&server);
     assert_eq!(refused(&one_more.line()), "busy");
     assert!(one_more.ends());
-    assert_eq!(server.ctl(&["status"]).refused(), "too many commands are under way; try again");
+    assert_eq!(
+        server.ctl(&["status"]).refused(),
+        "too many commands are under way; try again"
+    );
     drop(peers);
     // Their places are free once the server has seen them go.
     let free = (0..300).any(|_| {

@@ -28,17 +28,37 @@ fn only_a_configured_metrics_port_has_to_be_free() {
         server.spawn(command);
         server.started();
         let log = server.log();
-        assert_eq!(log.matches(":9100 (listen.metrics[0].port)").count(), 1, "{log}");
+        assert_eq!(
+            log.matches(":9100 (listen.metrics[0].port)").count(),
+            1,
+            "{log}"
+        );
         let report = server.ctl(&["doctor"]).out;
-        assert!(report.contains("the default port was in use at the start"), "{report}");
+        assert!(
+            report.contains("the default port was in use at the start"),
+            "{report}"
+        );
     }
     let server = Server::absent();
     let mut doctor = Command::new(PORT_TAKEN[0]);
-    doctor.args(&PORT_TAKEN[1..]).arg(&binaries().tool).args(["doctor", "--data"]).arg(server.data());
+    doctor
+        .args(&PORT_TAKEN[1..])
+        .arg(&binaries().tool)
+        .args(["doctor", "--data"])
+        .arg(server.data());
     let report = run(doctor, "").out;
-    assert!(report.lines().any(|line| line.starts_with("warning  metrics [::]:9100")), "{report}");
+    assert!(
+        report
+            .lines()
+            .any(|line| line.starts_with("warning  metrics [::]:9100")),
+        "{report}"
+    );
     let said = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
-    assert!(said.code == 1 && said.error.contains("cannot listen on [::]:9100"), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains("cannot listen on [::]:9100"),
+        "{}",
+        said.error
+    );
 }
 
 #[test]
@@ -48,8 +68,11 @@ fn a_permission_error_names_the_owner_and_the_user() {
     fs::create_dir(server.data()).expect("a folder");
     fs::set_permissions(server.data(), Permissions::from_mode(0o755)).expect("our folder");
     // The binaries may be in a directory that the user cannot enter, so the shell opens them first.
-    let user =
-        ["sh", "-c", "exec setpriv --reuid 4321 --regid 4322 --clear-groups /proc/self/fd/3 \"$@\" 3<\"$0\""];
+    let user = [
+        "sh",
+        "-c",
+        "exec setpriv --reuid 4321 --regid 4322 --clear-groups /proc/self/fd/3 \"$@\" 3<\"$0\"",
+    ];
     let expected = |name: &str, mode: &str| {
         format!(
             "{}{name} belongs to user root (0) and group root (0) with mode {mode}, and this process runs as user \
@@ -58,10 +81,22 @@ fn a_permission_error_names_the_owner_and_the_user() {
         )
     };
     let said = run(server.wrapped(&user, &[]), "");
-    assert!(said.code == 1 && said.error.contains(&expected("", "0755")), "{}", said.error);
-    assert!(said.error.contains("chown -R 4321:4322") && said.error.contains("fsGroup"), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains(&expected("", "0755")),
+        "{}",
+        said.error
+    );
+    assert!(
+        said.error.contains("chown -R 4321:4322") && said.error.contains("fsGroup"),
+        "{}",
+        said.error
+    );
     let mut migrate = Command::new(user[0]);
-    migrate.args(&user[1..]).arg(&binaries().tool).args(["db", "migrate", "--data"]).arg(server.data());
+    migrate
+        .args(&user[1..])
+        .arg(&binaries().tool)
+        .args(["db", "migrate", "--data"])
+        .arg(server.data());
     let why = run(migrate, "").refused();
     assert!(why.contains(&expected("", "0755")), "{why}");
 
@@ -69,7 +104,11 @@ fn a_permission_error_names_the_owner_and_the_user() {
     let database = server.file("data/meerkat.db", "");
     fs::set_permissions(database, Permissions::from_mode(0o600)).expect("our file");
     let said = run(server.wrapped(&user, &[]), "");
-    assert!(said.code == 1 && said.error.contains(&expected("/meerkat.db", "0600")), "{}", said.error);
+    assert!(
+        said.code == 1 && said.error.contains(&expected("/meerkat.db", "0600")),
+        "{}",
+        said.error
+    );
 }
 
 #[test]
@@ -82,7 +121,10 @@ fn check_reports_unreadable_files_and_gives_a_person_a_verdict() {
     );
     let check = || {
         let mut command = Command::new(&binaries().server);
-        command.arg("--check").arg("--config").arg(server.file("meerkat.toml", &text));
+        command
+            .arg("--check")
+            .arg("--config")
+            .arg(server.file("meerkat.toml", &text));
         command
     };
     let said = run(check(), "");
@@ -92,13 +134,35 @@ fn check_reports_unreadable_files_and_gives_a_person_a_verdict() {
         folder.display()
     );
     let out = said.done();
-    assert!(out.contains("\n[limits]\n") && out.contains(&warnings), "{out}");
-    assert!(out.lines().last().is_some_and(|line| line.starts_with("# The configuration (")), "{out}");
+    assert!(
+        out.contains("\n[limits]\n") && out.contains(&warnings),
+        "{out}"
+    );
+    assert!(
+        out.lines()
+            .last()
+            .is_some_and(|line| line.starts_with("# The configuration (")),
+        "{out}"
+    );
 
     let said = on_terminal(&check());
-    assert!(said.code == 0 && said.out.lines().count() < 12, "{}", said.out);
-    assert!(said.out.contains("general.hosts = [\"example.org\"]"), "{}", said.out);
-    assert!(said.out.trim_end().ends_with("meerkat.toml) is valid, with 2 warnings."), "{}", said.out);
+    assert!(
+        said.code == 0 && said.out.lines().count() < 12,
+        "{}",
+        said.out
+    );
+    assert!(
+        said.out.contains("general.hosts = [\"example.org\"]"),
+        "{}",
+        said.out
+    );
+    assert!(
+        said.out
+            .trim_end()
+            .ends_with("meerkat.toml) is valid, with 2 warnings."),
+        "{}",
+        said.out
+    );
 }
 
 #[test]
@@ -106,9 +170,19 @@ fn the_first_lines_have_the_urls_of_the_domain() {
     let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
     let log = Server::start_with(&[domain]).log();
     assert!(log.contains("  HTTP      https://example.org:"), "{log}");
-    assert!(!log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"), "{log}");
-    let log = Server::start_with(&[domain, ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org")]).log();
-    assert!(log.contains("  HTTP      https://chat.example.org/ ("), "{log}");
+    assert!(
+        !log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"),
+        "{log}"
+    );
+    let log = Server::start_with(&[
+        domain,
+        ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org"),
+    ])
+    .log();
+    assert!(
+        log.contains("  HTTP      https://chat.example.org/ ("),
+        "{log}"
+    );
 }
 
 #[test]
@@ -120,8 +194,16 @@ fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
     let url = format!("postgres://meerkat@127.0.0.1:{}/meerkat", free_port());
     server.run(&[("MEERKAT__STORAGE__POSTGRES__URL", &url)]);
     server.wait_for_log("the main store is");
-    let offline = |words: &[&str]| tool(&[words, &["--data", data.to_str().expect("UTF-8")]].concat(), "");
-    for words in [&["db", "forgetCluster"][..], &["cluster", "bootstrap", "--force"]] {
+    let offline = |words: &[&str]| {
+        tool(
+            &[words, &["--data", data.to_str().expect("UTF-8")]].concat(),
+            "",
+        )
+    };
+    for words in [
+        &["db", "forgetCluster"][..],
+        &["cluster", "bootstrap", "--force"],
+    ] {
         let said = offline(words).refused();
         assert!(said.contains("a server is starting or running"), "{said}");
     }

@@ -24,23 +24,34 @@ fn uploads_in_s3_are_tested_listed_counted_and_removed() {
         ("MEERKAT__STORAGE__S3__SECRET_KEY", SECRET_KEY),
     ]);
     let place = format!("the bucket {bucket} of S3 at {endpoint} (storage.s3)");
-    go_through(&server, &place, &|files| assert_eq!(s3.objects(&bucket).len(), files));
+    go_through(&server, &place, &|files| {
+        assert_eq!(s3.objects(&bucket).len(), files)
+    });
 
     s3.tell("kill");
     let refused = server.ctl(&["upload", "test"]).refused();
     for part in [endpoint.as_str(), "storage.s3.endpoint"] {
         assert!(refused.contains(part), "{part} is not in {refused}");
     }
-    assert!(!refused.contains(SECRET_KEY) && !server.log().contains(SECRET_KEY), "the password is told");
+    assert!(
+        !refused.contains(SECRET_KEY) && !server.log().contains(SECRET_KEY),
+        "the password is told"
+    );
 }
 
 /// `place`: where uploads are, in words; `holds`: looks whether so many files are there.
 fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
     server.account("juliet");
     let tested = server.ctl(&["upload", "test"]).done();
-    assert!(tested.starts_with(&format!("Uploads in {place} can be written")), "{tested}");
+    assert!(
+        tested.starts_with(&format!("Uploads in {place} can be written")),
+        "{tested}"
+    );
     holds(0);
-    assert_eq!(server.ctl(&["upload", "usage"]).done(), "0 files, 0 bytes\n");
+    assert_eq!(
+        server.ctl(&["upload", "usage"]).done(),
+        "0 files, 0 bytes\n"
+    );
     assert_eq!(server.ctl(&["upload", "list"]).done(), "");
 
     let (put, get) = slot(server, "a.txt", 6);
@@ -56,11 +67,20 @@ fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
         (&json!("juliet@localhost"), &json!("a.txt"), &json!(6))
     );
     assert_eq!(file["stored"], true);
-    assert!(file["url"].as_str().expect("a URL").ends_with(&get), "{file}");
+    assert!(
+        file["url"].as_str().expect("a URL").ends_with(&get),
+        "{file}"
+    );
     let name = file["name"].as_str().expect("a name");
     let line = server.ctl(&["upload", "list"]).done();
-    assert!(line.starts_with(&format!("{name}  juliet@localhost, \"a.txt\", 6 bytes, ")), "{line}");
-    assert_eq!(server.json(&["upload", "usage"])["upload"]["usage"], json!({ "files": 1, "bytes": 6 }));
+    assert!(
+        line.starts_with(&format!("{name}  juliet@localhost, \"a.txt\", 6 bytes, ")),
+        "{line}"
+    );
+    assert_eq!(
+        server.json(&["upload", "usage"])["upload"]["usage"],
+        json!({ "files": 1, "bytes": 6 })
+    );
 
     assert_eq!(
         server.ctl(&["upload", "remove", "--name", name]).done(),
@@ -73,10 +93,14 @@ fn go_through(server: &Server, place: &str, holds: &dyn Fn(usize)) {
     assert_eq!(ask("GET", &get, ""), "404");
     holds(0);
     slot(server, "b.txt", 6);
-    let all = server.ctl(&["upload", "remove", "--user", "juliet@localhost"]).done();
+    let all = server
+        .ctl(&["upload", "remove", "--user", "juliet@localhost"])
+        .done();
     assert_eq!(all, "1 files of juliet@localhost were removed\n");
     assert_eq!(
-        server.ctl(&["upload", "usage", "--user", "romeo@localhost"]).refused(),
+        server
+            .ctl(&["upload", "usage", "--user", "romeo@localhost"])
+            .refused(),
         "there is no account romeo@localhost"
     );
     server.ctl(&["upload", "remove"]).wrong_usage();

@@ -12,12 +12,36 @@ fn wrong_usage_is_told_apart() {
         &["account"],
         &["account", "nothing"],
         &["account", "registerUser"],
-        &["account", "registerUser", "--domain", "localhost", "--color", "red"],
-        &["account", "registerUser", "--domain", "l", "--password", "x", "--password-stdin"],
+        &[
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--color",
+            "red",
+        ],
+        &[
+            "account",
+            "registerUser",
+            "--domain",
+            "l",
+            "--password",
+            "x",
+            "--password-stdin",
+        ],
         &["account", "checkUser", "juliet@localhost"],
         &["session", "kickUser"],
         &["roster", "addContact", "--user", "a@localhost"],
-        &["roster", "addContact", "--user", "a@b", "--contact", "c@d", "--subscription", "friend"],
+        &[
+            "roster",
+            "addContact",
+            "--user",
+            "a@b",
+            "--contact",
+            "c@d",
+            "--subscription",
+            "friend",
+        ],
         &["server", "setLoglevel", "--level", "loud"],
         &["stanza", "sendMessage", "--from", "a@b"],
         &["completions", "cobol"],
@@ -25,13 +49,19 @@ fn wrong_usage_is_told_apart() {
     ];
     for arguments in wrong {
         let said = server.ctl(arguments).wrong_usage();
-        assert!(said.contains("Usage:") || said.contains("--help"), "{arguments:?}: {said}");
+        assert!(
+            said.contains("Usage:") || said.contains("--help"),
+            "{arguments:?}: {said}"
+        );
     }
 }
 
 #[test]
 fn wrong_usage_is_json_too() {
-    for arguments in [&["--json", "account", "checkUser"][..], &["nothing", "--json"]] {
+    for arguments in [
+        &["--json", "account", "checkUser"][..],
+        &["nothing", "--json"],
+    ] {
         let said = tool(arguments, "");
         assert_eq!(said.code, 2, "{arguments:?}");
         let value: Value = serde_json::from_str(&said.out).expect("JSON");
@@ -48,7 +78,14 @@ fn no_server_there() {
         &["stop"],
         &["started", "--timeout", "0"],
         &["account", "countUsers", "--domain", "localhost"],
-        &["account", "registerUser", "--domain", "localhost", "--password", "x"],
+        &[
+            "account",
+            "registerUser",
+            "--domain",
+            "localhost",
+            "--password",
+            "x",
+        ],
         &["account", "importUsers"],
         &["session", "listSessions"],
         &["server", "reload"],
@@ -57,13 +94,23 @@ fn no_server_there() {
     for arguments in commands {
         let said = server.ctl(arguments);
         assert_eq!(said.code, 3, "{arguments:?}: {}", said.error);
-        let expected = format!("no server answers on {}: start one", server.socket().display());
-        assert!(said.error.starts_with(&expected), "{arguments:?}: {}", said.error);
+        let expected = format!(
+            "no server answers on {}: start one",
+            server.socket().display()
+        );
+        assert!(
+            said.error.starts_with(&expected),
+            "{arguments:?}: {}",
+            said.error
+        );
     }
     let said = server.ctl(&["status", "--json"]);
     assert_eq!(said.code, 3);
     let value: Value = serde_json::from_str(&said.out).expect("JSON");
-    assert_eq!(value["errors"][0]["extensions"], json!({ "code": "noServer" }));
+    assert_eq!(
+        value["errors"][0]["extensions"],
+        json!({ "code": "noServer" })
+    );
     assert_eq!(value["errors"][0]["path"], json!(["server", "status"]));
 }
 
@@ -71,21 +118,35 @@ fn no_server_there() {
 fn help_at_every_level() {
     let help = |arguments: &[&str]| tool(arguments, "").done();
     let top = help(&["--help"]);
-    for word in ["account", "session", "roster", "server", "stanza", "started", "stop", "Exit codes: 0 done"]
-    {
+    for word in [
+        "account",
+        "session",
+        "roster",
+        "server",
+        "stanza",
+        "started",
+        "stop",
+        "Exit codes: 0 done",
+    ] {
         assert!(top.contains(word), "{word} is not in {top}");
     }
     assert!(help(&["account", "--help"]).contains("registerUser"));
     assert!(help(&["help", "roster"]).contains("addContact"));
     assert!(help(&["account", "registerUser", "--help"]).contains("--password-stdin"));
-    assert_eq!(help(&["--version"]), format!("meerkatctl {}\n", env!("CARGO_PKG_VERSION")));
+    assert_eq!(
+        help(&["--version"]),
+        format!("meerkatctl {}\n", env!("CARGO_PKG_VERSION"))
+    );
 }
 
 #[test]
 fn completions_for_three_shells() {
     for shell in ["bash", "zsh", "fish"] {
         let script = tool(&["completions", shell], "").done();
-        assert!(script.contains("registerUser") && script.contains("newPassword"), "{shell}: {script}");
+        assert!(
+            script.contains("registerUser") && script.contains("newPassword"),
+            "{shell}: {script}"
+        );
     }
     // bash takes it, where there is a bash.
     let script = tool(&["completions", "bash"], "").done();
@@ -102,12 +163,18 @@ fn the_server_is_found_without_being_named() {
     let ask = |name: &str, value: &str| {
         let mut command = Command::new(&binaries().tool);
         command.arg("status").current_dir(server.folder());
-        command.env_remove("MEERKAT_CTL").env_remove("MEERKAT_DATA").env(name, value);
+        command
+            .env_remove("MEERKAT_CTL")
+            .env_remove("MEERKAT_DATA")
+            .env(name, value);
         run(command, "").code
     };
     let (data, socket) = (server.data(), server.socket());
     assert_eq!(ask("MEERKAT_CTL", socket.to_str().expect("UTF-8")), 0);
     assert_eq!(ask("MEERKAT_DATA", data.to_str().expect("UTF-8")), 0);
-    assert_eq!(ask("MEERKAT__GENERAL__DATA_DIR", data.to_str().expect("UTF-8")), 0);
+    assert_eq!(
+        ask("MEERKAT__GENERAL__DATA_DIR", data.to_str().expect("UTF-8")),
+        0
+    );
     assert_eq!(ask("MEERKAT_CTL", "/nowhere/ctl.sock"), 3);
 }

@@ -16,8 +16,14 @@ async fn a_database_that_dies_and_comes_back() {
     postgres.tell("start");
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
-    println!("dead for {:?}, served again {resumed:?} after it came back", outage());
-    assert!((account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100, "{account}");
+    println!(
+        "dead for {:?}, served again {resumed:?} after it came back",
+        outage()
+    );
+    assert!(
+        (account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100,
+        "{account}"
+    );
 }
 
 /// Its processes are stopped: connections are taken, and nobody answers.
@@ -31,6 +37,12 @@ async fn a_database_that_hangs_and_goes_on() {
     postgres.signal("CONT");
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
-    println!("silent for {:?}, served again {resumed:?} after it went on", outage());
-    assert!((account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100, "{account}");
+    println!(
+        "silent for {:?}, served again {resumed:?} after it went on",
+        outage()
+    );
+    assert!(
+        (account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100,
+        "{account}"
+    );
 }

@@ -28,22 +28,38 @@ async fn a_message_from_a_component_that_never_reached_the_database_is_saved_aga
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_committed_message_to_a_component_is_delivered_late_and_once() {
-    let Fixture { proxy, live, mut juliet, mut gateway } = Fixture::start().await;
-    let message = |body| format!("<message to='romeo@{GATEWAY}' type='chat'><body>{body}</body></message>");
+    let Fixture {
+        proxy,
+        live,
+        mut juliet,
+        mut gateway,
+    } = Fixture::start().await;
+    let message =
+        |body| format!("<message to='romeo@{GATEWAY}' type='chat'><body>{body}</body></message>");
 
     proxy.arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
     juliet.send(&message("unanswered")).await;
-    let answer = juliet.until(|frame| matches!(frame, Frame::Stanza(stanza) if stanza.is_error())).await;
+    let answer = juliet
+        .until(|frame| matches!(frame, Frame::Stanza(stanza) if stanza.is_error()))
+        .await;
     assert!(answer.is_none(), "the sender got an error");
     proxy.route(Route::To(PostgresServer::shared().port()));
 
     gateway.read_until("unanswered").await;
-    login(live.address, "juliet").await.send(&message("the end")).await;
+    login(live.address, "juliet")
+        .await
+        .send(&message("the end"))
+        .await;
     assert!(!gateway.read_until("the end").await.contains("unanswered"));
 }
 
 async fn from_the_component(fault: Fault) {
-    let Fixture { proxy, live, mut juliet, mut gateway } = Fixture::start().await;
+    let Fixture {
+        proxy,
+        live,
+        mut juliet,
+        mut gateway,
+    } = Fixture::start().await;
     let message = |body| {
         format!(
             "<message from='romeo@{GATEWAY}' to='juliet@localhost' type='chat'><body>{body}</body></message>"
@@ -60,7 +76,11 @@ async fn from_the_component(fault: Fault) {
     assert!(next_with(&mut juliet, "<body>").await.contains("the end"));
     // The answer to a ping follows every error for the stanzas before it.
     let ping = "<ping xmlns='urn:xmpp:ping'/>";
-    gateway.send(&format!("<iq from='{GATEWAY}' to='localhost' type='get' id='last'>{ping}</iq>")).await;
+    gateway
+        .send(&format!(
+            "<iq from='{GATEWAY}' to='localhost' type='get' id='last'>{ping}</iq>"
+        ))
+        .await;
     let received = gateway.read_until("id='last'").await;
     assert!(!received.contains("type='error'"), "{received}");
 }
@@ -71,7 +91,9 @@ async fn until_in_doubt(live: &Live) {
             sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(PATIENCE, reported).await.expect("a commit is reported as in doubt");
+    timeout(PATIENCE, reported)
+        .await
+        .expect("a commit is reported as in doubt");
 }
 
 struct Fixture {
@@ -90,7 +112,12 @@ impl Fixture {
         juliet.send("<presence/>").await;
         next_with(&mut juliet, "<presence").await;
         let gateway = Component::connect(&live).await;
-        Fixture { proxy, live, juliet, gateway }
+        Fixture {
+            proxy,
+            live,
+            juliet,
+            gateway,
+        }
     }
 }
 
@@ -102,21 +129,37 @@ struct Component {
 impl Component {
     /// XEP-0114 section 3.
     async fn connect(live: &Live) -> Component {
-        let stream = TcpStream::connect(live.component_address).await.expect("connects");
-        let mut component = Component { stream, unread: String::new() };
-        let namespaces = "xmlns='jabber:component:accept' xmlns:stream='http://etherx.jabber.org/streams'";
-        component.send(&format!("<stream:stream {namespaces} to='{GATEWAY}'>")).await;
+        let stream = TcpStream::connect(live.component_address)
+            .await
+            .expect("connects");
+        let mut component = Component {
+            stream,
+            unread: String::new(),
+        };
+        let namespaces =
+            "xmlns='jabber:component:accept' xmlns:stream='http://etherx.jabber.org/streams'";
+        component
+            .send(&format!("<stream:stream {namespaces} to='{GATEWAY}'>"))
+            .await;
         component.read_until(" id='").await;
         let id = component.read_until("'").await;
-        let digest = Sha1::new().chain_update(id).chain_update(GATEWAY_SECRET).finalize();
+        let digest = Sha1::new()
+            .chain_update(id)
+            .chain_update(GATEWAY_SECRET)
+            .finalize();
         let digest: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-        component.send(&format!("<handshake>{digest}</handshake>")).await;
+        component
+            .send(&format!("<handshake>{digest}</handshake>"))
+            .await;
         component.read_until("<handshake/>").await;
         component
     }
 
     async fn send(&mut self, text: &str) {
-        self.stream.write_all(text.as_bytes()).await.expect("writes");
+        self.stream
+            .write_all(text.as_bytes())
+            .await
+            .expect("writes");
     }
 
     /// Consumes the stream up to and including `end`, and returns the text before it.
@@ -129,7 +172,9 @@ impl Component {
             }
             let mut buffer = [0; 4096];
             match timeout(PATIENCE, self.stream.read(&mut buffer)).await {
-                Ok(Ok(read @ 1..)) => self.unread.push_str(&String::from_utf8_lossy(&buffer[..read])),
+                Ok(Ok(read @ 1..)) => self
+                    .unread
+                    .push_str(&String::from_utf8_lossy(&buffer[..read])),
                 _ => panic!("no {end} in {}", self.unread),
             }
         }

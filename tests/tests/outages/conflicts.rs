@@ -46,7 +46,10 @@ async fn connections_killed_in_mid_transaction() {
     load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!("{killed} connections killed");
-    assert!(killed >= 10 && account.acknowledged > 100, "{killed} killed, {account}");
+    assert!(
+        killed >= 10 && account.acknowledged > 100,
+        "{killed} killed, {account}"
+    );
     assert_eq!(account.refused, 0, "a connection can be made anew");
 }
 
@@ -57,7 +60,10 @@ async fn deadlocks_and_serialisation_failures() {
     let postgres = PostgresServer::start("deadlock_timeout = 20ms");
     let url = postgres.url("postgres");
     postgres
-        .execute("postgres", "ALTER ROLE meerkat SET default_transaction_isolation = 'serializable'")
+        .execute(
+            "postgres",
+            "ALTER ROLE meerkat SET default_transaction_isolation = 'serializable'",
+        )
         .await;
     let live = Live::start(&url).await;
     let load = Load::start(&live).await;
@@ -84,7 +90,10 @@ async fn deadlocks_and_serialisation_failures() {
                    SELECT pg_advisory_xact_lock(19819, 1); ROLLBACK";
         if sqlx::raw_sql(sql).execute(&mut rival).await.is_err() {
             // It was its turn to be the victim.
-            sqlx::raw_sql("ROLLBACK").execute(&mut rival).await.expect("goes on");
+            sqlx::raw_sql("ROLLBACK")
+                .execute(&mut rival)
+                .await
+                .expect("goes on");
         }
         count = conflicts(&mut rival).await;
         sleep(Duration::from_millis(100)).await;
@@ -98,6 +107,10 @@ async fn deadlocks_and_serialisation_failures() {
 
 /// How many serialisation failures were provoked, and how many deadlocks there were.
 async fn conflicts(rival: &mut PgConnection) -> (i64, i64) {
-    let counts = "SELECT last_value, (SELECT sum(deadlocks)::bigint FROM pg_stat_database) FROM provoked";
-    sqlx::query_as(counts).fetch_one(rival).await.expect("counts")
+    let counts =
+        "SELECT last_value, (SELECT sum(deadlocks)::bigint FROM pg_stat_database) FROM provoked";
+    sqlx::query_as(counts)
+        .fetch_one(rival)
+        .await
+        .expect("counts")
 }

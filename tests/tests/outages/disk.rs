@@ -19,12 +19,19 @@ async fn no_room_for_tables() {
         eprintln!("This machine lets nobody mount a disk.");
         return;
     };
-    let tablespace = format!("CREATE TABLESPACE small LOCATION '{}'", folder.path().display());
+    let tablespace = format!(
+        "CREATE TABLESPACE small LOCATION '{}'",
+        folder.path().display()
+    );
     postgres.execute("postgres", &tablespace).await;
-    postgres.execute("postgres", "CREATE DATABASE meerkat TABLESPACE small").await;
+    postgres
+        .execute("postgres", "CREATE DATABASE meerkat TABLESPACE small")
+        .await;
     let live = Live::start(&postgres.url("meerkat")).await;
     let load = Load::start(&live).await;
-    postgres.execute("meerkat", "CREATE TABLE ballast (filler text)").await;
+    postgres
+        .execute("meerkat", "CREATE TABLE ballast (filler text)")
+        .await;
     fill(&postgres).await;
     sleep(Duration::from_secs(3)).await;
     postgres.execute("meerkat", "DROP TABLE ballast").await;
@@ -41,7 +48,11 @@ async fn fill(postgres: &PostgresServer) {
         let sql = format!(
             "INSERT INTO ballast SELECT repeat(md5(n::text), 30) FROM generate_series(1, {rows}) AS n"
         );
-        while sqlx::raw_sql(sqlx::AssertSqlSafe(sql.clone())).execute(&mut connection).await.is_ok() {}
+        while sqlx::raw_sql(sqlx::AssertSqlSafe(sql.clone()))
+            .execute(&mut connection)
+            .await
+            .is_ok()
+        {}
     }
 }
 
@@ -61,11 +72,16 @@ async fn no_room_for_anything() {
     // What it has of its log already, it goes on writing into. A new piece of it finds no room.
     let begun = Instant::now();
     while live.store().health().await.is_ok() {
-        assert!(begun.elapsed() < Duration::from_secs(30), "a full disk does it no harm");
+        assert!(
+            begun.elapsed() < Duration::from_secs(30),
+            "a full disk does it no harm"
+        );
         let switched = PgConnection::connect(&postgres.url("postgres")).await;
         if let Ok(mut connection) = switched {
             // It breaks when the server does.
-            let _ = sqlx::raw_sql("SELECT pg_switch_wal(); CHECKPOINT").execute(&mut connection).await;
+            let _ = sqlx::raw_sql("SELECT pg_switch_wal(); CHECKPOINT")
+                .execute(&mut connection)
+                .await;
         }
         sleep(Duration::from_millis(200)).await;
     }
@@ -75,6 +91,9 @@ async fn no_room_for_anything() {
     let stopped = postgres.try_tell("start");
     load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
-    println!("PostgreSQL itself {}", if stopped { "had stopped" } else { "went on" });
+    println!(
+        "PostgreSQL itself {}",
+        if stopped { "had stopped" } else { "went on" }
+    );
     assert!(account.refused > 10, "{account}");
 }

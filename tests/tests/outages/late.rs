@@ -26,7 +26,10 @@ async fn until(address: SocketAddr, path: &str, says: &str, limit: Duration) {
         if answer.contains(says) {
             return;
         }
-        assert!(begun.elapsed() < limit, "{path}: {answer:?}, and not {says:?}");
+        assert!(
+            begun.elapsed() < limit,
+            "{path}: {answer:?}, and not {says:?}"
+        );
         sleep(Duration::from_millis(50)).await;
     }
 }
@@ -45,13 +48,18 @@ async fn a_server_is_alive_while_it_waits_for_its_database_and_ready_after_it() 
         address.port(),
         postgres.url("postgres")
     );
-    let config = meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
+    let config =
+        meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
     let folder = tempfile::TempDir::new().expect("a folder");
     let data = folder.path().to_owned();
     let starting = tokio::spawn(async move { Node::open(config, &data).await });
     until(address, "/healthz", " 200 ", Duration::from_secs(2)).await;
     until(address, "/readyz", "store: awaited", Duration::from_secs(2)).await;
-    assert!(get(address, "/readyz").await.is_some_and(|answer| answer.contains(" 503 ")));
+    assert!(
+        get(address, "/readyz")
+            .await
+            .is_some_and(|answer| answer.contains(" 503 "))
+    );
     postgres.tell("start");
     let node = starting.await.expect("no panic").expect("it starts");
     node.listen().expect("it listens");

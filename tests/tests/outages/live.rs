@@ -25,7 +25,9 @@ pub struct Live {
 
 /// How long a database stays away: as long as a restart may take, and a minute where somebody has the time.
 pub fn outage() -> Duration {
-    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS").ok().and_then(|seconds| seconds.parse().ok());
+    let seconds = std::env::var("MEERKAT_OUTAGE_SECONDS")
+        .ok()
+        .and_then(|seconds| seconds.parse().ok());
     Duration::from_secs(seconds.unwrap_or(10))
 }
 
@@ -34,7 +36,11 @@ pub async fn next_with(client: &mut Client, text: &str) -> String {
     loop {
         let frame = tokio::time::timeout(Duration::from_secs(30), client.next()).await;
         let mut xml = Vec::new();
-        match frame.ok().flatten().unwrap_or_else(|| panic!("no stanza with {text}")) {
+        match frame
+            .ok()
+            .flatten()
+            .unwrap_or_else(|| panic!("no stanza with {text}"))
+        {
             Frame::Stanza(stanza) => stanza.write(&mut xml),
             _ => continue,
         }
@@ -62,11 +68,19 @@ impl Live {
              [[component]]\nname = \"{GATEWAY}\"\nsecret = \"{GATEWAY_SECRET}\"\n\
              [storage]\nmain = \"postgres\"\n[storage.postgres]\nurl = {url:?}\n{limits}"
         );
-        let config = meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
-        let node = Node::open(config, folder.path()).await.expect("the server starts");
+        let config =
+            meerkat_config::parse(&text, Path::new("meerkat.toml"), &[]).expect("a configuration");
+        let node = Node::open(config, folder.path())
+            .await
+            .expect("the server starts");
         let listening = node.listen().expect("it listens");
         let (address, _) = listening.c2s[0];
-        Live { node, address, component_address: listening.component[0], _folder: folder }
+        Live {
+            node,
+            address,
+            component_address: listening.component[0],
+            _folder: folder,
+        }
     }
 
     pub fn store(&self) -> &Arc<dyn Store> {
@@ -74,9 +88,15 @@ impl Live {
     }
 
     pub async fn account(&self, name: &str) -> AccountNumber {
-        let secret = ScramSecret::derive(ScramHash::Sha256, PASSWORD, b"a salt of 16 byt", 1).expect("one");
+        let secret =
+            ScramSecret::derive(ScramHash::Sha256, PASSWORD, b"a salt of 16 byt", 1).expect("one");
         let jid = BareJid::new(Some(name), "localhost").expect("an address");
-        let write = Write::CreateAccount { jid, secrets: vec![secret], time: 1, roster_epoch: 1 };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![secret],
+            time: 1,
+            roster_epoch: 1,
+        };
         match self.store().write(write).await.expect("an account") {
             Written::Account(number) => number,
             other => panic!("{other:?} is no account"),
@@ -87,11 +107,20 @@ impl Live {
     pub async fn until_health(&self, what: &str) {
         let begun = tokio::time::Instant::now();
         loop {
-            let said = self.store().health().await.err().map(|error| error.to_string()).unwrap_or_default();
+            let said = self
+                .store()
+                .health()
+                .await
+                .err()
+                .map(|error| error.to_string())
+                .unwrap_or_default();
             if said.contains(what) {
                 return;
             }
-            assert!(begun.elapsed() < Duration::from_secs(30), "its store's health: {said}");
+            assert!(
+                begun.elapsed() < Duration::from_secs(30),
+                "its store's health: {said}"
+            );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }

@@ -70,7 +70,12 @@ impl Load {
         let (mut receivers, mut senders) = (Vec::new(), Vec::new());
         for pair in 0..PRESENT {
             let client = login(live.address, &format!("receiver{pair}")).await;
-            receivers.push(tokio::spawn(receive(client, pair, receiving.clone(), arrivals.clone())));
+            receivers.push(tokio::spawn(receive(
+                client,
+                pair,
+                receiving.clone(),
+                arrivals.clone(),
+            )));
         }
         let bystander = login(live.address, "bystander").await;
         for pair in 0..PAIRS {
@@ -100,7 +105,10 @@ impl Load {
     pub async fn until_flowing(&self, patience: Duration) -> Duration {
         let (begun, before) = (Instant::now(), self.arrived());
         while self.arrived() < before + 50 {
-            assert!(begun.elapsed() < patience, "the service does not resume within {patience:?}");
+            assert!(
+                begun.elapsed() < patience,
+                "the service does not resume within {patience:?}"
+            );
             sleep(Duration::from_millis(20)).await;
         }
         let took = begun.elapsed();
@@ -122,11 +130,25 @@ impl Load {
         }
         for pair in PRESENT..PAIRS {
             let client = login(live.address, &format!("receiver{pair}")).await;
-            arrived.push(receive(client, pair, self.stop_receiving.subscribe(), Arc::default()).await);
+            arrived.push(
+                receive(
+                    client,
+                    pair,
+                    self.stop_receiving.subscribe(),
+                    Arc::default(),
+                )
+                .await,
+            );
         }
         let seen = self.bystander.await.expect("it ends");
         let mut faults = seen.faults.clone();
-        let mut account = Account { sent: 0, acknowledged: 0, refused: 0, resumptions: 0, seen };
+        let mut account = Account {
+            sent: 0,
+            acknowledged: 0,
+            refused: 0,
+            resumptions: 0,
+            seen,
+        };
         for (pair, (sent, arrived)) in sent.iter().zip(&arrived).enumerate() {
             account.add(sent);
             faults.extend(sent.faults.iter().chain(&arrived.faults).cloned());
@@ -137,7 +159,9 @@ impl Load {
                 let kept: Vec<u64> = (there - &acknowledged).into_iter().collect();
                 if !lost.is_empty() {
                     let sent = sent.sent;
-                    faults.push(format!("pair {pair}: acknowledged and not {place}: {lost:?} of {sent}"));
+                    faults.push(format!(
+                        "pair {pair}: acknowledged and not {place}: {lost:?} of {sent}"
+                    ));
                 }
                 if !kept.is_empty() {
                     faults.push(format!("pair {pair}: refused and {place}: {kept:?}"));
@@ -152,7 +176,10 @@ impl Load {
 
 /// The sender's archive, in which nothing may be twice.
 async fn archived(live: &Live, owner: AccountNumber, faults: &mut Vec<String>) -> BTreeSet<u64> {
-    let all = live.store().archived(owner, &Filter::default(), End::Oldest, 10_000_000).await;
+    let all = live
+        .store()
+        .archived(owner, &Filter::default(), End::Oldest, 10_000_000)
+        .await;
     let mut numbers = BTreeSet::new();
     for saved in all.expect("the archive is read") {
         let stanza = Stanza::read(&saved.stanza).expect("a stanza");
@@ -195,9 +222,13 @@ async fn stand_by(mut client: Client, stop: watch::Receiver<bool>) -> Seen {
                 seen.faults.push("the bystander's session ended".to_owned());
                 return seen;
             }
-            Err(_) => seen.faults.push(format!("a ping had no answer within {PING:?}")),
+            Err(_) => seen
+                .faults
+                .push(format!("a ping had no answer within {PING:?}")),
         }
-        client.send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM)).await;
+        client
+            .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
+            .await;
         seen.pings += 1;
         seen.slowest = seen.slowest.max(begun.elapsed());
         sleep(Duration::from_millis(100)).await;
@@ -216,7 +247,13 @@ impl Account {
 
 impl std::fmt::Display for Account {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Account { sent, acknowledged, refused, resumptions, seen } = self;
+        let Account {
+            sent,
+            acknowledged,
+            refused,
+            resumptions,
+            seen,
+        } = self;
         write!(
             f,
             "sent {sent}, acknowledged {acknowledged}, refused {refused}, resumed {resumptions}; {} pings, the slowest {:?}; \

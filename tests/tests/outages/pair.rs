@@ -58,8 +58,16 @@ impl Resumable {
     pub async fn login(address: SocketAddr, name: String) -> Resumable {
         let mut client = authenticate(address, &name).await;
         client.bind("r").await.expect("binds");
-        let id = client.enable("resume='true'").await.expect("enables stream management");
-        Resumable { client, address, name, id }
+        let id = client
+            .enable("resume='true'")
+            .await
+            .expect("enables stream management");
+        Resumable {
+            client,
+            address,
+            name,
+            id,
+        }
     }
 
     /// Returns the server's `h`, or `None` if the session has ended.
@@ -108,18 +116,27 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             client.send(&message(pair, number)).await;
         }
         // An error may come behind the acknowledgement that counts it.
-        let patience = if stops && outstanding.is_empty() { QUIET } else { PATIENCE };
+        let patience = if stops && outstanding.is_empty() {
+            QUIET
+        } else {
+            PATIENCE
+        };
         let frame = tokio::select! {
             frame = timeout(patience, client.next()) => frame,
             _ = stop.changed(), if !stops => continue,
         };
         match frame {
             Ok(Some(Frame::Element(element))) if element.is("a", ns::SM) => {
-                let h: u64 = element.attribute("h").and_then(|h| h.parse().ok()).unwrap_or(0);
+                let h: u64 = element
+                    .attribute("h")
+                    .and_then(|h| h.parse().ok())
+                    .unwrap_or(0);
                 said.count(h, &mut outstanding);
             }
             Ok(Some(Frame::Element(element))) if element.is("r", ns::SM) => {
-                client.send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM)).await;
+                client
+                    .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
+                    .await;
             }
             Ok(Some(Frame::Stanza(stanza))) if !stanza.is_error() => handled += 1,
             Ok(Some(Frame::Stanza(stanza))) => {
@@ -134,7 +151,8 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             Ok(Some(_)) => {}
             Ok(None) => {
                 let Some(h) = stream.resume(handled).await else {
-                    said.faults.push(format!("sender {pair}: its session ended"));
+                    said.faults
+                        .push(format!("sender {pair}: its session ended"));
                     return said;
                 };
                 said.resumptions += 1;
@@ -145,7 +163,8 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
             }
             Err(_) if stops && outstanding.is_empty() => return said,
             Err(_) => {
-                said.faults.push(format!("sender {pair}: nothing was said for {PATIENCE:?}"));
+                said.faults
+                    .push(format!("sender {pair}: nothing was said for {PATIENCE:?}"));
                 return said;
             }
         }
@@ -155,14 +174,24 @@ pub async fn send(mut stream: Resumable, pair: usize, mut stop: watch::Receiver<
 impl Sent {
     fn count(&mut self, h: u64, outstanding: &mut BTreeMap<u64, u64>) {
         let later = outstanding.split_off(&(h + 1));
-        self.decided.extend(std::mem::replace(outstanding, later).into_values());
+        self.decided
+            .extend(std::mem::replace(outstanding, later).into_values());
     }
 
     fn refuse(&mut self, stanza: &Stanza) {
-        let number = stanza.id.as_deref().and_then(|id| id.strip_prefix('n')?.parse().ok());
-        let Some(number) = number else { return self.faults.push(format!("an error for {:?}", stanza.id)) };
-        if stanza.error().is_none_or(|error| error.type_ != ErrorType::Wait) {
-            self.faults.push(format!("{number} was refused with {:?}", stanza.error()));
+        let number = stanza
+            .id
+            .as_deref()
+            .and_then(|id| id.strip_prefix('n')?.parse().ok());
+        let Some(number) = number else {
+            return self.faults.push(format!("an error for {:?}", stanza.id));
+        };
+        if stanza
+            .error()
+            .is_none_or(|error| error.type_ != ErrorType::Wait)
+        {
+            self.faults
+                .push(format!("{number} was refused with {:?}", stanza.error()));
         }
         if !self.refused.insert(number) {
             self.faults.push(format!("{number} was refused twice"));
@@ -197,11 +226,14 @@ pub async fn receive(
                 }
             }
             Ok(Some(Frame::Element(element))) if element.is("r", ns::SM) => {
-                client.send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM)).await;
+                client
+                    .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
+                    .await;
             }
             Ok(Some(_)) => {}
             Ok(None) => {
-                got.faults.push(format!("receiver {pair}: its session ended"));
+                got.faults
+                    .push(format!("receiver {pair}: its session ended"));
                 return got;
             }
             Err(_) if *stop.borrow() => return got,
@@ -214,16 +246,21 @@ impl Arrived {
     fn note(&mut self, pair: usize, stanza: &Stanza, last: &mut Option<u64>) {
         let Some(number) = number(stanza) else { return };
         if last.is_some_and(|last| last >= number) {
-            self.faults.push(format!("pair {pair}: {number} came after {last:?}"));
+            self.faults
+                .push(format!("pair {pair}: {number} came after {last:?}"));
         }
         *last = Some(number);
         if !self.numbers.insert(number) {
-            self.faults.push(format!("pair {pair}: {number} came twice"));
+            self.faults
+                .push(format!("pair {pair}: {number} came twice"));
         }
     }
 }
 
 /// The number that a message has for its body.
 pub fn number(stanza: &Stanza) -> Option<u64> {
-    stanza.payload.text_of("body", ns::CLIENT).and_then(|body| body.parse().ok())
+    stanza
+        .payload
+        .text_of("body", ns::CLIENT)
+        .and_then(|body| body.parse().ok())
 }

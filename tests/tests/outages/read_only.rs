@@ -21,8 +21,22 @@ async fn logins_and_rosters_work_while_messages_are_refused() {
     live.until_health("read-only").await;
 
     let mut romeo = Client::login(live.address, "romeo").await.expect("logs in");
-    romeo.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq><presence/>").await;
-    assert!(next_with(&mut romeo, "id='roster'").await.contains("type='result'"));
-    romeo.send("<message to='juliet@localhost' type='chat' id='refused'><body>Hello</body></message>").await;
-    assert!(next_with(&mut romeo, "id='refused'").await.contains("type='wait'"));
+    romeo
+        .send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq><presence/>")
+        .await;
+    assert!(
+        next_with(&mut romeo, "id='roster'")
+            .await
+            .contains("type='result'")
+    );
+    romeo
+        .send(
+            "<message to='juliet@localhost' type='chat' id='refused'><body>Hello</body></message>",
+        )
+        .await;
+    assert!(
+        next_with(&mut romeo, "id='refused'")
+            .await
+            .contains("type='wait'")
+    );
 }

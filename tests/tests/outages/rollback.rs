@@ -8,7 +8,9 @@ use crate::live::{Live, next_with};
 use crate::pair::login;
 
 async fn request(client: &mut Client, type_: &str, payload: &str) -> String {
-    client.send(&format!("<iq type='{type_}' id='request'>{payload}</iq>")).await;
+    client
+        .send(&format!("<iq type='{type_}' id='request'>{payload}</iq>"))
+        .await;
     let result = next_with(client, "id='request'").await;
     assert!(result.contains("type='result'"), "{result}");
     result
@@ -16,7 +18,11 @@ async fn request(client: &mut Client, type_: &str, payload: &str) -> String {
 
 async fn pubsub(client: &mut Client, action: &str) {
     let pubsub = format!("<pubsub xmlns='http://jabber.org/protocol/pubsub'>{action}</pubsub>");
-    client.send(&format!("<iq type='set' to='pubsub.localhost' id='request'>{pubsub}</iq>")).await;
+    client
+        .send(&format!(
+            "<iq type='set' to='pubsub.localhost' id='request'>{pubsub}</iq>"
+        ))
+        .await;
     let result = next_with(client, "id='request'").await;
     assert!(result.contains("type='result'"), "{result}");
 }
@@ -37,12 +43,19 @@ async fn add_contact(client: &mut Client, name: &str) {
 }
 
 async fn roster(client: &mut Client, version: &str) -> String {
-    request(client, "get", &format!("<query xmlns='jabber:iq:roster' ver='{version}'/>")).await
+    request(
+        client,
+        "get",
+        &format!("<query xmlns='jabber:iq:roster' ver='{version}'/>"),
+    )
+    .await
 }
 
 async fn until_closed(client: &mut Client) {
-    let closed =
-        tokio::time::timeout(crate::load::SECONDS, client.until(|frame| matches!(frame, Frame::Close)));
+    let closed = tokio::time::timeout(
+        crate::load::SECONDS,
+        client.until(|frame| matches!(frame, Frame::Close)),
+    );
     assert!(closed.await.is_ok(), "the session stays open");
 }
 
@@ -56,29 +69,52 @@ async fn sessions_of_lost_accounts_end_and_no_event_or_roster_change_is_missed()
     let mut publisher = login(live.address, "publisher").await;
     let mut subscriber = login(live.address, "subscriber").await;
     pubsub(&mut publisher, "<create node='news'/>").await;
-    pubsub(&mut subscriber, "<subscribe node='news' jid='subscriber@localhost/r'/>").await;
+    pubsub(
+        &mut subscriber,
+        "<subscribe node='news' jid='subscriber@localhost/r'/>",
+    )
+    .await;
     subscriber.send("<presence/>").await;
 
     databases.stop_replication().await;
     let lost_number = live.account("lost").await;
-    let (mut lost, mut romeo) = (login(live.address, "lost").await, login(live.address, "romeo").await);
+    let (mut lost, mut romeo) = (
+        login(live.address, "lost").await,
+        login(live.address, "romeo").await,
+    );
     add_contact(&mut romeo, "rosaline").await;
     let lost_roster = roster(&mut romeo, "").await;
-    let lost_version = lost_roster.split("ver='").nth(1).and_then(|rest| rest.split('\'').next());
+    let lost_version = lost_roster
+        .split("ver='")
+        .nth(1)
+        .and_then(|rest| rest.split('\'').next());
     for number in 0..5 {
-        publish(&mut publisher, &mut subscriber, &format!("lost event {number}")).await;
+        publish(
+            &mut publisher,
+            &mut subscriber,
+            &format!("lost event {number}"),
+        )
+        .await;
     }
     databases.fail_over();
 
     until_closed(&mut lost).await;
     assert!(live.account("newcomer").await > lost_number);
     for number in 0..7 {
-        publish(&mut publisher, &mut subscriber, &format!("new event {number}")).await;
+        publish(
+            &mut publisher,
+            &mut subscriber,
+            &format!("new event {number}"),
+        )
+        .await;
     }
     // No roster push can tell its client that the roster has changed.
     until_closed(&mut romeo).await;
     let mut romeo = login(live.address, "romeo").await;
     add_contact(&mut romeo, "juliet").await;
     let roster = roster(&mut romeo, lost_version.expect("a version")).await;
-    assert!(roster.contains("juliet") && !roster.contains("rosaline"), "{roster}");
+    assert!(
+        roster.contains("juliet") && !roster.contains("rosaline"),
+        "{roster}"
+    );
 }

@@ -22,22 +22,48 @@ async fn a_message_that_is_committed_late_is_not_refused() {
     let mut romeo = login(live.address, "romeo").await;
     let form = "<query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'/></query>";
     romeo
-        .send(&format!("<presence to='{ROOM}/romeo'><x xmlns='http://jabber.org/protocol/muc'/></presence>"))
+        .send(&format!(
+            "<presence to='{ROOM}/romeo'><x xmlns='http://jabber.org/protocol/muc'/></presence>"
+        ))
         .await;
-    romeo.send(&format!("<iq type='set' to='{ROOM}' id='unlock'>{form}</iq>")).await;
+    romeo
+        .send(&format!(
+            "<iq type='set' to='{ROOM}' id='unlock'>{form}</iq>"
+        ))
+        .await;
     next_with(&mut romeo, "id='unlock'").await;
 
     databases.standby.signal("STOP");
     romeo
-        .send(&format!("<message to='{ROOM}' type='groupchat' id='late'><body>Hello</body></message>"))
+        .send(&format!(
+            "<message to='{ROOM}' type='groupchat' id='late'><body>Hello</body></message>"
+        ))
         .await;
     let early = tokio::time::timeout(STALL, next_with(&mut romeo, "id='late'")).await;
     databases.standby.signal("CONT");
-    assert!(early.is_err(), "answered before it was replicated: {early:?}");
+    assert!(
+        early.is_err(),
+        "answered before it was replicated: {early:?}"
+    );
 
-    assert!(next_with(&mut romeo, "id='late'").await.contains("type='groupchat'"));
-    let room = live.store().account(&BareJid::parse(ROOM).expect("an address")).await.expect("reads");
-    let archived =
-        live.store().archived(room.expect("a room").number, &Filter::default(), End::Oldest, 10).await;
+    assert!(
+        next_with(&mut romeo, "id='late'")
+            .await
+            .contains("type='groupchat'")
+    );
+    let room = live
+        .store()
+        .account(&BareJid::parse(ROOM).expect("an address"))
+        .await
+        .expect("reads");
+    let archived = live
+        .store()
+        .archived(
+            room.expect("a room").number,
+            &Filter::default(),
+            End::Oldest,
+            10,
+        )
+        .await;
     assert_eq!(archived.expect("reads").len(), 1);
 }

@@ -24,5 +24,8 @@ async fn a_failover_to_a_streaming_replica() {
     let resumed = load.until_flowing(SECONDS).await;
     let account = load.settle(&live).await;
     println!("served again {resumed:?} after the replica's promotion");
-    assert!((account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100, "{account}");
+    assert!(
+        (account.refused > 50 || account.resumptions > 0) && account.acknowledged > 100,
+        "{account}"
+    );
 }

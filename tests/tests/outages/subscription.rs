@@ -14,11 +14,19 @@ async fn a_request_that_turns_out_committed_reaches_the_contact() {
     let live = Live::start(&proxy.url(&PostgresServer::prepared().await)).await;
     live.account("romeo").await;
     live.account("juliet").await;
-    let (mut romeo, mut juliet) = (login(live.address, "romeo").await, login(live.address, "juliet").await);
+    let (mut romeo, mut juliet) = (
+        login(live.address, "romeo").await,
+        login(live.address, "juliet").await,
+    );
     juliet.send("<presence/>").await;
     next_with(&mut juliet, "<presence").await;
 
-    let request = proxy.arm_after("wherefore", "COMMIT", Fault::SwallowReply, Some(Route::Closed));
+    let request = proxy.arm_after(
+        "wherefore",
+        "COMMIT",
+        Fault::SwallowReply,
+        Some(Route::Closed),
+    );
     romeo
         .send("<presence type='subscribe' to='juliet@localhost'><status>wherefore</status></presence>")
         .await;
@@ -26,5 +34,9 @@ async fn a_request_that_turns_out_committed_reaches_the_contact() {
     let answer = romeo.until(|frame| matches!(frame, Frame::Stanza(_))).await;
     assert!(answer.is_none(), "the sender got an answer");
     proxy.route(Route::To(port));
-    assert!(next_with(&mut juliet, "type='subscribe'").await.contains("wherefore"));
+    assert!(
+        next_with(&mut juliet, "type='subscribe'")
+            .await
+            .contains("wherefore")
+    );
 }

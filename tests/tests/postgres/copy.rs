@@ -31,7 +31,10 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
     let folder = TempDir::new().expect("a folder");
     let mut from = sqlite::Options::new(folder.path().join("meerkat.db"));
     // With an event stream that is away: what waits for it moves too.
-    from.outbox = Some(Arc::new(Gate::new(Bounds { max_bytes: 1 << 30, when_full: WhenFull::Drop })));
+    from.outbox = Some(Arc::new(Gate::new(Bounds {
+        max_bytes: 1 << 30,
+        when_full: WhenFull::Drop,
+    })));
     let store = Sqlite::open(from.clone()).await.expect("opens");
     fill(&store).await;
     store.close().await;
@@ -51,13 +54,20 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
             copied = copy(&from, &to, &mut tell) => panic!("it was not cut off: {copied:?}"),
         }
         let refused = Postgres::open(to.clone()).await.map(|_| ());
-        let Err(StoreError::Unavailable(said)) = refused else { panic!("{refused:?}") };
-        assert!(said.contains("has an unfinished copy of another store"), "{said}");
+        let Err(StoreError::Unavailable(said)) = refused else {
+            panic!("{refused:?}")
+        };
+        assert!(
+            said.contains("has an unfinished copy of another store"),
+            "{said}"
+        );
     }
     let copied = copy(&from, &to, &mut |_| {}).await.expect("copies");
     assert_eq!(copied.len(), 18, "{copied:?}");
     let again = copy(&from, &to, &mut |_| {}).await;
-    let Err(StoreError::Conflict(said)) = again else { panic!("{again:?}") };
+    let Err(StoreError::Conflict(said)) = again else {
+        panic!("{again:?}")
+    };
     assert!(said.contains("is not empty"), "{said}");
 
     let (one, other) = (Sqlite::open(from).await.expect("opens"), open(&url).await);
@@ -65,9 +75,14 @@ async fn everything_is_copied_and_a_copy_that_was_cut_off_goes_on() {
     new_ones_come_behind(&one, &*other).await;
     one.close().await;
     other.close().await;
-    let findings = meerkat_backends::postgres::tools::check(&to).await.expect("checks");
+    let findings = meerkat_backends::postgres::tools::check(&to)
+        .await
+        .expect("checks");
     // The suite's server does not wait for its disk.
-    assert!(findings.iter().all(|finding| finding.contains(" is off: ")), "{findings:?}");
+    assert!(
+        findings.iter().all(|finding| finding.contains(" is off: ")),
+        "{findings:?}"
+    );
 }
 
 /// As servers took them that had no bound for keys.
@@ -78,22 +93,49 @@ async fn keys_that_no_index_takes_are_left_out_and_counted() {
     let from = sqlite::Options::new(path.clone());
     let store = Sqlite::open(from.clone()).await.expect("opens");
     let (jid, secrets) = (bare("romeo@example.com"), vec![]);
-    store.write(Write::CreateAccount { jid, secrets, time: 1, roster_epoch: 7 }).await.expect("creates");
+    store
+        .write(Write::CreateAccount {
+            jid,
+            secrets,
+            time: 1,
+            roster_epoch: 7,
+        })
+        .await
+        .expect("creates");
     store.close().await;
-    let mut file = SqliteConnection::connect(&format!("sqlite://{}", path.display())).await.expect("opens");
+    let mut file = SqliteConnection::connect(&format!("sqlite://{}", path.display()))
+        .await
+        .expect("opens");
     let long = "INSERT INTO item SELECT number, 'private', hex(randomblob(2000)), x'' FROM account;
         INSERT INTO item SELECT number, 'private', 'short', x'' FROM account;
         INSERT INTO blocked SELECT number, hex(randomblob(1500)) FROM account";
-    sqlx::raw_sql(long).execute(&mut file).await.expect("valid SQL");
+    sqlx::raw_sql(long)
+        .execute(&mut file)
+        .await
+        .expect("valid SQL");
     file.close().await.expect("closes");
 
     let url = PostgresServer::shared().database().await;
-    let copied = copy(&from, &options(&url), &mut |_| {}).await.expect("copies");
-    let left: Vec<&String> = copied.iter().filter(|line| line.contains("1 rows left out")).collect();
-    assert!(left.len() == 2 && left[0].starts_with("blocked") && left[1].starts_with("item"), "{copied:?}");
+    let copied = copy(&from, &options(&url), &mut |_| {})
+        .await
+        .expect("copies");
+    let left: Vec<&String> = copied
+        .iter()
+        .filter(|line| line.contains("1 rows left out"))
+        .collect();
+    assert!(
+        left.len() == 2 && left[0].starts_with("blocked") && left[1].starts_with("item"),
+        "{copied:?}"
+    );
     let store = open(&url).await;
-    let items = store.items(AccountNumber(1), "private").await.expect("reads");
-    assert_eq!(items.into_iter().map(|item| item.0).collect::<Vec<_>>(), ["short"]);
+    let items = store
+        .items(AccountNumber(1), "private")
+        .await
+        .expect("reads");
+    assert_eq!(
+        items.into_iter().map(|item| item.0).collect::<Vec<_>>(),
+        ["short"]
+    );
 }
 
 fn name(number: u64) -> String {
@@ -104,25 +146,55 @@ async fn fill(store: &Sqlite) {
     let mut owners = Vec::new();
     for number in 0..ACCOUNTS {
         // Some of them have keys of two forms.
-        let password = if number.is_multiple_of(2) { "m²" } else { "pencil" };
-        let secret =
-            ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1).expect("derives");
+        let password = if number.is_multiple_of(2) {
+            "m²"
+        } else {
+            "pencil"
+        };
+        let secret = ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1)
+            .expect("derives");
         let (jid, secrets) = (bare(&name(number)), vec![secret]);
-        let made =
-            store.write(Write::CreateAccount { jid, secrets, time: 1_000 + number, roster_epoch: u64::MAX });
-        let Written::Account(owner) = made.await.expect("creates") else { panic!("no account") };
+        let made = store.write(Write::CreateAccount {
+            jid,
+            secrets,
+            time: 1_000 + number,
+            roster_epoch: u64::MAX,
+        });
+        let Written::Account(owner) = made.await.expect("creates") else {
+            panic!("no account")
+        };
         owners.push(owner);
         fill_account(store, owner, number).await;
     }
-    store.shared_secret("key", vec![0, 1, 255]).await.expect("shares");
+    store
+        .shared_secret("key", vec![0, 1, 255])
+        .await
+        .expect("shares");
     for number in 0..20 {
         let (collection, key) = ("caps".to_owned(), number.to_string());
-        let write = Write::SetSharedItem { collection, key, value: Bytes::from(vec![0, 255]), limit: 10 };
+        let write = Write::SetSharedItem {
+            collection,
+            key,
+            value: Bytes::from(vec![0, 255]),
+            limit: 10,
+        };
         store.write(write).await.expect("sets");
     }
-    let archived = Role { waits: true, archived: true, sent: false };
-    let sent = Role { waits: false, archived: true, sent: true };
-    let one = |account, role| Owner { account, role, peer: RemoteJidHash(u64::MAX - 5) };
+    let archived = Role {
+        waits: true,
+        archived: true,
+        sent: false,
+    };
+    let sent = Role {
+        waits: false,
+        archived: true,
+        sent: true,
+    };
+    let one = |account, role| Owner {
+        account,
+        role,
+        peer: RemoteJidHash(u64::MAX - 5),
+    };
     for first in (0..MESSAGES).step_by(100) {
         let drafts = (first..first + 100).map(|n| {
             let owner = |n: u64| owners[(n % ACCOUNTS) as usize];
@@ -144,16 +216,27 @@ async fn fill(store: &Sqlite) {
     }
     // The last one's number must not be given again.
     for number in [7, ACCOUNTS - 1] {
-        store.write(Write::RemoveAccount { jid: bare(&name(number)) }).await.expect("removes");
+        store
+            .write(Write::RemoveAccount {
+                jid: bare(&name(number)),
+            })
+            .await
+            .expect("removes");
     }
 }
 
 async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
-    store.write(furnished_node(&bare(&name(number)), owner, "mood")).await.expect("publishes");
+    store
+        .write(furnished_node(&bare(&name(number)), owner, "mood"))
+        .await
+        .expect("publishes");
     let value = Bytes::from(vec![0, 1, 2, 254, 255]);
     let (collection, key) = ("private".to_owned(), "a \"key\" ü".to_owned());
     let friend = number.saturating_sub(1);
-    let limits = RosterLimits { items: 100, requests: 100 };
+    let limits = RosterLimits {
+        items: 100,
+        requests: 100,
+    };
     let ask = |from: u64, to: u64, verb| Write::Subscribe {
         from: bare(&name(from)),
         to: bare(&name(to)),
@@ -165,10 +248,27 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
     };
     let groups = vec!["Friends".to_owned(), "{a,b} \"c\"".to_owned()];
     for write in [
-        Write::SetItem { owner, collection, key, value, limit_bytes: 1_000 },
-        Write::Block { owner, jids: vec![Jid::parse("a@b/ü").expect("an address")], limit: 9 },
-        Write::SetLastLogout { owner, time: 1_795_261_800_123, status: "gone ü".to_owned() },
-        Write::SetBan { jid: bare(&name(number)), reason: (number == 3).then(|| "spam".to_owned()) },
+        Write::SetItem {
+            owner,
+            collection,
+            key,
+            value,
+            limit_bytes: 1_000,
+        },
+        Write::Block {
+            owner,
+            jids: vec![Jid::parse("a@b/ü").expect("an address")],
+            limit: 9,
+        },
+        Write::SetLastLogout {
+            owner,
+            time: 1_795_261_800_123,
+            status: "gone ü".to_owned(),
+        },
+        Write::SetBan {
+            jid: bare(&name(number)),
+            reason: (number == 3).then(|| "spam".to_owned()),
+        },
         Write::SetRosterItem {
             owner,
             contact: bare("x@example.net"),
@@ -189,17 +289,31 @@ async fn fill_account(store: &Sqlite, owner: AccountNumber, number: u64) {
             contact_is_local: false,
         },
         ask(number, friend, Verb::Subscribe),
-        Write::GrantFile { file: file(owner, number), quota: FileQuota { since: 0, files: 9, bytes: 1_000 } },
+        Write::GrantFile {
+            file: file(owner, number),
+            quota: FileQuota {
+                since: 0,
+                files: 9,
+                bytes: 1_000,
+            },
+        },
     ] {
         store.write(write).await.expect("writes");
     }
     if number.is_multiple_of(3) {
         let (name, blob) = (number.to_string(), format!("s3:{number}"));
-        let stored = Write::StoreFile { name, blob, media_type: Some("text/plain".to_owned()) };
+        let stored = Write::StoreFile {
+            name,
+            blob,
+            media_type: Some("text/plain".to_owned()),
+        };
         store.write(stored).await.expect("stores");
     }
     if number.is_multiple_of(2) && number > 0 {
-        store.write(ask(friend, number, Verb::Subscribed)).await.expect("approves");
+        store
+            .write(ask(friend, number, Verb::Subscribed))
+            .await
+            .expect("approves");
     }
 }
 
@@ -220,16 +334,37 @@ fn file(owner: AccountNumber, number: u64) -> File {
 
 /// Everything that can be read.
 async fn compare(one: &dyn Store, other: &dyn Store) {
-    let last = one.pubsub().last_items(&[bare(&name(1))], 9).await.expect("reads");
-    assert_eq!(other.pubsub().last_items(&[bare(&name(1))], 9).await.as_ref(), Ok(&last));
+    let last = one
+        .pubsub()
+        .last_items(&[bare(&name(1))], 9)
+        .await
+        .expect("reads");
+    assert_eq!(
+        other
+            .pubsub()
+            .last_items(&[bare(&name(1))], 9)
+            .await
+            .as_ref(),
+        Ok(&last)
+    );
     let at = &last[0].0.at;
     other
-        .write(furnished_node(&at.service, at.account.expect("an account"), "new"))
+        .write(furnished_node(
+            &at.service,
+            at.account.expect("an account"),
+            "new",
+        ))
         .await
         .expect("it has a number of its own");
-    let accounts = one.accounts("example.com", None, 1_000).await.expect("reads");
+    let accounts = one
+        .accounts("example.com", None, 1_000)
+        .await
+        .expect("reads");
     assert_eq!(accounts.len() as u64, ACCOUNTS - 2);
-    assert_eq!(Ok(&accounts), other.accounts("example.com", None, 1_000).await.as_ref());
+    assert_eq!(
+        Ok(&accounts),
+        other.accounts("example.com", None, 1_000).await.as_ref()
+    );
     // Those of removed accounts too: their blobs are still to be removed.
     let files = one.files(None, "", 1_000).await.expect("reads");
     assert!(files.iter().any(|file| file.owner.is_none()) && files.len() as u64 == ACCOUNTS);
@@ -243,48 +378,105 @@ async fn compare(one: &dyn Store, other: &dyn Store) {
         assert_eq!(files.as_ref().map(Vec::len), Ok(1));
         assert_eq!(files, other.files(Some(owner), "", 9).await);
         assert_eq!(one.blocked(owner).await, other.blocked(owner).await);
-        assert_eq!(one.items(owner, "private").await, other.items(owner, "private").await);
-        assert_eq!(one.subscription_requests(owner).await, other.subscription_requests(owner).await);
-        let (ours, theirs) =
-            (one.roster(owner).await.expect("reads"), other.roster(owner).await.expect("reads"));
+        assert_eq!(
+            one.items(owner, "private").await,
+            other.items(owner, "private").await
+        );
+        assert_eq!(
+            one.subscription_requests(owner).await,
+            other.subscription_requests(owner).await
+        );
+        let (ours, theirs) = (
+            one.roster(owner).await.expect("reads"),
+            other.roster(owner).await.expect("reads"),
+        );
         assert_eq!((ours.version, &ours.items), (theirs.version, &theirs.items));
-        let since = meerkat_storage::RosterVersion { counter: 1, ..ours.version };
-        let changes = (one.roster_since(owner, since).await, other.roster_since(owner, since).await);
+        let since = meerkat_storage::RosterVersion {
+            counter: 1,
+            ..ours.version
+        };
+        let changes = (
+            one.roster_since(owner, since).await,
+            other.roster_since(owner, since).await,
+        );
         assert_eq!(format!("{:?}", changes.0), format!("{:?}", changes.1));
         let ours = one.waiting(owner, MessageId(0), 10_000).await;
         waiting += ours.as_ref().map_or(0, Vec::len);
-        assert_eq!(format!("{ours:?}"), format!("{:?}", other.waiting(owner, MessageId(0), 10_000).await));
-        let filter = Filter { with: Some(RemoteJidHash(u64::MAX - 5)), ..Filter::default() };
+        assert_eq!(
+            format!("{ours:?}"),
+            format!("{:?}", other.waiting(owner, MessageId(0), 10_000).await)
+        );
+        let filter = Filter {
+            with: Some(RemoteJidHash(u64::MAX - 5)),
+            ..Filter::default()
+        };
         let ours = one.archived(owner, &filter, End::Oldest, 10_000).await;
         assert_eq!(
             format!("{ours:?}"),
-            format!("{:?}", other.archived(owner, &filter, End::Oldest, 10_000).await)
+            format!(
+                "{:?}",
+                other.archived(owner, &filter, End::Oldest, 10_000).await
+            )
         );
     }
     assert!(waiting as u64 > MESSAGES / 2, "{waiting}");
     for key in 0..20 {
         let key = key.to_string();
-        assert_eq!(one.shared_item("caps", &key).await, other.shared_item("caps", &key).await);
+        assert_eq!(
+            one.shared_item("caps", &key).await,
+            other.shared_item("caps", &key).await
+        );
     }
-    assert_eq!(other.shared_secret("key", vec![9]).await, Ok(vec![0, 1, 255]));
-    let told = one.outbox(OutboxPosition(0), u64::MAX, 100_000).await.expect("reads");
+    assert_eq!(
+        other.shared_secret("key", vec![9]).await,
+        Ok(vec![0, 1, 255])
+    );
+    let told = one
+        .outbox(OutboxPosition(0), u64::MAX, 100_000)
+        .await
+        .expect("reads");
     assert!(told.len() as u64 > ACCOUNTS, "{}", told.len());
-    assert_eq!(other.outbox(OutboxPosition(0), u64::MAX, 100_000).await.expect("reads"), told);
+    assert_eq!(
+        other
+            .outbox(OutboxPosition(0), u64::MAX, 100_000)
+            .await
+            .expect("reads"),
+        told
+    );
 }
 
 /// Ids and numbers go on behind those of the file, also behind those that are gone.
 async fn new_ones_come_behind(one: &dyn Store, other: &dyn Store) {
     let jid = bare("new@example.com");
-    let write = Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 1 };
+    let write = Write::CreateAccount {
+        jid,
+        secrets: vec![],
+        time: 1,
+        roster_epoch: 1,
+    };
     let (ours, theirs) = (one.write(write.clone()).await, other.write(write).await);
-    let Ok(Written::Account(owner)) = theirs.clone() else { panic!("{theirs:?}") };
+    let Ok(Written::Account(owner)) = theirs.clone() else {
+        panic!("{theirs:?}")
+    };
     assert_eq!(ours, theirs);
-    let draft = Draft { time: 1, owners: [Owner::queued(owner)].into_iter().collect(), stanza: "x".into() };
-    let (ours, theirs) = (one.save(vec![draft.clone()]).await, other.save(vec![draft]).await);
+    let draft = Draft {
+        time: 1,
+        owners: [Owner::queued(owner)].into_iter().collect(),
+        stanza: "x".into(),
+    };
+    let (ours, theirs) = (
+        one.save(vec![draft.clone()]).await,
+        other.save(vec![draft]).await,
+    );
     assert!(ours.expect("saves") < theirs.expect("saves"));
     for number in 20..31 {
         let (collection, key) = ("caps".to_owned(), number.to_string());
-        let write = Write::SetSharedItem { collection, key, value: "x".into(), limit: 10 };
+        let write = Write::SetSharedItem {
+            collection,
+            key,
+            value: "x".into(),
+            limit: 10,
+        };
         assert_eq!(other.write(write).await, Ok(Written::Done));
     }
     assert_eq!(other.shared_item("caps", "19").await, Ok(None));

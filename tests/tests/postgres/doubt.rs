@@ -20,12 +20,27 @@ pub struct Pair {
 
 impl Pair {
     pub async fn new() -> Pair {
-        let (url, proxy) = (PostgresServer::prepared().await, Proxy::start(PostgresServer::shared().port()));
+        let (url, proxy) = (
+            PostgresServer::prepared().await,
+            Proxy::start(PostgresServer::shared().port()),
+        );
         // With the default time limits, so that no test passes because one of them ran out.
-        let open = async |url: &str| Postgres::open(Options::new(url).expect("a URL")).await.expect("opens");
-        let (proxied, direct) = (Arc::new(open(&proxy.url(&url)).await), Arc::new(open(&url).await));
+        let open = async |url: &str| {
+            Postgres::open(Options::new(url).expect("a URL"))
+                .await
+                .expect("opens")
+        };
+        let (proxied, direct) = (
+            Arc::new(open(&proxy.url(&url)).await),
+            Arc::new(open(&url).await),
+        );
         let romeo = create(&direct, "romeo@example.com").await.expect("creates");
-        Pair { proxy, proxied, direct, romeo }
+        Pair {
+            proxy,
+            proxied,
+            direct,
+            romeo,
+        }
     }
 
     fn reconnect(&self) {
@@ -40,22 +55,31 @@ impl Pair {
     }
 
     pub async fn bodies(&self) -> Vec<String> {
-        waiting(&self.direct, self.romeo).await.into_keys().collect()
+        waiting(&self.direct, self.romeo)
+            .await
+            .into_keys()
+            .collect()
     }
 }
 
 #[tokio::test]
 async fn a_commit_that_another_node_has_seen_is_never_undone() {
     let pair = Pair::new().await;
-    pair.proxy.arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
+    pair.proxy
+        .arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
     let doubt = pair.save_in_doubt("unanswered").await;
     let seen = waiting(&pair.direct, pair.romeo).await["unanswered"];
     let refused = save(&pair.proxied, &[pair.romeo], "refused").await;
-    assert!(matches!(refused, Err(StoreError::Unavailable(_))), "{refused:?}");
+    assert!(
+        matches!(refused, Err(StoreError::Unavailable(_))),
+        "{refused:?}"
+    );
 
     pair.reconnect();
     assert_eq!(doubt.outcome().await, Outcome::Committed(vec![seen]));
-    save(&pair.proxied, &[pair.romeo], "later").await.expect("saves");
+    save(&pair.proxied, &[pair.romeo], "later")
+        .await
+        .expect("saves");
     assert_eq!(pair.bodies().await, ["later", "unanswered"]);
 }
 
@@ -63,9 +87,14 @@ async fn a_commit_that_another_node_has_seen_is_never_undone() {
 async fn a_lost_reply_alone_is_no_error() {
     let pair = Pair::new().await;
     let trap = pair.proxy.arm("unanswered", Fault::SwallowReply, None);
-    let id = save(&pair.proxied, &[pair.romeo], "unanswered").await.expect("it is looked up");
+    let id = save(&pair.proxied, &[pair.romeo], "unanswered")
+        .await
+        .expect("it is looked up");
     assert!(trap.is_triggered());
-    assert_eq!(waiting(&pair.direct, pair.romeo).await, [("unanswered".to_owned(), id)].into());
+    assert_eq!(
+        waiting(&pair.direct, pair.romeo).await,
+        [("unanswered".to_owned(), id)].into()
+    );
 }
 
 /// By then its sender may have saved the message through another node.
@@ -83,10 +112,20 @@ async fn a_request_that_arrives_after_it_was_reported_in_doubt_is_not_committed(
 #[tokio::test]
 async fn another_write_without_a_reply_is_in_doubt_and_stays() {
     let pair = Pair::new().await;
-    pair.proxy.arm("COMMIT", Fault::SwallowReply, Some(Route::Closed));
+    pair.proxy
+        .arm("COMMIT", Fault::SwallowReply, Some(Route::Closed));
     let created = create(&pair.proxied, "juliet@example.com").await;
-    assert!(matches!(created, Err(StoreError::InDoubt(_))), "{created:?}");
+    assert!(
+        matches!(created, Err(StoreError::InDoubt(_))),
+        "{created:?}"
+    );
     pair.reconnect();
     eventually(async || pair.proxied.health().await).await;
-    assert!(pair.proxied.account(&bare("juliet@example.com")).await.expect("reads").is_some());
+    assert!(
+        pair.proxied
+            .account(&bare("juliet@example.com"))
+            .await
+            .expect("reads")
+            .is_some()
+    );
 }

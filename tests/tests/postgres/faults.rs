@@ -24,8 +24,10 @@ async fn a_database_that_is_late_is_waited_for() {
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert!(!opening.is_finished());
     server.tell("start");
-    let store =
-        tokio::time::timeout(Duration::from_secs(20), opening).await.expect("in time").expect("opens");
+    let store = tokio::time::timeout(Duration::from_secs(20), opening)
+        .await
+        .expect("in time")
+        .expect("opens");
     create(&store, "romeo@example.com").await.expect("creates");
 }
 
@@ -58,7 +60,10 @@ async fn killed_connections_lose_and_repeat_nothing() {
     assert!(killed > 20, "{killed} connections");
     said.check(&store).await;
     assert!(said.saved.len() > 20, "{said}");
-    assert!(said.refused.is_empty(), "a connection can be made anew: {said}");
+    assert!(
+        said.refused.is_empty(),
+        "a connection can be made anew: {said}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
@@ -73,15 +78,38 @@ async fn a_database_that_goes_and_comes_back_loses_and_repeats_nothing() {
         tokio::time::sleep(Duration::from_secs(7)).await;
         let began = Instant::now();
         let refused = save(&store, &[load.owner], "while it is away").await;
-        assert!(matches!(refused, Err(StoreError::Unavailable(_))), "{refused:?}");
-        assert!(began.elapsed() < Duration::from_secs(1), "nobody is kept waiting: {:?}", began.elapsed());
-        let said = refused.map_err(|error| error.to_string()).expect_err("see above");
-        assert!(said.contains(&format!("127.0.0.1:{} (storage.postgres.url)", server.port())), "{said}");
-        assert!(matches!(store.health().await, Err(StoreError::Unavailable(_))));
+        assert!(
+            matches!(refused, Err(StoreError::Unavailable(_))),
+            "{refused:?}"
+        );
+        assert!(
+            began.elapsed() < Duration::from_secs(1),
+            "nobody is kept waiting: {:?}",
+            began.elapsed()
+        );
+        let said = refused
+            .map_err(|error| error.to_string())
+            .expect_err("see above");
+        assert!(
+            said.contains(&format!(
+                "127.0.0.1:{} (storage.postgres.url)",
+                server.port()
+            )),
+            "{said}"
+        );
+        assert!(matches!(
+            store.health().await,
+            Err(StoreError::Unavailable(_))
+        ));
         tell(&server, "start").await;
         let began = Instant::now();
-        while store.health().await.is_err() || save(&store, &[load.owner], &word_of(began)).await.is_err() {
-            assert!(began.elapsed() < Duration::from_secs(10), "it does not resume");
+        while store.health().await.is_err()
+            || save(&store, &[load.owner], &word_of(began)).await.is_err()
+        {
+            assert!(
+                began.elapsed() < Duration::from_secs(10),
+                "it does not resume"
+            );
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -97,7 +125,9 @@ fn word_of(began: Instant) -> String {
 
 async fn tell(server: &Arc<PostgresServer>, word: &'static str) {
     let server = server.clone();
-    tokio::task::spawn_blocking(move || server.tell(word)).await.expect("it does");
+    tokio::task::spawn_blocking(move || server.tell(word))
+        .await
+        .expect("it does");
 }
 
 /// The processes of its connections are stopped in the middle of whatever they do, and go on later: then
@@ -111,11 +141,12 @@ async fn connections_that_hang_lose_and_repeat_nothing() {
     let mut watcher = PgConnection::connect(&url).await.expect("it is there");
     for _ in 0..3 {
         load.saves(20).await;
-        let pids: Vec<i32> =
-            sqlx::query_scalar("SELECT pid FROM pg_stat_activity WHERE application_name = 'meerkat'")
-                .fetch_all(&mut watcher)
-                .await
-                .expect("reads");
+        let pids: Vec<i32> = sqlx::query_scalar(
+            "SELECT pid FROM pg_stat_activity WHERE application_name = 'meerkat'",
+        )
+        .fetch_all(&mut watcher)
+        .await
+        .expect("reads");
         signal(&pids, "STOP");
         tokio::time::sleep(Duration::from_millis(5500)).await;
         signal(&pids, "CONT");
@@ -129,7 +160,10 @@ async fn connections_that_hang_lose_and_repeat_nothing() {
 
 fn signal(pids: &[i32], name: &str) {
     let pids = pids.iter().map(i32::to_string);
-    let sent = std::process::Command::new("kill").arg(format!("-{name}")).args(pids).status();
+    let sent = std::process::Command::new("kill")
+        .arg(format!("-{name}"))
+        .args(pids)
+        .status();
     assert!(sent.expect("kill starts").success());
 }
 
@@ -140,7 +174,12 @@ async fn a_read_only_database_takes_nothing_and_recovers() {
     let store = open(&server.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "before").await.expect("saves");
-    server.execute("postgres", "ALTER SYSTEM SET default_transaction_read_only = on").await;
+    server
+        .execute(
+            "postgres",
+            "ALTER SYSTEM SET default_transaction_read_only = on",
+        )
+        .await;
     server.execute("postgres", "SELECT pg_reload_conf()").await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     for refused in [
@@ -148,7 +187,9 @@ async fn a_read_only_database_takes_nothing_and_recovers() {
         create(&store, "juliet@example.com").await.map(|_| ()),
         store.health().await,
     ] {
-        let Err(StoreError::Unavailable(said)) = refused else { panic!("{refused:?}") };
+        let Err(StoreError::Unavailable(said)) = refused else {
+            panic!("{refused:?}")
+        };
         assert!(said.contains("read-only"), "{said}");
     }
     server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
@@ -158,10 +199,15 @@ async fn a_read_only_database_takes_nothing_and_recovers() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(30), recovered).await.expect("it finds the primary writable");
+    tokio::time::timeout(Duration::from_secs(30), recovered)
+        .await
+        .expect("it finds the primary writable");
     save(&store, &[romeo], "after").await.expect("saves");
     create(&store, "juliet@example.com").await.expect("creates");
-    assert_eq!(waiting(&store, romeo).await.keys().collect::<Vec<_>>(), ["after", "before"]);
+    assert_eq!(
+        waiting(&store, romeo).await.keys().collect::<Vec<_>>(),
+        ["after", "before"]
+    );
 }
 
 /// What is full is the disk of the tables; the one of the write-ahead log is another.
@@ -172,27 +218,48 @@ async fn a_full_disk_refuses_and_a_freed_one_takes_again() {
         eprintln!("This machine lets nobody mount a disk.");
         return;
     };
-    let tablespace = format!("CREATE TABLESPACE small LOCATION '{}'", folder.path().display());
+    let tablespace = format!(
+        "CREATE TABLESPACE small LOCATION '{}'",
+        folder.path().display()
+    );
     server.execute("postgres", &tablespace).await;
-    server.execute("postgres", "CREATE DATABASE meerkat TABLESPACE small").await;
     server
-        .execute("meerkat", "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n")
+        .execute("postgres", "CREATE DATABASE meerkat TABLESPACE small")
+        .await;
+    server
+        .execute(
+            "meerkat",
+            "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n",
+        )
         .await;
     let store = open(&server.url("meerkat")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let mut saved = BTreeSet::new();
     let refused = loop {
         // What compresses would never fill a disk.
-        let body: String = (0..4000u64).map(|n| format!("{:x}", (n + saved.len() as u64).pow(5))).collect();
+        let body: String = (0..4000u64)
+            .map(|n| format!("{:x}", (n + saved.len() as u64).pow(5)))
+            .collect();
         match save(&store, &[romeo], &body).await {
             Ok(_) => saved.insert(body),
             Err(refused) => break refused,
         };
         assert!(saved.len() < 2000, "the disk is never full");
     };
-    let StoreError::Full(said) = refused else { panic!("{refused:?}") };
-    assert!(said.contains("no room left") && said.contains("storage.postgres.url"), "{said}");
-    assert_eq!(waiting(&store, romeo).await.into_keys().collect::<BTreeSet<_>>(), saved);
+    let StoreError::Full(said) = refused else {
+        panic!("{refused:?}")
+    };
+    assert!(
+        said.contains("no room left") && said.contains("storage.postgres.url"),
+        "{said}"
+    );
+    assert_eq!(
+        waiting(&store, romeo)
+            .await
+            .into_keys()
+            .collect::<BTreeSet<_>>(),
+        saved
+    );
 
     server.execute("meerkat", "DROP TABLE ballast").await;
     save(&store, &[romeo], "after").await.expect("saves");
@@ -220,9 +287,20 @@ impl Load {
     async fn start(store: &Arc<Postgres>, senders: usize) -> Load {
         let owner = create(store, "owner@example.com").await.expect("creates");
         let (saved, over) = (Arc::<AtomicUsize>::default(), Arc::<AtomicBool>::default());
-        let mut load = Load { owner, saved, over, senders: tokio::task::JoinSet::new() };
+        let mut load = Load {
+            owner,
+            saved,
+            over,
+            senders: tokio::task::JoinSet::new(),
+        };
         for sender in 0..senders {
-            load.senders.spawn(send(store.clone(), owner, sender, load.saved.clone(), load.over.clone()));
+            load.senders.spawn(send(
+                store.clone(),
+                owner,
+                sender,
+                load.saved.clone(),
+                load.over.clone(),
+            ));
         }
         load
     }
@@ -231,14 +309,20 @@ impl Load {
     async fn saves(&self, more: usize) {
         let (began, wanted) = (Instant::now(), self.saved.load(Ordering::SeqCst) + more);
         while self.saved.load(Ordering::SeqCst) < wanted {
-            assert!(began.elapsed() < Duration::from_secs(30), "nothing is saved");
+            assert!(
+                began.elapsed() < Duration::from_secs(30),
+                "nothing is saved"
+            );
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
 
     async fn stop(self) -> Said {
         self.over.store(true, Ordering::SeqCst);
-        let mut all = Said { owner: Some(self.owner), ..Said::default() };
+        let mut all = Said {
+            owner: Some(self.owner),
+            ..Said::default()
+        };
         for said in self.senders.join_all().await {
             all.saved.extend(said.saved);
             all.refused.extend(said.refused);
@@ -290,21 +374,41 @@ impl Said {
     async fn check(&self, store: &Postgres) {
         let owner = self.owner.expect("set");
         let there = waiting(store, owner).await;
-        let lost: Vec<&String> = self.saved.iter().filter(|body| !there.contains_key(*body)).collect();
+        let lost: Vec<&String> = self
+            .saved
+            .iter()
+            .filter(|body| !there.contains_key(*body))
+            .collect();
         assert!(lost.is_empty(), "{lost:?} were acknowledged, and are lost");
-        let kept: Vec<&String> = self.refused.iter().filter(|body| there.contains_key(*body)).collect();
+        let kept: Vec<&String> = self
+            .refused
+            .iter()
+            .filter(|body| there.contains_key(*body))
+            .collect();
         assert!(kept.is_empty(), "{kept:?} were refused, and are there");
         for jid in &self.accounts {
-            assert!(store.account(&bare(jid)).await.expect("reads").is_some(), "{jid} is lost");
+            assert!(
+                store.account(&bare(jid)).await.expect("reads").is_some(),
+                "{jid} is lost"
+            );
         }
         store.count_waiting(owner).await.expect("counts");
-        store.write(Write::RemoveAccount { jid: bare("owner@example.com") }).await.expect("removes");
+        store
+            .write(Write::RemoveAccount {
+                jid: bare("owner@example.com"),
+            })
+            .await
+            .expect("removes");
     }
 }
 
 impl std::fmt::Display for Said {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (saved, refused, accounts) = (self.saved.len(), self.refused.len(), self.accounts.len());
-        write!(f, "{saved} messages saved, {refused} refused, {accounts} accounts made")
+        let (saved, refused, accounts) =
+            (self.saved.len(), self.refused.len(), self.accounts.len());
+        write!(
+            f,
+            "{saved} messages saved, {refused} refused, {accounts} accounts made"
+        )
     }
 }

@@ -24,22 +24,38 @@ pub fn options(url: &str) -> Options {
 }
 
 pub async fn create(store: &Postgres, jid: &str) -> Result<AccountNumber, StoreError> {
-    let write = Write::CreateAccount { jid: bare(jid), secrets: vec![], time: 1, roster_epoch: 7 };
+    let write = Write::CreateAccount {
+        jid: bare(jid),
+        secrets: vec![],
+        time: 1,
+        roster_epoch: 7,
+    };
     match store.write(write).await? {
         Written::Account(number) => Ok(number),
         other => panic!("{other:?} is no account"),
     }
 }
 
-pub async fn save(store: &Postgres, owners: &[AccountNumber], body: &str) -> Result<MessageId, StoreError> {
+pub async fn save(
+    store: &Postgres,
+    owners: &[AccountNumber],
+    body: &str,
+) -> Result<MessageId, StoreError> {
     let owners = owners.iter().copied().map(Owner::queued).collect();
-    let draft = Draft { time: 1, owners, stanza: Bytes::from(body.to_owned()) };
+    let draft = Draft {
+        time: 1,
+        owners,
+        stanza: Bytes::from(body.to_owned()),
+    };
     store.save(vec![draft]).await.map(|ids| ids[0])
 }
 
 /// The messages that wait for the owner, by body. A body that is there twice is a failure.
 pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String, MessageId> {
-    let waiting = store.waiting(owner, MessageId(0), 1_000_000).await.expect("reads");
+    let waiting = store
+        .waiting(owner, MessageId(0), 1_000_000)
+        .await
+        .expect("reads");
     let mut bodies = BTreeMap::new();
     for message in waiting {
         let body = String::from_utf8_lossy(&message.stanza).into_owned();
@@ -50,7 +66,9 @@ pub async fn waiting(store: &Postgres, owner: AccountNumber) -> BTreeMap<String,
 }
 
 /// Repeats the attempt until it succeeds.
-pub async fn eventually<T, E: std::fmt::Debug>(mut attempt: impl AsyncFnMut() -> Result<T, E>) -> T {
+pub async fn eventually<T, E: std::fmt::Debug>(
+    mut attempt: impl AsyncFnMut() -> Result<T, E>,
+) -> T {
     let began = std::time::Instant::now();
     loop {
         match attempt().await {

@@ -38,8 +38,14 @@ async fn when_it_is_read(server: &PostgresServer, sql: &str) {
 }
 
 async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::StoreError> {
-    let lease = store.lease(Job::Partitions, "test", Duration::from_secs(60)).await?.expect("it is free");
-    store.tend_archives(&lease, &Keep::default()).await.map(|tended| tended.made)
+    let lease = store
+        .lease(Job::Partitions, "test", Duration::from_secs(60))
+        .await?
+        .expect("it is free");
+    store
+        .tend_archives(&lease, &Keep::default())
+        .await
+        .map(|tended| tended.made)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -50,10 +56,12 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
 
     // What comes to nothing leaves nothing behind: from some month on nobody could save.
     when_it_is_read(&server, "RAISE EXCEPTION 'not now'").await;
-    let refused = make_months(&store).await.expect_err("it cannot be read").to_string();
+    let refused = make_months(&store)
+        .await
+        .expect_err("it cannot be read")
+        .to_string();
     assert!(refused.contains("not now"), "{refused}");
-    let left =
-        "DO $$ BEGIN ASSERT NOT EXISTS (SELECT FROM pg_constraint WHERE conname = 'meerkat_ends'); END $$";
+    let left = "DO $$ BEGIN ASSERT NOT EXISTS (SELECT FROM pg_constraint WHERE conname = 'meerkat_ends'); END $$";
     server.execute("postgres", left).await;
 
     when_it_is_read(&server, &format!("PERFORM pg_sleep({READING})")).await;
@@ -64,7 +72,9 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
             let (mut longest, mut bodies) = (Duration::ZERO, 0_usize);
             while !over.load(Ordering::Relaxed) {
                 let begun = Instant::now();
-                save(&store, &[romeo], &format!("meanwhile {bodies}")).await.expect("saves");
+                save(&store, &[romeo], &format!("meanwhile {bodies}"))
+                    .await
+                    .expect("saves");
                 (longest, bodies) = (longest.max(begun.elapsed()), bodies + 1);
             }
             (longest, bodies)
@@ -72,10 +82,16 @@ async fn nobody_waits_while_what_came_without_a_month_is_read() {
     });
     let begun = Instant::now();
     let made = make_months(&store).await.expect("the months are made");
-    assert!(begun.elapsed() > Duration::from_secs(READING), "it was not read");
+    assert!(
+        begun.elapsed() > Duration::from_secs(READING),
+        "it was not read"
+    );
     over.store(true, Ordering::Relaxed);
     let (longest, bodies) = sender.await.expect("it saves");
-    assert!(longest < Duration::from_secs(1) && bodies > 10, "{bodies} messages, one of them in {longest:?}");
+    assert!(
+        longest < Duration::from_secs(1) && bodies > 10,
+        "{bodies} messages, one of them in {longest:?}"
+    );
     assert_eq!(waiting(&store, romeo).await.len(), 2 + bodies);
 
     // That it is not read once more, under the lock, is in the log.

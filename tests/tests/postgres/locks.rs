@@ -16,7 +16,8 @@ const READERS: usize = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn archives_of_ten_years_are_read_by_many_at_once() {
-    let server = PostgresServer::start("fsync = off\nmax_connections = 50\nmax_locks_per_transaction = 10");
+    let server =
+        PostgresServer::start("fsync = off\nmax_connections = 50\nmax_locks_per_transaction = 10");
     let url = server.url("postgres");
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
@@ -49,11 +50,18 @@ async fn archives_of_ten_years_are_read_by_many_at_once() {
     for reader in 0..READERS {
         let store = store.clone();
         readers.spawn(async move {
-            let end = if reader % 2 == 0 { End::Newest } else { End::Oldest };
+            let end = if reader % 2 == 0 {
+                End::Newest
+            } else {
+                End::Oldest
+            };
             let all = Filter::default();
             let archived = store.archived(romeo, &all, end, 1_000).await?;
             let count = store.count_archived(romeo, &all, 1_000).await?;
-            let since = Filter { start: Some(archived[100].time), ..all };
+            let since = Filter {
+                start: Some(archived[100].time),
+                ..all
+            };
             let later = store.archived(romeo, &since, End::Oldest, 1_000).await?;
             let waiting = store.waiting(romeo, MessageId(0), 1_000).await?;
             Ok::<_, StoreError>((archived, count, later.len(), waiting.len()))
@@ -63,16 +71,25 @@ async fn archives_of_ten_years_are_read_by_many_at_once() {
     for read in readers.join_all().await {
         let (archived, count, later, waiting) = read.expect("every page comes");
         assert!(archived.is_sorted_by_key(|message| message.id));
-        assert_eq!((archived.len(), count, later, waiting), (all, all as u64, all - 100, all / 2));
+        assert_eq!(
+            (archived.len(), count, later, waiting),
+            (all, all as u64, all - 100, all / 2)
+        );
     }
     store.close().await;
 
     let setting = |said: &str| said.contains("max_locks_per_transaction is 10");
     let findings = diagnose::examine(&options).await;
-    let finding = findings.iter().find(|finding| setting(&finding.seen)).expect("doctor warns");
+    let finding = findings
+        .iter()
+        .find(|finding| setting(&finding.seen))
+        .expect("doctor warns");
     assert_eq!(finding.level, Level::Warning);
     assert!(
-        finding.advice.as_ref().is_some_and(|advice| advice.contains("set max_locks_per_transaction = "))
+        finding
+            .advice
+            .as_ref()
+            .is_some_and(|advice| advice.contains("set max_locks_per_transaction = "))
     );
     let found = tools::check(&options).await.expect("checks");
     assert!(found.iter().any(|line| setting(line)), "{found:?}");

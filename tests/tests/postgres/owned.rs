@@ -4,8 +4,8 @@
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::subscription::Verb;
 use meerkat_storage::{
-    AccountNumber, ColdChange, ColdFile, ColdPart, Draft, File, FileQuota, Files, Owner, RemoteJidHash, Role,
-    RosterLimits, Store, Write,
+    AccountNumber, ColdChange, ColdFile, ColdPart, Draft, File, FileQuota, Files, Owner,
+    RemoteJidHash, Role, RosterLimits, Store, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::pubsub::furnished_node;
@@ -72,19 +72,37 @@ async fn nothing_of_an_account_outlives_it() {
     known.sort_unstable();
     assert_eq!(tables, known, "whose is what is in a new table?");
     for table in OWNED {
-        let filled: bool = scalar(&mut connection, &format!("SELECT EXISTS (SELECT FROM {table})")).await;
-        assert!(filled, "{table} has nothing, so that nothing of it can be left");
+        let filled: bool = scalar(
+            &mut connection,
+            &format!("SELECT EXISTS (SELECT FROM {table})"),
+        )
+        .await;
+        assert!(
+            filled,
+            "{table} has nothing, so that nothing of it can be left"
+        );
     }
 
-    store.write(Write::RemoveAccount { jid: bare(JULIET) }).await.expect("removes");
+    store
+        .write(Write::RemoveAccount { jid: bare(JULIET) })
+        .await
+        .expect("removes");
     // The maintenance of a minute later.
-    while scalar(&mut connection, "SELECT EXISTS (SELECT FROM account_removed)").await {
+    while scalar(
+        &mut connection,
+        "SELECT EXISTS (SELECT FROM account_removed)",
+    )
+    .await
+    {
         let forget = "SELECT bool_or(meerkat_forget(number, 100)) FROM account_removed";
         let _: bool = scalar(&mut connection, forget).await;
     }
     // And what goes with a file's content.
     for name in store.files_due(3, 9).await.expect("reads") {
-        store.write(Write::RemoveFile { name }).await.expect("removes");
+        store
+            .write(Write::RemoveFile { name })
+            .await
+            .expect("removes");
     }
     store.close().await;
     for table in tables {
@@ -93,26 +111,41 @@ async fn nothing_of_an_account_outlives_it() {
             if (&*table, secret) == ("roster", "juliet") {
                 continue;
             }
-            let left =
-                format!("SELECT count(*) FROM {table} WHERE row_to_json({table})::text LIKE '%{secret}%'");
-            assert_eq!(scalar::<i64>(&mut connection, &left).await, 0, "{secret} in {table}");
+            let left = format!(
+                "SELECT count(*) FROM {table} WHERE row_to_json({table})::text LIKE '%{secret}%'"
+            );
+            assert_eq!(
+                scalar::<i64>(&mut connection, &left).await,
+                0,
+                "{secret} in {table}"
+            );
             // Bytes are shown in hexadecimal.
             let hex: String = secret.bytes().map(|byte| format!("{byte:02x}")).collect();
             let left = left.replace(secret, &hex);
-            assert_eq!(scalar::<i64>(&mut connection, &left).await, 0, "{secret} in the bytes of {table}");
+            assert_eq!(
+                scalar::<i64>(&mut connection, &left).await,
+                0,
+                "{secret} in the bytes of {table}"
+            );
         }
     }
     let owners = "SELECT count(*) FROM (SELECT owner FROM archive UNION ALL SELECT owner FROM waiting
         UNION ALL SELECT owner FROM item UNION ALL SELECT owner FROM blocked UNION ALL SELECT owner FROM secret
         UNION ALL SELECT owner FROM file UNION ALL SELECT owner FROM cold_part) AS owned WHERE owner = ";
-    assert_eq!(scalar::<i64>(&mut connection, &format!("{owners}{}", juliet.0)).await, 0);
+    assert_eq!(
+        scalar::<i64>(&mut connection, &format!("{owners}{}", juliet.0)).await,
+        0
+    );
 }
 
 /// Something of hers in every table.
 async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
-    let secret =
-        ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1).expect("a password");
-    store.write(furnished_node(&bare(JULIET), juliet, "mood")).await.expect("publishes");
+    let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
+        .expect("a password");
+    store
+        .write(furnished_node(&bare(JULIET), juliet, "mood"))
+        .await
+        .expect("publishes");
     let nurse = bare("nurse@example.com");
     let pair = |from: &str, to: &str| Write::Subscribe {
         from: bare(from),
@@ -121,7 +154,10 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         from_is_local: true,
         to_is_local: true,
         stanza: format!("<presence from='{from}'/>").into(),
-        limits: RosterLimits { items: 10, requests: 10 },
+        limits: RosterLimits {
+            items: 10,
+            requests: 10,
+        },
     };
     let file = File {
         name: "0123456789abcdef0123456789abcdef".to_owned(),
@@ -135,12 +171,29 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         stored: false,
         blob: None,
     };
-    let quota = FileQuota { since: 0, files: 10, bytes: 10 };
+    let quota = FileQuota {
+        since: 0,
+        files: 10,
+        bytes: 10,
+    };
     let (name, limit) = (String::new(), 10);
     for write in [
-        Write::SetSecrets { jid: bare(JULIET), secrets: vec![secret] },
-        Write::SetRosterItem { owner: juliet, contact: nurse.clone(), name, groups: vec![], limit },
-        Write::RemoveRosterItem { owner: bare(JULIET), contact: nurse, contact_is_local: false },
+        Write::SetSecrets {
+            jid: bare(JULIET),
+            secrets: vec![secret],
+        },
+        Write::SetRosterItem {
+            owner: juliet,
+            contact: nurse.clone(),
+            name,
+            groups: vec![],
+            limit,
+        },
+        Write::RemoveRosterItem {
+            owner: bare(JULIET),
+            contact: nurse,
+            contact_is_local: false,
+        },
         pair(JULIET, "romeo@example.com"),
         pair("romeo@example.com", JULIET),
         Write::Block {
@@ -155,14 +208,30 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
             value: "wherefore".into(),
             limit_bytes: 99,
         },
-        Write::GrantFile { file: file.clone(), quota },
+        Write::GrantFile {
+            file: file.clone(),
+            quota,
+        },
         // Another's, which stays.
-        Write::SetSharedItem { collection: "caps".to_owned(), key: "a".to_owned(), value: "b".into(), limit },
+        Write::SetSharedItem {
+            collection: "caps".to_owned(),
+            key: "a".to_owned(),
+            value: "b".into(),
+            limit,
+        },
     ] {
         store.write(write).await.expect("writes");
     }
-    let own = |account, role| Owner { account, role, peer: RemoteJidHash(1) };
-    let archived = Role { waits: true, archived: true, sent: false };
+    let own = |account, role| Owner {
+        account,
+        role,
+        peer: RemoteJidHash(1),
+    };
+    let archived = Role {
+        waits: true,
+        archived: true,
+        sent: false,
+    };
     let hers = "<message><body>wherefore</body></message>";
     let his = "<message><body>he alone</body></message>";
     let draft = |owners: &[Owner], stanza: &'static str| Draft {
@@ -192,12 +261,22 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
         sum: String::new(),
         stale: 0,
     };
-    let parts = vec![ColdPart { owner: juliet, first: ids[0], last: ids[0], entries: 1 }];
-    store.write(Write::Cold(ColdChange::Add { file, parts })).await.expect("writes");
+    let parts = vec![ColdPart {
+        owner: juliet,
+        first: ids[0],
+        last: ids[0],
+        entries: 1,
+    }];
+    store
+        .write(Write::Cold(ColdChange::Add { file, parts }))
+        .await
+        .expect("writes");
     // Their words are taken in by whoever searches.
     use meerkat_storage::Archive;
-    let filter =
-        meerkat_storage::archive::Filter { text: Some("wherefore".to_owned()), ..Default::default() };
+    let filter = meerkat_storage::archive::Filter {
+        text: Some("wherefore".to_owned()),
+        ..Default::default()
+    };
     assert_eq!(store.count_archived(juliet, &filter, 9).await, Ok(1));
 }
 
@@ -205,12 +284,18 @@ async fn fill(store: &Postgres, juliet: AccountNumber, romeo: AccountNumber) {
 async fn tables(connection: &mut PgConnection) -> Vec<String> {
     let sql = "SELECT relname::text FROM pg_class WHERE relnamespace = 'public'::regnamespace
         AND relkind IN ('r', 'p') AND NOT relispartition ORDER BY relname";
-    sqlx::query_scalar(sql).fetch_all(connection).await.expect("valid SQL")
+    sqlx::query_scalar(sql)
+        .fetch_all(connection)
+        .await
+        .expect("valid SQL")
 }
 
 async fn scalar<T>(connection: &mut PgConnection, sql: &str) -> T
 where
     T: Send + Unpin + sqlx::Type<sqlx::Postgres> + for<'r> sqlx::Decode<'r, sqlx::Postgres>,
 {
-    sqlx::query_scalar(AssertSqlSafe(sql)).fetch_one(connection).await.expect("valid SQL")
+    sqlx::query_scalar(AssertSqlSafe(sql))
+        .fetch_one(connection)
+        .await
+        .expect("valid SQL")
 }

@@ -8,8 +8,8 @@ use meerkat_backends::postgres::Postgres;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{End, Filter, Keep, Tended};
 use meerkat_storage::{
-    AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, OfflineQueue, Owner, RemoteJidHash, Role,
-    Store, StoreError, Verified,
+    AccountNumber, Archive, Draft, Job, Lease, Leases, MessageId, OfflineQueue, Owner,
+    RemoteJidHash, Role, Store, StoreError, Verified,
 };
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
@@ -17,17 +17,31 @@ use sqlx::{AssertSqlSafe, Connection};
 
 use crate::fixture::{create, open, save};
 
-const ARCHIVED: Role = Role { waits: false, archived: true, sent: false };
-const WAITS: Role = Role { waits: true, archived: true, sent: false };
+const ARCHIVED: Role = Role {
+    waits: false,
+    archived: true,
+    sent: false,
+};
+const WAITS: Role = Role {
+    waits: true,
+    archived: true,
+    sent: false,
+};
 
 async fn execute(url: &str, sql: &str) {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
 }
 
 async fn number(url: &str, sql: &'static str) -> i64 {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::query_scalar(sql).fetch_one(&mut connection).await.expect("valid SQL")
+    sqlx::query_scalar(sql)
+        .fetch_one(&mut connection)
+        .await
+        .expect("valid SQL")
 }
 
 async fn names(url: &str) -> Vec<String> {
@@ -40,7 +54,11 @@ async fn names(url: &str) -> Vec<String> {
 
 async fn lease(store: &Postgres) -> Lease {
     let time = Duration::from_secs(60);
-    store.lease(Job::Partitions, "test", time).await.expect("asks").expect("it is free")
+    store
+        .lease(Job::Partitions, "test", time)
+        .await
+        .expect("asks")
+        .expect("it is free")
 }
 
 fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> Draft {
@@ -49,11 +67,18 @@ fn draft(time: Millis, owners: &[(AccountNumber, Role)]) -> Draft {
         role: *role,
         peer: RemoteJidHash(1),
     };
-    Draft { time, owners: owners.iter().map(own).collect(), stanza: "<message/>".into() }
+    Draft {
+        time,
+        owners: owners.iter().map(own).collect(),
+        stanza: "<message/>".into(),
+    }
 }
 
 async fn archive(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
-    let messages = store.archived(owner, &Filter::default(), End::Oldest, 9_999).await.expect("reads");
+    let messages = store
+        .archived(owner, &Filter::default(), End::Oldest, 9_999)
+        .await
+        .expect("reads");
     messages.iter().map(|message| message.id).collect()
 }
 
@@ -90,18 +115,25 @@ async fn aged(url: &str, months: i64, (owner, other): (AccountNumber, AccountNum
 /// When a month began, so many behind this one.
 async fn month(url: &str, age: i32) -> Millis {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    let first = sqlx::query_scalar("SELECT first >> 20 FROM meerkat_month(meerkat_now(), $1)").bind(-age);
+    let first =
+        sqlx::query_scalar("SELECT first >> 20 FROM meerkat_month(meerkat_now(), $1)").bind(-age);
     let first: i64 = first.fetch_one(&mut connection).await.expect("valid SQL");
     first as Millis
 }
 
 fn keep(before: Millis) -> Keep {
-    Keep { domains: vec!["example.com".to_owned()], before: Some(before) }
+    Keep {
+        domains: vec!["example.com".to_owned()],
+        before: Some(before),
+    }
 }
 
 async fn pair(store: &Postgres) -> (AccountNumber, AccountNumber) {
     let romeo = create(store, "romeo@example.com").await.expect("creates");
-    (romeo, create(store, "juliet@example.com").await.expect("creates"))
+    (
+        romeo,
+        create(store, "juliet@example.com").await.expect("creates"),
+    )
 }
 
 #[tokio::test]
@@ -109,8 +141,14 @@ async fn this_month_and_the_next_two_are_there_from_the_start() {
     let url = PostgresServer::shared().database().await;
     let store = open(&url).await;
     let names = names(&url).await;
-    assert_eq!((names.len(), names[0].as_str(), names[3].as_str()), (4, "first", "rest"), "{names:?}");
-    let nothing = store.tend_archives(&lease(&store).await, &Keep::default()).await;
+    assert_eq!(
+        (names.len(), names[0].as_str(), names[3].as_str()),
+        (4, "first", "rest"),
+        "{names:?}"
+    );
+    let nothing = store
+        .tend_archives(&lease(&store).await, &Keep::default())
+        .await;
     assert_eq!(nothing, Ok(Tended::default()));
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
 }
@@ -124,18 +162,31 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
     let mut ids = Vec::new();
     for ahead in [0, 2, 5] {
         // The clock goes on, and ids with it.
-        let clock = format!("SELECT setval('message_id', (meerkat_month(meerkat_now(), {ahead})).first + 7)");
+        let clock = format!(
+            "SELECT setval('message_id', (meerkat_month(meerkat_now(), {ahead})).first + 7)"
+        );
         execute(&url, &clock).await;
-        let drafts = (0..20).map(|n| draft(n, &[(romeo, ARCHIVED), (juliet, WAITS)])).collect();
+        let drafts = (0..20)
+            .map(|n| draft(n, &[(romeo, ARCHIVED), (juliet, WAITS)]))
+            .collect();
         ids.extend(store.save(drafts).await.expect("saves"));
     }
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 20);
-    let found =
-        meerkat_backends::postgres::tools::check(&crate::fixture::options(&url)).await.expect("checks");
-    assert!(found.iter().any(|finding| finding.contains("month was not made")), "{found:?}");
+    let found = meerkat_backends::postgres::tools::check(&crate::fixture::options(&url))
+        .await
+        .expect("checks");
+    assert!(
+        found
+            .iter()
+            .any(|finding| finding.contains("month was not made")),
+        "{found:?}"
+    );
     assert_eq!(archive(&store, romeo).await, ids);
 
-    let tended = store.tend_archives(&lease(&store).await, &Keep::default()).await.expect("tends");
+    let tended = store
+        .tend_archives(&lease(&store).await, &Keep::default())
+        .await
+        .expect("tends");
     // The first of them is that of what came, and the month behind it.
     assert_eq!(tended.made.len(), 2, "{tended:?}");
     assert_eq!(number(&url, "SELECT count(*) FROM message_rest").await, 0);
@@ -143,9 +194,20 @@ async fn what_comes_without_a_month_is_saved_and_gets_one_later() {
     ids.push(save(&store, &[romeo], "<message/>").await.expect("saves"));
     let archived = &ids[..60];
     assert_eq!(archive(&store, romeo).await, archived);
-    assert_eq!(store.waiting(juliet, MessageId(0), 99).await.expect("reads").len(), 60);
+    assert_eq!(
+        store
+            .waiting(juliet, MessageId(0), 99)
+            .await
+            .expect("reads")
+            .len(),
+        60
+    );
     let verified = store.verify_archives().await.expect("reads");
-    assert_eq!((verified.messages, verified.faults()), (61, 0), "{verified:?}");
+    assert_eq!(
+        (verified.messages, verified.faults()),
+        (61, 0),
+        "{verified:?}"
+    );
 }
 
 #[tokio::test]
@@ -154,34 +216,80 @@ async fn a_month_that_nobody_keeps_goes_and_what_waits_of_it_stays() {
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
     aged(&url, 5, (romeo, juliet)).await;
-    let before = store.waiting(juliet, MessageId(0), 999).await.expect("reads");
-    assert_eq!((before.len(), archive(&store, romeo).await.len()), (150, 100));
+    let before = store
+        .waiting(juliet, MessageId(0), 999)
+        .await
+        .expect("reads");
+    assert_eq!(
+        (before.len(), archive(&store, romeo).await.len()),
+        (150, 100)
+    );
 
     // A day into the fourth month: three can go.
     let three = keep(month(&url, 2).await + 86_400_000);
-    let tended = store.tend_archives(&lease(&store).await, &three).await.expect("tends");
-    assert_eq!((tended.dropped.len(), tended.still_waiting), (3, 90), "{tended:?}");
+    let tended = store
+        .tend_archives(&lease(&store).await, &three)
+        .await
+        .expect("tends");
+    assert_eq!(
+        (tended.dropped.len(), tended.still_waiting),
+        (3, 90),
+        "{tended:?}"
+    );
     let names = names(&url).await;
     assert_eq!((names.len(), names[0].as_str()), (7, "kept"), "{names:?}");
-    assert_eq!((archive(&store, romeo).await.len(), archive(&store, juliet).await.len()), (40, 20));
-    let after = store.waiting(juliet, MessageId(0), 999).await.expect("reads");
-    let ids = |messages: &[meerkat_storage::Saved]| messages.iter().map(|one| one.id).collect::<Vec<_>>();
+    assert_eq!(
+        (
+            archive(&store, romeo).await.len(),
+            archive(&store, juliet).await.len()
+        ),
+        (40, 20)
+    );
+    let after = store
+        .waiting(juliet, MessageId(0), 999)
+        .await
+        .expect("reads");
+    let ids =
+        |messages: &[meerkat_storage::Saved]| messages.iter().map(|one| one.id).collect::<Vec<_>>();
     assert_eq!(ids(&after), ids(&before));
     assert_eq!(after.iter().filter(|message| message.archived).count(), 20);
     let seen = store.verify_archives().await.expect("reads");
-    let all = Verified { messages: 90 + 80, archived: 60, waiting: 150, ..Verified::default() };
+    let all = Verified {
+        messages: 90 + 80,
+        archived: 60,
+        waiting: 150,
+        ..Verified::default()
+    };
     assert_eq!(seen, all);
-    assert_eq!(store.tend_archives(&lease(&store).await, &three).await, Ok(Tended::default()));
+    assert_eq!(
+        store.tend_archives(&lease(&store).await, &three).await,
+        Ok(Tended::default())
+    );
 
     // One more, so that what was kept before is kept on.
-    let tended = store.tend_archives(&lease(&store).await, &keep(month(&url, 1).await)).await.expect("tends");
-    assert_eq!((tended.dropped.len(), tended.still_waiting), (1, 30), "{tended:?}");
-    for message in store.waiting(juliet, MessageId(0), 999).await.expect("reads") {
+    let tended = store
+        .tend_archives(&lease(&store).await, &keep(month(&url, 1).await))
+        .await
+        .expect("tends");
+    assert_eq!(
+        (tended.dropped.len(), tended.still_waiting),
+        (1, 30),
+        "{tended:?}"
+    );
+    for message in store
+        .waiting(juliet, MessageId(0), 999)
+        .await
+        .expect("reads")
+    {
         store.acknowledged(juliet, message.id);
     }
     store.close().await;
     assert_eq!(number(&url, "SELECT count(*) FROM message_kept").await, 0);
-    assert_eq!(number(&url, "SELECT count(*) FROM message").await, 20, "of the last month, in archives");
+    assert_eq!(
+        number(&url, "SELECT count(*) FROM message").await,
+        20,
+        "of the last month, in archives"
+    );
 }
 
 /// Months are dropped as a whole, so nothing in them may be wanted by anybody.
@@ -194,12 +302,29 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
     let held = lease(&store).await;
     let all = month(&url, 0).await;
     // One domain keeps everything; a month is not over; there are accounts of another domain.
-    let keeps = Keep { before: None, ..keep(all) };
-    assert_eq!(store.tend_archives(&held, &keeps).await, Ok(Tended::default()));
-    assert_eq!(store.tend_archives(&held, &keep(month(&url, 2).await - 1)).await, Ok(Tended::default()));
+    let keeps = Keep {
+        before: None,
+        ..keep(all)
+    };
+    assert_eq!(
+        store.tend_archives(&held, &keeps).await,
+        Ok(Tended::default())
+    );
+    assert_eq!(
+        store
+            .tend_archives(&held, &keep(month(&url, 2).await - 1))
+            .await,
+        Ok(Tended::default())
+    );
     create(&store, "nurse@example.org").await.expect("creates");
-    assert_eq!(store.tend_archives(&held, &keep(all)).await, Ok(Tended::default()));
-    let both = Keep { domains: vec!["example.org".to_owned(), "example.com".to_owned()], ..keep(all) };
+    assert_eq!(
+        store.tend_archives(&held, &keep(all)).await,
+        Ok(Tended::default())
+    );
+    let both = Keep {
+        domains: vec!["example.org".to_owned(), "example.com".to_owned()],
+        ..keep(all)
+    };
     // Its id says that it is old, and its time does not.
     execute(
         &url,
@@ -212,13 +337,28 @@ async fn a_month_stays_while_anything_in_it_is_kept() {
     assert_eq!(archive(&store, romeo).await.len(), 40);
 
     // Who lost the lease drops nothing, whatever he was about to do.
-    execute(&url, "UPDATE message SET time = to_timestamp((id >> 20) / 1000.0)").await;
+    execute(
+        &url,
+        "UPDATE message SET time = to_timestamp((id >> 20) / 1000.0)",
+    )
+    .await;
     store.release(&held).await.expect("releases");
     let refused = store.tend_archives(&held, &both).await;
-    assert!(matches!(refused, Err(StoreError::Conflict(_))), "{refused:?}");
+    assert!(
+        matches!(refused, Err(StoreError::Conflict(_))),
+        "{refused:?}"
+    );
     assert_eq!(archive(&store, romeo).await.len(), 40);
     // This month stays, even when a clock says that it is long ago.
-    let tended = store.tend_archives(&lease(&store).await, &Keep { before: Some(u64::MAX), ..both }).await;
+    let tended = store
+        .tend_archives(
+            &lease(&store).await,
+            &Keep {
+                before: Some(u64::MAX),
+                ..both
+            },
+        )
+        .await;
     assert_eq!(tended.map(|tended| tended.dropped.len()), Ok(2));
     save(&store, &[juliet], "<message/>").await.expect("saves");
 }
@@ -230,16 +370,34 @@ async fn a_month_goes_when_no_archive_has_anything_of_it() {
     let store = open(&url).await;
     let (romeo, juliet) = pair(&store).await;
     aged(&url, 3, (romeo, juliet)).await;
-    let waiting = store.waiting(juliet, MessageId(0), 999).await.expect("reads").len();
+    let waiting = store
+        .waiting(juliet, MessageId(0), 999)
+        .await
+        .expect("reads")
+        .len();
     execute(
         &url,
         "DELETE FROM archive WHERE id < (SELECT behind FROM part ORDER BY first OFFSET 1 LIMIT 1);
         SELECT meerkat_sweep(array_agg(id)) FROM message",
     )
     .await;
-    let tended = store.tend_archives(&lease(&store).await, &Keep::default()).await.expect("tends");
-    assert_eq!((tended.dropped.len(), tended.still_waiting), (2, 60), "{tended:?}");
-    assert_eq!(store.waiting(juliet, MessageId(0), 999).await.expect("reads").len(), waiting);
+    let tended = store
+        .tend_archives(&lease(&store).await, &Keep::default())
+        .await
+        .expect("tends");
+    assert_eq!(
+        (tended.dropped.len(), tended.still_waiting),
+        (2, 60),
+        "{tended:?}"
+    );
+    assert_eq!(
+        store
+            .waiting(juliet, MessageId(0), 999)
+            .await
+            .expect("reads")
+            .len(),
+        waiting
+    );
     assert_eq!(archive(&store, romeo).await.len(), 20);
     assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
 }
@@ -262,7 +420,10 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
                     for message in store.waiting(juliet, MessageId(0), 3).await.expect("reads") {
                         store.acknowledged(juliet, message.id);
                     }
-                    store.archived(romeo, &Filter::default(), End::Newest, 50).await.expect("reads");
+                    store
+                        .archived(romeo, &Filter::default(), End::Newest, 50)
+                        .await
+                        .expect("reads");
                 } else {
                     let drafts = vec![draft(1, &[(romeo, ARCHIVED), (juliet, WAITS)])];
                     store.save(drafts).await.expect("saves");
@@ -278,13 +439,19 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
         months.push(month(&url, age).await);
     }
     for before in months {
-        let tended = store.tend_archives(&held, &keep(before)).await.expect("tends");
+        let tended = store
+            .tend_archives(&held, &keep(before))
+            .await
+            .expect("tends");
         assert_eq!(tended.dropped.len(), 1);
         // Under the lock of those who save: a save that has begun would set the clock back.
         let clock = "SELECT pg_advisory_xact_lock(19819, 1);
             SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
         execute(&url, clock).await;
-        let tended = store.tend_archives(&held, &Keep::default()).await.expect("tends");
+        let tended = store
+            .tend_archives(&held, &Keep::default())
+            .await
+            .expect("tends");
         assert_eq!(tended.made.len(), 1, "{tended:?}");
     }
     stop.store(true, std::sync::atomic::Ordering::Relaxed);
@@ -300,7 +467,8 @@ async fn messages_come_and_go_while_months_are_made_and_dropped() {
 #[tokio::test]
 async fn a_database_of_before_is_taken_over() {
     let url = PostgresServer::shared().database().await;
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src/postgres/migrations");
+    let folder =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src/postgres/migrations");
     let mut sql =
         "CREATE TABLE meerkat_schema (one boolean PRIMARY KEY CHECK (one), version integer NOT NULL,
         changed timestamptz NOT NULL); INSERT INTO meerkat_schema VALUES (true, 2, now());"
@@ -320,10 +488,25 @@ async fn a_database_of_before_is_taken_over() {
     let store = open(&url).await;
     let (romeo, juliet) = (AccountNumber(1), AccountNumber(2));
     let seen = store.verify_archives().await.expect("reads");
-    let all = Verified { messages: 610, archived: 610, waiting: 600, ..Verified::default() };
+    let all = Verified {
+        messages: 610,
+        archived: 610,
+        waiting: 600,
+        ..Verified::default()
+    };
     assert_eq!(seen, all);
     let newest = *archive(&store, romeo).await.last().expect("messages");
     assert!(save(&store, &[juliet], "<message/>").await.expect("saves") > newest);
-    assert_eq!(store.waiting(juliet, MessageId(0), 9_999).await.expect("reads").len(), 601);
-    assert_eq!(number(&url, "SELECT count(*) FROM message_first").await, 611);
+    assert_eq!(
+        store
+            .waiting(juliet, MessageId(0), 9_999)
+            .await
+            .expect("reads")
+            .len(),
+        601
+    );
+    assert_eq!(
+        number(&url, "SELECT count(*) FROM message_first").await,
+        611
+    );
 }

@@ -15,12 +15,24 @@ async fn a_password_set_by_an_older_server_leaves_nothing_of_the_one_before() {
     let (store, romeo) = (open(&url).await, bare("romeo@example.com"));
     let owner = create(&store, "romeo@example.com").await.expect("creates");
     let secret = |password| {
-        ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1).expect("a fair password")
+        ScramSecret::derive(ScramHash::Sha256, password, b"0123456789abcdef", 1)
+            .expect("a fair password")
     };
     let (before, new) = (secret("m²"), secret("m³"));
-    let write = Write::SetSecrets { jid: romeo.clone(), secrets: vec![before.clone()] };
+    let write = Write::SetSecrets {
+        jid: romeo.clone(),
+        secrets: vec![before.clone()],
+    };
     store.write(write).await.expect("writes");
-    assert_eq!(store.secrets(&romeo).await.expect("reads").expect("there").by_hash, [before]);
+    assert_eq!(
+        store
+            .secrets(&romeo)
+            .await
+            .expect("reads")
+            .expect("there")
+            .by_hash,
+        [before]
+    );
 
     let mut older = PgConnection::connect(&url).await.expect("it is there");
     let mut transaction = older.begin().await.expect("begins");
@@ -42,7 +54,18 @@ async fn a_password_set_by_an_older_server_leaves_nothing_of_the_one_before() {
     .expect("inserts");
     transaction.commit().await.expect("commits");
 
-    let kept = store.secrets(&romeo).await.expect("reads").expect("there").by_hash;
-    assert_eq!(kept, [ScramSecret { saslprep: None, ..new }]);
+    let kept = store
+        .secrets(&romeo)
+        .await
+        .expect("reads")
+        .expect("there")
+        .by_hash;
+    assert_eq!(
+        kept,
+        [ScramSecret {
+            saslprep: None,
+            ..new
+        }]
+    );
     store.close().await;
 }

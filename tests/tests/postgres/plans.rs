@@ -66,14 +66,23 @@ impl Filled {
              ANALYZE"
         );
         let mut connection = PgConnection::connect(&url).await.expect("it is there");
-        sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut connection).await.expect("valid SQL");
-        let ids: Vec<i64> = sqlx::query_scalar("SELECT id FROM archive WHERE owner = 1 ORDER BY id")
-            .fetch_all(&mut connection)
+        sqlx::raw_sql(AssertSqlSafe(sql))
+            .execute(&mut connection)
             .await
-            .expect("reads");
+            .expect("valid SQL");
+        let ids: Vec<i64> =
+            sqlx::query_scalar("SELECT id FROM archive WHERE owner = 1 ORDER BY id")
+                .fetch_all(&mut connection)
+                .await
+                .expect("reads");
         assert_eq!((owner, ids.len() as i64), (AccountNumber(1), OWNED));
         let ids = ids.into_iter().map(|id| MessageId(id as u64)).collect();
-        Filled { server, url, owner, ids }
+        Filled {
+            server,
+            url,
+            owner,
+            ids,
+        }
     }
 
     /// The plans of what was asked since the last look: each with its statement.
@@ -81,16 +90,23 @@ impl Filled {
         let log = self.server.log();
         let log = log.rsplit(LOOKED).next().unwrap_or_default();
         let plans = log.split("LOG:  duration:").skip(1);
-        plans.filter(|plan| plan.contains("Query Text:")).map(str::to_owned).collect()
+        plans
+            .filter(|plan| plan.contains("Query Text:"))
+            .map(str::to_owned)
+            .collect()
     }
 
     async fn look(&self) {
-        self.execute(&format!("DO $$ BEGIN RAISE LOG '{LOOKED}'; END $$")).await;
+        self.execute(&format!("DO $$ BEGIN RAISE LOG '{LOOKED}'; END $$"))
+            .await;
     }
 
     async fn execute(&self, sql: &str) {
         let mut connection = PgConnection::connect(&self.url).await.expect("it is there");
-        sqlx::raw_sql(AssertSqlSafe(sql.to_owned())).execute(&mut connection).await.expect("valid SQL");
+        sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
+            .execute(&mut connection)
+            .await
+            .expect("valid SQL");
     }
 }
 
@@ -107,15 +123,24 @@ const LOOKED: &str = "looked at until here";
 
 /// Rows of this table that a plan has read, over all its parts and rounds.
 fn read(plan: &str, table: &str) -> u64 {
-    let of_table =
-        plan.lines().filter(|line| line.contains(" Scan") && line.contains(&format!(" on {table}_")));
+    let of_table = plan
+        .lines()
+        .filter(|line| line.contains(" Scan") && line.contains(&format!(" on {table}_")));
     let number = |line: &str, name: &str| -> u64 {
         let value = line.split(&format!("{name}=")).nth(1).unwrap_or_default();
-        value.chars().take_while(char::is_ascii_digit).collect::<String>().parse().unwrap_or(0)
+        value
+            .chars()
+            .take_while(char::is_ascii_digit)
+            .collect::<String>()
+            .parse()
+            .unwrap_or(0)
     };
     // Before `actual` are guesses.
     let actual = |line: &str| line.split("(actual").nth(1).unwrap_or_default().to_owned();
-    of_table.map(actual).map(|line| number(&line, "rows") * number(&line, "loops")).sum()
+    of_table
+        .map(actual)
+        .map(|line| number(&line, "rows") * number(&line, "loops"))
+        .sum()
 }
 
 fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
@@ -128,27 +153,108 @@ fn page_questions(ids: &[MessageId]) -> Vec<(&'static str, Filter, u64)> {
     let page = PAGE as u64;
     vec![
         ("all", all.clone(), page),
-        ("behind an id", Filter { after: at(middle), ..all.clone() }, page),
-        ("before an id", Filter { before: at(middle), ..all.clone() }, page),
-        ("of a peer", Filter { with: nurse, ..all.clone() }, page),
-        ("of a peer, behind an id", Filter { with: nurse, after: at(middle), ..all.clone() }, page),
-        ("of a peer, before an id", Filter { with: nurse, before: at(middle), ..all.clone() }, page),
-        ("from a time on", Filter { start: time(middle), ..all.clone() }, page + 2),
-        ("up to a time", Filter { end: time(middle), ..all.clone() }, page + 2),
         (
-            "between times, of a peer",
-            Filter { start: time(100), end: time(middle), with: nurse, ..all.clone() },
+            "behind an id",
+            Filter {
+                after: at(middle),
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "before an id",
+            Filter {
+                before: at(middle),
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "of a peer",
+            Filter {
+                with: nurse,
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "of a peer, behind an id",
+            Filter {
+                with: nurse,
+                after: at(middle),
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "of a peer, before an id",
+            Filter {
+                with: nurse,
+                before: at(middle),
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "from a time on",
+            Filter {
+                start: time(middle),
+                ..all.clone()
+            },
             page + 2,
         ),
-        ("what was sent", Filter { sent: true, ..all.clone() }, page * 2 + 2),
-        ("ids", Filter { ids: Some(ids.iter().step_by(500).copied().collect()), ..all.clone() }, page),
-        ("ids of a peer", Filter { ids: Some(ids[..20].to_vec()), with: nurse, ..all }, page),
+        (
+            "up to a time",
+            Filter {
+                end: time(middle),
+                ..all.clone()
+            },
+            page + 2,
+        ),
+        (
+            "between times, of a peer",
+            Filter {
+                start: time(100),
+                end: time(middle),
+                with: nurse,
+                ..all.clone()
+            },
+            page + 2,
+        ),
+        (
+            "what was sent",
+            Filter {
+                sent: true,
+                ..all.clone()
+            },
+            page * 2 + 2,
+        ),
+        (
+            "ids",
+            Filter {
+                ids: Some(ids.iter().step_by(500).copied().collect()),
+                ..all.clone()
+            },
+            page,
+        ),
+        (
+            "ids of a peer",
+            Filter {
+                ids: Some(ids[..20].to_vec()),
+                with: nurse,
+                ..all
+            },
+            page,
+        ),
     ]
 }
 
 fn is_by_index(name: &str, plan: &str) {
     for table in ["message", "archive", "waiting"] {
-        for scan in [format!("Seq Scan on {table}"), format!("Bitmap Heap Scan on {table}")] {
+        for scan in [
+            format!("Seq Scan on {table}"),
+            format!("Bitmap Heap Scan on {table}"),
+        ] {
             assert!(!plan.contains(&scan), "{name}: {scan}\n{plan}");
         }
     }
@@ -164,18 +270,34 @@ async fn a_page_is_a_seek_and_its_rows() {
         for (name, filter, most) in page_questions(&filled.ids) {
             for end in [End::Oldest, End::Newest] {
                 filled.look().await;
-                let page = store.archived(filled.owner, &filter, end, PAGE).await.expect("reads");
+                let page = store
+                    .archived(filled.owner, &filter, end, PAGE)
+                    .await
+                    .expect("reads");
                 assert!(!page.is_empty(), "{name}");
                 let plans = filled.plans();
-                let plan =
-                    plans.iter().find(|plan| plan.contains("FROM archive") || plan.contains("AS found"));
+                let plan = plans
+                    .iter()
+                    .find(|plan| plan.contains("FROM archive") || plan.contains("AS found"));
                 let plan = plan.unwrap_or_else(|| panic!("{name}: {plans:#?}"));
                 is_by_index(name, plan);
                 let is_sorted = plan.contains("Sort");
-                assert!(!is_sorted || name.starts_with("ids"), "{name}, {end:?}, {attempt}: {plan}");
-                assert!(read(plan, "message") <= most, "{name}, {end:?}: more than {most} messages\n{plan}");
-                assert!(read(plan, "archive") <= most, "{name}, {end:?}: more than {most} entries\n{plan}");
-                for plan in plans.iter().filter(|plan| plan.contains("RECURSIVE search")) {
+                assert!(
+                    !is_sorted || name.starts_with("ids"),
+                    "{name}, {end:?}, {attempt}: {plan}"
+                );
+                assert!(
+                    read(plan, "message") <= most,
+                    "{name}, {end:?}: more than {most} messages\n{plan}"
+                );
+                assert!(
+                    read(plan, "archive") <= most,
+                    "{name}, {end:?}: more than {most} entries\n{plan}"
+                );
+                for plan in plans
+                    .iter()
+                    .filter(|plan| plan.contains("RECURSIVE search"))
+                {
                     is_by_index(name, plan);
                     // Halving the ids.
                     assert!(read(plan, "message") < 150, "{name}: {plan}");
@@ -191,13 +313,21 @@ async fn counting_waiting_and_purging_go_by_indexes_and_stop() {
     let filled = Filled::new().await;
     let store = open(&filled.url, false).await;
     let (owner, all) = (filled.owner, Filter::default());
-    let peer = Filter { with: Some(RemoteJidHash(7)), ..all.clone() };
+    let peer = Filter {
+        with: Some(RemoteJidHash(7)),
+        ..all.clone()
+    };
     for (name, filter) in [("all", &all), ("of a peer", &peer)] {
         filled.look().await;
         assert_eq!(store.count_archived(owner, filter, 100).await, Ok(100));
         let plans = filled.plans();
         is_by_index(name, &plans[0]);
-        assert_eq!((read(&plans[0], "archive"), read(&plans[0], "message")), (100, 0), "{}", plans[0]);
+        assert_eq!(
+            (read(&plans[0], "archive"), read(&plans[0], "message")),
+            (100, 0),
+            "{}",
+            plans[0]
+        );
     }
     filled.look().await;
     let middle = filled.ids[filled.ids.len() / 2];
@@ -205,22 +335,40 @@ async fn counting_waiting_and_purging_go_by_indexes_and_stop() {
     assert_eq!(waiting.len(), 20);
     let plan = filled.plans().concat();
     is_by_index("waiting", &plan);
-    assert!(!plan.contains("Sort") && read(&plan, "message") <= 20, "{plan}");
+    assert!(
+        !plan.contains("Sort") && read(&plan, "message") <= 20,
+        "{plan}"
+    );
 
     filled.look().await;
     let before = filled.ids[30].0 >> 20;
-    store.write(Write::PurgeArchive { owner, before, limit: 20 }).await.expect("purges");
+    store
+        .write(Write::PurgeArchive {
+            owner,
+            before,
+            limit: 20,
+        })
+        .await
+        .expect("purges");
     let plan = filled.plans().concat();
     is_by_index("purge", &plan);
-    assert!(read(&plan, "message") < 200 && read(&plan, "archive") < 200, "{plan}");
+    assert!(
+        read(&plan, "message") < 200 && read(&plan, "archive") < 200,
+        "{plan}"
+    );
 
     // Of these the archive needs half no more.
     filled.look().await;
-    filled.ids[..40].iter().for_each(|id| store.acknowledged(owner, *id));
+    filled.ids[..40]
+        .iter()
+        .for_each(|id| store.acknowledged(owner, *id));
     store.close().await;
     let plan = filled.plans().concat();
     is_by_index("take", &plan);
-    assert!(plan.contains("meerkat_take") && read(&plan, "message") < 500, "{plan}");
+    assert!(
+        plan.contains("meerkat_take") && read(&plan, "message") < 500,
+        "{plan}"
+    );
 }
 
 /// A look at everything is made of looks at a little.
@@ -230,7 +378,10 @@ async fn verifying_goes_slice_by_slice() {
     let store = open(&filled.url, false).await;
     filled.look().await;
     let seen = store.verify_archives().await.expect("reads");
-    assert_eq!((seen.messages as i64, seen.waiting as i64), (MONTHS * IN_A_MONTH, OWNED));
+    assert_eq!(
+        (seen.messages as i64, seen.waiting as i64),
+        (MONTHS * IN_A_MONTH, OWNED)
+    );
     let plans = filled.plans();
     assert!(plans.len() > 80, "{}", plans.len());
     for plan in plans.iter().filter(|plan| plan.contains("LIMIT $3")) {
@@ -247,10 +398,16 @@ async fn verifying_goes_slice_by_slice() {
 async fn words_are_found_by_an_index() {
     let filled = Filled::new().await;
     let store = open(&filled.url, true).await;
-    let filter = Filter { text: Some("word10".to_owned()), ..Filter::default() };
+    let filter = Filter {
+        text: Some("word10".to_owned()),
+        ..Filter::default()
+    };
     // The first few searches find what is indexed by then.
     for _ in 0..200 {
-        let count = store.count_archived(filled.owner, &filter, 9_999).await.expect("counts");
+        let count = store
+            .count_archived(filled.owner, &filter, 9_999)
+            .await
+            .expect("counts");
         if count as i64 == MONTHS * IN_A_MONTH / 100 {
             break;
         }
@@ -258,14 +415,26 @@ async fn words_are_found_by_an_index() {
     // PostgreSQL does it by itself within a minute; until then it plans for empty tables.
     filled.execute("VACUUM ANALYZE message_text").await;
     filled.look().await;
-    let found = store.archived(filled.owner, &filter, End::Newest, 10).await.expect("reads");
+    let found = store
+        .archived(filled.owner, &filter, End::Newest, 10)
+        .await
+        .expect("reads");
     assert_eq!(found.len(), 10);
     let plans = filled.plans();
-    let plan = plans.iter().find(|plan| plan.contains("words @@") && plan.contains("DESC")).expect("a plan");
+    let plan = plans
+        .iter()
+        .find(|plan| plan.contains("words @@") && plan.contains("DESC"))
+        .expect("a plan");
     for table in ["message", "archive"] {
         assert!(!plan.contains(&format!("Seq Scan on {table}")), "{plan}");
     }
-    assert!(plan.contains("Bitmap Index Scan on message_text_"), "{plan}");
-    assert!(read(plan, "archive") <= 11 && read(plan, "message_2") <= 11, "{plan}");
+    assert!(
+        plan.contains("Bitmap Index Scan on message_text_"),
+        "{plan}"
+    );
+    assert!(
+        read(plan, "archive") <= 11 && read(plan, "message_2") <= 11,
+        "{plan}"
+    );
     store.close().await;
 }

@@ -24,18 +24,30 @@ async fn behind_pgbouncer_a_database_that_restarts_is_waited_for() {
     let second = tokio::spawn(async move { open(&url).await });
     let begun = Instant::now();
     while !pooler.log().contains("server login has been failing") {
-        assert!(begun.elapsed() < PATIENCE, "it refuses nobody: {}", pooler.log());
+        assert!(
+            begun.elapsed() < PATIENCE,
+            "it refuses nobody: {}",
+            pooler.log()
+        );
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert!(!second.is_finished());
     server.tell("start");
-    let second = tokio::time::timeout(PATIENCE, second).await.expect("it is there again").expect("it opens");
-    save(&second, &[romeo], "by the second").await.expect("saves");
+    let second = tokio::time::timeout(PATIENCE, second)
+        .await
+        .expect("it is there again")
+        .expect("it opens");
+    save(&second, &[romeo], "by the second")
+        .await
+        .expect("saves");
     let begun = Instant::now();
     while let Err(error) = save(&store, &[romeo], "by the first").await {
         assert!(begun.elapsed() < PATIENCE, "{error}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let bodies = waiting(&second, romeo).await.into_keys();
-    assert_eq!(bodies.collect::<Vec<_>>(), ["before", "by the first", "by the second"]);
+    assert_eq!(
+        bodies.collect::<Vec<_>>(),
+        ["before", "by the first", "by the second"]
+    );
 }

@@ -8,8 +8,8 @@ use meerkat_backends::postgres::diagnose::examine;
 use meerkat_backends::postgres::{Options, Postgres, tools};
 use meerkat_base::finding::{Finding, Level};
 use meerkat_storage::{
-    AccountNumber, Crowded, Job, Leases, RoomStore, RosterVersion, Rosters, Store, StoreError, StoreObserver,
-    Write, Written,
+    AccountNumber, Crowded, Job, Leases, RoomStore, RosterVersion, Rosters, Store, StoreError,
+    StoreObserver, Write, Written,
 };
 use meerkat_tests::postgres::{PostgresServer, ReplicatedPair};
 use meerkat_tests::pubsub::furnished_node;
@@ -37,7 +37,10 @@ struct Node {
 
 impl Node {
     fn new() -> Node {
-        Node { folder: TempDir::new().expect("a folder"), rollbacks: Arc::default() }
+        Node {
+            folder: TempDir::new().expect("a folder"),
+            rollbacks: Arc::default(),
+        }
     }
 
     fn options(&self, url: &str) -> Options {
@@ -48,8 +51,12 @@ impl Node {
     }
 
     async fn open(&self, url: &str) -> Postgres {
-        let opening = tokio::time::timeout(Duration::from_secs(30), Postgres::open(self.options(url)));
-        opening.await.expect("the database is accepted").expect("the store opens")
+        let opening =
+            tokio::time::timeout(Duration::from_secs(30), Postgres::open(self.options(url)));
+        opening
+            .await
+            .expect("the database is accepted")
+            .expect("the store opens")
     }
 
     fn rollbacks(&self) -> usize {
@@ -70,11 +77,22 @@ async fn take_identifiers(
         panic!("no PubSub node")
     };
     let room = store.claim_rooms(&[romeo]).await.expect("claims").remove(0);
-    let lease =
-        store.lease(Job::Cold, name, Duration::from_secs(60)).await.expect("asks").expect("it is free");
+    let lease = store
+        .lease(Job::Cold, name, Duration::from_secs(60))
+        .await
+        .expect("asks")
+        .expect("it is free");
     let (contact, groups) = (bare(&contact), vec![]);
-    let item = Write::SetRosterItem { owner, contact, name: String::new(), groups, limit: 10 };
-    let Ok(Written::Item(_, roster)) = store.write(item).await else { panic!("no roster item") };
+    let item = Write::SetRosterItem {
+        owner,
+        contact,
+        name: String::new(),
+        groups,
+        limit: 10,
+    };
+    let Ok(Written::Item(_, roster)) = store.write(item).await else {
+        panic!("no roster item")
+    };
     let identifiers = [
         ("account", account.0),
         ("message", message.0),
@@ -95,7 +113,9 @@ async fn no_identifier_is_reused_after_a_failover_that_lost_commits() {
     databases.stop_replication().await;
     // PostgreSQL logs 32 values of a sequence in advance.
     for number in 0..40 {
-        create(&store, &format!("lost{number}@example.com")).await.expect("creates");
+        create(&store, &format!("lost{number}@example.com"))
+            .await
+            .expect("creates");
     }
     let (lost, lost_roster) = take_identifiers(&store, romeo, "lost").await;
     databases.fail_over();
@@ -106,11 +126,24 @@ async fn no_identifier_is_reused_after_a_failover_that_lost_commits() {
         assert!(new > lost, "{name}: {new} after {lost}");
     }
     assert_ne!(new_roster, lost_roster);
-    assert!(store.roster_since(romeo, lost_roster).await.expect("reads").is_none());
     assert!(
-        store.roster_since(romeo, new_roster).await.expect("reads").is_some_and(|since| since.is_empty())
+        store
+            .roster_since(romeo, lost_roster)
+            .await
+            .expect("reads")
+            .is_none()
     );
-    assert_eq!(waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(), ["new"]);
+    assert!(
+        store
+            .roster_since(romeo, new_roster)
+            .await
+            .expect("reads")
+            .is_some_and(|since| since.is_empty())
+    );
+    assert_eq!(
+        waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(),
+        ["new"]
+    );
     assert_eq!(node.rollbacks(), 1);
 }
 
@@ -123,7 +156,10 @@ async fn a_failover_that_loses_nothing_is_no_rollback() {
     databases.stop_replication().await;
     databases.fail_over();
     eventually(async || store.health().await).await;
-    assert_eq!((waiting(&store, romeo).await.len(), node.rollbacks()), (1, 0));
+    assert_eq!(
+        (waiting(&store, romeo).await.len(), node.rollbacks()),
+        (1, 0)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -140,42 +176,76 @@ async fn a_restarted_node_detects_the_rollback_and_passes_over_the_old_primary()
 
     databases.primary.tell("start");
     let store = node.open(&databases.url()).await;
-    assert!(waiting(&store, romeo).await.is_empty(), "it reads from the old primary");
+    assert!(
+        waiting(&store, romeo).await.is_empty(),
+        "it reads from the old primary"
+    );
     databases.standby.tell("stop");
     eventually(async || match store.health().await {
-        Err(error) if error.to_string().contains("it is an old primary (timeline 1, expected 2") => Ok(()),
+        Err(error)
+            if error
+                .to_string()
+                .contains("it is an old primary (timeline 1, expected 2") =>
+        {
+            Ok(())
+        }
         other => Err(other),
     })
     .await;
-    assert!(matches!(save(&store, &[romeo], "refused").await, Err(StoreError::Unavailable(_))));
+    assert!(matches!(
+        save(&store, &[romeo], "refused").await,
+        Err(StoreError::Unavailable(_))
+    ));
 
-    tools::accept(&options(&databases.primary.url("postgres"))).await.expect("accepts");
+    tools::accept(&options(&databases.primary.url("postgres")))
+        .await
+        .expect("accepts");
     eventually(async || store.health().await).await;
-    assert_eq!(waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(), ["lost"]);
+    assert_eq!(
+        waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(),
+        ["lost"]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_unrelated_database_is_used_only_after_it_was_accepted() {
     let (other, node) = (PostgresServer::start(""), Node::new());
-    node.open(&PostgresServer::prepared().await).await.close().await;
+    node.open(&PostgresServer::prepared().await)
+        .await
+        .close()
+        .await;
     let url = other.url("postgres");
     let opening = tokio::time::timeout(Duration::from_secs(2), Postgres::open(node.options(&url)));
     assert!(opening.await.is_err(), "the store opened");
     tools::accept(&options(&url)).await.expect("accepts");
-    create(&node.open(&url).await, "romeo@example.com").await.expect("creates");
+    create(&node.open(&url).await, "romeo@example.com")
+        .await
+        .expect("creates");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_copy_on_the_same_server_is_refused() {
     let node = Node::new();
-    node.open(&PostgresServer::prepared().await).await.close().await;
+    node.open(&PostgresServer::prepared().await)
+        .await
+        .close()
+        .await;
     let findings = examine(&node.options(&PostgresServer::prepared().await)).await;
-    assert!(findings[0].seen.contains("a different database on the same server"), "{findings:?}");
+    assert!(
+        findings[0]
+            .seen
+            .contains("a different database on the same server"),
+        "{findings:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
-    let (original, node, idle) = (PostgresServer::start("fsync = off"), Node::new(), Node::new());
+    let (original, node, idle) = (
+        PostgresServer::start("fsync = off"),
+        Node::new(),
+        Node::new(),
+    );
     let store = node.open(&original.url("postgres")).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let copy = original.copy();
@@ -184,9 +254,17 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
 
     // The copy is the first host, for a starting node and for `db accept`.
     let url = copy.url_with(&original);
-    let (store, idle) = (node.open(&url).await, idle.open(&original.url_with(&copy)).await);
-    let refusal = tools::accept(&options(&url)).await.expect_err("it is ambiguous");
-    assert!(refusal.to_string().contains("are writable primaries"), "{refusal}");
+    let (store, idle) = (
+        node.open(&url).await,
+        idle.open(&original.url_with(&copy)).await,
+    );
+    let refusal = tools::accept(&options(&url))
+        .await
+        .expect_err("it is ambiguous");
+    assert!(
+        refusal.to_string().contains("are writable primaries"),
+        "{refusal}"
+    );
     idle.health().await.expect("probes");
 
     original.tell("stop");
@@ -200,7 +278,10 @@ async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
     original.tell("start");
     for store in [&store, &idle] {
         eventually(async || store.health().await).await;
-        assert_eq!(waiting(store, romeo).await.into_keys().collect::<Vec<_>>(), ["acknowledged"]);
+        assert_eq!(
+            waiting(store, romeo).await.into_keys().collect::<Vec<_>>(),
+            ["acknowledged"]
+        );
     }
     assert_eq!(node.rollbacks(), 0);
 }
@@ -219,9 +300,19 @@ async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
     databases.standby.tell("stop");
 
     let first = create_four(1).await;
-    assert!(first.iter().all(|created| matches!(created, Err(StoreError::InDoubt(_)))), "{first:?}");
+    assert!(
+        first
+            .iter()
+            .all(|created| matches!(created, Err(StoreError::InDoubt(_)))),
+        "{first:?}"
+    );
     let second = create_four(2).await;
-    assert!(second.iter().all(|created| matches!(created, Err(StoreError::Unavailable(_)))), "{second:?}");
+    assert!(
+        second
+            .iter()
+            .all(|created| matches!(created, Err(StoreError::Unavailable(_)))),
+        "{second:?}"
+    );
     databases.standby.tell("start");
     eventually(async || create(&store, "juliet@example.com").await).await;
 }
@@ -237,7 +328,10 @@ async fn a_second_promoted_standby_is_refused() {
     second.tell("promote");
     node.open(&databases.url()).await.close().await;
     let findings = examine(&node.options(&second.url("postgres"))).await;
-    assert!(findings[0].seen.contains("an outdated copy"), "{findings:?}");
+    assert!(
+        findings[0].seen.contains("an outdated copy"),
+        "{findings:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -247,9 +341,15 @@ async fn doctor_reports_the_replication_mode() {
     let mode = async |level: Level, mode: &str| {
         let findings = examine(&options(&databases.url())).await;
         let is_reported = |found: &Finding| found.level == level && found.seen.starts_with(mode);
-        if findings.iter().any(is_reported) { Ok(()) } else { Err(findings) }
+        if findings.iter().any(is_reported) {
+            Ok(())
+        } else {
+            Err(findings)
+        }
     };
-    mode(Level::Warning, "asynchronous").await.expect("reported");
+    mode(Level::Warning, "asynchronous")
+        .await
+        .expect("reported");
     databases.make_synchronous().await;
     mode(Level::Ok, "synchronous").await.expect("reported");
     databases.standby.tell("stop");

@@ -24,10 +24,18 @@ async fn many_servers_start_on_an_empty_database_at_once() {
         starts.spawn(async move { open(&url).await });
     }
     let stores = starts.join_all().await;
-    let number = create(&stores[0], "romeo@example.com").await.expect("creates");
-    let account = stores[7].account(&bare("romeo@example.com")).await.expect("reads");
+    let number = create(&stores[0], "romeo@example.com")
+        .await
+        .expect("creates");
+    let account = stores[7]
+        .account(&bare("romeo@example.com"))
+        .await
+        .expect("reads");
     assert_eq!(account.map(|account| account.number), Some(number));
-    assert_eq!(rows(&url, "SELECT count(*)::text FROM meerkat_schema").await, ["1"]);
+    assert_eq!(
+        rows(&url, "SELECT count(*)::text FROM meerkat_schema").await,
+        ["1"]
+    );
 }
 
 #[tokio::test]
@@ -50,7 +58,14 @@ async fn another_programs_tables_are_left_alone() {
     execute(&url, "CREATE TABLE account (name text)").await;
     let said = refused(&url).await;
     assert!(said.contains("holds tables of another program"), "{said}");
-    assert_eq!(rows(&url, "SELECT count(*)::text FROM pg_tables WHERE schemaname = 'public'").await, ["1"]);
+    assert_eq!(
+        rows(
+            &url,
+            "SELECT count(*)::text FROM pg_tables WHERE schemaname = 'public'"
+        )
+        .await,
+        ["1"]
+    );
 }
 
 #[tokio::test]
@@ -59,10 +74,19 @@ async fn wrong_credentials_and_a_wrong_database_stop_the_start() {
     let url = server.database().await;
     let said = refused(&url.replace("secret", "sesame")).await;
     assert!(said.contains("password authentication failed"), "{said}");
-    assert!(said.contains(&format!("127.0.0.1:{} (storage.postgres.url)", server.port())), "{said}");
+    assert!(
+        said.contains(&format!(
+            "127.0.0.1:{} (storage.postgres.url)",
+            server.port()
+        )),
+        "{said}"
+    );
     assert!(!said.contains("sesame"), "{said}");
     let said = refused(&server.url("nowhere")).await;
-    assert!(said.contains("database \"nowhere\" does not exist"), "{said}");
+    assert!(
+        said.contains("database \"nowhere\" does not exist"),
+        "{said}"
+    );
 }
 
 #[tokio::test]
@@ -70,9 +94,14 @@ async fn a_certificate_of_an_unknown_authority_is_refused() {
     let server = PostgresServer::shared();
     let url = server.database_over_tls().await;
     drop(open(&url).await);
-    let (url, _) = url.split_once("&sslrootcert").expect("it names the authority");
+    let (url, _) = url
+        .split_once("&sslrootcert")
+        .expect("it names the authority");
     let said = refused(url).await;
-    assert!(said.contains("TLS") && said.contains("storage.postgres.url"), "{said}");
+    assert!(
+        said.contains("TLS") && said.contains("storage.postgres.url"),
+        "{said}"
+    );
 }
 
 async fn refused(url: &str) -> String {
@@ -91,7 +120,10 @@ fn the_files_in_priv_are_the_schemas() {
             continue;
         }
         let written = std::fs::read_to_string(in_priv(file)).expect("a file");
-        assert_eq!(written, sql, "{file} is out of date: run this test with MEERKAT_WRITE_SCHEMA=1");
+        assert_eq!(
+            written, sql,
+            "{file} is out of date: run this test with MEERKAT_WRITE_SCHEMA=1"
+        );
     }
 }
 
@@ -110,9 +142,15 @@ async fn a_database_made_with_psql_is_the_same_and_is_taken() {
     let (one, other) = (catalogue(&by_psql).await, catalogue(&by_server).await);
     assert!(one.len() > 80, "{one:#?}");
     let differ = |one: &[String], other: &[String]| -> Vec<String> {
-        one.iter().filter(|line| !other.contains(line)).cloned().collect()
+        one.iter()
+            .filter(|line| !other.contains(line))
+            .cloned()
+            .collect()
     };
-    assert_eq!((differ(&one, &other), differ(&other, &one)), (vec![], vec![]));
+    assert_eq!(
+        (differ(&one, &other), differ(&other, &one)),
+        (vec![], vec![])
+    );
 
     let store = open(&by_psql).await;
     create(&store, "romeo@example.com").await.expect("creates");
@@ -125,18 +163,37 @@ async fn an_upgraded_and_finished_database_is_as_a_new_one() {
     let (new, upgraded) = (server.database().await, server.database().await);
     drop(open(&new).await);
     let mut connection = PgConnection::connect(&upgraded).await.expect("it is there");
-    sqlx::raw_sql(AssertSqlSafe(released::postgres())).execute(&mut connection).await.expect("valid SQL");
-    open(&upgraded).await.finish_schema(Finish::Now).await.expect("finishes");
+    sqlx::raw_sql(AssertSqlSafe(released::postgres()))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
+    open(&upgraded)
+        .await
+        .finish_schema(Finish::Now)
+        .await
+        .expect("finishes");
     assert_eq!(catalogue(&new).await, catalogue(&upgraded).await);
 
     let folder = tempfile::TempDir::new().expect("a folder");
-    let (new, upgraded) = (folder.path().join("new.db"), folder.path().join("upgraded.db"));
-    sqlite::Sqlite::open(sqlite::Options::new(&new)).await.expect("opens").close().await;
+    let (new, upgraded) = (
+        folder.path().join("new.db"),
+        folder.path().join("upgraded.db"),
+    );
+    sqlite::Sqlite::open(sqlite::Options::new(&new))
+        .await
+        .expect("opens")
+        .close()
+        .await;
     execute_sqlite(&upgraded, released::sqlite()).await;
-    let store = sqlite::Sqlite::open(sqlite::Options::new(&upgraded)).await.expect("opens");
+    let store = sqlite::Sqlite::open(sqlite::Options::new(&upgraded))
+        .await
+        .expect("opens");
     store.finish_schema(Finish::Now).await.expect("finishes");
     store.close().await;
-    assert_eq!(sqlite_catalogue(&new).await, sqlite_catalogue(&upgraded).await);
+    assert_eq!(
+        sqlite_catalogue(&new).await,
+        sqlite_catalogue(&upgraded).await
+    );
 }
 
 /// Columns, constraints, indexes, sequences, functions, settings of tables, and the version.
@@ -164,22 +221,49 @@ async fn catalogue(url: &str) -> Vec<String> {
 async fn an_sqlite_file_made_by_hand_is_the_same_and_is_taken() {
     use sqlite::{Options, Sqlite};
     let folder = tempfile::TempDir::new().expect("a folder");
-    let (by_hand, by_server) = (folder.path().join("hand.db"), folder.path().join("server.db"));
-    execute_sqlite(&by_hand, std::fs::read_to_string(in_priv("sqlite.sql")).expect("a file")).await;
-    Sqlite::open(Options::new(&by_server)).await.expect("opens").close().await;
-    assert_eq!(sqlite_catalogue(&by_hand).await, sqlite_catalogue(&by_server).await);
-    Sqlite::open(Options::new(&by_hand)).await.expect("it is taken").close().await;
+    let (by_hand, by_server) = (
+        folder.path().join("hand.db"),
+        folder.path().join("server.db"),
+    );
+    execute_sqlite(
+        &by_hand,
+        std::fs::read_to_string(in_priv("sqlite.sql")).expect("a file"),
+    )
+    .await;
+    Sqlite::open(Options::new(&by_server))
+        .await
+        .expect("opens")
+        .close()
+        .await;
+    assert_eq!(
+        sqlite_catalogue(&by_hand).await,
+        sqlite_catalogue(&by_server).await
+    );
+    Sqlite::open(Options::new(&by_hand))
+        .await
+        .expect("it is taken")
+        .close()
+        .await;
 }
 
 async fn execute_sqlite(path: &Path, sql: String) {
-    let options = SqliteConnectOptions::new().filename(path).create_if_missing(true);
+    let options = SqliteConnectOptions::new()
+        .filename(path)
+        .create_if_missing(true);
     let mut connection = options.connect().await.expect("makes");
-    sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
     connection.close().await.expect("closes");
 }
 
 async fn sqlite_catalogue(path: &Path) -> Vec<(String, String, Option<String>)> {
-    let mut connection = SqliteConnectOptions::new().filename(path).connect().await.expect("opens");
+    let mut connection = SqliteConnectOptions::new()
+        .filename(path)
+        .connect()
+        .await
+        .expect("opens");
     let marks: (i64, i64) = sqlx::query_as(
         "SELECT (SELECT application_id FROM pragma_application_id), (SELECT user_version FROM pragma_user_version)",
     )
@@ -198,14 +282,22 @@ async fn sqlite_catalogue(path: &Path) -> Vec<(String, String, Option<String>)> 
 
 async fn rows(url: &str, sql: &'static str) -> Vec<String> {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::query_scalar(sql).fetch_all(&mut connection).await.expect("valid SQL")
+    sqlx::query_scalar(sql)
+        .fetch_all(&mut connection)
+        .await
+        .expect("valid SQL")
 }
 
 async fn execute(url: &str, sql: &'static str) {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::raw_sql(sql).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(sql)
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
 }
 
 fn in_priv(file: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../priv").join(file)
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../priv")
+        .join(file)
 }

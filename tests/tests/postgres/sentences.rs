@@ -26,7 +26,10 @@ async fn each_names_the_host_the_port_and_the_key() {
         format!("the database {database} at 127.0.0.1:{port} (storage.postgres.url)")
     };
 
-    let wrong = said(&format!("postgres://meerkat:wrong@127.0.0.1:{port}/postgres?sslmode=disable")).await;
+    let wrong = said(&format!(
+        "postgres://meerkat:wrong@127.0.0.1:{port}/postgres?sslmode=disable"
+    ))
+    .await;
     assert_eq!(
         wrong,
         format!(
@@ -59,7 +62,10 @@ async fn each_names_the_host_the_port_and_the_key() {
         ),
         "{nameless}"
     );
-    assert!(nameless.ends_with("does the resolver of this machine know it?"), "{nameless}");
+    assert!(
+        nameless.ends_with("does the resolver of this machine know it?"),
+        "{nameless}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -69,7 +75,8 @@ async fn tls_that_one_side_wants_and_the_other_does_not() {
     std::fs::write(&rules, "hostssl all all 127.0.0.1/32 scram-sha-256\n").expect("a file");
     // For the user who runs the database.
     for (path, mode) in [(folder.path(), 0o755), (rules.as_path(), 0o644)] {
-        std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode)).expect("its own");
+        std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
+            .expect("its own");
     }
     let insists = PostgresServer::start(&format!("hba_file = '{}'", rules.display()));
     let plain = said(&insists.url("postgres")).await;
@@ -85,6 +92,12 @@ async fn tls_that_one_side_wants_and_the_other_does_not() {
 
     let without = PostgresServer::start("ssl = off");
     let wanted = said(&without.url_over_tls("postgres")).await;
-    assert!(wanted.contains(&format!("127.0.0.1:{}", without.port())), "{wanted}");
-    assert!(wanted.contains("TLS") && wanted.contains("see sslmode"), "{wanted}");
+    assert!(
+        wanted.contains(&format!("127.0.0.1:{}", without.port())),
+        "{wanted}"
+    );
+    assert!(
+        wanted.contains("TLS") && wanted.contains("see sslmode"),
+        "{wanted}"
+    );
 }

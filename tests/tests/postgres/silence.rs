@@ -54,7 +54,11 @@ async fn a_message_after_a_quiet_time_is_saved_at_once() {
     let server = PostgresServer::shared();
     let url = server.database().await;
     let relay = forgetful(([127, 0, 0, 1], server.port()).into()).await;
-    let url = url.replacen(&format!(":{}", server.port()), &format!(":{}", relay.port()), 1);
+    let url = url.replacen(
+        &format!(":{}", server.port()),
+        &format!(":{}", relay.port()),
+        1,
+    );
     let mut options = options(&url);
     options.silence_limit = FORGOTTEN_AFTER / 2;
     let store = Postgres::open(options).await.expect("the store opens");
@@ -64,7 +68,13 @@ async fn a_message_after_a_quiet_time_is_saved_at_once() {
     let began = Instant::now();
     save(&store, &[romeo], "after").await.expect("saves");
     let saved = began.elapsed();
-    store.account(&bare("romeo@example.com")).await.expect("reads");
+    store
+        .account(&bare("romeo@example.com"))
+        .await
+        .expect("reads");
     let read = began.elapsed() - saved;
-    assert!(saved < Duration::from_secs(1) && read < Duration::from_secs(2), "{saved:?}, {read:?}");
+    assert!(
+        saved < Duration::from_secs(1) && read < Duration::from_secs(2),
+        "{saved:?}, {read:?}"
+    );
 }

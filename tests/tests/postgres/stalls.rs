@@ -17,7 +17,11 @@ const SYNC_BYTES: usize = 5;
 #[tokio::test]
 async fn a_node_that_dies_holding_the_id_lock_does_not_stall_the_others() {
     let pair = Pair::new().await;
-    let trap = pair.proxy.arm("truncated", Fault::Truncate(SYNC_BYTES), Some(Route::Silent));
+    let trap = pair.proxy.arm(
+        "truncated",
+        Fault::Truncate(SYNC_BYTES),
+        Some(Route::Silent),
+    );
     let (dead, romeo) = (pair.proxied.clone(), pair.romeo);
     tokio::spawn(async move { save(&dead, &[romeo], "truncated").await });
     trap.triggered().await;
@@ -30,7 +34,9 @@ async fn a_node_that_dies_holding_the_id_lock_does_not_stall_the_others() {
 #[tokio::test]
 async fn a_node_that_dies_in_a_transaction_does_not_stall_the_others() {
     let pair = Pair::new().await;
-    let trap = pair.proxy.arm("COMMIT", Fault::Truncate(SYNC_BYTES), Some(Route::Silent));
+    let trap = pair
+        .proxy
+        .arm("COMMIT", Fault::Truncate(SYNC_BYTES), Some(Route::Silent));
     let dead = pair.proxied.clone();
     tokio::spawn(async move { create(&dead, "juliet@example.com").await });
     trap.triggered().await;
@@ -40,8 +46,12 @@ async fn a_node_that_dies_in_a_transaction_does_not_stall_the_others() {
 #[tokio::test]
 async fn a_truncated_request_is_sent_again_on_a_new_connection() {
     let pair = Pair::new().await;
-    let trap = pair.proxy.arm("truncated", Fault::Truncate(SYNC_BYTES), None);
-    save(&pair.proxied, &[pair.romeo], "truncated").await.expect("saves");
+    let trap = pair
+        .proxy
+        .arm("truncated", Fault::Truncate(SYNC_BYTES), None);
+    save(&pair.proxied, &[pair.romeo], "truncated")
+        .await
+        .expect("saves");
     assert!(trap.is_triggered());
     assert_eq!(pair.bodies().await, ["truncated"]);
 }
@@ -54,14 +64,23 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_at_
     let (store, romeo) = (pair.proxied.clone(), pair.romeo);
     let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
     let health = pair.proxied.health().await;
-    assert!(matches!(health, Err(StoreError::Unavailable(_))), "{health:?}");
+    assert!(
+        matches!(health, Err(StoreError::Unavailable(_))),
+        "{health:?}"
+    );
 
     pair.proxy.route(Route::To(PostgresServer::shared().port()));
     let replaced = Instant::now();
     eventually(async || save(&pair.proxied, &[romeo], "saved").await).await;
-    create(&pair.proxied, "juliet@example.com").await.expect("the pool has dropped its connections too");
+    create(&pair.proxied, "juliet@example.com")
+        .await
+        .expect("the pool has dropped its connections too");
     // Less than the statement limit. `tests/failover` checks the tighter target.
-    assert!(replaced.elapsed() < Duration::from_secs(7), "{:?}", replaced.elapsed());
+    assert!(
+        replaced.elapsed() < Duration::from_secs(7),
+        "{:?}",
+        replaced.elapsed()
+    );
     let _ = pending.await;
     eventually(async || pair.proxied.health().await).await;
 }
@@ -73,16 +92,31 @@ async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_o
     let url = PostgresServer::prepared().await;
     let mut database = PgConnection::connect(&url).await.expect("connects");
     let remove = "INSERT INTO account_removed SELECT 1000 + n, now() - interval '1 hour' FROM generate_series(1, $1) AS n";
-    sqlx::query(remove).bind(REMOVED).execute(&mut database).await.expect("valid SQL");
+    sqlx::query(remove)
+        .bind(REMOVED)
+        .execute(&mut database)
+        .await
+        .expect("valid SQL");
     let (store, other) = (open(&url).await, open(&url).await);
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let (began, mut acknowledged_during_sweep) = (Instant::now(), 0);
     while acknowledged_during_sweep < 5 {
-        assert!(began.elapsed() < Duration::from_secs(60), "the sweep does not start");
+        assert!(
+            began.elapsed() < Duration::from_secs(60),
+            "the sweep does not start"
+        );
         store.acknowledged(romeo, save(&store, &[romeo], "read").await.expect("saves"));
-        eventually(async || waiting(&other, romeo).await.is_empty().then_some(()).ok_or("still queued"))
+        eventually(async || {
+            waiting(&other, romeo)
+                .await
+                .is_empty()
+                .then_some(())
+                .ok_or("still queued")
+        })
+        .await;
+        let left = sqlx::query_scalar("SELECT count(*) FROM account_removed")
+            .fetch_one(&mut database)
             .await;
-        let left = sqlx::query_scalar("SELECT count(*) FROM account_removed").fetch_one(&mut database).await;
         acknowledged_during_sweep += usize::from((1..REMOVED).contains(&left.expect("valid SQL")));
     }
 }

@@ -7,8 +7,8 @@ use std::time::Duration;
 use meerkat_backends::postgres::Postgres;
 use meerkat_storage::subscription::Verb;
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits, Rosters, Store,
-    StoreError, Subscription, Write,
+    AccountNumber, Draft, MessageId, OfflineQueue, Owner, RemoteJidHash, Role, RosterLimits,
+    Rosters, Store, StoreError, Subscription, Write,
 };
 use meerkat_tests::postgres::PostgresServer;
 use sqlx::Connection;
@@ -24,7 +24,9 @@ const EACH: usize = 200;
 async fn ids_increase_in_commit_order_over_two_servers() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
-    let romeo = create(&stores[0], "romeo@example.com").await.expect("creates");
+    let romeo = create(&stores[0], "romeo@example.com")
+        .await
+        .expect("creates");
     let written = Arc::new(AtomicBool::new(false));
     let reader = tokio::spawn(read_on(open(&url).await, romeo, written.clone()));
     let mut senders = tokio::task::JoinSet::new();
@@ -33,7 +35,9 @@ async fn ids_increase_in_commit_order_over_two_servers() {
         senders.spawn(async move {
             let mut newest = MessageId(0);
             for number in 0..EACH {
-                let id = save(&store, &[romeo], &format!("{sender}.{number}")).await.expect("saves");
+                let id = save(&store, &[romeo], &format!("{sender}.{number}"))
+                    .await
+                    .expect("saves");
                 assert!(id > newest, "{id:?} comes after {newest:?}");
                 newest = id;
             }
@@ -66,13 +70,21 @@ async fn read_on(store: Arc<Postgres>, owner: AccountNumber, written: Arc<Atomic
 async fn a_message_goes_when_both_its_owners_took_it_at_once() {
     let url = PostgresServer::prepared().await;
     let stores = [open(&url).await, open(&url).await];
-    let romeo = create(&stores[0], "romeo@example.com").await.expect("creates");
-    let juliet = create(&stores[1], "juliet@example.com").await.expect("creates");
+    let romeo = create(&stores[0], "romeo@example.com")
+        .await
+        .expect("creates");
+    let juliet = create(&stores[1], "juliet@example.com")
+        .await
+        .expect("creates");
     for round in 0..10 {
         let mut ids = Vec::new();
         for number in 0..50 {
             let body = format!("{round}.{number}");
-            ids.push(save(&stores[0], &[romeo, juliet], &body).await.expect("saves"));
+            ids.push(
+                save(&stores[0], &[romeo, juliet], &body)
+                    .await
+                    .expect("saves"),
+            );
         }
         for id in ids {
             stores[0].acknowledged(romeo, id);
@@ -126,7 +138,10 @@ async fn what_one_server_took_a_moment_ago_it_can_tell_the_other() {
     let told = one.unwritten_acks(romeo);
     assert_eq!(told, ids[..2]);
     told.iter().for_each(|id| other.acknowledged(romeo, *id));
-    assert_eq!(waiting(&other, romeo).await.into_keys().collect::<Vec<_>>(), ["third"]);
+    assert_eq!(
+        waiting(&other, romeo).await.into_keys().collect::<Vec<_>>(),
+        ["third"]
+    );
     one.close().await;
     assert_eq!(one.unwritten_acks(romeo), []);
 }
@@ -156,13 +171,19 @@ async fn two_who_become_friends_at_once_both_are() {
     let juliet = create(&stores[0], names[1]).await.expect("creates");
     for _ in 0..20 {
         for verb in [Verb::Subscribe, Verb::Subscribed] {
-            let (one, other) =
-                tokio::join!(send(&stores[0], verb, names), send(&stores[1], verb, [names[1], names[0]]));
+            let (one, other) = tokio::join!(
+                send(&stores[0], verb, names),
+                send(&stores[1], verb, [names[1], names[0]])
+            );
             one.and(other).expect("both are taken");
         }
         for owner in [romeo, juliet] {
             let roster = stores[1].roster(owner).await.expect("reads");
-            assert_eq!(roster.items[0].subscription, Subscription::Both, "{roster:?}");
+            assert_eq!(
+                roster.items[0].subscription,
+                Subscription::Both,
+                "{roster:?}"
+            );
         }
         let part = Write::RemoveRosterItem {
             owner: bare(names[0]),
@@ -173,7 +194,9 @@ async fn two_who_become_friends_at_once_both_are() {
     }
     for _ in 0..20 {
         let (removed, asked) = tokio::join!(
-            stores[0].write(Write::RemoveAccount { jid: bare(names[0]) }),
+            stores[0].write(Write::RemoveAccount {
+                jid: bare(names[0])
+            }),
             send(&stores[1], Verb::Subscribe, [names[1], names[0]])
         );
         removed.expect("removes");
@@ -190,7 +213,10 @@ async fn send(store: &Postgres, verb: Verb, [from, to]: [&str; 2]) -> Result<(),
         from_is_local: true,
         to_is_local: true,
         stanza: "<presence/>".into(),
-        limits: RosterLimits { items: 10, requests: 10 },
+        limits: RosterLimits {
+            items: 10,
+            requests: 10,
+        },
     };
     store.write(write).await.map(|_| ())
 }
@@ -202,18 +228,38 @@ async fn what_an_account_left_goes_and_what_others_need_stays() {
     let store = open(&url).await;
     let romeo = create(&store, "romeo@example.com").await.expect("creates");
     let juliet = create(&store, "juliet@example.com").await.expect("creates");
-    let archived = Role { waits: true, archived: true, sent: false };
-    let own = |account, role| Owner { account, role, peer: RemoteJidHash(1) };
+    let archived = Role {
+        waits: true,
+        archived: true,
+        sent: false,
+    };
+    let own = |account, role| Owner {
+        account,
+        role,
+        peer: RemoteJidHash(1),
+    };
     for owners in [
         vec![Owner::queued(romeo)],
         vec![Owner::queued(romeo), Owner::queued(juliet)],
         vec![own(romeo, archived)],
         vec![own(romeo, archived), own(juliet, archived)],
     ] {
-        let draft = |n: u32| Draft { time: 1, owners: owners.clone().into(), stanza: n.to_string().into() };
-        store.save((0..5).map(draft).collect()).await.expect("saves");
+        let draft = |n: u32| Draft {
+            time: 1,
+            owners: owners.clone().into(),
+            stanza: n.to_string().into(),
+        };
+        store
+            .save((0..5).map(draft).collect())
+            .await
+            .expect("saves");
     }
-    store.write(Write::RemoveAccount { jid: bare("romeo@example.com") }).await.expect("removes");
+    store
+        .write(Write::RemoveAccount {
+            jid: bare("romeo@example.com"),
+        })
+        .await
+        .expect("removes");
     let mut connection = PgConnection::connect(&url).await.expect("it is there");
     let mut slices = 0;
     loop {
@@ -233,5 +279,12 @@ async fn what_an_account_left_goes_and_what_others_need_stays() {
     .await
     .expect("reads");
     assert_eq!(left, [10, 5, 10, 0]);
-    assert_eq!(store.waiting(juliet, MessageId(0), 100).await.expect("reads").len(), 10);
+    assert_eq!(
+        store
+            .waiting(juliet, MessageId(0), 100)
+            .await
+            .expect("reads")
+            .len(),
+        10
+    );
 }

@@ -24,11 +24,16 @@ async fn connect(url: &str) -> PgConnection {
 }
 
 async fn execute(connection: &mut PgConnection, sql: &str) {
-    sqlx::raw_sql(AssertSqlSafe(sql.to_owned())).execute(connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
+        .execute(connection)
+        .await
+        .expect("valid SQL");
 }
 
 async fn version(connection: &mut PgConnection) -> i32 {
-    let version = sqlx::query_scalar("SELECT version FROM meerkat_schema").fetch_one(connection).await;
+    let version = sqlx::query_scalar("SELECT version FROM meerkat_schema")
+        .fetch_one(connection)
+        .await;
     version.expect("reads")
 }
 
@@ -52,7 +57,11 @@ async fn servers_that_start_at_once_prepare_it_once() {
 async fn a_start_waits_for_who_uses_the_tables_and_may_be_cut_off() {
     let url = released().await;
     let mut backup = connect(&url).await;
-    execute(&mut backup, "BEGIN; LOCK TABLE meerkat_schema IN ACCESS SHARE MODE").await;
+    execute(
+        &mut backup,
+        "BEGIN; LOCK TABLE meerkat_schema IN ACCESS SHARE MODE",
+    )
+    .await;
     let start = tokio::spawn({
         let url = url.clone();
         async move { open(&url).await }
@@ -61,7 +70,11 @@ async fn a_start_waits_for_who_uses_the_tables_and_may_be_cut_off() {
     let waits =
         "SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND relation = 'meerkat_schema'::regclass
         AND database = (SELECT oid FROM pg_database WHERE datname = current_database()))";
-    while !sqlx::query_scalar::<_, bool>(waits).fetch_one(&mut beside).await.expect("reads") {
+    while !sqlx::query_scalar::<_, bool>(waits)
+        .fetch_one(&mut beside)
+        .await
+        .expect("reads")
+    {
         tokio::task::yield_now().await;
     }
     // Others who only read are let pass, again and again.
@@ -85,7 +98,11 @@ async fn it_is_not_finished_while_an_older_server_lives() {
     let mut older = connect(&url).await;
     let older = tokio::spawn(async move {
         for number in 1.. {
-            execute(&mut older, &format!("SELECT meerkat_note(77, 1, 'chat2', {number}, NULL)")).await;
+            execute(
+                &mut older,
+                &format!("SELECT meerkat_note(77, 1, 'chat2', {number}, NULL)"),
+            )
+            .await;
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     });
@@ -101,7 +118,10 @@ async fn it_is_not_finished_while_an_older_server_lives() {
     let Err(StoreError::Conflict(said)) = store.finish_schema(Finish::Now).await else {
         panic!("it is finished")
     };
-    assert!(said.contains("an older Meerkat on chat2, which knows schemas up to 9"), "{said}");
+    assert!(
+        said.contains("an older Meerkat on chat2, which knows schemas up to 9"),
+        "{said}"
+    );
     let said = tools::finish(&options(&url)).await;
     assert!(matches!(said, Err(StoreError::Conflict(_))), "{said:?}");
 
@@ -123,7 +143,11 @@ async fn it_is_not_finished_while_an_older_server_lives() {
 #[tokio::test]
 async fn a_user_who_may_only_read_sees_how_far_it_is() {
     let url = released().await;
-    let reader = url.rsplit('/').next().and_then(|rest| rest.split('?').next()).expect("a database");
+    let reader = url
+        .rsplit('/')
+        .next()
+        .and_then(|rest| rest.split('?').next())
+        .expect("a database");
     let rights = format!(
         "CREATE ROLE \"{reader}\" LOGIN PASSWORD 'secret'; GRANT SELECT ON ALL TABLES IN SCHEMA public TO \"{reader}\""
     );
@@ -138,7 +162,10 @@ async fn a_user_who_may_only_read_sees_how_far_it_is() {
     assert!(after.schema_status().can_be_finished());
     // And cannot use it.
     let refused = Postgres::open(reading).await.map(|_| ());
-    assert!(matches!(refused, Err(StoreError::Unavailable(_))), "{refused:?}");
+    assert!(
+        matches!(refused, Err(StoreError::Unavailable(_))),
+        "{refused:?}"
+    );
     let SchemaStatus { version, .. } = store.schema().await.expect("reads");
     assert_eq!(version, 9);
 }

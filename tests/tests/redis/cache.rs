@@ -9,7 +9,9 @@ use meerkat_backends::redis::diagnose::examine;
 use meerkat_backends::redis::{Options, Redis};
 use meerkat_base::finding::Level;
 use meerkat_config::redis_url::RedisUrl;
-use meerkat_storage::cache::{Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token};
+use meerkat_storage::cache::{
+    Attempt, Cache, CacheError, FailureCounts, Failures, Identity, Look, Token,
+};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_tests::redis::{Kind, RedisCluster, RedisServer};
 
@@ -56,7 +58,11 @@ async fn redis_with_tls_and_a_password() {
     let server = RedisServer::shared();
     suite(&open(&server.url(), false, Some(&server))).await;
     // Neither with another password, nor without the authority that signed its certificate.
-    let wrong = open(&server.url().replace("secret", "other"), false, Some(&server));
+    let wrong = open(
+        &server.url().replace("secret", "other"),
+        false,
+        Some(&server),
+    );
     let strange = open(&server.url(), false, None);
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert_eq!((wrong.identity(), strange.identity()), (None, None));
@@ -67,18 +73,32 @@ async fn redis_with_tls_and_a_password() {
 async fn a_user_with_no_more_rights_than_it_needs() {
     let server = RedisServer::start(Kind::Plain);
     let manual = include_str!("../../../docs/configure/redis.md");
-    let needs =
-        manual.split_once("on >PASSWORD ").and_then(|(_, rest)| rest.split_once('`')).expect("it is there").0;
+    let needs = manual
+        .split_once("on >PASSWORD ")
+        .and_then(|(_, rest)| rest.split_once('`'))
+        .expect("it is there")
+        .0;
     let user = |name, rights: &str| {
-        let words: Vec<&str> =
-            ["ACL", "SETUSER", name, "on", ">secret"].into_iter().chain(rights.split(' ')).collect();
+        let words: Vec<&str> = ["ACL", "SETUSER", name, "on", ">secret"]
+            .into_iter()
+            .chain(rights.split(' '))
+            .collect();
         assert_eq!(server.ask(&words), "OK");
-        options(&server.url().replace("redis://", &format!("redis://{name}:secret@")), false, None)
+        options(
+            &server
+                .url()
+                .replace("redis://", &format!("redis://{name}:secret@")),
+            false,
+            None,
+        )
     };
     let enough = user("meerkat", needs);
     suite(&Redis::open(enough.clone())).await;
     let findings = examine(&enough).await;
-    assert!(findings.iter().all(|finding| finding.level == Level::Ok), "{findings:?}");
+    assert!(
+        findings.iter().all(|finding| finding.level == Level::Ok),
+        "{findings:?}"
+    );
     let said = format!("{:?}", examine(&user("other", "~meerkat:* +ping")).await);
     assert!(said.contains(needs), "{said}");
 }
@@ -86,7 +106,10 @@ async fn a_user_with_no_more_rights_than_it_needs() {
 /// The one that can be written is found, whichever is named first, and again when they change places.
 #[tokio::test]
 async fn a_replica_is_not_taken_for_the_cache() {
-    let [one, other] = [RedisServer::start(Kind::Plain), RedisServer::start(Kind::Plain)];
+    let [one, other] = [
+        RedisServer::start(Kind::Plain),
+        RedisServer::start(Kind::Plain),
+    ];
     let place = |server: &RedisServer| server.url().replace("redis://", "");
     let follow = |replica: &RedisServer, primary: &RedisServer| {
         let place = place(primary);
@@ -94,7 +117,11 @@ async fn a_replica_is_not_taken_for_the_cache() {
         assert_eq!(replica.ask(&["REPLICAOF", host, port]), "OK");
     };
     follow(&one, &other);
-    let redis = open(&format!("redis://{},{}", place(&one), place(&other)), false, None);
+    let redis = open(
+        &format!("redis://{},{}", place(&one), place(&other)),
+        false,
+        None,
+    );
     let of = identity(&redis).await;
     assert_eq!(of, identity(&open(&other.url(), false, None)).await);
     assert_eq!(one.ask(&["REPLICAOF", "NO", "ONE"]), "OK");
@@ -102,7 +129,10 @@ async fn a_replica_is_not_taken_for_the_cache() {
     let began = Instant::now();
     while identity(&redis).await == of {
         let _ = redis.look(of, EPOCH, "account", None).await;
-        assert!(began.elapsed() < Duration::from_secs(30), "it stays with what is a replica now");
+        assert!(
+            began.elapsed() < Duration::from_secs(30),
+            "it stays with what is a replica now"
+        );
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
@@ -116,16 +146,27 @@ async fn a_redis_cluster() {
     let of = identity(&redis).await;
     for number in 0..100 {
         let key = format!("account{number}");
-        let Ok(Look::Absent(token)) = redis.look(of, EPOCH, &key, None).await else { panic!("it is there") };
-        redis.put(of, EPOCH, &key, token, Some("value".into()), LIFETIME).await.expect("puts");
+        let Ok(Look::Absent(token)) = redis.look(of, EPOCH, &key, None).await else {
+            panic!("it is there")
+        };
+        redis
+            .put(of, EPOCH, &key, token, Some("value".into()), LIFETIME)
+            .await
+            .expect("puts");
     }
     let sizes = || -> Vec<u32> {
-        cluster.servers.iter().map(|server| server.ask(&["DBSIZE"]).parse().expect("a number")).collect()
+        cluster
+            .servers
+            .iter()
+            .map(|server| server.ask(&["DBSIZE"]).parse().expect("a number"))
+            .collect()
     };
     assert!(sizes().iter().all(|size| *size > 0), "{:?}", sizes());
     redis.clear(of).await.expect("clears");
     for number in 0..100 {
-        let look = redis.look(of, Token(9), &format!("account{number}"), None).await;
+        let look = redis
+            .look(of, Token(9), &format!("account{number}"), None)
+            .await;
         assert!(matches!(look, Ok(Look::Absent(_))), "{look:?}");
     }
     // One of them is another one now, and so is the cluster.
@@ -135,10 +176,16 @@ async fn a_redis_cluster() {
     cluster.servers[1].start_again();
     let began = Instant::now();
     while identity(&redis).await == of {
-        assert!(began.elapsed() < Duration::from_secs(30), "it is the same still");
+        assert!(
+            began.elapsed() < Duration::from_secs(30),
+            "it is the same still"
+        );
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert_eq!(redis.look(of, EPOCH, "account1", None).await, Err(CacheError::Away));
+    assert_eq!(
+        redis.look(of, EPOCH, "account1", None).await,
+        Err(CacheError::Away)
+    );
 }
 
 async fn suite(redis: &Redis) {
@@ -152,32 +199,77 @@ async fn suite(redis: &Redis) {
 
 async fn values(redis: &Redis, of: Identity) {
     let absent = redis.look(of, EPOCH, "juliet", None).await;
-    let Ok(Look::Absent(token)) = absent else { panic!("{absent:?}") };
+    let Ok(Look::Absent(token)) = absent else {
+        panic!("{absent:?}")
+    };
     // Who else looks gets the same token, and the first who puts is not the last.
     assert_eq!(redis.look(of, EPOCH, "juliet", None).await, absent);
     let value = Bytes::from_static(b"\0\xff value\r\n");
     for _ in 0..2 {
-        redis.put(of, EPOCH, "juliet", token, Some(value.clone()), LIFETIME).await.expect("puts");
+        redis
+            .put(of, EPOCH, "juliet", token, Some(value.clone()), LIFETIME)
+            .await
+            .expect("puts");
     }
-    assert_eq!(redis.look(of, EPOCH, "juliet", None).await, Ok(Look::Value(token, value.clone())));
-    assert_eq!(redis.look(of, EPOCH, "juliet", Some(token)).await, Ok(Look::Same));
-    assert_eq!(redis.look(of, EPOCH, "juliet", Some(Token(7))).await, Ok(Look::Value(token, value)));
+    assert_eq!(
+        redis.look(of, EPOCH, "juliet", None).await,
+        Ok(Look::Value(token, value.clone()))
+    );
+    assert_eq!(
+        redis.look(of, EPOCH, "juliet", Some(token)).await,
+        Ok(Look::Same)
+    );
+    assert_eq!(
+        redis.look(of, EPOCH, "juliet", Some(Token(7))).await,
+        Ok(Look::Value(token, value))
+    );
     // A version without its value is one all the same.
-    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "large", None).await else { panic!("it is there") };
-    redis.put(of, EPOCH, "large", token, None, LIFETIME).await.expect("puts");
-    assert_eq!(redis.look(of, EPOCH, "large", Some(token)).await, Ok(Look::Same));
-    assert_eq!(redis.look(of, EPOCH, "large", None).await, Ok(Look::Absent(token)));
+    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "large", None).await else {
+        panic!("it is there")
+    };
+    redis
+        .put(of, EPOCH, "large", token, None, LIFETIME)
+        .await
+        .expect("puts");
+    assert_eq!(
+        redis.look(of, EPOCH, "large", Some(token)).await,
+        Ok(Look::Same)
+    );
+    assert_eq!(
+        redis.look(of, EPOCH, "large", None).await,
+        Ok(Look::Absent(token))
+    );
     // In another epoch nothing of it is there, and the old token is worth nothing.
-    let Ok(Look::Absent(next)) = redis.look(of, Token(2), "juliet", Some(token)).await else { panic!() };
-    redis.put(of, EPOCH, "juliet", token, Some("old".into()), LIFETIME).await.expect("is no error");
-    assert_eq!(redis.look(of, Token(2), "juliet", None).await, Ok(Look::Absent(next)));
-    assert_eq!(redis.look(Identity(of.0 ^ 1), EPOCH, "juliet", None).await, Err(CacheError::Away));
+    let Ok(Look::Absent(next)) = redis.look(of, Token(2), "juliet", Some(token)).await else {
+        panic!()
+    };
+    redis
+        .put(of, EPOCH, "juliet", token, Some("old".into()), LIFETIME)
+        .await
+        .expect("is no error");
+    assert_eq!(
+        redis.look(of, Token(2), "juliet", None).await,
+        Ok(Look::Absent(next))
+    );
+    assert_eq!(
+        redis.look(Identity(of.0 ^ 1), EPOCH, "juliet", None).await,
+        Err(CacheError::Away)
+    );
 }
 
 async fn changes(redis: &Redis, of: Identity) {
     let look = async || redis.look(of, EPOCH, "romeo", None).await;
-    let put = async |token| redis.put(of, EPOCH, "romeo", token, Some("old".into()), LIFETIME).await;
-    let begin = async |change| redis.begin(of, "romeo", Token(change), LIFETIME).await.expect("begins");
+    let put = async |token| {
+        redis
+            .put(of, EPOCH, "romeo", token, Some("old".into()), LIFETIME)
+            .await
+    };
+    let begin = async |change| {
+        redis
+            .begin(of, "romeo", Token(change), LIFETIME)
+            .await
+            .expect("begins")
+    };
     let end = async |change| redis.end(of, "romeo", Token(change)).await.expect("ends");
     let absent = async || match look().await {
         Ok(Look::Absent(token)) => token,
@@ -199,7 +291,10 @@ async fn changes(redis: &Redis, of: Identity) {
                 _ => {}
             }
         }
-        assert!(matches!(look().await, Ok(Look::Absent(now)) if now != token), "{moment}");
+        assert!(
+            matches!(look().await, Ok(Look::Absent(now)) if now != token),
+            "{moment}"
+        );
     }
     // Of two changes at one time the second end is the end.
     begin(1).await;
@@ -224,31 +319,79 @@ async fn changes(redis: &Redis, of: Identity) {
 
 async fn lifetimes(redis: &Redis, of: Identity) {
     let short = Duration::from_millis(50);
-    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "nurse", None).await else { panic!("it is there") };
-    redis.put(of, EPOCH, "nurse", token, Some("value".into()), short).await.expect("puts");
-    redis.begin(of, "tybalt", Token(1), short).await.expect("begins");
+    let Ok(Look::Absent(token)) = redis.look(of, EPOCH, "nurse", None).await else {
+        panic!("it is there")
+    };
+    redis
+        .put(of, EPOCH, "nurse", token, Some("value".into()), short)
+        .await
+        .expect("puts");
+    redis
+        .begin(of, "tybalt", Token(1), short)
+        .await
+        .expect("begins");
     tokio::time::sleep(2 * short).await;
     let look = redis.look(of, EPOCH, "nurse", Some(token)).await;
-    assert!(matches!(look, Ok(Look::Absent(now)) if now != token), "{look:?}");
-    assert!(matches!(redis.look(of, EPOCH, "tybalt", None).await, Ok(Look::Absent(_))));
+    assert!(
+        matches!(look, Ok(Look::Absent(now)) if now != token),
+        "{look:?}"
+    );
+    assert!(matches!(
+        redis.look(of, EPOCH, "tybalt", None).await,
+        Ok(Look::Absent(_))
+    ));
 }
 
 async fn failures(redis: &Redis) {
     let within = Duration::from_secs(80);
-    let of = |group: &str, one: &str| Failures { group: group.into(), one: one.into(), within, share: 2 };
+    let of = |group: &str, one: &str| Failures {
+        group: group.into(),
+        one: one.into(),
+        within,
+        share: 2,
+    };
     let counts = |one, share, group| Ok(FailureCounts { one, share, group });
     for failed in 1..=5 {
         let share = failed.min(2);
         let failed = counts(failed, share, share);
-        assert_eq!(redis.failures(&of("verona", "romeo"), Attempt::Failed).await, failed);
+        assert_eq!(
+            redis
+                .failures(&of("verona", "romeo"), Attempt::Failed)
+                .await,
+            failed
+        );
     }
-    assert_eq!(redis.failures(&of("verona", "juliet"), Attempt::Failed).await, counts(1, 1, 3));
-    assert_eq!(redis.failures(&of("mantua", "romeo"), Attempt::Check).await, counts(0, 0, 0));
-    assert_eq!(redis.failures(&of("verona", "romeo"), Attempt::Succeeded).await, counts(0, 0, 1));
-    assert_eq!(redis.failures(&of("verona", "juliet"), Attempt::Check).await, counts(1, 1, 1));
+    assert_eq!(
+        redis
+            .failures(&of("verona", "juliet"), Attempt::Failed)
+            .await,
+        counts(1, 1, 3)
+    );
+    assert_eq!(
+        redis.failures(&of("mantua", "romeo"), Attempt::Check).await,
+        counts(0, 0, 0)
+    );
+    assert_eq!(
+        redis
+            .failures(&of("verona", "romeo"), Attempt::Succeeded)
+            .await,
+        counts(0, 0, 1)
+    );
+    assert_eq!(
+        redis
+            .failures(&of("verona", "juliet"), Attempt::Check)
+            .await,
+        counts(1, 1, 1)
+    );
     // They are forgotten when their time is over.
-    let soon = Failures { within: Duration::from_millis(160), ..of("padua", "kate") };
-    assert_eq!(redis.failures(&soon, Attempt::Failed).await, counts(1, 1, 1));
+    let soon = Failures {
+        within: Duration::from_millis(160),
+        ..of("padua", "kate")
+    };
+    assert_eq!(
+        redis.failures(&soon, Attempt::Failed).await,
+        counts(1, 1, 1)
+    );
     tokio::time::sleep(Duration::from_millis(200)).await;
     assert_eq!(redis.failures(&soon, Attempt::Check).await, counts(0, 0, 0));
 }
@@ -272,9 +415,16 @@ async fn a_paused_redis_costs_little_time() {
     let began = Instant::now();
     for _ in 0..1_000 {
         let look = redis.look(of, EPOCH, "juliet", None).await;
-        assert!(matches!(look, Err(CacheError::Slow | CacheError::Away)), "{look:?}");
+        assert!(
+            matches!(look, Err(CacheError::Slow | CacheError::Away)),
+            "{look:?}"
+        );
     }
-    assert!(began.elapsed() < Duration::from_millis(500), "{:?}", began.elapsed());
+    assert!(
+        began.elapsed() < Duration::from_millis(500),
+        "{:?}",
+        began.elapsed()
+    );
     assert_eq!(redis.identity(), None);
     server.resume();
     // The same one: it did not go.

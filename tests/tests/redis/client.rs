@@ -20,17 +20,28 @@ pub struct Client {
 
 impl Client {
     pub fn new(pipe: MemorySocket) -> Client {
-        Client { connection: Connection::new(pipe), requests: 0 }
+        Client {
+            connection: Connection::new(pipe),
+            requests: 0,
+        }
     }
 
     pub async fn say(&self, xml: &str) {
-        self.connection.send(xml.as_bytes()).await.expect("it reads");
+        self.connection
+            .send(xml.as_bytes())
+            .await
+            .expect("it reads");
     }
 
     /// The next element, or nothing within the time.
     pub async fn hear(&mut self, within: Duration) -> Option<Node> {
         loop {
-            match self.connection.next(within).await.expect("well-formed XML")? {
+            match self
+                .connection
+                .next(within)
+                .await
+                .expect("well-formed XML")?
+            {
                 Heard::Header(_) => {}
                 Heard::Element(node) => return Some(node),
                 other => panic!("the stream ended: {other:?}"),
@@ -52,8 +63,13 @@ impl Client {
     pub async fn log_in(&mut self, name: &str, password: &str) -> Result<(), String> {
         self.open_stream().await;
         let plain = BASE64.encode(format!("\0{name}\0{password}"));
-        self.say(&format!("<auth xmlns='{SASL}' mechanism='PLAIN'>{plain}</auth>")).await;
-        let answer = self.until(|node| node.is("success", SASL) || node.is("failure", SASL)).await;
+        self.say(&format!(
+            "<auth xmlns='{SASL}' mechanism='PLAIN'>{plain}</auth>"
+        ))
+        .await;
+        let answer = self
+            .until(|node| node.is("success", SASL) || node.is("failure", SASL))
+            .await;
         if answer.is("failure", SASL) {
             return Err(answer.to_string());
         }
@@ -71,15 +87,22 @@ impl Client {
     }
 
     pub async fn bind(&mut self, resource: &str) {
-        self.request("set", &format!("<bind xmlns='{BIND}'><resource>{resource}</resource></bind>")).await;
+        self.request(
+            "set",
+            &format!("<bind xmlns='{BIND}'><resource>{resource}</resource></bind>"),
+        )
+        .await;
     }
 
     /// An IQ that is answered with a result.
     pub async fn request(&mut self, type_: &str, payload: &str) {
         self.requests += 1;
         let id = format!("request{}", self.requests);
-        self.say(&format!("<iq type='{type_}' id='{id}'>{payload}</iq>")).await;
-        let answer = self.until(|node| node.name == "iq" && node.attribute("id") == Some(&id)).await;
+        self.say(&format!("<iq type='{type_}' id='{id}'>{payload}</iq>"))
+            .await;
+        let answer = self
+            .until(|node| node.name == "iq" && node.attribute("id") == Some(&id))
+            .await;
         assert_eq!(answer.attribute("type"), Some("result"), "{answer}");
     }
 }

@@ -27,7 +27,8 @@ struct Done {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
     let redis = Arc::new(RedisServer::start(Kind::Secure));
-    let fixture = Arc::new(Fixture::new(&redis, |config| config.storage.redis.timeout_ms = 10).await);
+    let fixture =
+        Arc::new(Fixture::new(&redis, |config| config.storage.redis.timeout_ms = 10).await);
     for pair in 0..PAIRS {
         fixture.create(&format!("romeo{pair}")).await;
         fixture.create(&format!("juliet{pair}")).await;
@@ -70,7 +71,12 @@ async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
     }
     let count = |counter: &AtomicUsize| counter.load(Ordering::SeqCst);
     let hits: f64 = [0, 1]
-        .map(|node| fixture.metric(node, "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}"))
+        .map(|node| {
+            fixture.metric(
+                node,
+                "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}",
+            )
+        })
         .iter()
         .sum();
     println!(
@@ -89,16 +95,25 @@ async fn a_redis_that_goes_and_comes_makes_nothing_wrong() {
 
 async fn off_the_reactor(redis: &Arc<RedisServer>, what: fn(&RedisServer)) {
     let redis = redis.clone();
-    tokio::task::spawn_blocking(move || what(&redis)).await.expect("done");
+    tokio::task::spawn_blocking(move || what(&redis))
+        .await
+        .expect("done");
 }
 
 /// She blocks him through one server and the other in turn, and he writes through one and the other: what he writes
 /// while he is blocked never arrives, what he writes afterwards does.
 async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<AtomicBool>) {
     let (his_name, her_name) = (format!("romeo{pair}"), format!("juliet{pair}"));
-    let mut his = [fixture.log_in(0, &his_name, "a").await, fixture.log_in(1, &his_name, "b").await];
-    let mut hers = [fixture.log_in(0, &her_name, "a").await, fixture.log_in(1, &her_name, "b").await];
-    let block = format!("<block xmlns='urn:xmpp:blocking'><item jid='{his_name}@localhost'/></block>");
+    let mut his = [
+        fixture.log_in(0, &his_name, "a").await,
+        fixture.log_in(1, &his_name, "b").await,
+    ];
+    let mut hers = [
+        fixture.log_in(0, &her_name, "a").await,
+        fixture.log_in(1, &her_name, "b").await,
+    ];
+    let block =
+        format!("<block xmlns='urn:xmpp:blocking'><item jid='{his_name}@localhost'/></block>");
     let unblock = "<unblock xmlns='urn:xmpp:blocking'/>";
     let mut round = 0;
     while !over.load(Ordering::SeqCst) {
@@ -106,9 +121,17 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
         let (changing, writing) = (round % 2, round / 2 % 2);
         timed(&done.slowest_change, hers[changing].request("set", &block)).await;
         let id = format!("blocked{round}");
-        timed(&done.slowest_message, write(&mut his[writing], &her_name, &id, true)).await;
+        timed(
+            &done.slowest_message,
+            write(&mut his[writing], &her_name, &id, true),
+        )
+        .await;
         done.blocked.fetch_add(1, Ordering::SeqCst);
-        timed(&done.slowest_change, hers[1 - changing].request("set", unblock)).await;
+        timed(
+            &done.slowest_change,
+            hers[1 - changing].request("set", unblock),
+        )
+        .await;
         let id = format!("open{round}");
         let arrived = async {
             write(&mut his[writing], &her_name, &id, false).await;
@@ -127,11 +150,15 @@ async fn quarrel(fixture: Arc<Fixture>, pair: usize, done: Arc<Done>, over: Arc<
 /// `refused`: until its error came.
 async fn write(client: &mut Client, to: &str, id: &str, refused: bool) {
     client
-        .say(&format!("<message to='{to}@localhost' type='chat' id='{id}'><body>{id}</body></message>"))
+        .say(&format!(
+            "<message to='{to}@localhost' type='chat' id='{id}'><body>{id}</body></message>"
+        ))
         .await;
     if refused {
         client
-            .until(|node| node.attribute("id") == Some(id) && node.attribute("type") == Some("error"))
+            .until(|node| {
+                node.attribute("id") == Some(id) && node.attribute("type") == Some("error")
+            })
             .await;
     }
 }
@@ -141,7 +168,10 @@ async fn log_in_again(fixture: Arc<Fixture>, done: Arc<Done>, over: Arc<AtomicBo
     while !over.load(Ordering::SeqCst) {
         node = 1 - node;
         let mut client = fixture.connect(node, "192.0.2.7");
-        client.log_in("romeo0", PASSWORD).await.expect("the right password");
+        client
+            .log_in("romeo0", PASSWORD)
+            .await
+            .expect("the right password");
         client.bind("again").await;
         done.logins.fetch_add(1, Ordering::SeqCst);
         tokio::time::sleep(Duration::from_millis(20)).await;

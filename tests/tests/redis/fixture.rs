@@ -24,7 +24,10 @@ pub struct Fixture {
 impl Fixture {
     pub async fn new(redis: &RedisServer, configure: impl Fn(&mut Config)) -> Fixture {
         let database = PostgresServer::prepared().await;
-        let mut fixture = Fixture { nodes: Vec::new(), _folders: Vec::new() };
+        let mut fixture = Fixture {
+            nodes: Vec::new(),
+            _folders: Vec::new(),
+        };
         for _ in 0..2 {
             let folder = TempDir::new().expect("a folder");
             let mut config = Config::default();
@@ -38,7 +41,9 @@ impl Fixture {
             config.auth.scram_iterations = 1;
             config.limits.connections_per_address = Limit::None;
             configure(&mut config);
-            fixture.nodes.push(Node::open(config, folder.path()).await.expect("it starts"));
+            fixture
+                .nodes
+                .push(Node::open(config, folder.path()).await.expect("it starts"));
             fixture._folders.push(folder);
         }
         fixture
@@ -46,21 +51,36 @@ impl Fixture {
 
     pub async fn create(&self, name: &str) -> BareJid {
         let jid = BareJid::parse(&format!("{name}@localhost")).expect("an address");
-        self.nodes[0].directory.create(&jid, PASSWORD).await.expect("creates");
+        self.nodes[0]
+            .directory
+            .create(&jid, PASSWORD)
+            .await
+            .expect("creates");
         jid
     }
 
     /// A connection to one of the nodes.
     pub fn connect(&self, node: usize, address: &str) -> Client {
-        let (server, client) = pair(SocketAddr::new(address.parse().expect("an address"), 50_000));
-        tokio::spawn(self.nodes[node].c2s.clone().serve_memory_socket(server, TlsMode::None));
+        let (server, client) = pair(SocketAddr::new(
+            address.parse().expect("an address"),
+            50_000,
+        ));
+        tokio::spawn(
+            self.nodes[node]
+                .c2s
+                .clone()
+                .serve_memory_socket(server, TlsMode::None),
+        );
         Client::new(client)
     }
 
     /// An available session.
     pub async fn log_in(&self, node: usize, name: &str, resource: &str) -> Client {
         let mut client = self.connect(node, "192.0.2.1");
-        client.log_in(name, PASSWORD).await.expect("the right password");
+        client
+            .log_in(name, PASSWORD)
+            .await
+            .expect("the right password");
         client.bind(resource).await;
         client.say("<presence/>").await;
         client
@@ -75,7 +95,9 @@ impl Fixture {
                     tokio::time::sleep(Duration::from_millis(20)).await;
                 }
             };
-            tokio::time::timeout(Duration::from_secs(60), used).await.expect("it is used");
+            tokio::time::timeout(Duration::from_secs(60), used)
+                .await
+                .expect("it is used");
         }
     }
 
@@ -83,6 +105,8 @@ impl Fixture {
     pub fn metric(&self, node: usize, begin: &str) -> f64 {
         let text = self.nodes[node].metrics.exposition();
         let lines = text.lines().filter(|line| line.starts_with(begin));
-        lines.filter_map(|line| line.rsplit_once(' ')?.1.parse::<f64>().ok()).sum()
+        lines
+            .filter_map(|line| line.rsplit_once(' ')?.1.parse::<f64>().ok())
+            .sum()
     }
 }

@@ -39,12 +39,19 @@ async fn until(what: &str, is_so: impl Fn() -> bool) {
 }
 
 async fn identity_other_than(cache: &Redis, old: Option<Identity>) -> Option<Identity> {
-    until("another identity", || cache.identity().is_some_and(|identity| Some(identity) != old)).await;
+    until("another identity", || {
+        cache
+            .identity()
+            .is_some_and(|identity| Some(identity) != old)
+    })
+    .await;
     cache.identity()
 }
 
 fn has_synced(replica: &RedisServer) -> bool {
-    replica.ask(&["INFO", "replication"]).contains("master_link_status:up")
+    replica
+        .ask(&["INFO", "replication"])
+        .contains("master_link_status:up")
 }
 
 #[tokio::test]
@@ -59,9 +66,12 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let end = Instant::now() + Duration::from_secs(60);
     loop {
         let found = examine(&right).await;
-        let is_reported =
-            |found: &Finding| found.level == Level::Warning && found.seen.contains("different primaries");
-        if found.iter().any(is_reported) && new.ask(&["INFO", "commandstats"]).contains("cmdstat_set:") {
+        let is_reported = |found: &Finding| {
+            found.level == Level::Warning && found.seen.contains("different primaries")
+        };
+        if found.iter().any(is_reported)
+            && new.ask(&["INFO", "commandstats"]).contains("cmdstat_set:")
+        {
             break;
         }
         assert!(Instant::now() < end, "{found:?}");
@@ -70,27 +80,45 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let unknown = RedisUrl::parse(&old.url_by_name().replace(PRIMARY, "other")).expect("a URL");
     for (wrong, words) in [
         (
-            options(&old, &sentinel_url(&sentinels).replace("of-sentinels", "guessed")),
+            options(
+                &old,
+                &sentinel_url(&sentinels).replace("of-sentinels", "guessed"),
+            ),
             "storage.redis.sentinel_url",
         ),
-        (Options { url: unknown, ..right }, "No such master"),
+        (
+            Options {
+                url: unknown,
+                ..right
+            },
+            "No such master",
+        ),
     ] {
         let found = examine(&wrong).await;
-        assert!(found[0].level == Level::Failed && found[0].seen.contains(words), "{found:?}");
+        assert!(
+            found[0].level == Level::Failed && found[0].seen.contains(words),
+            "{found:?}"
+        );
         assert!(!found[0].seen.contains("secret"), "{found:?}");
     }
 }
 
 #[tokio::test]
 async fn an_old_primary_is_left_although_it_still_accepts_writes() {
-    let (old, new) = (RedisServer::start(Kind::Plain), RedisServer::start(Kind::Plain));
+    let (old, new) = (
+        RedisServer::start(Kind::Plain),
+        RedisServer::start(Kind::Plain),
+    );
     let sentinels = [old.sentinel(1, 0), new.sentinel(1, 1)];
     sentinels[1].stop();
     let cache = Redis::open(options(&old, &sentinel_url(&sentinels)));
     let first = identity_other_than(&cache, None).await;
     sentinels[1].start_again();
     identity_other_than(&cache, first).await;
-    assert!(new.ask(&["INFO", "commandstats"]).contains("cmdstat_script|load"));
+    assert!(
+        new.ask(&["INFO", "commandstats"])
+            .contains("cmdstat_script|load")
+    );
 }
 
 /// The same process is the primary again, with other data.
@@ -109,16 +137,25 @@ async fn a_primary_that_was_a_replica_in_between_has_another_identity() {
 
 async fn write(romeo: &Client, id: &str) {
     romeo
-        .say(&format!("<message to='juliet@localhost' type='chat' id='{id}'><body>hi</body></message>"))
+        .say(&format!(
+            "<message to='juliet@localhost' type='chat' id='{id}'><body>hi</body></message>"
+        ))
         .await;
 }
 
 /// Romeo writes through both nodes until they use the cache on `primary`.
-async fn stays_blocked_until_used(fixture: &Fixture, romeos: &mut [Client; 2], primary: &RedisServer) {
+async fn stays_blocked_until_used(
+    fixture: &Fixture,
+    romeos: &mut [Client; 2],
+    primary: &RedisServer,
+) {
     let end = Instant::now() + Duration::from_secs(90);
     let hits = || {
         [0, 1].map(|node| {
-            fixture.metric(node, "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}")
+            fixture.metric(
+                node,
+                "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}",
+            )
         })
     };
     let before = primary.everything();
@@ -129,7 +166,8 @@ async fn stays_blocked_until_used(fixture: &Fixture, romeos: &mut [Client; 2], p
             write(romeo, "blocked").await;
             romeo
                 .until(|node| {
-                    node.attribute("id") == Some("blocked") && node.attribute("type") == Some("error")
+                    node.attribute("id") == Some("blocked")
+                        && node.attribute("type") == Some("error")
                 })
                 .await;
         }
@@ -139,7 +177,8 @@ async fn stays_blocked_until_used(fixture: &Fixture, romeos: &mut [Client; 2], p
         }
         let is_primary = primary.ask(&["ROLE"]).starts_with("master");
         let stored = primary.everything();
-        if hits_when_written.is_none() && is_primary && stored != before && stored.contains("\nv\n") {
+        if hits_when_written.is_none() && is_primary && stored != before && stored.contains("\nv\n")
+        {
             hits_when_written = Some(now);
         }
         assert!(Instant::now() < end, "the new primary is not used");
@@ -163,23 +202,38 @@ async fn a_failover_to_a_replica_that_lost_writes_makes_nothing_wrong() {
     fixture.create("juliet").await;
     fixture.is_shared().await;
     let mut juliet = fixture.log_in(0, "juliet", "balcony").await;
-    let mut romeos = [fixture.log_in(0, "romeo", "a").await, fixture.log_in(1, "romeo", "b").await];
+    let mut romeos = [
+        fixture.log_in(0, "romeo", "a").await,
+        fixture.log_in(1, "romeo", "b").await,
+    ];
     write(&romeos[0], "before").await;
-    juliet.until(|node| node.attribute("id") == Some("before")).await;
-    until("cached accounts on the replica", || second.everything().contains("\nv\n")).await;
+    juliet
+        .until(|node| node.attribute("id") == Some("before"))
+        .await;
+    until("cached accounts on the replica", || {
+        second.everything().contains("\nv\n")
+    })
+    .await;
 
     // The replica keeps the old block list.
     assert_eq!(second.ask(&["CONFIG", "SET", "masterauth", "wrong"]), "OK");
     second.ask(&["CLIENT", "KILL", "TYPE", "master"]);
     juliet.request("set", BLOCK).await;
-    until("a failover", || sentinels[0].ask(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK").await;
+    until("a failover", || {
+        sentinels[0].ask(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
+    })
+    .await;
     stays_blocked_until_used(&fixture, &mut romeos, &second).await;
 
     // After a crash the Sentinels promote the first server again by themselves.
     until("the old primary replicates", || has_synced(&first)).await;
     second.stop();
     stays_blocked_until_used(&fixture, &mut romeos, &first).await;
-    juliet.request("set", "<unblock xmlns='urn:xmpp:blocking'/>").await;
+    juliet
+        .request("set", "<unblock xmlns='urn:xmpp:blocking'/>")
+        .await;
     write(&romeos[0], "after").await;
-    juliet.until(|node| node.attribute("id") == Some("after")).await;
+    juliet
+        .until(|node| node.attribute("id") == Some("after"))
+        .await;
 }

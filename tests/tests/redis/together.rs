@@ -15,31 +15,54 @@ async fn what_one_server_changes_the_other_obeys_at_once() {
     fixture.create("juliet").await;
     fixture.is_shared().await;
     let mut romeo = fixture.log_in(1, "romeo", "x").await;
-    let mut juliet = [fixture.log_in(0, "juliet", "a").await, fixture.log_in(1, "juliet", "b").await];
+    let mut juliet = [
+        fixture.log_in(0, "juliet", "a").await,
+        fixture.log_in(1, "juliet", "b").await,
+    ];
     for round in 0..30 {
         let item = format!("<block xmlns='{BLOCKING}'><item jid='romeo@localhost'/></block>");
         juliet[0].request("set", &item).await;
         romeo.say(&message(&format!("blocked{round}"))).await;
-        romeo.until(|node| node.attribute("type") == Some("error")).await;
-        juliet[0].request("set", &format!("<unblock xmlns='{BLOCKING}'/>")).await;
+        romeo
+            .until(|node| node.attribute("type") == Some("error"))
+            .await;
+        juliet[0]
+            .request("set", &format!("<unblock xmlns='{BLOCKING}'/>"))
+            .await;
         romeo.say(&message(&format!("open{round}"))).await;
         // Nothing was in between.
         let heard = juliet[1].until(|node| node.name == "message").await;
-        assert_eq!(heard.attribute("id"), Some(format!("open{round}").as_str()), "{heard}");
+        assert_eq!(
+            heard.attribute("id"),
+            Some(format!("open{round}").as_str()),
+            "{heard}"
+        );
     }
     // What is shared is of use.
     for node in [0, 1] {
-        let hits = fixture.metric(node, "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}");
+        let hits = fixture.metric(
+            node,
+            "meerkat_cache_operations_total{action=\"look\",outcome=\"hit\"}",
+        );
         let failed: f64 = ["slow", "error"]
-            .map(|outcome| format!("meerkat_cache_operations_total{{action=\"look\",outcome=\"{outcome}\"}}"))
+            .map(|outcome| {
+                format!("meerkat_cache_operations_total{{action=\"look\",outcome=\"{outcome}\"}}")
+            })
             .iter()
             .map(|line| fixture.metric(node, line))
             .sum();
         assert!(hits > 20.0, "node {node}: {hits} hits, {failed} failed");
     }
-    let looks = "meerkat_plugin_operation_duration_seconds_count{plugin=\"redis\",operation=\"look\"}";
+    let looks =
+        "meerkat_plugin_operation_duration_seconds_count{plugin=\"redis\",operation=\"look\"}";
     assert!(fixture.metric(1, looks) > 20.0);
-    assert_eq!(fixture.metric(1, "meerkat_plugin_connections{plugin=\"redis\",state=\"in_use\"}"), 1.0);
+    assert_eq!(
+        fixture.metric(
+            1,
+            "meerkat_plugin_connections{plugin=\"redis\",state=\"in_use\"}"
+        ),
+        1.0
+    );
 }
 
 fn message(id: &str) -> String {
@@ -54,7 +77,13 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
     let romeo = fixture.create("romeo").await;
     fixture.is_shared().await;
     let find = async |node: usize, jid: &xmpp_core::BareJid| {
-        fixture.nodes[node].router.accounts.find(jid).get().await.expect("reads")
+        fixture.nodes[node]
+            .router
+            .accounts
+            .find(jid)
+            .get()
+            .await
+            .expect("reads")
     };
     let juliet = xmpp_core::BareJid::parse("juliet@localhost").expect("an address");
     for round in 0..5 {
@@ -63,43 +92,90 @@ async fn accounts_appear_change_and_go_for_both_servers_and_leave_no_trace() {
         }
         fixture.create("juliet").await;
         for node in [1, 0, 1] {
-            assert!(!find(node, &juliet).await.expect("there is one").banned, "{round}");
+            assert!(
+                !find(node, &juliet).await.expect("there is one").banned,
+                "{round}"
+            );
         }
-        fixture.nodes[1].directory.ban(&juliet, "a test").await.expect("bans");
+        fixture.nodes[1]
+            .directory
+            .ban(&juliet, "a test")
+            .await
+            .expect("bans");
         assert!(find(0, &juliet).await.expect("there is one").banned);
-        fixture.nodes[0].directory.unban(&juliet).await.expect("lifts it");
+        fixture.nodes[0]
+            .directory
+            .unban(&juliet)
+            .await
+            .expect("lifts it");
         assert!(!find(1, &juliet).await.expect("there is one").banned);
         // They become contacts, through both servers.
         let mut his = fixture.log_in(0, "romeo", "x").await;
         let mut hers = fixture.log_in(1, "juliet", "x").await;
         for client in [&mut his, &mut hers] {
-            client.request("get", "<query xmlns='jabber:iq:roster'/>").await;
+            client
+                .request("get", "<query xmlns='jabber:iq:roster'/>")
+                .await;
         }
-        his.say("<presence type='subscribe' to='juliet@localhost'/>").await;
+        his.say("<presence type='subscribe' to='juliet@localhost'/>")
+            .await;
         his.until(|node| node.name == "iq").await;
-        hers.say("<presence type='subscribed' to='romeo@localhost'/>").await;
+        hers.say("<presence type='subscribed' to='romeo@localhost'/>")
+            .await;
         hers.until(|node| node.name == "iq").await;
         for node in [0, 1] {
-            let contact = find(node, &romeo).await.expect("there is one").contact(&juliet).cloned();
-            assert!(contact.is_some_and(|contact| contact.subscription.to()), "{round}: node {node}");
+            let contact = find(node, &romeo)
+                .await
+                .expect("there is one")
+                .contact(&juliet)
+                .cloned();
+            assert!(
+                contact.is_some_and(|contact| contact.subscription.to()),
+                "{round}: node {node}"
+            );
         }
         let mam = "urn:xmpp:mam:2";
-        hers.request("set", &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>")).await;
+        hers.request(
+            "set",
+            &format!("<prefs xmlns='{mam}' default='never'><always/><never/></prefs>"),
+        )
+        .await;
         let peer = romeo.jid();
-        let archived =
-            find(0, &juliet).await.expect("there is one").archives(&peer, meerkat_config::Archiving::Always);
+        let archived = find(0, &juliet)
+            .await
+            .expect("there is one")
+            .archives(&peer, meerkat_config::Archiving::Always);
         assert!(!archived);
-        assert!(redis.everything().contains("juliet"), "nothing of her is there: {}", redis.everything());
-        fixture.nodes[round % 2].directory.remove(&juliet).await.expect("removes");
+        assert!(
+            redis.everything().contains("juliet"),
+            "nothing of her is there: {}",
+            redis.everything()
+        );
+        fixture.nodes[round % 2]
+            .directory
+            .remove(&juliet)
+            .await
+            .expect("removes");
         // What is left is an item of his, as in the database; he removes it too.
         let left = redis.everything();
         assert!(!left.contains("\"jid\":\"juliet"), "{left}");
         for node in [0, 1] {
-            let contact = find(node, &romeo).await.expect("there is one").contact(&juliet).cloned();
-            assert!(contact.is_some_and(|contact| !contact.subscription.to()), "{round}: node {node}");
+            let contact = find(node, &romeo)
+                .await
+                .expect("there is one")
+                .contact(&juliet)
+                .cloned();
+            assert!(
+                contact.is_some_and(|contact| !contact.subscription.to()),
+                "{round}: node {node}"
+            );
         }
         let item = "<item jid='juliet@localhost' subscription='remove'/>";
-        his.request("set", &format!("<query xmlns='jabber:iq:roster'>{item}</query>")).await;
+        his.request(
+            "set",
+            &format!("<query xmlns='jabber:iq:roster'>{item}</query>"),
+        )
+        .await;
         let left = redis.everything();
         assert!(!left.contains("juliet"), "{left}");
         // That there is no such account is kept as well, without her address.
@@ -127,33 +203,59 @@ async fn failed_logins_count_for_both_servers_together() {
     };
     let (here, elsewhere) = ("192.0.2.1", "192.0.2.2");
     for failed in 0..6 {
-        let answer = attempt(failed % 2, here, "romeo", "wrong").await.expect_err("a wrong password");
+        let answer = attempt(failed % 2, here, "romeo", "wrong")
+            .await
+            .expect_err("a wrong password");
         assert!(answer.contains("not-authorized"), "{failed}: {answer}");
         // Neither is another's login from there refused, nor the owner's from elsewhere.
-        attempt(failed % 2, here, "juliet", PASSWORD).await.expect("her own password");
-        attempt(1 - failed % 2, elsewhere, "romeo", PASSWORD).await.expect("his own password");
+        attempt(failed % 2, here, "juliet", PASSWORD)
+            .await
+            .expect("her own password");
+        attempt(1 - failed % 2, elsewhere, "romeo", PASSWORD)
+            .await
+            .expect("his own password");
     }
     for node in [0, 1] {
-        let answer = attempt(node, here, "romeo", PASSWORD).await.expect_err("too many failed");
+        let answer = attempt(node, here, "romeo", PASSWORD)
+            .await
+            .expect_err("too many failed");
         assert!(answer.contains("temporary-auth-failure"), "{answer}");
-        assert_eq!(fixture.metric(node, "meerkat_refusals_total{bound=\"failed_logins_per_account\"}"), 1.0);
+        assert_eq!(
+            fixture.metric(
+                node,
+                "meerkat_refusals_total{bound=\"failed_logins_per_account\"}"
+            ),
+            1.0
+        );
     }
     // Without Redis each counts its own, of which there were three.
     redis.stop();
     for node in [0, 1] {
-        attempt(node, here, "romeo", PASSWORD).await.expect("three of six failed here");
+        attempt(node, here, "romeo", PASSWORD)
+            .await
+            .expect("three of six failed here");
         for _ in 0..6 {
-            attempt(node, here, "romeo", "wrong").await.expect_err("a wrong password");
+            attempt(node, here, "romeo", "wrong")
+                .await
+                .expect_err("a wrong password");
         }
-        let answer = attempt(node, here, "romeo", PASSWORD).await.expect_err("six of six failed here");
+        let answer = attempt(node, here, "romeo", PASSWORD)
+            .await
+            .expect_err("six of six failed here");
         assert!(answer.contains("temporary-auth-failure"), "{answer}");
-        attempt(node, here, "juliet", PASSWORD).await.expect("her own password");
+        attempt(node, here, "juliet", PASSWORD)
+            .await
+            .expect("her own password");
     }
     // And with it again they share what fails from then on.
     redis.start_again();
     fixture.is_shared().await;
     for failed in 0..6 {
-        attempt(failed % 2, "192.0.2.9", "juliet", "wrong").await.expect_err("a wrong password");
+        attempt(failed % 2, "192.0.2.9", "juliet", "wrong")
+            .await
+            .expect_err("a wrong password");
     }
-    attempt(0, "192.0.2.9", "juliet", PASSWORD).await.expect_err("too many failed");
+    attempt(0, "192.0.2.9", "juliet", PASSWORD)
+        .await
+        .expect_err("too many failed");
 }

@@ -22,33 +22,82 @@ async fn an_account_is_made_once(fixture: Fixture) {
     assert_eq!(fixture.store.account(&romeo).await, Ok(None));
     assert_eq!(fixture.store.secrets(&romeo).await, Ok(None));
     let time = 1_795_261_800_123;
-    let write = Write::CreateAccount { jid: romeo.clone(), secrets: vec![], time, roster_epoch: u64::MAX };
-    let Written::Account(number) = fixture.done(write.clone()).await else { panic!("no account") };
-    assert!(matches!(fixture.write(write).await, Err(StoreError::Conflict(_))));
+    let write = Write::CreateAccount {
+        jid: romeo.clone(),
+        secrets: vec![],
+        time,
+        roster_epoch: u64::MAX,
+    };
+    let Written::Account(number) = fixture.done(write.clone()).await else {
+        panic!("no account")
+    };
+    assert!(matches!(
+        fixture.write(write).await,
+        Err(StoreError::Conflict(_))
+    ));
 
     let fixture = fixture.restarted().await;
-    let expected = Account { number, jid: romeo.clone(), created: time, banned: None };
+    let expected = Account {
+        number,
+        jid: romeo.clone(),
+        created: time,
+        banned: None,
+    };
     assert_eq!(fixture.store.account(&romeo).await, Ok(Some(expected)));
-    assert_eq!(fixture.store.secrets(&romeo).await, Ok(Some(Secrets { by_hash: vec![], banned: false })));
+    assert_eq!(
+        fixture.store.secrets(&romeo).await,
+        Ok(Some(Secrets {
+            by_hash: vec![],
+            banned: false
+        }))
+    );
     let roster = fixture.store.roster(number).await.expect("reads");
-    assert_eq!((roster.version.epoch, roster.version.counter), (u64::MAX, 0));
+    assert_eq!(
+        (roster.version.epoch, roster.version.counter),
+        (u64::MAX, 0)
+    );
 }
 
 async fn secrets_are_one_for_each_hash(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     let all: Vec<_> = ScramHash::ALL.into_iter().map(secret).collect();
-    let write = Write::CreateAccount { jid: romeo.clone(), secrets: all.clone(), time: 0, roster_epoch: 0 };
+    let write = Write::CreateAccount {
+        jid: romeo.clone(),
+        secrets: all.clone(),
+        time: 0,
+        roster_epoch: 0,
+    };
     fixture.done(write).await;
     // There are no others to be taken for these.
-    assert_eq!(fixture.store.secrets(&bare("juliet@example.com")).await, Ok(None));
-    let mut kept = fixture.store.secrets(&romeo).await.expect("reads").expect("there").by_hash;
+    assert_eq!(
+        fixture.store.secrets(&bare("juliet@example.com")).await,
+        Ok(None)
+    );
+    let mut kept = fixture
+        .store
+        .secrets(&romeo)
+        .await
+        .expect("reads")
+        .expect("there")
+        .by_hash;
     kept.sort_by_key(|secret| std::cmp::Reverse(secret.hash));
     assert_eq!(kept, all);
 
     let one = vec![secret(ScramHash::Sha256)];
-    fixture.done(Write::SetSecrets { jid: romeo.clone(), secrets: one.clone() }).await;
+    fixture
+        .done(Write::SetSecrets {
+            jid: romeo.clone(),
+            secrets: one.clone(),
+        })
+        .await;
     let fixture = fixture.restarted().await;
-    assert_eq!(fixture.store.secrets(&romeo).await, Ok(Some(Secrets { by_hash: one, banned: false })));
+    assert_eq!(
+        fixture.store.secrets(&romeo).await,
+        Ok(Some(Secrets {
+            by_hash: one,
+            banned: false
+        }))
+    );
 }
 
 async fn keys_are_added_to_the_password_that_they_are_of(fixture: Fixture) {
@@ -58,19 +107,43 @@ async fn keys_are_added_to_the_password_that_they_are_of(fixture: Fixture) {
     };
     let both = of(ScramHash::Sha256, "m²");
     assert!(both.saslprep.is_some());
-    let one = ScramSecret { saslprep: None, ..both.clone() };
-    let write =
-        Write::CreateAccount { jid: romeo.clone(), secrets: vec![one.clone()], time: 0, roster_epoch: 0 };
+    let one = ScramSecret {
+        saslprep: None,
+        ..both.clone()
+    };
+    let write = Write::CreateAccount {
+        jid: romeo.clone(),
+        secrets: vec![one.clone()],
+        time: 0,
+        roster_epoch: 0,
+    };
     fixture.done(write).await;
-    let add = |secrets| Write::SwapSecrets { jid: romeo.clone(), expected: one.stored_key.clone(), secrets };
+    let add = |secrets| Write::SwapSecrets {
+        jid: romeo.clone(),
+        expected: one.stored_key.clone(),
+        secrets,
+    };
     fixture.done(add(vec![both.clone()])).await;
     let fixture = fixture.restarted().await;
-    let kept = |secret| Ok(Some(Secrets { by_hash: vec![secret], banned: false }));
+    let kept = |secret| {
+        Ok(Some(Secrets {
+            by_hash: vec![secret],
+            banned: false,
+        }))
+    };
     assert_eq!(fixture.store.secrets(&romeo).await, kept(both.clone()));
 
     let other = of(ScramHash::Sha256, "pencil");
-    fixture.done(Write::SetSecrets { jid: romeo.clone(), secrets: vec![other.clone()] }).await;
-    assert!(matches!(fixture.write(add(vec![both])).await, Err(StoreError::Conflict(_))));
+    fixture
+        .done(Write::SetSecrets {
+            jid: romeo.clone(),
+            secrets: vec![other.clone()],
+        })
+        .await;
+    assert!(matches!(
+        fixture.write(add(vec![both])).await,
+        Err(StoreError::Conflict(_))
+    ));
     assert_eq!(fixture.store.secrets(&romeo).await, kept(other));
 }
 
@@ -78,7 +151,10 @@ async fn numbers_are_never_given_again(fixture: Fixture) {
     let first = fixture.create("romeo@example.com").await;
     fixture.remove("romeo@example.com").await;
     let fixture = fixture.restarted().await;
-    assert_eq!(fixture.store.account(&bare("romeo@example.com")).await, Ok(None));
+    assert_eq!(
+        fixture.store.account(&bare("romeo@example.com")).await,
+        Ok(None)
+    );
     let second = fixture.create("romeo@example.com").await;
     assert!(second > first, "{second:?} comes after {first:?}");
 }
@@ -87,23 +163,51 @@ async fn a_ban_has_a_reason_and_an_end(fixture: Fixture) {
     let romeo = bare("romeo@example.com");
     fixture.create("romeo@example.com").await;
     for reason in [Some("duelling".to_owned()), None] {
-        fixture.done(Write::SetBan { jid: romeo.clone(), reason: reason.clone() }).await;
-        let account = fixture.store.account(&romeo).await.expect("reads").expect("there");
+        fixture
+            .done(Write::SetBan {
+                jid: romeo.clone(),
+                reason: reason.clone(),
+            })
+            .await;
+        let account = fixture
+            .store
+            .account(&romeo)
+            .await
+            .expect("reads")
+            .expect("there");
         assert_eq!(account.banned, reason);
-        let secrets = fixture.store.secrets(&romeo).await.expect("reads").expect("there");
+        let secrets = fixture
+            .store
+            .secrets(&romeo)
+            .await
+            .expect("reads")
+            .expect("there");
         assert_eq!(secrets.banned, reason.is_some());
     }
 }
 
 async fn accounts_are_listed_by_domain_in_pages(fixture: Fixture) {
-    let names = ["a.b@example.com", "a@example.com", "b@example.com", "c@example.com"];
-    for jid in names.iter().rev().chain(&["a@example.net", "z@example.con"]) {
+    let names = [
+        "a.b@example.com",
+        "a@example.com",
+        "b@example.com",
+        "c@example.com",
+    ];
+    for jid in names
+        .iter()
+        .rev()
+        .chain(&["a@example.net", "z@example.con"])
+    {
         fixture.create(jid).await;
     }
     let mut listed = Vec::new();
     loop {
         let after = listed.last().cloned();
-        let page = fixture.store.accounts("example.com", after.as_ref(), 3).await.expect("reads");
+        let page = fixture
+            .store
+            .accounts("example.com", after.as_ref(), 3)
+            .await
+            .expect("reads");
         if page.is_empty() {
             break;
         }
@@ -118,17 +222,38 @@ async fn the_last_logout_is_remembered(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     assert_eq!(fixture.store.last_logout(romeo).await, Ok(None));
     for time in [1_795_261_800_000, 1_795_261_800_999] {
-        fixture.done(Write::SetLastLogout { owner: romeo, time, status: "Good night".to_owned() }).await;
-        assert_eq!(fixture.store.last_logout(romeo).await, Ok(Some((time, "Good night".to_owned()))));
+        fixture
+            .done(Write::SetLastLogout {
+                owner: romeo,
+                time,
+                status: "Good night".to_owned(),
+            })
+            .await;
+        assert_eq!(
+            fixture.store.last_logout(romeo).await,
+            Ok(Some((time, "Good night".to_owned())))
+        );
     }
 }
 
 async fn a_shared_secret_is_the_first_one_proposed(fixture: Fixture) {
-    assert_eq!(fixture.store.shared_secret("tickets", vec![1, 2]).await, Ok(vec![1, 2]));
-    assert_eq!(fixture.store.shared_secret("tickets", vec![3]).await, Ok(vec![1, 2]));
-    assert_eq!(fixture.store.shared_secret("stanza ids", vec![4]).await, Ok(vec![4]));
+    assert_eq!(
+        fixture.store.shared_secret("tickets", vec![1, 2]).await,
+        Ok(vec![1, 2])
+    );
+    assert_eq!(
+        fixture.store.shared_secret("tickets", vec![3]).await,
+        Ok(vec![1, 2])
+    );
+    assert_eq!(
+        fixture.store.shared_secret("stanza ids", vec![4]).await,
+        Ok(vec![4])
+    );
     let fixture = fixture.restarted().await;
-    assert_eq!(fixture.store.shared_secret("tickets", vec![5]).await, Ok(vec![1, 2]));
+    assert_eq!(
+        fixture.store.shared_secret("tickets", vec![5]).await,
+        Ok(vec![1, 2])
+    );
 }
 
 async fn what_is_missing_is_refused(fixture: Fixture) {
@@ -136,17 +261,53 @@ async fn what_is_missing_is_refused(fixture: Fixture) {
     let gone = fixture.create("gone@example.com").await;
     fixture.remove("gone@example.com").await;
     for write in [
-        Write::SetSecrets { jid: nobody.clone(), secrets: vec![] },
-        Write::SwapSecrets { jid: nobody.clone(), expected: vec![], secrets: vec![] },
-        Write::SetBan { jid: nobody.clone(), reason: None },
-        Write::RemoveAccount { jid: nobody.clone() },
-        Write::SetLastLogout { owner: gone, time: 0, status: String::new() },
-        Write::Block { owner: gone, jids: vec![nobody.jid()], limit: 9 },
-        Write::Unblock { owner: gone, jids: vec![] },
-        Write::RemoveItem { owner: gone, collection: String::new(), key: String::new() },
-        Write::SetRosterItem { owner: gone, contact: nobody, name: String::new(), groups: vec![], limit: 9 },
+        Write::SetSecrets {
+            jid: nobody.clone(),
+            secrets: vec![],
+        },
+        Write::SwapSecrets {
+            jid: nobody.clone(),
+            expected: vec![],
+            secrets: vec![],
+        },
+        Write::SetBan {
+            jid: nobody.clone(),
+            reason: None,
+        },
+        Write::RemoveAccount {
+            jid: nobody.clone(),
+        },
+        Write::SetLastLogout {
+            owner: gone,
+            time: 0,
+            status: String::new(),
+        },
+        Write::Block {
+            owner: gone,
+            jids: vec![nobody.jid()],
+            limit: 9,
+        },
+        Write::Unblock {
+            owner: gone,
+            jids: vec![],
+        },
+        Write::RemoveItem {
+            owner: gone,
+            collection: String::new(),
+            key: String::new(),
+        },
+        Write::SetRosterItem {
+            owner: gone,
+            contact: nobody,
+            name: String::new(),
+            groups: vec![],
+            limit: 9,
+        },
     ] {
         let refused = fixture.write(write.clone()).await;
-        assert!(matches!(refused, Err(StoreError::Conflict(_))), "{write:?}: {refused:?}");
+        assert!(
+            matches!(refused, Err(StoreError::Conflict(_))),
+            "{write:?}: {refused:?}"
+        );
     }
 }

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use meerkat_storage::subscription::Verb;
 use meerkat_storage::{
-    AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write,
-    Written,
+    AccountNumber, MessageId, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription,
+    Write, Written,
 };
 use xmpp_core::Jid;
 
@@ -71,7 +71,11 @@ async fn agree(seed: u64, mut durable: Fixture) {
 }
 
 async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
-    let accounts = fixture.store.accounts("example.com", None, 100).await.expect("reads");
+    let accounts = fixture
+        .store
+        .accounts("example.com", None, 100)
+        .await
+        .expect("reads");
     accounts.iter().map(|account| account.number).collect()
 }
 
@@ -79,31 +83,65 @@ async fn living(fixture: &Fixture) -> Vec<AccountNumber> {
 async fn compare(memory: &Fixture, durable: &Fixture, chance: &Chance) {
     let (one, other) = (&memory.store, &durable.store);
     for name in NAMES {
-        assert_eq!(one.account(&bare(name)).await, other.account(&bare(name)).await);
+        assert_eq!(
+            one.account(&bare(name)).await,
+            other.account(&bare(name)).await
+        );
     }
     for owner in chance.owners.iter().copied().chain([AccountNumber(999)]) {
-        assert_eq!(memory.bodies(owner).await, durable.bodies(owner).await, "{owner:?}");
-        let (ours, theirs) =
-            (one.roster(owner).await.expect("reads"), other.roster(owner).await.expect("reads"));
-        assert_eq!((ours.version, ours.items), (theirs.version, theirs.items), "{owner:?}");
+        assert_eq!(
+            memory.bodies(owner).await,
+            durable.bodies(owner).await,
+            "{owner:?}"
+        );
+        let (ours, theirs) = (
+            one.roster(owner).await.expect("reads"),
+            other.roster(owner).await.expect("reads"),
+        );
+        assert_eq!(
+            (ours.version, ours.items),
+            (theirs.version, theirs.items),
+            "{owner:?}"
+        );
         for back in [0, 1, 5, 1000] {
             let counter = ours.version.counter.saturating_sub(back);
-            let version = RosterVersion { counter, ..ours.version };
-            let changes = one.roster_since(owner, version).await.map(|changes| format!("{changes:?}"));
+            let version = RosterVersion {
+                counter,
+                ..ours.version
+            };
+            let changes = one
+                .roster_since(owner, version)
+                .await
+                .map(|changes| format!("{changes:?}"));
             assert_eq!(
                 changes,
-                other.roster_since(owner, version).await.map(|changes| format!("{changes:?}"))
+                other
+                    .roster_since(owner, version)
+                    .await
+                    .map(|changes| format!("{changes:?}"))
             );
         }
-        assert_eq!(one.subscription_requests(owner).await, other.subscription_requests(owner).await);
+        assert_eq!(
+            one.subscription_requests(owner).await,
+            other.subscription_requests(owner).await
+        );
         assert_eq!(one.blocked(owner).await, other.blocked(owner).await);
-        assert_eq!(one.items(owner, "private").await, other.items(owner, "private").await);
+        assert_eq!(
+            one.items(owner, "private").await,
+            other.items(owner, "private").await
+        );
         assert_eq!(one.last_logout(owner).await, other.last_logout(owner).await);
-        let nothing = one.waiting(owner, MessageId(u64::MAX >> 1), 1).await.map(|waiting| waiting.len());
+        let nothing = one
+            .waiting(owner, MessageId(u64::MAX >> 1), 1)
+            .await
+            .map(|waiting| waiting.len());
         assert_eq!(nothing, Ok(0));
     }
     for key in ["0", "1", "2", "3"] {
-        assert_eq!(one.shared_item("caps", key).await, other.shared_item("caps", key).await);
+        assert_eq!(
+            one.shared_item("caps", key).await,
+            other.shared_item("caps", key).await
+        );
     }
 }
 
@@ -126,7 +164,10 @@ struct Chance {
 
 impl Chance {
     fn new(seed: u64) -> Chance {
-        Chance { state: seed, owners: Vec::new() }
+        Chance {
+            state: seed,
+            owners: Vec::new(),
+        }
     }
 
     fn below(&mut self, bound: u64) -> u64 {
@@ -143,7 +184,10 @@ impl Chance {
     /// One that is there, one that went, or one that never was.
     fn owner(&mut self) -> AccountNumber {
         let number = self.below(self.owners.len() as u64 + 1) as usize;
-        self.owners.get(number).copied().unwrap_or(AccountNumber(999))
+        self.owners
+            .get(number)
+            .copied()
+            .unwrap_or(AccountNumber(999))
     }
 
     fn write(&mut self) -> Write {
@@ -154,31 +198,81 @@ impl Chance {
         match self.below(24) {
             0..3 => {
                 let jid = bare(self.one_of(&NAMES[..3]));
-                Write::CreateAccount { jid, secrets: vec![], time: 5, roster_epoch: self.below(9) }
+                Write::CreateAccount {
+                    jid,
+                    secrets: vec![],
+                    time: 5,
+                    roster_epoch: self.below(9),
+                }
             }
             3 if self.below(4) == 0 => Write::RemoveAccount { jid: bare(from) },
-            4 => Write::SetBan { jid: bare(from), reason: Some(number).filter(|number| number != "0") },
-            5 => Write::SetLastLogout { owner, time: self.below(1 << 40), status: number },
-            6 | 7 => Write::Block { owner, jids: self.jids(), limit: 4 },
-            8 => Write::Unblock { owner, jids: self.jids() },
+            4 => Write::SetBan {
+                jid: bare(from),
+                reason: Some(number).filter(|number| number != "0"),
+            },
+            5 => Write::SetLastLogout {
+                owner,
+                time: self.below(1 << 40),
+                status: number,
+            },
+            6 | 7 => Write::Block {
+                owner,
+                jids: self.jids(),
+                limit: 4,
+            },
+            8 => Write::Unblock {
+                owner,
+                jids: self.jids(),
+            },
             9 | 10 => {
-                let (collection, value) =
-                    ("private".to_owned(), Bytes::from("x".repeat(self.below(20) as usize)));
-                Write::SetItem { owner, collection, key: number, value, limit_bytes: 40 }
+                let (collection, value) = (
+                    "private".to_owned(),
+                    Bytes::from("x".repeat(self.below(20) as usize)),
+                );
+                Write::SetItem {
+                    owner,
+                    collection,
+                    key: number,
+                    value,
+                    limit_bytes: 40,
+                }
             }
-            11 => Write::RemoveItem { owner, collection: "private".to_owned(), key: number },
+            11 => Write::RemoveItem {
+                owner,
+                collection: "private".to_owned(),
+                key: number,
+            },
             12 => {
                 let value = Bytes::from(self.below(9).to_string());
-                Write::SetSharedItem { collection: "caps".to_owned(), key: number, value, limit: 3 }
+                Write::SetSharedItem {
+                    collection: "caps".to_owned(),
+                    key: number,
+                    value,
+                    limit: 3,
+                }
             }
             13 | 14 => {
                 let groups = vec![self.below(2).to_string()];
-                Write::SetRosterItem { owner, contact: bare(to), name: number, groups, limit: 3 }
+                Write::SetRosterItem {
+                    owner,
+                    contact: bare(to),
+                    name: number,
+                    groups,
+                    limit: 3,
+                }
             }
-            15 => Write::PutRosterItem { owner, item: self.item(to), limit: 3 },
+            15 => Write::PutRosterItem {
+                owner,
+                item: self.item(to),
+                limit: 3,
+            },
             16 => {
                 let (owner, contact, contact_is_local) = (bare(from), bare(to), is_local(to));
-                Write::RemoveRosterItem { owner, contact, contact_is_local }
+                Write::RemoveRosterItem {
+                    owner,
+                    contact,
+                    contact_is_local,
+                }
             }
             _ => Write::Subscribe {
                 from: bare(from),
@@ -192,13 +286,21 @@ impl Chance {
                 from_is_local: is_local(from),
                 to_is_local: is_local(to),
                 stanza: Bytes::from(number),
-                limits: RosterLimits { items: 3, requests: 2 },
+                limits: RosterLimits {
+                    items: 3,
+                    requests: 2,
+                },
             },
         }
     }
 
     fn item(&mut self, contact: &str) -> RosterItem {
-        let all = [Subscription::None, Subscription::To, Subscription::From, Subscription::Both];
+        let all = [
+            Subscription::None,
+            Subscription::To,
+            Subscription::From,
+            Subscription::Both,
+        ];
         RosterItem {
             subscription: self.one_of(&all),
             ask: self.below(2) == 0,
@@ -208,7 +310,15 @@ impl Chance {
     }
 
     fn jids(&mut self) -> Vec<Jid> {
-        let all = ["a.example", "b.example", "c.example/x", "d@example.com", "e@example.com/y"];
-        (0..self.below(3)).map(|_| Jid::parse(self.one_of(&all)).expect("an address")).collect()
+        let all = [
+            "a.example",
+            "b.example",
+            "c.example/x",
+            "d@example.com",
+            "e@example.com/y",
+        ];
+        (0..self.below(3))
+            .map(|_| Jid::parse(self.one_of(&all)).expect("an address"))
+            .collect()
     }
 }

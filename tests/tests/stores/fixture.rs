@@ -10,7 +10,8 @@ use meerkat_backends::sqlite::{self, Sqlite};
 use meerkat_storage::memory::Memory;
 use meerkat_storage::outbox::{Bounds, Gate};
 use meerkat_storage::{
-    AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved, Store, StoreError, Write, Written,
+    AccountNumber, Draft, MessageId, Owner, RemoteJidHash, Role, Saved, Store, StoreError, Write,
+    Written,
 };
 use meerkat_tests::postgres::PostgresServer;
 use meerkat_tests::released;
@@ -39,15 +40,29 @@ enum Home {
 
 impl Fixture {
     pub fn memory() -> Fixture {
-        Fixture { store: Arc::new(Memory::new()), home: Home::Memory, outbox: None }
+        Fixture {
+            store: Arc::new(Memory::new()),
+            home: Home::Memory,
+            outbox: None,
+        }
     }
 
     pub async fn sqlite() -> Fixture {
-        Fixture::at(Home::Sqlite(TempDir::new().expect("a temporary folder")), (false, None)).await
+        Fixture::at(
+            Home::Sqlite(TempDir::new().expect("a temporary folder")),
+            (false, None),
+        )
+        .await
     }
 
     pub async fn postgres() -> Fixture {
-        Fixture::at(Home::Postgres { url: PostgresServer::prepared().await }, (false, None)).await
+        Fixture::at(
+            Home::Postgres {
+                url: PostgresServer::prepared().await,
+            },
+            (false, None),
+        )
+        .await
     }
 
     /// On a file that the first release made.
@@ -79,7 +94,9 @@ impl Fixture {
             Home::Memory => 0,
             Home::Sqlite(folder) => {
                 let mut connection = connect_sqlite(folder.path()).await;
-                let version = sqlx::query_scalar("PRAGMA user_version").fetch_one(&mut connection).await;
+                let version = sqlx::query_scalar("PRAGMA user_version")
+                    .fetch_one(&mut connection)
+                    .await;
                 version.expect("reads")
             }
             Home::Postgres { url } => {
@@ -93,8 +110,13 @@ impl Fixture {
 
     /// With a certificate that is looked at.
     pub async fn postgres_over_tls() -> Fixture {
-        Fixture::at(Home::Postgres { url: PostgresServer::shared().database_over_tls().await }, (false, None))
-            .await
+        Fixture::at(
+            Home::Postgres {
+                url: PostgresServer::shared().database_over_tls().await,
+            },
+            (false, None),
+        )
+        .await
     }
 
     async fn at(home: Home, (full_text, outbox): (bool, Option<Bounds>)) -> Fixture {
@@ -104,7 +126,12 @@ impl Fixture {
             Home::Sqlite(folder) => {
                 // Small bulks, so that messages of a test are in the tail and beyond it.
                 let options = sqlite::Options::new(folder.path().join("meerkat.db"));
-                let options = sqlite::Options { full_text, outbox: gate, bulk_rows: 2048, ..options };
+                let options = sqlite::Options {
+                    full_text,
+                    outbox: gate,
+                    bulk_rows: 2048,
+                    ..options
+                };
                 Arc::new(Sqlite::open(options).await.expect("the store opens"))
             }
             Home::Postgres { url } => {
@@ -118,7 +145,11 @@ impl Fixture {
                 Arc::new(Postgres::open(options).await.expect("the store opens"))
             }
         };
-        Fixture { store, home, outbox }
+        Fixture {
+            store,
+            home,
+            outbox,
+        }
     }
 
     /// The store after a restart with an event stream. What lives in memory alone begins anew.
@@ -150,7 +181,12 @@ impl Fixture {
     }
 
     pub async fn create(&self, jid: &str) -> AccountNumber {
-        let write = Write::CreateAccount { jid: bare(jid), secrets: vec![], time: 1, roster_epoch: 7 };
+        let write = Write::CreateAccount {
+            jid: bare(jid),
+            secrets: vec![],
+            time: 1,
+            roster_epoch: 7,
+        };
         match self.done(write).await {
             Written::Account(number) => number,
             other => panic!("{other:?} is no account"),
@@ -172,33 +208,51 @@ impl Fixture {
     }
 
     pub async fn waiting(&self, owner: AccountNumber) -> Vec<Saved> {
-        self.store.waiting(owner, MessageId(0), 100_000).await.expect("the store reads")
+        self.store
+            .waiting(owner, MessageId(0), 100_000)
+            .await
+            .expect("the store reads")
     }
 
     /// The bodies that wait for the owner, and that their number is what is counted.
     pub async fn bodies(&self, owner: AccountNumber) -> Vec<String> {
         let waiting = self.waiting(owner).await;
-        let count = self.store.count_waiting(owner).await.expect("the store counts");
+        let count = self
+            .store
+            .count_waiting(owner)
+            .await
+            .expect("the store counts");
         assert_eq!(count, waiting.len() as u64);
         assert!(waiting.is_sorted_by_key(|message| message.id));
-        waiting.iter().map(|message| String::from_utf8_lossy(&message.stanza).into_owned()).collect()
+        waiting
+            .iter()
+            .map(|message| String::from_utf8_lossy(&message.stanza).into_owned())
+            .collect()
     }
 }
 
 async fn connect_sqlite(folder: &Path) -> SqliteConnection {
-    let file = SqliteConnectOptions::new().filename(folder.join("meerkat.db")).create_if_missing(true);
+    let file = SqliteConnectOptions::new()
+        .filename(folder.join("meerkat.db"))
+        .create_if_missing(true);
     file.connect().await.expect("opens")
 }
 
 async fn execute_sqlite(folder: &Path, sql: &str) {
     let mut connection = connect_sqlite(folder).await;
-    sqlx::raw_sql(AssertSqlSafe(sql.to_owned())).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
     connection.close().await.expect("closes");
 }
 
 async fn execute_postgres(url: &str, sql: &str) {
     let mut connection = PgConnection::connect(url).await.expect("it is there");
-    sqlx::raw_sql(AssertSqlSafe(sql.to_owned())).execute(&mut connection).await.expect("valid SQL");
+    sqlx::raw_sql(AssertSqlSafe(sql.to_owned()))
+        .execute(&mut connection)
+        .await
+        .expect("valid SQL");
     connection.close().await.expect("closes");
 }
 
@@ -207,9 +261,19 @@ pub fn bare(text: &str) -> BareJid {
 }
 
 pub fn draft<const N: usize>(owners: [(AccountNumber, Role); N], body: &str) -> Draft {
-    let owners =
-        owners.into_iter().map(|(account, role)| Owner { account, role, peer: RemoteJidHash(7) }).collect();
-    Draft { time: 1_795_261_800_123, owners, stanza: Bytes::from(body.to_owned()) }
+    let owners = owners
+        .into_iter()
+        .map(|(account, role)| Owner {
+            account,
+            role,
+            peer: RemoteJidHash(7),
+        })
+        .collect();
+    Draft {
+        time: 1_795_261_800_123,
+        owners,
+        stanza: Bytes::from(body.to_owned()),
+    }
 }
 
 pub fn secret(hash: ScramHash) -> ScramSecret {

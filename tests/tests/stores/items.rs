@@ -21,60 +21,113 @@ crate::on_every_store![
 ];
 
 fn jids(texts: &[&str]) -> Vec<Jid> {
-    texts.iter().map(|text| Jid::parse(text).expect("an address")).collect()
+    texts
+        .iter()
+        .map(|text| Jid::parse(text).expect("an address"))
+        .collect()
 }
 
 fn set(owner: AccountNumber, key: &str, value: &'static [u8], limit_bytes: u64) -> Write {
     let collection = "private".to_owned();
-    Write::SetItem { owner, collection, key: key.to_owned(), value: Bytes::from_static(value), limit_bytes }
+    Write::SetItem {
+        owner,
+        collection,
+        key: key.to_owned(),
+        value: Bytes::from_static(value),
+        limit_bytes,
+    }
 }
 
 async fn a_block_list_says_what_changed(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let other = fixture.create("juliet@example.com").await;
     let list = jids(&["example.net", "example.org/x", "tybalt@example.com"]);
-    let block = |jids| Write::Block { owner: romeo, jids, limit: 10 };
-    assert_eq!(fixture.done(block(list[..2].to_vec())).await, Written::Jids(list[..2].to_vec()));
+    let block = |jids| Write::Block {
+        owner: romeo,
+        jids,
+        limit: 10,
+    };
+    assert_eq!(
+        fixture.done(block(list[..2].to_vec())).await,
+        Written::Jids(list[..2].to_vec())
+    );
     // What was there already is not new.
-    assert_eq!(fixture.done(block(list.clone())).await, Written::Jids(list[2..].to_vec()));
+    assert_eq!(
+        fixture.done(block(list.clone())).await,
+        Written::Jids(list[2..].to_vec())
+    );
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.store.blocked(romeo).await, Ok(list.clone()));
     assert_eq!(fixture.store.blocked(other).await, Ok(vec![]));
 
     let unblock = |jids| Write::Unblock { owner: romeo, jids };
     let some = jids(&["example.net", "nobody@example.com"]);
-    assert_eq!(fixture.done(unblock(some)).await, Written::Jids(list[..1].to_vec()));
-    assert_eq!(fixture.done(unblock(vec![])).await, Written::Jids(list[1..].to_vec()));
+    assert_eq!(
+        fixture.done(unblock(some)).await,
+        Written::Jids(list[..1].to_vec())
+    );
+    assert_eq!(
+        fixture.done(unblock(vec![])).await,
+        Written::Jids(list[1..].to_vec())
+    );
     assert_eq!(fixture.done(unblock(vec![])).await, Written::Jids(vec![]));
     assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![]));
 }
 
 async fn a_block_list_is_bounded(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    let block = |texts: &[&str]| Write::Block { owner: romeo, jids: jids(texts), limit: 2 };
+    let block = |texts: &[&str]| Write::Block {
+        owner: romeo,
+        jids: jids(texts),
+        limit: 2,
+    };
     fixture.done(block(&["a.example", "b.example"])).await;
     fixture.done(block(&["a.example"])).await;
-    assert!(matches!(fixture.write(block(&["a.example", "c.example"])).await, Err(StoreError::Full(_))));
-    assert_eq!(fixture.store.blocked(romeo).await, Ok(jids(&["a.example", "b.example"])));
+    assert!(matches!(
+        fixture.write(block(&["a.example", "c.example"])).await,
+        Err(StoreError::Full(_))
+    ));
+    assert_eq!(
+        fixture.store.blocked(romeo).await,
+        Ok(jids(&["a.example", "b.example"]))
+    );
 }
 
 async fn a_collection_keeps_its_values(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
-    fixture.done(set(romeo, "storage:bookmarks", b"<storage/>", 1000)).await;
+    fixture
+        .done(set(romeo, "storage:bookmarks", b"<storage/>", 1000))
+        .await;
     fixture.done(set(romeo, "prefs", b"old", 1000)).await;
     fixture.done(set(romeo, "prefs", b"new", 1000)).await;
     let fixture = fixture.restarted().await;
-    assert_eq!(fixture.store.item(romeo, "private", "prefs").await, Ok(Some(Bytes::from_static(b"new"))));
+    assert_eq!(
+        fixture.store.item(romeo, "private", "prefs").await,
+        Ok(Some(Bytes::from_static(b"new")))
+    );
     assert_eq!(fixture.store.item(romeo, "vcard", "prefs").await, Ok(None));
-    assert_eq!(fixture.store.item(juliet, "private", "prefs").await, Ok(None));
+    assert_eq!(
+        fixture.store.item(juliet, "private", "prefs").await,
+        Ok(None)
+    );
     let all = fixture.store.items(romeo, "private").await.expect("reads");
     let expected = [("prefs", &b"new"[..]), ("storage:bookmarks", b"<storage/>")];
-    assert_eq!(all, expected.map(|(key, value)| (key.to_owned(), Bytes::from_static(value))));
-    let remove = Write::RemoveItem { owner: romeo, collection: "private".into(), key: "prefs".into() };
+    assert_eq!(
+        all,
+        expected.map(|(key, value)| (key.to_owned(), Bytes::from_static(value)))
+    );
+    let remove = Write::RemoveItem {
+        owner: romeo,
+        collection: "private".into(),
+        key: "prefs".into(),
+    };
     for _ in 0..2 {
         assert_eq!(fixture.done(remove.clone()).await, Written::Done);
-        assert_eq!(fixture.store.item(romeo, "private", "prefs").await, Ok(None));
+        assert_eq!(
+            fixture.store.item(romeo, "private", "prefs").await,
+            Ok(None)
+        );
     }
 }
 
@@ -82,18 +135,29 @@ async fn a_collection_is_bounded_in_bytes(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "k1", b"12345678", 20)).await;
     fixture.done(set(romeo, "k2", b"12345678", 20)).await;
-    assert!(matches!(fixture.write(set(romeo, "k3", b"", 20)).await, Err(StoreError::Full(_))));
-    assert!(matches!(fixture.write(set(romeo, "k2", b"123456789", 20)).await, Err(StoreError::Full(_))));
+    assert!(matches!(
+        fixture.write(set(romeo, "k3", b"", 20)).await,
+        Err(StoreError::Full(_))
+    ));
+    assert!(matches!(
+        fixture.write(set(romeo, "k2", b"123456789", 20)).await,
+        Err(StoreError::Full(_))
+    ));
     // A value is replaced by one of its size.
     fixture.done(set(romeo, "k2", b"abcdefgh", 20)).await;
-    assert_eq!(fixture.store.item(romeo, "private", "k2").await, Ok(Some(Bytes::from_static(b"abcdefgh"))));
+    assert_eq!(
+        fixture.store.item(romeo, "private", "k2").await,
+        Ok(Some(Bytes::from_static(b"abcdefgh")))
+    );
 }
 
 /// What does not compress, as letters that are all the same would.
 fn random(length: usize) -> String {
     let mut state = 7_u64;
     let letter = |_| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        state = state
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1);
         char::from(b'a' + (state >> 40) as u8 % 26)
     };
     (0..length).map(letter).collect()
@@ -102,11 +166,25 @@ fn random(length: usize) -> String {
 /// A refusal, and no outage that a client should wait for.
 async fn long_keys_are_refused_alike(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    let refused = |written| assert!(matches!(written, Err(StoreError::Conflict(_))), "{written:?}");
-    for (length, is_taken) in [(KEY_BYTES, true), (KEY_BYTES + 1, false), (4_000, false), (60_000, false)] {
+    let refused = |written| {
+        assert!(
+            matches!(written, Err(StoreError::Conflict(_))),
+            "{written:?}"
+        )
+    };
+    for (length, is_taken) in [
+        (KEY_BYTES, true),
+        (KEY_BYTES + 1, false),
+        (4_000, false),
+        (60_000, false),
+    ] {
         let (key, collection) = (random(length), "private".to_owned());
-        let shared =
-            |value| Write::SetSharedItem { collection: "caps".into(), key: key.clone(), value, limit: 9 };
+        let shared = |value| Write::SetSharedItem {
+            collection: "caps".into(),
+            key: key.clone(),
+            value,
+            limit: 9,
+        };
         let writes = [set(romeo, &key, b"value", 100_000), shared(Bytes::new())];
         for write in writes {
             match is_taken {
@@ -114,23 +192,40 @@ async fn long_keys_are_refused_alike(fixture: Fixture) {
                 false => refused(fixture.write(write).await),
             }
         }
-        let swap = Write::SwapSharedItem { collection, key, expected: None, value: Bytes::new() };
+        let swap = Write::SwapSharedItem {
+            collection,
+            key,
+            expected: None,
+            value: Bytes::new(),
+        };
         assert_eq!(fixture.write(swap).await.is_ok(), is_taken);
     }
     // Each character of such a domain has four bytes here, and one in DNS.
     let domain = vec!["\u{20000}".repeat(54); 4].join(".");
     let bare = Jid::new(Some(&random(1_023)), &domain, None).expect("an address");
     let full = bare.with_resource(&random(1_023)).expect("an address");
-    let block = |jids| Write::Block { owner: romeo, jids, limit: 10 };
+    let block = |jids| Write::Block {
+        owner: romeo,
+        jids,
+        limit: 10,
+    };
     refused(fixture.write(block(vec![bare.clone(), full])).await);
-    assert_eq!(fixture.write(block(vec![bare.clone()])).await, Ok(Written::Jids(vec![bare.clone()])));
+    assert_eq!(
+        fixture.write(block(vec![bare.clone()])).await,
+        Ok(Written::Jids(vec![bare.clone()]))
+    );
     assert_eq!(fixture.store.blocked(romeo).await, Ok(vec![bare]));
 }
 
 async fn shared_values_go_the_oldest_first(fixture: Fixture) {
     let set = |key: &str| {
         let value = Bytes::from(key.to_owned());
-        Write::SetSharedItem { collection: "caps".into(), key: key.to_owned(), value, limit: 2 }
+        Write::SetSharedItem {
+            collection: "caps".into(),
+            key: key.to_owned(),
+            value,
+            limit: 2,
+        }
     };
     for key in ["a", "b", "a", "c"] {
         fixture.done(set(key)).await;
@@ -146,7 +241,14 @@ async fn shared_values_go_the_oldest_first(fixture: Fixture) {
     let fixture = fixture.restarted().await;
     let mut kept = Vec::new();
     for key in ["a", "b", "c"] {
-        kept.push(fixture.store.shared_item("caps", key).await.expect("reads").is_some());
+        kept.push(
+            fixture
+                .store
+                .shared_item("caps", key)
+                .await
+                .expect("reads")
+                .is_some(),
+        );
     }
     // "a" was set again, so that "b" was the oldest.
     assert_eq!(kept, [true, false, true]);
@@ -156,27 +258,58 @@ async fn a_shared_value_is_swapped_by_who_knows_it(fixture: Fixture) {
     let swap = |expected: Option<&'static str>, value: &'static str| {
         let (collection, key) = ("cache".to_owned(), "agreement".to_owned());
         let expected = expected.map(Bytes::from);
-        fixture.write(Write::SwapSharedItem { collection, key, expected, value: Bytes::from(value) })
+        fixture.write(Write::SwapSharedItem {
+            collection,
+            key,
+            expected,
+            value: Bytes::from(value),
+        })
     };
-    let refused = |written| assert!(matches!(written, Err(StoreError::Conflict(_))), "{written:?}");
+    let refused = |written| {
+        assert!(
+            matches!(written, Err(StoreError::Conflict(_))),
+            "{written:?}"
+        )
+    };
     refused(swap(Some("one"), "two").await);
     assert_eq!(swap(None, "one").await, Ok(Written::Done));
     refused(swap(None, "two").await);
     refused(swap(Some("other"), "two").await);
     assert_eq!(swap(Some("one"), "two").await, Ok(Written::Done));
-    assert_eq!(fixture.store.shared_item("cache", "agreement").await, Ok(Some(Bytes::from("two"))));
+    assert_eq!(
+        fixture.store.shared_item("cache", "agreement").await,
+        Ok(Some(Bytes::from("two")))
+    );
     // Of those who know the same, one is the first.
-    let swaps =
-        tokio::join!(swap(Some("two"), "three"), swap(Some("two"), "four"), swap(Some("two"), "five"));
-    let done = [swaps.0, swaps.1, swaps.2].iter().filter(|written| written.is_ok()).count();
+    let swaps = tokio::join!(
+        swap(Some("two"), "three"),
+        swap(Some("two"), "four"),
+        swap(Some("two"), "five")
+    );
+    let done = [swaps.0, swaps.1, swaps.2]
+        .iter()
+        .filter(|written| written.is_ok())
+        .count();
     assert_eq!(done, 1);
 }
 
 async fn an_account_takes_its_values_with_it(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "prefs", b"his", 1000)).await;
-    fixture.done(Write::Block { owner: romeo, jids: jids(&["example.net"]), limit: 10 }).await;
-    fixture.done(Write::SetLastLogout { owner: romeo, time: 1, status: String::new() }).await;
+    fixture
+        .done(Write::Block {
+            owner: romeo,
+            jids: jids(&["example.net"]),
+            limit: 10,
+        })
+        .await;
+    fixture
+        .done(Write::SetLastLogout {
+            owner: romeo,
+            time: 1,
+            status: String::new(),
+        })
+        .await;
     fixture.remove("romeo@example.com").await;
     let second = fixture.create("romeo@example.com").await;
     for owner in [romeo, second] {
@@ -184,7 +317,10 @@ async fn an_account_takes_its_values_with_it(fixture: Fixture) {
         assert_eq!(fixture.store.blocked(owner).await, Ok(vec![]));
         assert_eq!(fixture.store.last_logout(owner).await, Ok(None));
     }
-    assert!(matches!(fixture.write(set(romeo, "prefs", b"", 1000)).await, Err(StoreError::Conflict(_))));
+    assert!(matches!(
+        fixture.write(set(romeo, "prefs", b"", 1000)).await,
+        Err(StoreError::Conflict(_))
+    ));
 }
 
 async fn a_value_is_swapped_by_who_knows_it(fixture: Fixture) {
@@ -198,23 +334,49 @@ async fn a_value_is_swapped_by_who_knows_it(fixture: Fixture) {
         limit_bytes: 100,
     };
     for (before, after) in [(None, Some("1")), (Some("1"), Some("2")), (Some("2"), None)] {
-        let both = tokio::join!(fixture.write(swap(before, after)), fixture.write(swap(before, after)));
+        let both = tokio::join!(
+            fixture.write(swap(before, after)),
+            fixture.write(swap(before, after))
+        );
         assert!(
-            matches!(both, (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_))),
+            matches!(
+                both,
+                (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_))
+            ),
             "{both:?}"
         );
-        assert_eq!(fixture.store.item(owner, "device", "phone").await, Ok(after.map(Bytes::from)));
+        assert_eq!(
+            fixture.store.item(owner, "device", "phone").await,
+            Ok(after.map(Bytes::from))
+        );
     }
 }
 
 async fn a_login_finds_its_item_and_a_walk_all_owners(fixture: Fixture) {
-    let (romeo, owner) = (bare("romeo@example.com"), fixture.create("romeo@example.com").await);
+    let (romeo, owner) = (
+        bare("romeo@example.com"),
+        fixture.create("romeo@example.com").await,
+    );
     fixture.create("juliet@example.com").await;
-    assert_eq!(fixture.store.login_item(&romeo, "private", "a").await, Ok(None));
+    assert_eq!(
+        fixture.store.login_item(&romeo, "private", "a").await,
+        Ok(None)
+    );
     fixture.done(set(owner, "a", b"1", 100)).await;
     fixture.done(set(owner, "b", b"2", 100)).await;
-    let item = fixture.store.login_item(&romeo, "private", "a").await.expect("reads").expect("is there");
-    assert_eq!((item.owner, item.banned, &item.value[..]), (owner, false, &b"1"[..]));
-    assert_eq!(fixture.store.owners("private", AccountNumber(0), 10).await, Ok(vec![(owner, romeo)]));
+    let item = fixture
+        .store
+        .login_item(&romeo, "private", "a")
+        .await
+        .expect("reads")
+        .expect("is there");
+    assert_eq!(
+        (item.owner, item.banned, &item.value[..]),
+        (owner, false, &b"1"[..])
+    );
+    assert_eq!(
+        fixture.store.owners("private", AccountNumber(0), 10).await,
+        Ok(vec![(owner, romeo)])
+    );
     assert_eq!(fixture.store.owners("private", owner, 10).await, Ok(vec![]));
 }

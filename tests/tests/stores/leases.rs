@@ -18,19 +18,34 @@ const LONG: Duration = Duration::from_secs(3600);
 const NO_TIME: Duration = Duration::ZERO;
 
 async fn lease(fixture: &Fixture, holder: &str, time: Duration) -> Option<Lease> {
-    fixture.store.lease(Job::Retention, holder, time).await.expect("the store answers")
+    fixture
+        .store
+        .lease(Job::Retention, holder, time)
+        .await
+        .expect("the store answers")
 }
 
 fn write(jid: &str) -> Box<Write> {
-    Box::new(Write::CreateAccount { jid: bare(jid), secrets: vec![], time: 1, roster_epoch: 7 })
+    Box::new(Write::CreateAccount {
+        jid: bare(jid),
+        secrets: vec![],
+        time: 1,
+        roster_epoch: 7,
+    })
 }
 
 async fn a_lease_is_one_holders_until_it_is_released(fixture: Fixture) {
     let first = lease(&fixture, "one", LONG).await.expect("nobody had it");
     assert_eq!(lease(&fixture, "another", LONG).await, None);
-    assert_eq!(lease(&fixture, "one", LONG).await, Some(first.clone()), "renewed, with the same epoch");
+    assert_eq!(
+        lease(&fixture, "one", LONG).await,
+        Some(first.clone()),
+        "renewed, with the same epoch"
+    );
     fixture.store.release(&first).await.expect("releases");
-    let second = lease(&fixture, "another", LONG).await.expect("it was released");
+    let second = lease(&fixture, "another", LONG)
+        .await
+        .expect("it was released");
     assert!(second.epoch > first.epoch);
     // It is another's by now.
     fixture.store.release(&first).await.expect("it is ignored");
@@ -41,37 +56,67 @@ async fn one_that_ran_out_goes_to_whoever_asks_with_a_higher_epoch(fixture: Fixt
     let mut newest = 0;
     for holder in ["one", "another", "another", "one"] {
         let lease = lease(&fixture, holder, NO_TIME).await.expect("it ran out");
-        assert!(lease.epoch > newest, "{} is not above {newest}", lease.epoch);
+        assert!(
+            lease.epoch > newest,
+            "{} is not above {newest}",
+            lease.epoch
+        );
         newest = lease.epoch;
     }
 }
 
 async fn nothing_is_done_under_a_lease_that_was_lost(fixture: Fixture) {
     let first = lease(&fixture, "one", LONG).await.expect("nobody had it");
-    let done = fixture.done(Write::Under { lease: first.clone(), write: write("romeo@example.com") }).await;
+    let done = fixture
+        .done(Write::Under {
+            lease: first.clone(),
+            write: write("romeo@example.com"),
+        })
+        .await;
     assert!(matches!(done, Written::Account(_)));
     fixture.store.release(&first).await.expect("releases");
     for taken in [false, true] {
         if taken {
             lease(&fixture, "another", LONG).await.expect("it is free");
         }
-        let late = Write::Under { lease: first.clone(), write: write("juliet@example.com") };
+        let late = Write::Under {
+            lease: first.clone(),
+            write: write("juliet@example.com"),
+        };
         let refused = fixture.write(late).await;
         assert!(
             matches!(&refused, Err(StoreError::Conflict(why)) if why.contains("retention")),
             "{refused:?}"
         );
-        assert_eq!(fixture.store.account(&bare("juliet@example.com")).await, Ok(None));
+        assert_eq!(
+            fixture.store.account(&bare("juliet@example.com")).await,
+            Ok(None)
+        );
     }
-    let never = Lease { job: Job::Cold, epoch: 1 };
-    let refused = fixture.write(Write::Under { lease: never, write: write("juliet@example.com") }).await;
-    assert!(matches!(refused, Err(StoreError::Conflict(_))), "{refused:?}");
+    let never = Lease {
+        job: Job::Cold,
+        epoch: 1,
+    };
+    let refused = fixture
+        .write(Write::Under {
+            lease: never,
+            write: write("juliet@example.com"),
+        })
+        .await;
+    assert!(
+        matches!(refused, Err(StoreError::Conflict(_))),
+        "{refused:?}"
+    );
 }
 
 async fn each_job_has_a_lease_of_its_own(fixture: Fixture) {
     for (number, job) in Job::ALL.into_iter().enumerate() {
         let holder = number.to_string();
-        let lease = fixture.store.lease(job, &holder, LONG).await.expect("the store answers");
+        let lease = fixture
+            .store
+            .lease(job, &holder, LONG)
+            .await
+            .expect("the store answers");
         assert_eq!(lease.map(|lease| lease.job), Some(job));
         assert_eq!(fixture.store.lease(job, "another", LONG).await, Ok(None));
     }

@@ -19,8 +19,16 @@ crate::on_every_store![
     the_store_is_well_until_it_is_closed,
 ];
 
-const ARCHIVED: Role = Role { waits: true, archived: true, sent: false };
-const SENT: Role = Role { waits: false, archived: true, sent: true };
+const ARCHIVED: Role = Role {
+    waits: true,
+    archived: true,
+    sent: false,
+};
+const SENT: Role = Role {
+    waits: false,
+    archived: true,
+    sent: true,
+};
 
 async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
@@ -29,7 +37,10 @@ async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
     for round in 0..3 {
         for _ in 0..3 {
             let id = fixture.queue(romeo, "x").await;
-            assert!(id > newest, "{id:?} comes after {newest:?} in round {round}");
+            assert!(
+                id > newest,
+                "{id:?} comes after {newest:?} in round {round}"
+            );
             newest = id;
             fixture.store.acknowledged(romeo, id);
         }
@@ -40,18 +51,51 @@ async fn ids_increase_and_are_never_given_again(fixture: Fixture) {
 
 async fn what_waits_comes_in_order_and_in_pages(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    let drafts = (0..10).map(|n| draft([(romeo, Role::QUEUED)], &n.to_string())).collect();
+    let drafts = (0..10)
+        .map(|n| draft([(romeo, Role::QUEUED)], &n.to_string()))
+        .collect();
     let ids = fixture.save(drafts).await;
     assert!(ids.is_sorted());
     let fixture = fixture.restarted().await;
-    let page = fixture.store.waiting(romeo, ids[3], 4).await.expect("reads");
+    let page = fixture
+        .store
+        .waiting(romeo, ids[3], 4)
+        .await
+        .expect("reads");
     let bodies: Vec<&[u8]> = page.iter().map(|message| &*message.stanza).collect();
     assert_eq!(bodies, [b"4", b"5", b"6", b"7"]);
-    assert_eq!(page.iter().map(|message| message.id).collect::<Vec<_>>(), ids[4..8]);
+    assert_eq!(
+        page.iter().map(|message| message.id).collect::<Vec<_>>(),
+        ids[4..8]
+    );
     assert!(page.iter().all(|message| message.time == 1_795_261_800_123));
-    assert_eq!(fixture.store.waiting(romeo, ids[9], 4).await.expect("reads").len(), 0);
-    assert_eq!(fixture.store.waiting(romeo, MessageId(u64::MAX >> 1), 4).await.expect("reads").len(), 0);
-    assert_eq!(fixture.store.waiting(romeo, MessageId(0), 0).await.expect("reads").len(), 0);
+    assert_eq!(
+        fixture
+            .store
+            .waiting(romeo, ids[9], 4)
+            .await
+            .expect("reads")
+            .len(),
+        0
+    );
+    assert_eq!(
+        fixture
+            .store
+            .waiting(romeo, MessageId(u64::MAX >> 1), 4)
+            .await
+            .expect("reads")
+            .len(),
+        0
+    );
+    assert_eq!(
+        fixture
+            .store
+            .waiting(romeo, MessageId(0), 0)
+            .await
+            .expect("reads")
+            .len(),
+        0
+    );
 }
 
 async fn what_is_taken_waits_no_more(fixture: Fixture) {
@@ -73,9 +117,12 @@ async fn a_taking_of_nothing_is_ignored(fixture: Fixture) {
     let juliet = fixture.create("juliet@example.com").await;
     let id = fixture.queue(romeo, "his").await;
     let other = fixture.queue(romeo, "his too").await;
-    for (owner, id) in
-        [(juliet, id), (AccountNumber(999), id), (romeo, MessageId(0)), (romeo, MessageId(id.0 + 999))]
-    {
+    for (owner, id) in [
+        (juliet, id),
+        (AccountNumber(999), id),
+        (romeo, MessageId(0)),
+        (romeo, MessageId(id.0 + 999)),
+    ] {
         fixture.store.acknowledged(owner, id);
     }
     fixture.store.acknowledged(romeo, other);
@@ -89,7 +136,12 @@ async fn each_owner_waits_for_itself(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     let both = [(romeo, Role::QUEUED), (juliet, Role::QUEUED)];
-    let ids = fixture.save(vec![draft(both, "both"), draft([(juliet, Role::QUEUED)], "hers")]).await;
+    let ids = fixture
+        .save(vec![
+            draft(both, "both"),
+            draft([(juliet, Role::QUEUED)], "hers"),
+        ])
+        .await;
     fixture.store.acknowledged(juliet, ids[0]);
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(romeo).await, ["both"]);
@@ -102,8 +154,12 @@ async fn each_owner_waits_for_itself(fixture: Fixture) {
 async fn what_was_sent_or_is_nobodys_never_waits(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
-    let ids =
-        fixture.save(vec![draft([(romeo, SENT), (juliet, ARCHIVED)], "x"), draft([], "nobody's")]).await;
+    let ids = fixture
+        .save(vec![
+            draft([(romeo, SENT), (juliet, ARCHIVED)], "x"),
+            draft([], "nobody's"),
+        ])
+        .await;
     assert_eq!(ids.len(), 2);
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
     assert_eq!(fixture.bodies(juliet).await, ["x"]);
@@ -121,7 +177,11 @@ async fn a_new_account_inherits_nothing(fixture: Fixture) {
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(first).await, [""; 0]);
     assert_eq!(fixture.bodies(second).await, ["for the second"]);
-    let account = fixture.store.account(&bare("romeo@example.com")).await.expect("reads");
+    let account = fixture
+        .store
+        .account(&bare("romeo@example.com"))
+        .await
+        .expect("reads");
     assert_eq!(account.map(|account| account.number), Some(second));
 }
 
@@ -129,7 +189,12 @@ async fn a_draft_for_an_account_that_went_is_nobodys(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
     fixture.remove("romeo@example.com").await;
-    fixture.save(vec![draft([(romeo, Role::QUEUED), (juliet, Role::QUEUED)], "late")]).await;
+    fixture
+        .save(vec![draft(
+            [(romeo, Role::QUEUED), (juliet, Role::QUEUED)],
+            "late",
+        )])
+        .await;
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
     assert_eq!(fixture.bodies(juliet).await, ["late"]);
@@ -154,15 +219,25 @@ async fn a_long_queue_stays_right(fixture: Fixture) {
         }
     }
     let expected = |n: &usize| n % 5 == 3 || n % 5 == 4 || (n % 5 == 2 && *n + 2000 > MESSAGES);
-    let romeos: Vec<String> = (0..MESSAGES).filter(expected).map(|n| n.to_string()).collect();
+    let romeos: Vec<String> = (0..MESSAGES)
+        .filter(expected)
+        .map(|n| n.to_string())
+        .collect();
     let juliets: Vec<String> = (0..MESSAGES).step_by(5).map(|n| n.to_string()).collect();
     assert_eq!(fixture.bodies(romeo).await, romeos);
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(romeo).await, romeos);
     assert_eq!(fixture.bodies(juliet).await, juliets);
     // A page over both kinds of entries.
-    let page = fixture.store.waiting(juliet, ids[1000], 700).await.expect("reads");
-    let bodies: Vec<_> = page.iter().map(|message| String::from_utf8_lossy(&message.stanza)).collect();
+    let page = fixture
+        .store
+        .waiting(juliet, ids[1000], 700)
+        .await
+        .expect("reads");
+    let bodies: Vec<_> = page
+        .iter()
+        .map(|message| String::from_utf8_lossy(&message.stanza))
+        .collect();
     assert_eq!(bodies, juliets[201..901]);
 
     fixture.remove("juliet@example.com").await;
@@ -176,7 +251,9 @@ async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
     for task in 0..20 {
         let store = fixture.store.clone();
         savings.spawn(async move {
-            let drafts = (0..10).map(|n| draft([(romeo, Role::QUEUED)], &format!("{task}.{n}"))).collect();
+            let drafts = (0..10)
+                .map(|n| draft([(romeo, Role::QUEUED)], &format!("{task}.{n}")))
+                .collect();
             (task, store.save(drafts).await.expect("saves"))
         });
     }
@@ -186,7 +263,10 @@ async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
     for (task, ids) in saved {
         assert!(ids.is_sorted());
         for (n, id) in ids.iter().enumerate() {
-            let message = waiting.iter().find(|message| message.id == *id).expect("it waits");
+            let message = waiting
+                .iter()
+                .find(|message| message.id == *id)
+                .expect("it waits");
             assert_eq!(message.stanza, format!("{task}.{n}"));
         }
     }
@@ -195,8 +275,15 @@ async fn savings_at_once_are_each_in_one_piece(fixture: Fixture) {
 async fn a_message_without_bounds_is_refused(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let huge = draft([(romeo, Role::QUEUED)], &"x".repeat(5 << 20));
-    let refused = fixture.store.save(vec![draft([(romeo, Role::QUEUED)], "x"), huge]).await;
-    assert!(matches!(refused, Err(StoreError::Full(_))), "{:?}", refused.map(|ids| ids.len()));
+    let refused = fixture
+        .store
+        .save(vec![draft([(romeo, Role::QUEUED)], "x"), huge])
+        .await;
+    assert!(
+        matches!(refused, Err(StoreError::Full(_))),
+        "{:?}",
+        refused.map(|ids| ids.len())
+    );
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
     let large = "x".repeat(1 << 20);
     fixture.queue(romeo, &large).await;
@@ -209,7 +296,16 @@ async fn the_store_is_well_until_it_is_closed(fixture: Fixture) {
     fixture.store.close().await;
     let romeo = bare("romeo@example.com");
     let saved = fixture.store.save(vec![]).await;
-    assert!(matches!(saved, Err(StoreError::Unavailable(_))), "{saved:?}");
-    assert!(matches!(fixture.store.account(&romeo).await, Err(StoreError::Unavailable(_))));
-    assert!(matches!(fixture.store.health().await, Err(StoreError::Unavailable(_))));
+    assert!(
+        matches!(saved, Err(StoreError::Unavailable(_))),
+        "{saved:?}"
+    );
+    assert!(matches!(
+        fixture.store.account(&romeo).await,
+        Err(StoreError::Unavailable(_))
+    ));
+    assert!(matches!(
+        fixture.store.health().await,
+        Err(StoreError::Unavailable(_))
+    ));
 }

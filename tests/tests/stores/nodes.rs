@@ -15,15 +15,30 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
 
     let begun = store.begin_cluster("00aa", second).await.expect("begins");
     assert_eq!((begun.identity.as_str(), begun.begun_by), ("00aa", second));
-    assert_eq!(store.begin_cluster("00bb", first).await, Ok(begun.clone()), "the first stands");
+    assert_eq!(
+        store.begin_cluster("00bb", first).await,
+        Ok(begun.clone()),
+        "the first stands"
+    );
     assert_eq!(store.cluster().await, Ok(Some(begun)));
 
-    assert_eq!(store.note_node(first, "a:99", NodeState::Member).await, Ok(true));
-    assert_eq!(store.note_node(second + 100, "c:1", NodeState::Member).await, Ok(false));
+    assert_eq!(
+        store.note_node(first, "a:99", NodeState::Member).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store
+            .note_node(second + 100, "c:1", NodeState::Member)
+            .await,
+        Ok(false)
+    );
     let again = store.draw_node("meerkat@a", "a:4369").await.expect("draws");
     assert!(again > second, "an id is never given again");
     let nodes = store.nodes().await.expect("reads");
-    let seen: Vec<_> = nodes.iter().map(|node| (node.id, node.name.as_str(), node.state)).collect();
+    let seen: Vec<_> = nodes
+        .iter()
+        .map(|node| (node.id, node.name.as_str(), node.state))
+        .collect();
     assert_eq!(
         seen,
         [
@@ -35,18 +50,51 @@ async fn one_begins_and_ids_are_given_once(fixture: Fixture) {
     assert_eq!(nodes[0].address, "a:99");
 
     // Begun anew by one of them, and by nobody else who was in it.
-    assert_eq!(store.note_node(second, "b:4369", NodeState::Member).await, Ok(true));
-    assert_eq!(store.note_node(again, "a:4369", NodeState::Member).await, Ok(true));
+    assert_eq!(
+        store.note_node(second, "b:4369", NodeState::Member).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store.note_node(again, "a:4369", NodeState::Member).await,
+        Ok(true)
+    );
     let third = store.draw_node("meerkat@c", "c:4369").await.expect("draws");
-    assert_eq!(store.force_new_cluster("00bb", "00cc", again).await, Ok(false), "of another cluster");
-    assert_eq!(store.force_new_cluster("00aa", "00cc", again).await, Ok(true));
-    assert_eq!(store.force_new_cluster("00aa", "00dd", second).await, Ok(false), "another was quicker");
-    assert_eq!(store.force_new_cluster("00aa", "00cc", again).await, Ok(true), "behind a crash");
+    assert_eq!(
+        store.force_new_cluster("00bb", "00cc", again).await,
+        Ok(false),
+        "of another cluster"
+    );
+    assert_eq!(
+        store.force_new_cluster("00aa", "00cc", again).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store.force_new_cluster("00aa", "00dd", second).await,
+        Ok(false),
+        "another was quicker"
+    );
+    assert_eq!(
+        store.force_new_cluster("00aa", "00cc", again).await,
+        Ok(true),
+        "behind a crash"
+    );
     let cluster = store.cluster().await.expect("reads").expect("it is there");
-    assert_eq!((cluster.identity.as_str(), cluster.begun_by), ("00cc", again));
+    assert_eq!(
+        (cluster.identity.as_str(), cluster.begun_by),
+        ("00cc", again)
+    );
     let nodes = store.nodes().await.expect("reads");
-    let state = |id| nodes.iter().find(|node| node.id == id).map(|node| node.state);
+    let state = |id| {
+        nodes
+            .iter()
+            .find(|node| node.id == id)
+            .map(|node| node.state)
+    };
     assert_eq!(state(second), Some(NodeState::Removed));
     assert_eq!(state(again), Some(NodeState::Member));
-    assert_eq!(state(third), Some(NodeState::Joining), "it was not in yet, and asks again");
+    assert_eq!(
+        state(third),
+        Some(NodeState::Joining),
+        "it was not in yet, and asks again"
+    );
 }

@@ -23,13 +23,28 @@ crate::on_every_store![
     many_savers_at_once_leave_every_message_once,
 ];
 
-const WIDE: Bounds = Bounds { max_bytes: 1 << 30, when_full: WhenFull::Drop };
+const WIDE: Bounds = Bounds {
+    max_bytes: 1 << 30,
+    when_full: WhenFull::Drop,
+};
 const EVERYTHING: (u64, u32) = (u64::MAX, 100_000);
-const SENT: Role = Role { waits: false, archived: true, sent: true };
-const RECEIVED: Role = Role { waits: true, archived: true, sent: false };
+const SENT: Role = Role {
+    waits: false,
+    archived: true,
+    sent: true,
+};
+const RECEIVED: Role = Role {
+    waits: true,
+    archived: true,
+    sent: false,
+};
 
 async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
-    let rows = fixture.store.outbox(OutboxPosition(0), EVERYTHING.0, EVERYTHING.1).await.expect("reads");
+    let rows = fixture
+        .store
+        .outbox(OutboxPosition(0), EVERYTHING.0, EVERYTHING.1)
+        .await
+        .expect("reads");
     assert!(rows.is_sorted_by_key(|row| row.place), "the oldest first");
     rows
 }
@@ -37,10 +52,17 @@ async fn rows(fixture: &Fixture) -> Vec<OutboxRow> {
 /// Bodies with their ids, and accounts with what became of them, in the order in which they are told.
 async fn told(fixture: &Fixture) -> (Vec<(String, MessageId)>, Vec<(String, AccountChange)>) {
     let (mut messages, mut accounts) = (Vec::new(), Vec::new());
-    for item in rows(fixture).await.iter().flat_map(|row| row.items().expect("whole")) {
+    for item in rows(fixture)
+        .await
+        .iter()
+        .flat_map(|row| row.items().expect("whole"))
+    {
         match item {
             Item::Message(message) => {
-                messages.push((String::from_utf8_lossy(&message.stanza).into_owned(), message.id));
+                messages.push((
+                    String::from_utf8_lossy(&message.stanza).into_owned(),
+                    message.id,
+                ));
             }
             Item::Account(event) => accounts.push((event.account.to_string(), event.change)),
         }
@@ -68,8 +90,15 @@ async fn without_a_stream_nothing_is_written(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.queue(romeo, "hi").await;
     assert_eq!(size(&fixture).await, OutboxSize::default());
-    let none =
-        deleted(&fixture, Write::DiscardEvents { bytes: 9, before: 32_503_680_000_000, limit: 9 }).await;
+    let none = deleted(
+        &fixture,
+        Write::DiscardEvents {
+            bytes: 9,
+            before: 32_503_680_000_000,
+            limit: 9,
+        },
+    )
+    .await;
     assert_eq!(none, Deleted::default());
 }
 
@@ -77,19 +106,35 @@ async fn what_is_saved_is_told_in_the_order_of_ids(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let juliet = fixture.create("juliet@example.com").await;
-    let bodies: Vec<String> = (0..50).map(|n| format!("<message>{n} \u{1f339}</message>")).collect();
+    let bodies: Vec<String> = (0..50)
+        .map(|n| format!("<message>{n} \u{1f339}</message>"))
+        .collect();
     let mut ids = Vec::new();
     for part in bodies.chunks(7) {
         let owners = [(romeo, SENT), (juliet, RECEIVED)];
-        ids.extend(fixture.save(part.iter().map(|body| draft(owners, body)).collect()).await);
+        ids.extend(
+            fixture
+                .save(part.iter().map(|body| draft(owners, body)).collect())
+                .await,
+        );
     }
     let (messages, _) = told(&fixture).await;
     let expected: Vec<(String, MessageId)> = bodies.into_iter().zip(ids).collect();
     assert_eq!(messages, expected);
-    let items = rows(&fixture).await.iter().flat_map(|row| row.items().expect("whole")).collect::<Vec<_>>();
-    let Some(Item::Message(last)) = items.last() else { panic!("a message") };
+    let items = rows(&fixture)
+        .await
+        .iter()
+        .flat_map(|row| row.items().expect("whole"))
+        .collect::<Vec<_>>();
+    let Some(Item::Message(last)) = items.last() else {
+        panic!("a message")
+    };
     assert_eq!(last.time, 1_795_261_800_123);
-    let owners: Vec<_> = last.owners.iter().map(|owner| (owner.account, owner.role)).collect();
+    let owners: Vec<_> = last
+        .owners
+        .iter()
+        .map(|owner| (owner.account, owner.role))
+        .collect();
     assert_eq!(owners, [(romeo, SENT), (juliet, RECEIVED)]);
 }
 
@@ -97,32 +142,88 @@ async fn what_becomes_of_an_account_is_told(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let jid = bare("romeo@example.com");
     fixture.create("romeo@example.com").await;
-    fixture.done(Write::SetSecrets { jid: jid.clone(), secrets: vec![secret(ScramHash::Sha256)] }).await;
+    fixture
+        .done(Write::SetSecrets {
+            jid: jid.clone(),
+            secrets: vec![secret(ScramHash::Sha256)],
+        })
+        .await;
     // No change of it, and so no event.
-    let (expected, secrets) = (secret(ScramHash::Sha256).stored_key, vec![secret(ScramHash::Sha256)]);
-    fixture.done(Write::SwapSecrets { jid: jid.clone(), expected, secrets }).await;
-    fixture.done(Write::SetBan { jid: jid.clone(), reason: Some("spam \"and\" worse".to_owned()) }).await;
-    fixture.done(Write::SetBan { jid: jid.clone(), reason: None }).await;
+    let (expected, secrets) = (
+        secret(ScramHash::Sha256).stored_key,
+        vec![secret(ScramHash::Sha256)],
+    );
+    fixture
+        .done(Write::SwapSecrets {
+            jid: jid.clone(),
+            expected,
+            secrets,
+        })
+        .await;
+    fixture
+        .done(Write::SetBan {
+            jid: jid.clone(),
+            reason: Some("spam \"and\" worse".to_owned()),
+        })
+        .await;
+    fixture
+        .done(Write::SetBan {
+            jid: jid.clone(),
+            reason: None,
+        })
+        .await;
     fixture.remove("romeo@example.com").await;
     fixture.create("romeo@example.com").await;
-    let changes: Vec<AccountChange> = told(&fixture).await.1.into_iter().map(|told| told.1).collect();
+    let changes: Vec<AccountChange> = told(&fixture)
+        .await
+        .1
+        .into_iter()
+        .map(|told| told.1)
+        .collect();
     use AccountChange::*;
-    assert_eq!(changes, [Created, PasswordChanged, Banned, Unbanned, Removed, Created]);
-    let items: Vec<Item> = rows(&fixture).await.iter().flat_map(|row| row.items().expect("whole")).collect();
-    let Item::Account(ban) = &items[2] else { panic!("an account") };
-    assert_eq!((&ban.account, ban.reason.as_deref()), (&jid, Some("spam \"and\" worse")));
+    assert_eq!(
+        changes,
+        [Created, PasswordChanged, Banned, Unbanned, Removed, Created]
+    );
+    let items: Vec<Item> = rows(&fixture)
+        .await
+        .iter()
+        .flat_map(|row| row.items().expect("whole"))
+        .collect();
+    let Item::Account(ban) = &items[2] else {
+        panic!("an account")
+    };
+    assert_eq!(
+        (&ban.account, ban.reason.as_deref()),
+        (&jid, Some("spam \"and\" worse"))
+    );
     assert!(ban.time > 1_700_000_000_000, "it has a time");
 }
 
 async fn what_was_refused_is_not_told(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     fixture.create("romeo@example.com").await;
-    let again =
-        Write::CreateAccount { jid: bare("romeo@example.com"), secrets: vec![], time: 1, roster_epoch: 7 };
-    for write in [again, Write::RemoveAccount { jid: bare("nobody@example.com") }] {
-        assert!(matches!(fixture.write(write).await, Err(StoreError::Conflict(_))));
+    let again = Write::CreateAccount {
+        jid: bare("romeo@example.com"),
+        secrets: vec![],
+        time: 1,
+        roster_epoch: 7,
+    };
+    for write in [
+        again,
+        Write::RemoveAccount {
+            jid: bare("nobody@example.com"),
+        },
+    ] {
+        assert!(matches!(
+            fixture.write(write).await,
+            Err(StoreError::Conflict(_))
+        ));
     }
-    assert_eq!(told(&fixture).await.1, [("romeo@example.com".to_owned(), AccountChange::Created)]);
+    assert_eq!(
+        told(&fixture).await.1,
+        [("romeo@example.com".to_owned(), AccountChange::Created)]
+    );
 }
 
 async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
@@ -136,15 +237,30 @@ async fn exactly_what_was_confirmed_goes(fixture: Fixture) {
     let confirmed = vec![all[0].place, all[3].place];
     let bytes = (all[0].content.len() + all[3].content.len()) as u64;
     let confirm = Write::ConfirmEvents { places: confirmed };
-    assert_eq!(deleted(&fixture, confirm.clone()).await, Deleted { rows: 2, events: 2, bytes });
+    assert_eq!(
+        deleted(&fixture, confirm.clone()).await,
+        Deleted {
+            rows: 2,
+            events: 2,
+            bytes
+        }
+    );
     // Said twice, or of what never was: nothing happens.
     assert_eq!(deleted(&fixture, confirm).await, Deleted::default());
-    let never = Write::ConfirmEvents { places: vec![OutboxPosition(1 << 40)] };
+    let never = Write::ConfirmEvents {
+        places: vec![OutboxPosition(1 << 40)],
+    };
     assert_eq!(deleted(&fixture, never).await, Deleted::default());
     let left: Vec<OutboxPosition> = rows(&fixture).await.iter().map(|row| row.place).collect();
     assert_eq!(left, [all[1].place, all[2].place, all[4].place]);
     // A place is not given again, not even when everything is gone.
-    deleted(&fixture, Write::ConfirmEvents { places: left.clone() }).await;
+    deleted(
+        &fixture,
+        Write::ConfirmEvents {
+            places: left.clone(),
+        },
+    )
+    .await;
     let fixture = fixture.restarted().await;
     fixture.queue(romeo, "later").await;
     assert!(rows(&fixture).await[0].place > left[2]);
@@ -164,10 +280,18 @@ async fn rows_are_read_up_to_a_bound(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     for n in 0..5 {
-        fixture.queue(romeo, &format!("{n}{}", "x".repeat(1_000))).await;
+        fixture
+            .queue(romeo, &format!("{n}{}", "x".repeat(1_000)))
+            .await;
     }
-    let read =
-        async |bytes, rows| fixture.store.outbox(OutboxPosition(0), bytes, rows).await.expect("reads").len();
+    let read = async |bytes, rows| {
+        fixture
+            .store
+            .outbox(OutboxPosition(0), bytes, rows)
+            .await
+            .expect("reads")
+            .len()
+    };
     // The account's row is a small one.
     assert_eq!(read(1, 100).await, 1);
     assert_eq!(read(1_000, 100).await, 2);
@@ -176,8 +300,18 @@ async fn rows_are_read_up_to_a_bound(fixture: Fixture) {
     assert_eq!(read(u64::MAX, 4).await, 4);
     // From a place on, whose row need not be there any more.
     let all = rows(&fixture).await;
-    deleted(&fixture, Write::ConfirmEvents { places: vec![all[3].place] }).await;
-    let behind = fixture.store.outbox(all[3].place, u64::MAX, 100).await.expect("reads");
+    deleted(
+        &fixture,
+        Write::ConfirmEvents {
+            places: vec![all[3].place],
+        },
+    )
+    .await;
+    let behind = fixture
+        .store
+        .outbox(all[3].place, u64::MAX, 100)
+        .await
+        .expect("reads");
     assert_eq!(behind, all[4..]);
 }
 
@@ -185,23 +319,55 @@ async fn the_oldest_are_thrown_away(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     for n in 0..6 {
-        fixture.queue(romeo, &format!("{n}{}", "x".repeat(1_000))).await;
+        fixture
+            .queue(romeo, &format!("{n}{}", "x".repeat(1_000)))
+            .await;
     }
-    let none = deleted(&fixture, Write::DiscardEvents { bytes: 0, before: 0, limit: 99 }).await;
+    let none = deleted(
+        &fixture,
+        Write::DiscardEvents {
+            bytes: 0,
+            before: 0,
+            limit: 99,
+        },
+    )
+    .await;
     assert_eq!(none, Deleted::default());
-    let gone = deleted(&fixture, Write::DiscardEvents { bytes: 3_000, before: 0, limit: 99 }).await;
+    let gone = deleted(
+        &fixture,
+        Write::DiscardEvents {
+            bytes: 3_000,
+            before: 0,
+            limit: 99,
+        },
+    )
+    .await;
     assert_eq!((gone.rows, gone.events), (4, 4));
-    let left: Vec<char> = told(&fixture).await.0.iter().filter_map(|told| told.0.chars().next()).collect();
+    let left: Vec<char> = told(&fixture)
+        .await
+        .0
+        .iter()
+        .filter_map(|told| told.0.chars().next())
+        .collect();
     assert_eq!(left, ['3', '4', '5']);
     // By age: everything was written before the end of time.
-    let old = |limit| Write::DiscardEvents { bytes: 0, before: 32_503_680_000_000, limit };
+    let old = |limit| Write::DiscardEvents {
+        bytes: 0,
+        before: 32_503_680_000_000,
+        limit,
+    };
     assert_eq!(deleted(&fixture, old(2)).await.rows, 2);
     assert_eq!(deleted(&fixture, old(99)).await.rows, 1);
     assert_eq!(size(&fixture).await, OutboxSize::default());
 }
 
 async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
-    let fixture = fixture.with_outbox(Bounds { max_bytes: 3_000, when_full: WhenFull::Wait }).await;
+    let fixture = fixture
+        .with_outbox(Bounds {
+            max_bytes: 3_000,
+            when_full: WhenFull::Wait,
+        })
+        .await;
     let romeo = fixture.create("romeo@example.com").await;
     let body = "x".repeat(1_500);
     fixture.queue(romeo, &body).await;
@@ -209,27 +375,53 @@ async fn messages_wait_where_the_outbox_is_full(fixture: Fixture) {
     // Also after a restart, when nobody has counted yet.
     let fixture = fixture.restarted().await;
     fixture.store.outbox_size().await.expect("reads");
-    let refused = fixture.store.save(vec![draft([(romeo, Role::QUEUED)], "no")]).await;
+    let refused = fixture
+        .store
+        .save(vec![draft([(romeo, Role::QUEUED)], "no")])
+        .await;
     assert!(
         matches!(&refused, Err(StoreError::Full(why)) if why.contains("outbox.max_bytes")),
         "{refused:?}"
     );
     // What is not a message goes on: an operator must be able to ban.
-    fixture.done(Write::SetBan { jid: bare("romeo@example.com"), reason: Some("spam".to_owned()) }).await;
-    let places = rows(&fixture).await.iter().map(|row| row.place).take(2).collect();
+    fixture
+        .done(Write::SetBan {
+            jid: bare("romeo@example.com"),
+            reason: Some("spam".to_owned()),
+        })
+        .await;
+    let places = rows(&fixture)
+        .await
+        .iter()
+        .map(|row| row.place)
+        .take(2)
+        .collect();
     deleted(&fixture, Write::ConfirmEvents { places }).await;
     fixture.queue(romeo, "yes").await;
-    assert_eq!(fixture.bodies(romeo).await, [body.clone(), body, "yes".to_owned()]);
+    assert_eq!(
+        fixture.bodies(romeo).await,
+        [body.clone(), body, "yes".to_owned()]
+    );
 }
 
 async fn a_large_saving_is_several_rows(fixture: Fixture) {
     let fixture = fixture.with_outbox(WIDE).await;
     let romeo = fixture.create("romeo@example.com").await;
     let body = "\u{1f600}".repeat(60_000);
-    let drafts = (0..12).map(|n| draft([(romeo, Role::QUEUED)], &format!("{n} {body}"))).collect();
+    let drafts = (0..12)
+        .map(|n| draft([(romeo, Role::QUEUED)], &format!("{n} {body}")))
+        .collect();
     let ids = fixture.save(drafts).await;
     assert_eq!(rows(&fixture).await.len(), 1 + 3);
-    assert_eq!(told(&fixture).await.0.iter().map(|told| told.1).collect::<Vec<_>>(), ids);
+    assert_eq!(
+        told(&fixture)
+            .await
+            .0
+            .iter()
+            .map(|told| told.1)
+            .collect::<Vec<_>>(),
+        ids
+    );
 }
 
 async fn many_savers_at_once_leave_every_message_once(fixture: Fixture) {
@@ -253,9 +445,15 @@ async fn many_savers_at_once_leave_every_message_once(fixture: Fixture) {
         saver.await.expect("saves");
     }
     let (messages, accounts) = told(&fixture).await;
-    assert!(messages.is_sorted_by_key(|told| told.1), "in the order of ids");
+    assert!(
+        messages.is_sorted_by_key(|told| told.1),
+        "in the order of ids"
+    );
     let mut bodies: Vec<&str> = messages.iter().map(|told| told.0.as_str()).collect();
     bodies.sort_unstable();
     bodies.dedup();
-    assert_eq!((messages.len(), bodies.len(), accounts.len()), (200, 200, 21));
+    assert_eq!(
+        (messages.len(), bodies.len(), accounts.len()),
+        (200, 200, 21)
+    );
 }

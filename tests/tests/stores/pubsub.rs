@@ -38,12 +38,17 @@ fn random_change(at: NodeRef, time: u64, chance: &mut StdRng) -> NodeChange {
     });
     match chance.random_range(0..12) {
         0 if change.at.number > 0 => {
-            change.removal = [Removal::Items, Removal::Contents, Removal::Node][chance.random_range(0..3)]
+            change.removal =
+                [Removal::Items, Removal::Contents, Removal::Node][chance.random_range(0..3)]
         }
         1 if change.at.number > 0 => change.at.version -= 1,
         2 => change.expected_sequence = Some(0),
         3..6 => {
-            let relation = if chance.random() { Relation::Affiliation } else { Relation::Subscription };
+            let relation = if chance.random() {
+                Relation::Affiliation
+            } else {
+                Relation::Subscription
+            };
             change.entities.push(Entity {
                 relation,
                 jid: bare(ROMEO).jid(),
@@ -72,18 +77,36 @@ async fn history(fixture: Fixture) -> Vec<String> {
     let mut lines = Vec::new();
     for time in 5..120 {
         let (mut changes, first) = (Vec::new(), chance.random_range(0..4));
-        for name in (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4)) {
+        for name in
+            (first..first + chance.random_range(1..3)).map(|number| format!("node{}", number % 4))
+        {
             let at = node(&fixture, &name)
                 .await
-                .map_or(NodeRef::new(&juliet[0], &name, Some(account)), |node| node.at);
+                .map_or(NodeRef::new(&juliet[0], &name, Some(account)), |node| {
+                    node.at
+                });
             changes.push(random_change(at, time, &mut chance));
         }
         // The memory store does not count a removal for a node that is made beside it.
-        changes.truncate(if changes.iter().any(|change| change.removal == Removal::Node) { 1 } else { 2 });
-        match fixture.write(Write::Pubsub(PubsubWrite { changes, quota: QUOTA })).await {
-            Ok(Written::Nodes(nodes)) => {
-                lines.extend(nodes.iter().map(|node| format!("{:?} {:?}", node.counters, node.evicted)))
-            }
+        changes.truncate(
+            if changes.iter().any(|change| change.removal == Removal::Node) {
+                1
+            } else {
+                2
+            },
+        );
+        match fixture
+            .write(Write::Pubsub(PubsubWrite {
+                changes,
+                quota: QUOTA,
+            }))
+            .await
+        {
+            Ok(Written::Nodes(nodes)) => lines.extend(
+                nodes
+                    .iter()
+                    .map(|node| format!("{:?} {:?}", node.counters, node.evicted)),
+            ),
             refused => lines.push(format!("{refused:?}")),
         }
         let filters = [
@@ -95,8 +118,16 @@ async fn history(fixture: Fixture) -> Vec<String> {
             NodeFilter::PublishedFor(time - 3, &juliet, &romeo),
         ];
         let mut after = None;
-        while let Some(StoredNode { at, counters, config, affiliations }) =
-            store.find_nodes(filters[time as usize % 6], after.as_ref(), 1).await.expect("reads").pop()
+        while let Some(StoredNode {
+            at,
+            counters,
+            config,
+            affiliations,
+        }) = store
+            .find_nodes(filters[time as usize % 6], after.as_ref(), 1)
+            .await
+            .expect("reads")
+            .pop()
         {
             let ids = ["17", "a"].map(String::from);
             let filter = ItemFilter {
@@ -108,10 +139,17 @@ async fn history(fixture: Fixture) -> Vec<String> {
             };
             let read = (
                 store.find_items(filter).await,
-                store.count_items(at.number, time / 2, counters.sequence).await,
-                store.subscriptions(at.number, chance.random_bool(0.5).then_some(&romeo)).await,
+                store
+                    .count_items(at.number, time / 2, counters.sequence)
+                    .await,
+                store
+                    .subscriptions(at.number, chance.random_bool(0.5).then_some(&romeo))
+                    .await,
             );
-            lines.push(format!("{} {} {counters:?} {config} {affiliations:?} {read:?}", at.name, at.version));
+            lines.push(format!(
+                "{} {} {counters:?} {config} {affiliations:?} {read:?}",
+                at.name, at.version
+            ));
             after = Some(at);
         }
         let last = store
@@ -128,7 +166,10 @@ async fn history(fixture: Fixture) -> Vec<String> {
 async fn random_changes_end_as_in_memory(fixture: Fixture) {
     let expected = history(Fixture::memory()).await;
     let found = history(fixture).await;
-    expected.iter().zip(&found).for_each(|(expected, found)| assert_eq!(found, expected));
+    expected
+        .iter()
+        .zip(&found)
+        .for_each(|(expected, found)| assert_eq!(found, expected));
     for refusal in ["Conflict", "3 nodes", "1000 bytes"] {
         assert!(found.iter().any(|line| line.contains(refusal)), "{refusal}");
     }
@@ -138,40 +179,94 @@ async fn publishers_at_once_share_no_sequence(fixture: Fixture) {
     let create = furnished_node(&bare(JULIET), fixture.create(JULIET).await, "feed");
     fixture.done(create.clone()).await;
     let at = node(&fixture, "feed").await.expect("it was made").at;
-    let write = |change| fixture.write(Write::Pubsub(PubsubWrite { changes: vec![change], quota: QUOTA }));
+    let write = |change| {
+        fixture.write(Write::Pubsub(PubsubWrite {
+            changes: vec![change],
+            quota: QUOTA,
+        }))
+    };
     let publish = |id: u32| {
         write(NodeChange {
             publish: vec![PubsubItem::new(id.to_string(), ROMEO, "".into(), 1)],
             ..NodeChange::of(at.clone(), 3)
         })
     };
-    assert!(join_all((0..20).map(publish)).await.iter().all(Result::is_ok));
-    let items = fixture.store.pubsub().find_items(ItemFilter::all(at.number)).await.expect("reads");
-    assert_eq!(items.iter().map(|item| item.sequence).collect::<Vec<_>>(), [38, 40, 42]);
+    assert!(
+        join_all((0..20).map(publish))
+            .await
+            .iter()
+            .all(Result::is_ok)
+    );
+    let items = fixture
+        .store
+        .pubsub()
+        .find_items(ItemFilter::all(at.number))
+        .await
+        .expect("reads");
+    assert_eq!(
+        items.iter().map(|item| item.sequence).collect::<Vec<_>>(),
+        [38, 40, 42]
+    );
 
     // ejabberd#1320, #1563: no item turns up in a later node.
-    write(NodeChange { removal: Removal::Node, ..NodeChange::of(at.clone(), 3) }).await.expect("deletes");
+    write(NodeChange {
+        removal: Removal::Node,
+        ..NodeChange::of(at.clone(), 3)
+    })
+    .await
+    .expect("deletes");
     fixture.done(create).await;
     assert!(matches!(publish(0).await, Err(StoreError::Conflict(_))));
-    assert!(node(&fixture.restarted().await, "feed").await.expect("it was made").at.number > at.number);
+    assert!(
+        node(&fixture.restarted().await, "feed")
+            .await
+            .expect("it was made")
+            .at
+            .number
+            > at.number
+    );
 }
 
 async fn rosters_and_block_lists_hide_accounts(fixture: Fixture) {
     let accounts =
         ["shows", "only.sees", "blocks", "nobody"].map(|name| bare(&format!("{name}@example.com")));
-    for (jid, subscription) in accounts.iter().zip([Subscription::From, Subscription::To, Subscription::Both])
+    for (jid, subscription) in
+        accounts
+            .iter()
+            .zip([Subscription::From, Subscription::To, Subscription::Both])
     {
         let owner = fixture.create(jid.as_str()).await;
-        let blocked = if subscription == Subscription::Both { ROMEO } else { JULIET };
+        let blocked = if subscription == Subscription::Both {
+            ROMEO
+        } else {
+            JULIET
+        };
         fixture
             .done(Write::PutRosterItem {
                 owner,
-                item: RosterItem { subscription, ..RosterItem::new(bare(ROMEO)) },
+                item: RosterItem {
+                    subscription,
+                    ..RosterItem::new(bare(ROMEO))
+                },
                 limit: 9,
             })
             .await;
-        fixture.done(Write::Block { owner, jids: vec![bare(blocked).jid()], limit: 9 }).await;
+        fixture
+            .done(Write::Block {
+                owner,
+                jids: vec![bare(blocked).jid()],
+                limit: 9,
+            })
+            .await;
     }
     let viewer = bare(ROMEO).with_resource("orchard").expect("an address");
-    assert_eq!(fixture.store.pubsub().hidden_from(&accounts, &viewer).await.expect("reads"), accounts[1..]);
+    assert_eq!(
+        fixture
+            .store
+            .pubsub()
+            .hidden_from(&accounts, &viewer)
+            .await
+            .expect("reads"),
+        accounts[1..]
+    );
 }

@@ -3,7 +3,9 @@
 use bytes::Bytes;
 use meerkat_storage::archive::{End, Filter};
 use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
-use meerkat_storage::{AccountNumber, Draft, Fence, ItemChange, Role, RoomWrite, StoreError, Write, Written};
+use meerkat_storage::{
+    AccountNumber, Draft, Fence, ItemChange, Role, RoomWrite, StoreError, Write, Written,
+};
 
 use crate::fixture::{Fixture, bare, draft};
 
@@ -22,14 +24,24 @@ fn item(collection: &str, key: &str) -> ItemChange {
 
 fn message(fence: Fence, body: &str) -> Draft {
     draft(
-        [(fence.room, Role { archived: true, ..Role::default() })],
+        [(
+            fence.room,
+            Role {
+                archived: true,
+                ..Role::default()
+            },
+        )],
         &format!("<message><body>{body}</body></message>"),
     )
 }
 
 async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
     match fixture
-        .done(Write::Room(RoomWrite::Create { jid: bare(jid), time: 1, items: vec![item(ROOM, ""), more] }))
+        .done(Write::Room(RoomWrite::Create {
+            jid: bare(jid),
+            time: 1,
+            items: vec![item(ROOM, ""), more],
+        }))
         .await
     {
         Written::Account(room) => Fence { room, epoch: 0 },
@@ -39,15 +51,22 @@ async fn create(fixture: &Fixture, jid: &str, more: ItemChange) -> Fence {
 
 async fn a_claim_finds_what_was_written(fixture: Fixture) {
     let fence = create(&fixture, HALL, item(AFFILIATION, "tybalt@example.com")).await;
-    let again =
-        fixture.write(Write::Room(RoomWrite::Create { jid: bare(HALL), time: 2, items: vec![] })).await;
+    let again = fixture
+        .write(Write::Room(RoomWrite::Create {
+            jid: bare(HALL),
+            time: 2,
+            items: vec![],
+        }))
+        .await;
     assert!(matches!(again, Err(StoreError::Conflict(_))), "{again:?}");
     let items = vec![
         ItemChange::new(AFFILIATION, "tybalt@example.com", None),
         item(AFFILIATION, ROMEO),
         item(LISTING, ""),
     ];
-    fixture.done(Write::Room(RoomWrite::Change { fence, items })).await;
+    fixture
+        .done(Write::Room(RoomWrite::Change { fence, items }))
+        .await;
     let ids = fixture
         .store
         .save_for_room(fence, vec![message(fence, "one"), message(fence, "two")])
@@ -56,39 +75,96 @@ async fn a_claim_finds_what_was_written(fixture: Fixture) {
 
     let fixture = fixture.restarted().await;
     let wanted = [bare("none@conference.example.com"), bare(HALL)];
-    let [mut claimed] =
-        fixture.store.claim_rooms(&wanted).await.expect("claims").try_into().expect("one of them exists");
+    let [mut claimed] = fixture
+        .store
+        .claim_rooms(&wanted)
+        .await
+        .expect("claims")
+        .try_into()
+        .expect("one of them exists");
     claimed.items.sort();
     assert_eq!((claimed.fence.room, claimed.newest), (fence.room, ids[1]));
     assert_eq!(
         claimed.items,
         [(AFFILIATION, ROMEO), (ROOM, "")].map(|(of, key)| (of.into(), key.into(), of.into()))
     );
-    fixture.done(Write::Room(RoomWrite::Remove { fence: claimed.fence, jid: claimed.jid })).await;
-    assert!(fixture.store.claim_rooms(&wanted).await.expect("claims").is_empty());
-    assert_eq!(fixture.store.affiliations_of(&bare(ROMEO), AccountNumber(0), 9).await, Ok(vec![]));
+    fixture
+        .done(Write::Room(RoomWrite::Remove {
+            fence: claimed.fence,
+            jid: claimed.jid,
+        }))
+        .await;
+    assert!(
+        fixture
+            .store
+            .claim_rooms(&wanted)
+            .await
+            .expect("claims")
+            .is_empty()
+    );
+    assert_eq!(
+        fixture
+            .store
+            .affiliations_of(&bare(ROMEO), AccountNumber(0), 9)
+            .await,
+        Ok(vec![])
+    );
 }
 
 async fn rooms_are_found_by_domain_and_by_member(fixture: Fixture) {
-    let names = ["b@rooms.example", "a@rooms.example", "c@rooms.example", "a@other.example"];
+    let names = [
+        "b@rooms.example",
+        "a@rooms.example",
+        "c@rooms.example",
+        "a@other.example",
+    ];
     let mut rooms = Vec::new();
     for (number, name) in names.into_iter().enumerate() {
         rooms.push(
-            create(&fixture, name, if number < 2 { item(LISTING, "") } else { item(AFFILIATION, ROMEO) })
-                .await
-                .room,
+            create(
+                &fixture,
+                name,
+                if number < 2 {
+                    item(LISTING, "")
+                } else {
+                    item(AFFILIATION, ROMEO)
+                },
+            )
+            .await
+            .room,
         );
     }
     let found = |which: &[usize], value: &'static str| {
-        Ok(which.iter().map(|one| (rooms[*one], bare(names[*one]), value.into())).collect())
+        Ok(which
+            .iter()
+            .map(|one| (rooms[*one], bare(names[*one]), value.into()))
+            .collect())
     };
-    assert_eq!(fixture.store.rooms("rooms.example", LISTING, "", 9).await, found(&[1, 0], LISTING));
-    assert_eq!(fixture.store.rooms("rooms.example", ROOM, names[1], 1).await, found(&[0], ROOM));
     assert_eq!(
-        fixture.store.affiliations_of(&bare(ROMEO), AccountNumber(0), 9).await,
+        fixture.store.rooms("rooms.example", LISTING, "", 9).await,
+        found(&[1, 0], LISTING)
+    );
+    assert_eq!(
+        fixture
+            .store
+            .rooms("rooms.example", ROOM, names[1], 1)
+            .await,
+        found(&[0], ROOM)
+    );
+    assert_eq!(
+        fixture
+            .store
+            .affiliations_of(&bare(ROMEO), AccountNumber(0), 9)
+            .await,
         found(&[2, 3], AFFILIATION)
     );
-    assert_eq!(fixture.store.affiliations_of(&bare(ROMEO), rooms[2], 9).await, found(&[3], AFFILIATION));
+    assert_eq!(
+        fixture
+            .store
+            .affiliations_of(&bare(ROMEO), rooms[2], 9)
+            .await,
+        found(&[3], AFFILIATION)
+    );
 }
 
 async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
@@ -98,20 +174,52 @@ async fn a_tombstone_has_the_place_of_its_message(fixture: Fixture) {
     let mut ids = Vec::new();
     for _ in 0..5 {
         ids.extend(
-            fixture.store.save_for_room(fence, vec![message(fence, "villain"); 500]).await.expect("saves"),
+            fixture
+                .store
+                .save_for_room(fence, vec![message(fence, "villain"); 500])
+                .await
+                .expect("saves"),
         );
     }
     let ids = vec![ids[0], ids[1], ids[2_499]];
     let tombstone = Bytes::from("<message/>");
     for id in [ids[0], ids[2]] {
-        fixture.done(Write::Room(RoomWrite::Retract { fence, id, tombstone: tombstone.clone() })).await;
+        fixture
+            .done(Write::Room(RoomWrite::Retract {
+                fence,
+                id,
+                tombstone: tombstone.clone(),
+            }))
+            .await;
     }
     let fixture = fixture.searchable(true).await;
-    let filter = Filter { ids: Some(ids), ..Filter::default() };
-    let saved = fixture.store.archived(fence.room, &filter, End::Oldest, 9).await.expect("reads");
-    assert_eq!(saved.iter().map(|saved| saved.stanza == tombstone).collect::<Vec<_>>(), [true, false, true]);
-    let filter = Filter { text: Some("villain".into()), ..Filter::default() };
-    assert_eq!(fixture.store.count_archived(fence.room, &filter, 9_999).await, Ok(2_498));
+    let filter = Filter {
+        ids: Some(ids),
+        ..Filter::default()
+    };
+    let saved = fixture
+        .store
+        .archived(fence.room, &filter, End::Oldest, 9)
+        .await
+        .expect("reads");
+    assert_eq!(
+        saved
+            .iter()
+            .map(|saved| saved.stanza == tombstone)
+            .collect::<Vec<_>>(),
+        [true, false, true]
+    );
+    let filter = Filter {
+        text: Some("villain".into()),
+        ..Filter::default()
+    };
+    assert_eq!(
+        fixture
+            .store
+            .count_archived(fence.room, &filter, 9_999)
+            .await,
+        Ok(2_498)
+    );
 }
 
 /// Only stores that nodes share have epochs.
@@ -124,14 +232,29 @@ async fn a_passed_fence_refuses_the_writes_of_its_room_alone() {
         let save = |fence| store.save_for_room(fence, vec![message(fence, "words")]);
         let other = create(&fixture, "b@rooms.example", item(LISTING, "")).await;
         let saved = tokio::join!(save(other), save(old), save(other));
-        assert!(matches!(saved, (Ok(_), Err(StoreError::Conflict(_)), Ok(_))), "{saved:?}");
+        assert!(
+            matches!(saved, (Ok(_), Err(StoreError::Conflict(_)), Ok(_))),
+            "{saved:?}"
+        );
         for write in [
-            RoomWrite::Change { fence: old, items: vec![item(ROOM, "")] },
-            RoomWrite::Remove { fence: old, jid: bare(HALL) },
+            RoomWrite::Change {
+                fence: old,
+                items: vec![item(ROOM, "")],
+            },
+            RoomWrite::Remove {
+                fence: old,
+                jid: bare(HALL),
+            },
         ] {
-            assert!(matches!(fixture.write(Write::Room(write)).await, Err(StoreError::Conflict(_))));
+            assert!(matches!(
+                fixture.write(Write::Room(write)).await,
+                Err(StoreError::Conflict(_))
+            ));
         }
         save(new).await.expect("saves");
-        assert_eq!(store.count_archived(new.room, &Filter::default(), 9).await, Ok(1));
+        assert_eq!(
+            store.count_archived(new.room, &Filter::default(), 9).await,
+            Ok(1)
+        );
     }
 }

@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
 use meerkat_storage::{
-    AccountNumber, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write, Written,
+    AccountNumber, RosterChange, RosterItem, RosterVersion, StoreError, Subscription, Write,
+    Written,
 };
 
 use crate::fixture::{Fixture, bare};
@@ -21,17 +22,31 @@ crate::on_every_store![
 
 fn set(owner: AccountNumber, contact: &str, name: &str, groups: &[&str]) -> Write {
     let groups = groups.iter().map(|group| group.to_string()).collect();
-    Write::SetRosterItem { owner, contact: bare(contact), name: name.to_owned(), groups, limit: 1000 }
+    Write::SetRosterItem {
+        owner,
+        contact: bare(contact),
+        name: name.to_owned(),
+        groups,
+        limit: 1000,
+    }
 }
 
 fn remove(owner: &str, contact: &str) -> Write {
-    Write::RemoveRosterItem { owner: bare(owner), contact: bare(contact), contact_is_local: false }
+    Write::RemoveRosterItem {
+        owner: bare(owner),
+        contact: bare(contact),
+        contact_is_local: false,
+    }
 }
 
 /// The changes as short lines.
 async fn since(fixture: &Fixture, owner: AccountNumber, counter: u64) -> Option<Vec<String>> {
     let version = RosterVersion { epoch: 7, counter };
-    let changes = fixture.store.roster_since(owner, version).await.expect("the store reads")?;
+    let changes = fixture
+        .store
+        .roster_since(owner, version)
+        .await
+        .expect("the store reads")?;
     let line = |change: &RosterChange| match change {
         RosterChange::Put(item, at) => format!("{} {:?} #{}", item.contact, item.name, at.counter),
         RosterChange::Removed(contact, at) => format!("{contact} removed #{}", at.counter),
@@ -42,17 +57,26 @@ async fn since(fixture: &Fixture, owner: AccountNumber, counter: u64) -> Option<
 async fn an_item_is_set_and_set_again(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     let version = |counter| RosterVersion { epoch: 7, counter };
-    let mut item = RosterItem { name: "Juliet".into(), ..RosterItem::new(bare("juliet@example.com")) };
+    let mut item = RosterItem {
+        name: "Juliet".into(),
+        ..RosterItem::new(bare("juliet@example.com"))
+    };
     item.groups = vec!["Friends".into(), "A \"group\", with <all> of 'it'".into()];
     let groups: Vec<&str> = item.groups.iter().map(String::as_str).collect();
-    let first = fixture.done(set(romeo, "juliet@example.com", "Juliet", &groups)).await;
+    let first = fixture
+        .done(set(romeo, "juliet@example.com", "Juliet", &groups))
+        .await;
     assert_eq!(first, Written::Item(item.clone(), version(1)));
 
     // A set that changes nothing is pushed, too, and a version is of one push only (section 2.6.3).
-    fixture.done(set(romeo, "juliet@example.com", "Juliet", &groups)).await;
+    fixture
+        .done(set(romeo, "juliet@example.com", "Juliet", &groups))
+        .await;
     item.name = String::new();
     item.groups = vec![];
-    let third = fixture.done(set(romeo, "juliet@example.com", "", &[])).await;
+    let third = fixture
+        .done(set(romeo, "juliet@example.com", "", &[]))
+        .await;
     assert_eq!(third, Written::Item(item.clone(), version(3)));
     let fixture = fixture.restarted().await;
     let roster = fixture.store.roster(romeo).await.expect("reads");
@@ -63,23 +87,49 @@ async fn a_roster_is_bounded(fixture: Fixture) {
     let owner = fixture.create("romeo@example.com").await;
     let set = |contact: &str| {
         let (name, groups) = (String::new(), vec![]);
-        Write::SetRosterItem { owner, contact: bare(contact), name, groups, limit: 2 }
+        Write::SetRosterItem {
+            owner,
+            contact: bare(contact),
+            name,
+            groups,
+            limit: 2,
+        }
     };
     fixture.done(set("a@example.com")).await;
     fixture.done(set("b@example.com")).await;
-    assert!(matches!(fixture.write(set("c@example.com")).await, Err(StoreError::Full(_))));
-    let put = Write::PutRosterItem { owner, item: RosterItem::new(bare("c@example.com")), limit: 2 };
+    assert!(matches!(
+        fixture.write(set("c@example.com")).await,
+        Err(StoreError::Full(_))
+    ));
+    let put = Write::PutRosterItem {
+        owner,
+        item: RosterItem::new(bare("c@example.com")),
+        limit: 2,
+    };
     assert!(matches!(fixture.write(put).await, Err(StoreError::Full(_))));
     fixture.done(set("b@example.com")).await;
-    assert_eq!(fixture.store.roster(owner).await.expect("reads").version.counter, 3);
+    assert_eq!(
+        fixture
+            .store
+            .roster(owner)
+            .await
+            .expect("reads")
+            .version
+            .counter,
+        3
+    );
 }
 
 async fn changes_behind_a_version_come_in_order(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     for (contact, name) in [("a", "1"), ("b", "2"), ("c", "3"), ("a", "4")] {
-        fixture.done(set(romeo, &format!("{contact}@example.com"), name, &[])).await;
+        fixture
+            .done(set(romeo, &format!("{contact}@example.com"), name, &[]))
+            .await;
     }
-    fixture.done(remove("romeo@example.com", "b@example.com")).await;
+    fixture
+        .done(remove("romeo@example.com", "b@example.com"))
+        .await;
     fixture.done(set(romeo, "d@example.com", "6", &[])).await;
     let fixture = fixture.restarted().await;
     let all = [
@@ -100,12 +150,35 @@ async fn a_version_of_another_life_says_nothing(fixture: Fixture) {
     fixture.done(set(first, "a@example.com", "", &[])).await;
     fixture.remove("romeo@example.com").await;
     assert_eq!(since(&fixture, first, 0).await, None);
-    assert!(fixture.store.roster(first).await.expect("reads").items.is_empty());
+    assert!(
+        fixture
+            .store
+            .roster(first)
+            .await
+            .expect("reads")
+            .items
+            .is_empty()
+    );
     let (jid, secrets) = (bare("romeo@example.com"), vec![]);
-    let again = Write::CreateAccount { jid, secrets, time: 1, roster_epoch: 8 };
-    let Written::Account(second) = fixture.done(again).await else { panic!("no account") };
+    let again = Write::CreateAccount {
+        jid,
+        secrets,
+        time: 1,
+        roster_epoch: 8,
+    };
+    let Written::Account(second) = fixture.done(again).await else {
+        panic!("no account")
+    };
     assert_eq!(since(&fixture, second, 0).await, None);
-    assert!(fixture.store.roster(second).await.expect("reads").items.is_empty());
+    assert!(
+        fixture
+            .store
+            .roster(second)
+            .await
+            .expect("reads")
+            .items
+            .is_empty()
+    );
 }
 
 async fn removals_are_forgotten_some_day(fixture: Fixture) {
@@ -118,22 +191,41 @@ async fn removals_are_forgotten_some_day(fixture: Fixture) {
     }
     let fixture = fixture.restarted().await;
     assert_eq!(since(&fixture, romeo, 1).await, None);
-    assert_eq!(since(&fixture, romeo, 2).await.map(|changes| changes.len()), Some(REMEMBERED_REMOVALS));
+    assert_eq!(
+        since(&fixture, romeo, 2).await.map(|changes| changes.len()),
+        Some(REMEMBERED_REMOVALS)
+    );
 }
 
 async fn an_item_that_came_back_is_not_removed(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "a@example.com", "1", &[])).await;
-    fixture.done(remove("romeo@example.com", "a@example.com")).await;
+    fixture
+        .done(remove("romeo@example.com", "a@example.com"))
+        .await;
     fixture.done(set(romeo, "a@example.com", "3", &[])).await;
-    assert_eq!(since(&fixture, romeo, 1).await.expect("known"), ["a@example.com \"3\" #3"]);
+    assert_eq!(
+        since(&fixture, romeo, 1).await.expect("known"),
+        ["a@example.com \"3\" #3"]
+    );
 }
 
 async fn an_unknown_item_cannot_be_removed(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    let refused = fixture.write(remove("romeo@example.com", "a@example.com")).await;
+    let refused = fixture
+        .write(remove("romeo@example.com", "a@example.com"))
+        .await;
     assert!(matches!(refused, Err(StoreError::Conflict(_))));
-    assert_eq!(fixture.store.roster(romeo).await.expect("reads").version.counter, 0);
+    assert_eq!(
+        fixture
+            .store
+            .roster(romeo)
+            .await
+            .expect("reads")
+            .version
+            .counter,
+        0
+    );
 }
 
 async fn the_operators_hand_sets_a_state_of_the_tables(fixture: Fixture) {
@@ -146,8 +238,31 @@ async fn the_operators_hand_sets_a_state_of_the_tables(fixture: Fixture) {
         ..RosterItem::new(bare("juliet@example.com"))
     };
     // Nothing is pending where everything is granted, and an item that was put is one.
-    let put = RosterItem { ask: false, request: None, listed: true, ..item.clone() };
-    let written = fixture.done(Write::PutRosterItem { owner: romeo, item, limit: 10 }).await;
-    assert_eq!(written, Written::Item(put.clone(), RosterVersion { epoch: 7, counter: 1 }));
-    assert_eq!(fixture.store.roster(romeo).await.expect("reads").items, [put]);
+    let put = RosterItem {
+        ask: false,
+        request: None,
+        listed: true,
+        ..item.clone()
+    };
+    let written = fixture
+        .done(Write::PutRosterItem {
+            owner: romeo,
+            item,
+            limit: 10,
+        })
+        .await;
+    assert_eq!(
+        written,
+        Written::Item(
+            put.clone(),
+            RosterVersion {
+                epoch: 7,
+                counter: 1
+            }
+        )
+    );
+    assert_eq!(
+        fixture.store.roster(romeo).await.expect("reads").items,
+        [put]
+    );
 }

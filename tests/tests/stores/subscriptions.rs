@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use meerkat_storage::subscription::{Effect, Verb};
 use meerkat_storage::{
-    AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write, Written,
+    AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Write,
+    Written,
 };
 
 use crate::fixture::{Fixture, bare};
@@ -28,7 +29,10 @@ fn send(from: &str, verb: Verb, to: &str) -> Write {
         from_is_local: local(from),
         to_is_local: local(to),
         stanza: REQUEST,
-        limits: RosterLimits { items: 3, requests: 3 },
+        limits: RosterLimits {
+            items: 3,
+            requests: 3,
+        },
     }
 }
 
@@ -52,10 +56,31 @@ async fn two_accounts_become_friends_and_part(fixture: Fixture) {
     let (romeo, juliet) = (fixture.create(ROMEO).await, fixture.create(JULIET).await);
     let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, JULIET)).await;
     let (from, to) = (bare(ROMEO), bare(JULIET));
-    let version = RosterVersion { epoch: 7, counter: 1 };
-    let item = RosterItem { ask: true, ..RosterItem::new(to.clone()) };
-    let deliver = Effect::Deliver { from: from.clone(), to, verb: Verb::Subscribe, stanza: Some(REQUEST) };
-    assert_eq!(asked, [Effect::Push { owner: from, item, version }, deliver]);
+    let version = RosterVersion {
+        epoch: 7,
+        counter: 1,
+    };
+    let item = RosterItem {
+        ask: true,
+        ..RosterItem::new(to.clone())
+    };
+    let deliver = Effect::Deliver {
+        from: from.clone(),
+        to,
+        verb: Verb::Subscribe,
+        stanza: Some(REQUEST),
+    };
+    assert_eq!(
+        asked,
+        [
+            Effect::Push {
+                owner: from,
+                item,
+                version
+            },
+            deliver
+        ]
+    );
 
     effects(&fixture, send(JULIET, Verb::Subscribed, ROMEO)).await;
     effects(&fixture, send(JULIET, Verb::Subscribe, ROMEO)).await;
@@ -63,17 +88,51 @@ async fn two_accounts_become_friends_and_part(fixture: Fixture) {
     let fixture = fixture.restarted().await;
     for (owner, counter) in [(romeo, 3), (juliet, 3)] {
         let item = only_item(&fixture, owner).await;
-        assert_eq!((item.subscription, item.ask, item.request), (Subscription::Both, false, None));
-        assert_eq!(fixture.store.roster(owner).await.expect("reads").version.counter, counter);
+        assert_eq!(
+            (item.subscription, item.ask, item.request),
+            (Subscription::Both, false, None)
+        );
+        assert_eq!(
+            fixture
+                .store
+                .roster(owner)
+                .await
+                .expect("reads")
+                .version
+                .counter,
+            counter
+        );
     }
 
-    let remove =
-        Write::RemoveRosterItem { owner: bare(ROMEO), contact: bare(JULIET), contact_is_local: true };
+    let remove = Write::RemoveRosterItem {
+        owner: bare(ROMEO),
+        contact: bare(JULIET),
+        contact_is_local: true,
+    };
     assert_eq!(effects(&fixture, remove).await.len(), 7);
-    assert!(fixture.store.roster(romeo).await.expect("reads").items.is_empty());
-    assert_eq!(only_item(&fixture, juliet).await.subscription, Subscription::None);
-    let version = RosterVersion { epoch: 7, counter: 3 };
-    let changes = fixture.store.roster_since(juliet, version).await.expect("reads").expect("known");
+    assert!(
+        fixture
+            .store
+            .roster(romeo)
+            .await
+            .expect("reads")
+            .items
+            .is_empty()
+    );
+    assert_eq!(
+        only_item(&fixture, juliet).await.subscription,
+        Subscription::None
+    );
+    let version = RosterVersion {
+        epoch: 7,
+        counter: 3,
+    };
+    let changes = fixture
+        .store
+        .roster_since(juliet, version)
+        .await
+        .expect("reads")
+        .expect("known");
     assert_eq!(changes.len(), 1);
 }
 
@@ -86,42 +145,107 @@ async fn a_request_waits_over_a_restart_and_is_no_item(fixture: Fixture) {
     // A client's own entry for who asks does not answer the request.
     let (name, groups) = ("Paris".to_owned(), vec![]);
     let contact = bare("paris@example.com");
-    fixture.done(Write::SetRosterItem { owner: juliet, contact, name, groups, limit: 3 }).await;
+    fixture
+        .done(Write::SetRosterItem {
+            owner: juliet,
+            contact,
+            name,
+            groups,
+            limit: 3,
+        })
+        .await;
 
     let fixture = fixture.restarted().await;
-    let requests = fixture.store.subscription_requests(juliet).await.expect("reads");
+    let requests = fixture
+        .store
+        .subscription_requests(juliet)
+        .await
+        .expect("reads");
     let expected = ["paris@example.com", ROMEO].map(|jid| (bare(jid), REQUEST));
     assert_eq!(requests, expected);
     let roster = fixture.store.roster(juliet).await.expect("reads");
-    let listed = roster.items.iter().map(|item| (item.contact.to_string(), item.listed));
+    let listed = roster
+        .items
+        .iter()
+        .map(|item| (item.contact.to_string(), item.listed));
     assert_eq!(
         listed.collect::<Vec<_>>(),
-        [("paris@example.com".to_owned(), true), (ROMEO.to_owned(), false)]
+        [
+            ("paris@example.com".to_owned(), true),
+            (ROMEO.to_owned(), false)
+        ]
     );
     // Nothing was pushed for a request alone.
     assert_eq!(roster.version.counter, 1);
-    let version = RosterVersion { epoch: 7, counter: 0 };
-    let changes = fixture.store.roster_since(juliet, version).await.expect("reads").expect("known");
+    let version = RosterVersion {
+        epoch: 7,
+        counter: 0,
+    };
+    let changes = fixture
+        .store
+        .roster_since(juliet, version)
+        .await
+        .expect("reads")
+        .expect("known");
     assert_eq!(changes.len(), 1);
 
     effects(&fixture, send(JULIET, Verb::Unsubscribed, ROMEO)).await;
-    let requests = fixture.store.subscription_requests(juliet).await.expect("reads");
+    let requests = fixture
+        .store
+        .subscription_requests(juliet)
+        .await
+        .expect("reads");
     assert_eq!(requests, expected[..1]);
-    assert_eq!(fixture.store.roster(juliet).await.expect("reads").items.len(), 1);
+    assert_eq!(
+        fixture
+            .store
+            .roster(juliet)
+            .await
+            .expect("reads")
+            .items
+            .len(),
+        1
+    );
 }
 
 async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
     let juliet = fixture.create(JULIET).await;
     for number in 0..5 {
-        effects(&fixture, send(&format!("suitor{number}@example.net"), Verb::Subscribe, JULIET)).await;
+        effects(
+            &fixture,
+            send(
+                &format!("suitor{number}@example.net"),
+                Verb::Subscribe,
+                JULIET,
+            ),
+        )
+        .await;
     }
-    assert_eq!(fixture.store.subscription_requests(juliet).await.expect("reads").len(), 3);
+    assert_eq!(
+        fixture
+            .store
+            .subscription_requests(juliet)
+            .await
+            .expect("reads")
+            .len(),
+        3
+    );
     // Whoever floods her with requests does not fill her roster.
     effects(&fixture, send(JULIET, Verb::Subscribe, ROMEO)).await;
     for number in 0..2 {
-        effects(&fixture, send(JULIET, Verb::Subscribed, &format!("suitor{number}@example.net"))).await;
+        effects(
+            &fixture,
+            send(
+                JULIET,
+                Verb::Subscribed,
+                &format!("suitor{number}@example.net"),
+            ),
+        )
+        .await;
     }
-    let refused = fixture.write(send(JULIET, Verb::Subscribe, "nurse@example.com")).await;
+    let refused = fixture
+        .write(send(JULIET, Verb::Subscribe, "nurse@example.com"))
+        .await;
     assert!(matches!(refused, Err(StoreError::Full(_))));
     let roster = fixture.store.roster(juliet).await.expect("reads");
     assert_eq!(roster.items.iter().filter(|item| item.listed).count(), 3);
@@ -131,11 +255,23 @@ async fn half_a_subscription_with_another_server(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let remote = "juliet@example.net";
     let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, remote)).await;
-    assert!(matches!(asked[..], [Effect::Push { .. }, Effect::Deliver { .. }]), "{asked:?}");
+    assert!(
+        matches!(asked[..], [Effect::Push { .. }, Effect::Deliver { .. }]),
+        "{asked:?}"
+    );
     let granted = effects(&fixture, send(remote, Verb::Subscribed, ROMEO)).await;
-    assert!(matches!(granted[..], [Effect::Deliver { .. }, Effect::Push { .. }]), "{granted:?}");
-    assert_eq!(only_item(&fixture, romeo).await.subscription, Subscription::To);
-    assert_eq!(effects(&fixture, send(remote, Verb::Subscribed, ROMEO)).await, []);
+    assert!(
+        matches!(granted[..], [Effect::Deliver { .. }, Effect::Push { .. }]),
+        "{granted:?}"
+    );
+    assert_eq!(
+        only_item(&fixture, romeo).await.subscription,
+        Subscription::To
+    );
+    assert_eq!(
+        effects(&fixture, send(remote, Verb::Subscribed, ROMEO)).await,
+        []
+    );
 }
 
 async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
@@ -160,13 +296,31 @@ async fn a_removed_account_leaves_the_rosters_of_others(fixture: Fixture) {
     );
     let item = only_item(&fixture, juliet).await;
     assert_eq!((item.subscription, item.listed), (Subscription::None, true));
-    assert!(fixture.store.roster(romeo).await.expect("reads").items.is_empty());
+    assert!(
+        fixture
+            .store
+            .roster(romeo)
+            .await
+            .expect("reads")
+            .items
+            .is_empty()
+    );
 }
 
 async fn nobody_there_is_silence(fixture: Fixture) {
     fixture.create(ROMEO).await;
-    assert_eq!(effects(&fixture, send("nobody@example.com", Verb::Subscribe, ROMEO)).await, []);
+    assert_eq!(
+        effects(&fixture, send("nobody@example.com", Verb::Subscribe, ROMEO)).await,
+        []
+    );
     let asked = effects(&fixture, send(ROMEO, Verb::Subscribe, "nobody@example.com")).await;
     assert!(matches!(asked[..], [Effect::Push { .. }]), "{asked:?}");
-    assert_eq!(effects(&fixture, send("x@example.net", Verb::Unsubscribed, "nobody@example.com")).await, []);
+    assert_eq!(
+        effects(
+            &fixture,
+            send("x@example.net", Verb::Unsubscribed, "nobody@example.com")
+        )
+        .await,
+        []
+    );
 }

@@ -45,15 +45,27 @@ const QUESTIONS: [(&str, &[u64]); 14] = [
 fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
     let body = BODIES[(n % 5) as usize];
     let own = |account, sent: bool| {
-        let role = Role { waits: !sent, archived: !n.is_multiple_of(13), sent };
-        Owner { account, role, peer: RemoteJidHash(n % 3) }
+        let role = Role {
+            waits: !sent,
+            archived: !n.is_multiple_of(13),
+            sent,
+        };
+        Owner {
+            account,
+            role,
+            peer: RemoteJidHash(n % 3),
+        }
     };
     let owners = match n % 7 {
         0 => [own(romeo, true)].into_iter().collect(),
         _ => [own(romeo, true), own(juliet, false)].into_iter().collect(),
     };
     let stanza = format!("<message>{body}</message>");
-    Draft { time: NOON + n * 1_000, owners, stanza: stanza.into() }
+    Draft {
+        time: NOON + n * 1_000,
+        owners,
+        stanza: stanza.into(),
+    }
 }
 
 struct Filled {
@@ -69,37 +81,78 @@ impl Filled {
         let juliet = fixture.create("juliet@example.com").await;
         let mut ids = Vec::new();
         for first in (0..MESSAGES).step_by(50) {
-            ids.extend(fixture.save((first..first + 50).map(|n| draft(n, romeo, juliet)).collect()).await);
+            ids.extend(
+                fixture
+                    .save(
+                        (first..first + 50)
+                            .map(|n| draft(n, romeo, juliet))
+                            .collect(),
+                    )
+                    .await,
+            );
         }
-        Filled { fixture, romeo, juliet, ids }
+        Filled {
+            fixture,
+            romeo,
+            juliet,
+            ids,
+        }
     }
 
     /// Numbers of messages in an archive with one of these bodies.
     fn expected(&self, owner: AccountNumber, bodies: &[u64], from: u64) -> Vec<MessageId> {
         let own = |n: &u64| !n.is_multiple_of(13) && (owner == self.romeo || !n.is_multiple_of(7));
-        let said = (from..MESSAGES).filter(own).filter(|n| bodies.contains(&(n % 5)));
+        let said = (from..MESSAGES)
+            .filter(own)
+            .filter(|n| bodies.contains(&(n % 5)));
         said.map(|n| self.ids[n as usize]).collect()
     }
 
-    async fn found(&self, owner: AccountNumber, filter: &Filter, end: End, limit: usize) -> Vec<MessageId> {
-        let found = self.fixture.store.archived(owner, filter, end, limit).await.expect("reads");
+    async fn found(
+        &self,
+        owner: AccountNumber,
+        filter: &Filter,
+        end: End,
+        limit: usize,
+    ) -> Vec<MessageId> {
+        let found = self
+            .fixture
+            .store
+            .archived(owner, filter, end, limit)
+            .await
+            .expect("reads");
         found.iter().map(|message| message.id).collect()
     }
 
     async fn compare(&self, from: u64) {
         for owner in [self.romeo, self.juliet] {
             for (text, bodies) in QUESTIONS {
-                let filter = Filter { text: Some(text.to_owned()), ..Filter::default() };
+                let filter = Filter {
+                    text: Some(text.to_owned()),
+                    ..Filter::default()
+                };
                 let all = self.expected(owner, bodies, if owner == self.romeo { from } else { 0 });
-                assert_eq!(self.found(owner, &filter, End::Oldest, 9_999).await, all, "{text:?}");
+                assert_eq!(
+                    self.found(owner, &filter, End::Oldest, 9_999).await,
+                    all,
+                    "{text:?}"
+                );
                 let few = all.len().min(7);
-                assert_eq!(self.found(owner, &filter, End::Oldest, 7).await, all[..few], "{text:?}");
+                assert_eq!(
+                    self.found(owner, &filter, End::Oldest, 7).await,
+                    all[..few],
+                    "{text:?}"
+                );
                 assert_eq!(
                     self.found(owner, &filter, End::Newest, 7).await,
                     all[all.len() - few..],
                     "{text:?}"
                 );
-                let count = self.fixture.store.count_archived(owner, &filter, 9_999).await;
+                let count = self
+                    .fixture
+                    .store
+                    .count_archived(owner, &filter, 9_999)
+                    .await;
                 assert_eq!(count, Ok(all.len() as u64), "{text:?}");
             }
         }
@@ -112,32 +165,68 @@ async fn what_has_all_the_words_is_found(fixture: Fixture) {
     // And is from whom, when, and among which it is asked for.
     let (text, ids) = (Some("thou art".to_owned()), &filled.ids);
     let all = filled.expected(filled.romeo, &[0, 1], 0);
-    let number = |id: &MessageId| ids.iter().position(|one| one == id).expect("it was saved") as u64;
+    let number =
+        |id: &MessageId| ids.iter().position(|one| one == id).expect("it was saved") as u64;
     let some: Vec<MessageId> = ids[50..90].to_vec();
     let (start, end) = (Some(NOON + 100_000), Some(NOON + 300_000));
-    let plain = Filter { text, ..Filter::default() };
+    let plain = Filter {
+        text,
+        ..Filter::default()
+    };
     for (filter, matches) in [
         (
-            Filter { with: Some(RemoteJidHash(2)), sent: true, ..plain.clone() },
+            Filter {
+                with: Some(RemoteJidHash(2)),
+                sent: true,
+                ..plain.clone()
+            },
             Box::new(|id: &MessageId| number(id) % 3 == 2) as Box<dyn Fn(&MessageId) -> bool>,
         ),
-        (Filter { start, end, ..plain.clone() }, Box::new(|id| (100..=300).contains(&number(id)))),
         (
-            Filter { after: Some(ids[10]), before: Some(ids[390]), ..plain.clone() },
+            Filter {
+                start,
+                end,
+                ..plain.clone()
+            },
+            Box::new(|id| (100..=300).contains(&number(id))),
+        ),
+        (
+            Filter {
+                after: Some(ids[10]),
+                before: Some(ids[390]),
+                ..plain.clone()
+            },
             Box::new(|id| (11..390).contains(&number(id))),
         ),
-        (Filter { ids: Some(some.clone()), ..plain.clone() }, Box::new(|id| some.contains(id))),
+        (
+            Filter {
+                ids: Some(some.clone()),
+                ..plain.clone()
+            },
+            Box::new(|id| some.contains(id)),
+        ),
     ] {
         let expected: Vec<MessageId> = all.iter().filter(|id| matches(id)).copied().collect();
         assert!(!expected.is_empty());
-        assert_eq!(filled.found(filled.romeo, &filter, End::Oldest, 999).await, expected, "{filter:?}");
-        assert_eq!(filled.found(filled.romeo, &filter, End::Newest, 999).await, expected, "{filter:?}");
+        assert_eq!(
+            filled.found(filled.romeo, &filter, End::Oldest, 999).await,
+            expected,
+            "{filter:?}"
+        );
+        assert_eq!(
+            filled.found(filled.romeo, &filter, End::Newest, 999).await,
+            expected,
+            "{filter:?}"
+        );
     }
 }
 
 async fn what_was_there_before_is_found_once_it_is_switched_on(fixture: Fixture) {
     let filled = Filled::new(fixture).await;
-    let mut filled = Filled { fixture: filled.fixture.searchable(true).await, ..filled };
+    let mut filled = Filled {
+        fixture: filled.fixture.searchable(true).await,
+        ..filled
+    };
     filled.compare(0).await;
     // Off, and on again after a while.
     for on in [false, true] {
@@ -149,35 +238,71 @@ async fn what_was_there_before_is_found_once_it_is_switched_on(fixture: Fixture)
 async fn what_goes_is_found_no_more(fixture: Fixture) {
     let filled = Filled::new(fixture.searchable(true).await).await;
     filled.compare(0).await;
-    let write = Write::PurgeArchive { owner: filled.romeo, before: NOON + 200_000, limit: 9_999 };
+    let write = Write::PurgeArchive {
+        owner: filled.romeo,
+        before: NOON + 200_000,
+        limit: 9_999,
+    };
     filled.fixture.done(write).await;
     filled.compare(200).await;
     filled.fixture.remove("romeo@example.com").await;
-    let filter = Filter { text: Some("thou".to_owned()), ..Filter::default() };
-    for owner in [filled.romeo, filled.fixture.create("romeo@example.com").await] {
+    let filter = Filter {
+        text: Some("thou".to_owned()),
+        ..Filter::default()
+    };
+    for owner in [
+        filled.romeo,
+        filled.fixture.create("romeo@example.com").await,
+    ] {
         assert_eq!(filled.found(owner, &filter, End::Oldest, 9).await, []);
     }
-    assert!(!filled.found(filled.juliet, &filter, End::Oldest, 9).await.is_empty());
+    assert!(
+        !filled
+            .found(filled.juliet, &filter, End::Oldest, 9)
+            .await
+            .is_empty()
+    );
 }
 
 async fn a_retraction_replaces_a_message_for_all_its_owners(fixture: Fixture) {
     let fixture = fixture.searchable(true).await;
-    let (romeo, juliet) =
-        (fixture.create("romeo@example.com").await, fixture.create("juliet@example.com").await);
+    let (romeo, juliet) = (
+        fixture.create("romeo@example.com").await,
+        fixture.create("juliet@example.com").await,
+    );
     let ids = fixture.save(vec![draft(1, romeo, juliet); 2]).await;
-    let bold = Filter { text: Some("bold".into()), ..Filter::default() };
+    let bold = Filter {
+        text: Some("bold".into()),
+        ..Filter::default()
+    };
     assert_eq!(fixture.store.count_archived(juliet, &bold, 9).await, Ok(2));
     for id in [ids[0], MessageId(ids[1].0 + 1_000)] {
         fixture
-            .done(Write::Retract { id, tombstone: "<message/>".into(), owners: vec![romeo, juliet] })
+            .done(Write::Retract {
+                id,
+                tombstone: "<message/>".into(),
+                owners: vec![romeo, juliet],
+            })
             .await;
     }
     let mut copies = vec![fixture.waiting(juliet).await];
     for owner in [romeo, juliet] {
-        copies.push(fixture.store.archived(owner, &Filter::default(), End::Oldest, 9).await.expect("reads"));
+        copies.push(
+            fixture
+                .store
+                .archived(owner, &Filter::default(), End::Oldest, 9)
+                .await
+                .expect("reads"),
+        );
         assert_eq!(fixture.store.count_archived(owner, &bold, 9).await, Ok(1));
     }
     for saved in copies {
-        assert_eq!(saved.iter().map(|saved| saved.stanza == "<message/>").collect::<Vec<_>>(), [true, false]);
+        assert_eq!(
+            saved
+                .iter()
+                .map(|saved| saved.stanza == "<message/>")
+                .collect::<Vec<_>>(),
+            [true, false]
+        );
     }
 }

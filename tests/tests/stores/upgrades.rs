@@ -40,14 +40,16 @@ async fn create_by_released(fixture: &Fixture, name: &str) {
         "INSERT INTO account (jid, domain, created, roster_epoch) VALUES ('{name}@example.com', 'example.com',"
     );
     fixture
-        .execute(&format!("{insert} now(), 7)"), &format!("{insert} '2026-01-01T00:00:00.000Z', 7)"))
+        .execute(
+            &format!("{insert} now(), 7)"),
+            &format!("{insert} '2026-01-01T00:00:00.000Z', 7)"),
+        )
         .await;
 }
 
 /// What it did every five seconds.
 async fn probe_by_released(fixture: &Fixture) {
-    let postgres =
-        "SELECT meerkat_note(77, 1, 'old', coalesce((SELECT max(number) + 1 FROM committed), 1), NULL)";
+    let postgres = "SELECT meerkat_note(77, 1, 'old', coalesce((SELECT max(number) + 1 FROM committed), 1), NULL)";
     let sqlite = "UPDATE progress SET probed = strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '+1 second')";
     fixture.execute(postgres, sqlite).await;
 }
@@ -73,23 +75,49 @@ async fn servers_of_both_releases_take_turns_until_it_is_finished(fixture: Fixtu
     let prepared = status(&fixture).await;
     assert_eq!(
         prepared,
-        SchemaStatus { version: RELEASED, prepared: prepared.newest, newest: prepared.newest }
+        SchemaStatus {
+            version: RELEASED,
+            prepared: prepared.newest,
+            newest: prepared.newest
+        }
     );
     assert!(prepared.can_be_finished(), "{prepared:?}");
     fixture.create("juliet@example.com").await;
 
     fixture.store.close().await;
-    assert_eq!(fixture.version_for_released().await, i64::from(RELEASED), "the first release starts");
+    assert_eq!(
+        fixture.version_for_released().await,
+        i64::from(RELEASED),
+        "the first release starts"
+    );
     create_by_released(&fixture, "romeo").await;
     let fixture = fixture.restarted().await;
     assert_eq!(status(&fixture).await, prepared);
     for jid in ["juliet@example.com", "romeo@example.com"] {
-        assert!(fixture.store.account(&bare(jid)).await.expect("reads").is_some(), "{jid}");
+        assert!(
+            fixture
+                .store
+                .account(&bare(jid))
+                .await
+                .expect("reads")
+                .is_some(),
+            "{jid}"
+        );
     }
 
-    let finished = fixture.store.finish_schema(Finish::Now).await.expect("finishes");
-    assert_eq!((finished.version, finished.is_finished()), (prepared.newest, true));
-    assert!(fixture.version_for_released().await > i64::from(RELEASED), "the first release refuses it");
+    let finished = fixture
+        .store
+        .finish_schema(Finish::Now)
+        .await
+        .expect("finishes");
+    assert_eq!(
+        (finished.version, finished.is_finished()),
+        (prepared.newest, true)
+    );
+    assert!(
+        fixture.version_for_released().await > i64::from(RELEASED),
+        "the first release refuses it"
+    );
     // Who was there goes on, and so does who comes.
     let nurse = fixture.create("nurse@example.com").await;
     fixture.queue(nurse, "one").await;
@@ -100,7 +128,11 @@ async fn servers_of_both_releases_take_turns_until_it_is_finished(fixture: Fixtu
 
 async fn it_is_finished_by_itself_a_day_after_the_last_older_server(fixture: Fixture) {
     let finish = async |fixture: &Fixture| {
-        let schema = fixture.store.finish_schema(Finish::After(DAY)).await.expect("looks");
+        let schema = fixture
+            .store
+            .finish_schema(Finish::After(DAY))
+            .await
+            .expect("looks");
         schema.is_finished()
     };
     fixture.store.health().await.expect("writes");
@@ -122,7 +154,11 @@ async fn a_day_without_any_server_does_not_count(fixture: Fixture) {
     fixture.store.close().await;
     let_a_day_pass(&fixture).await;
     let fixture = fixture.restarted().await;
-    let schema = fixture.store.finish_schema(Finish::After(DAY)).await.expect("looks");
+    let schema = fixture
+        .store
+        .finish_schema(Finish::After(DAY))
+        .await
+        .expect("looks");
     assert!(!schema.is_finished());
 }
 
@@ -132,10 +168,27 @@ async fn what_a_newer_release_has_prepared_is_left_alone(fixture: Fixture) {
     fixture.execute(&prepare, &prepare).await;
     let fixture = fixture.restarted().await;
     let ours = status(&fixture).await;
-    assert_eq!(ours, SchemaStatus { version: RELEASED, prepared: newest + 1, newest });
+    assert_eq!(
+        ours,
+        SchemaStatus {
+            version: RELEASED,
+            prepared: newest + 1,
+            newest
+        }
+    );
     // What is known here can be finished; the rest is the newer one's.
-    let finished = fixture.store.finish_schema(Finish::Now).await.expect("finishes");
-    assert_eq!(finished, SchemaStatus { version: newest, ..ours });
+    let finished = fixture
+        .store
+        .finish_schema(Finish::Now)
+        .await
+        .expect("finishes");
+    assert_eq!(
+        finished,
+        SchemaStatus {
+            version: newest,
+            ..ours
+        }
+    );
     let fixture = fixture.restarted().await;
     fixture.create("juliet@example.com").await;
 }

@@ -11,7 +11,10 @@ use crate::fixture::Fixture;
 async fn headers_are_bounded() {
     let fixture = Fixture::new().await;
     let long = format!("X-Long: {}", "x".repeat(20_000));
-    assert_eq!(ask(fixture.plain, "GET", "/", &[&long], b"").await.status, 431);
+    assert_eq!(
+        ask(fixture.plain, "GET", "/", &[&long], b"").await.status,
+        431
+    );
     let many: Vec<String> = (0..100).map(|n| format!("X-{n}: 1")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     assert_eq!(ask(fixture.plain, "GET", "/", &many, b"").await.status, 431);
@@ -29,7 +32,10 @@ async fn connections_are_bounded() {
         held.push(stream);
     }
     let mut third = TcpStream::connect(fixture.plain).await.expect("it listens");
-    assert!(matches!(third.read(&mut [0]).await, Ok(0) | Err(_)), "it is closed without an answer");
+    assert!(
+        matches!(third.read(&mut [0]).await, Ok(0) | Err(_)),
+        "it is closed without an answer"
+    );
     drop(held.pop());
     // Its place is free once the server has seen it go.
     let free = async {
@@ -38,12 +44,18 @@ async fn connections_are_bounded() {
             let request = b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
             let _ = tokio::io::AsyncWriteExt::write_all(&mut stream, request).await;
             let mut answer = String::new();
-            if stream.read_to_string(&mut answer).await.is_ok_and(|read| read > 0) {
+            if stream
+                .read_to_string(&mut answer)
+                .await
+                .is_ok_and(|read| read > 0)
+            {
                 break answer;
             }
         }
     };
-    let answer = tokio::time::timeout(Duration::from_secs(30), free).await.expect("in time");
+    let answer = tokio::time::timeout(Duration::from_secs(30), free)
+        .await
+        .expect("in time");
     assert!(answer.starts_with("HTTP/1.1 404 "), "{answer}");
 }
 
@@ -52,16 +64,24 @@ async fn connections_are_bounded() {
 async fn silence_ends_a_connection() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 4, None).await;
-    let put = format!("PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nto", slot.put);
+    let put = format!(
+        "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nto",
+        slot.put
+    );
     for (said, seconds) in [("", 30), ("GET / HT", 30), (put.as_str(), 75)] {
         let begun = tokio::time::Instant::now();
         let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
-        tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes()).await.expect("sent");
+        tokio::io::AsyncWriteExt::write_all(&mut stream, said.as_bytes())
+            .await
+            .expect("sent");
         let mut answer = Vec::new();
         // Whether it is told why or not, it ends.
         let _ = stream.read_to_end(&mut answer).await;
         let took = begun.elapsed().as_secs();
-        assert!((seconds..seconds + 30).contains(&took), "{said:?}: {took} s");
+        assert!(
+            (seconds..seconds + 30).contains(&took),
+            "{said:?}: {took} s"
+        );
         assert!(!answer.starts_with(b"HTTP/1.1 2"));
     }
     assert!(fixture.files().is_empty());
@@ -74,7 +94,10 @@ async fn a_connection_outlives_the_balancer_in_front_of_it() {
     let fixture = Fixture::new().await;
     let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
     for _ in 0..3 {
-        stream.write_all(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n").await.expect("sent");
+        stream
+            .write_all(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+            .await
+            .expect("sent");
         let mut answer = [0; 1024];
         let read = stream.read(&mut answer).await.expect("it is open");
         assert!(answer[..read].starts_with(b"HTTP/1.1 404 "));
@@ -84,5 +107,9 @@ async fn a_connection_outlives_the_balancer_in_front_of_it() {
     stream.write_all(b"GET / HT").await.expect("sent");
     let begun = tokio::time::Instant::now();
     let _ = stream.read_to_end(&mut Vec::new()).await;
-    assert!((30..40).contains(&begun.elapsed().as_secs()), "{:?}", begun.elapsed());
+    assert!(
+        (30..40).contains(&begun.elapsed().as_secs()),
+        "{:?}",
+        begun.elapsed()
+    );
 }

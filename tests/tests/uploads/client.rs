@@ -15,7 +15,10 @@ pub struct Answer {
 
 impl Answer {
     pub fn header(&self, name: &str) -> Option<&str> {
-        self.headers.iter().find(|header| header.0 == name).map(|header| header.1.as_str())
+        self.headers
+            .iter()
+            .find(|header| header.0 == name)
+            .map(|header| header.1.as_str())
     }
 
     pub fn text(&self) -> &str {
@@ -24,15 +27,31 @@ impl Answer {
 
     /// What every answer about uploads carries.
     pub fn check_security(&self) {
-        assert_eq!(self.header("x-content-type-options"), Some("nosniff"), "{}", self.status);
+        assert_eq!(
+            self.header("x-content-type-options"),
+            Some("nosniff"),
+            "{}",
+            self.status
+        );
         let policy = self.header("content-security-policy").expect("a policy");
         assert!(policy.contains("default-src 'none'; sandbox"), "{policy}");
-        assert_eq!(self.header("access-control-allow-origin"), Some("*"), "{}", self.status);
+        assert_eq!(
+            self.header("access-control-allow-origin"),
+            Some("*"),
+            "{}",
+            self.status
+        );
     }
 }
 
 /// `path` with its query; `headers` as lines without their ends.
-pub async fn ask(at: SocketAddr, method: &str, path: &str, headers: &[&str], body: &[u8]) -> Answer {
+pub async fn ask(
+    at: SocketAddr,
+    method: &str,
+    path: &str,
+    headers: &[&str],
+    body: &[u8],
+) -> Answer {
     let stream = TcpStream::connect(at).await.expect("it listens");
     ask_over(stream, method, path, headers, body).await
 }
@@ -44,12 +63,16 @@ pub async fn ask_over(
     headers: &[&str],
     body: &[u8],
 ) -> Answer {
-    let mut request = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n");
+    let mut request =
+        format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n");
     for header in headers {
         request += header;
         request += "\r\n";
     }
-    stream.write_all((request + "\r\n").as_bytes()).await.expect("sent");
+    stream
+        .write_all((request + "\r\n").as_bytes())
+        .await
+        .expect("sent");
     // It may be refused before it is all sent.
     let _ = stream.write_all(body).await;
     read(stream).await
@@ -73,16 +96,26 @@ pub async fn pass(at: SocketAddr, head: String, mut body: impl AsyncRead + Unpin
 pub async fn read(mut stream: impl AsyncRead + Unpin) -> Answer {
     let mut bytes = Vec::new();
     let read = stream.read_to_end(&mut bytes);
-    let read = tokio::time::timeout(Duration::from_secs(30), read).await.expect("an answer in time");
+    let read = tokio::time::timeout(Duration::from_secs(30), read)
+        .await
+        .expect("an answer in time");
     assert!(read.is_ok() || !bytes.is_empty(), "{read:?}");
-    let end = bytes.windows(4).position(|four| four == b"\r\n\r\n").expect("a whole head");
+    let end = bytes
+        .windows(4)
+        .position(|four| four == b"\r\n\r\n")
+        .expect("a whole head");
     let head = String::from_utf8(bytes[..end].to_vec()).expect("text");
     let mut lines = head.split("\r\n");
-    let status = lines.next().and_then(|line| line.split(' ').nth(1)).expect("a status");
+    let status = lines
+        .next()
+        .and_then(|line| line.split(' ').nth(1))
+        .expect("a status");
     let headers = lines.filter_map(|line| line.split_once(": "));
     Answer {
         status: status.parse().expect("a number"),
-        headers: headers.map(|(name, value)| (name.to_ascii_lowercase(), value.to_owned())).collect(),
+        headers: headers
+            .map(|(name, value)| (name.to_ascii_lowercase(), value.to_owned()))
+            .collect(),
         body: bytes[end + 4..].to_vec(),
     }
 }

@@ -4,28 +4,44 @@ use crate::fixture::Fixture;
 #[tokio::test]
 async fn a_file_is_served_so_that_it_can_harm_nobody() {
     let fixture = Fixture::new().await;
-    let page = fixture.uploaded("très \"cool\".html", Some("text/html"), b"<script>").await;
+    let page = fixture
+        .uploaded("très \"cool\".html", Some("text/html"), b"<script>")
+        .await;
     let answer = fixture.get(&page, &[]).await;
     answer.check_security();
     assert_eq!(answer.header("content-type"), Some("text/html"));
     let disposition = answer.header("content-disposition").expect("a disposition");
     assert!(disposition.starts_with("attachment; "), "{disposition}");
-    assert!(disposition.ends_with("filename*=UTF-8''tr%C3%A8s%20%22cool%22.html"), "{disposition}");
+    assert!(
+        disposition.ends_with("filename*=UTF-8''tr%C3%A8s%20%22cool%22.html"),
+        "{disposition}"
+    );
     let picture = fixture.uploaded("a.png", Some("image/png"), b"png").await;
     let answer = fixture.get(&picture, &[]).await;
-    assert!(answer.header("content-disposition").is_some_and(|text| text.starts_with("inline; ")));
+    assert!(
+        answer
+            .header("content-disposition")
+            .is_some_and(|text| text.starts_with("inline; "))
+    );
     // Thirty days, less what has passed.
     let cache = answer.header("cache-control").expect("for caches");
-    let age: u64 =
-        cache.strip_prefix("public, max-age=").and_then(|rest| rest.split(',').next()?.parse().ok()).unwrap();
+    let age: u64 = cache
+        .strip_prefix("public, max-age=")
+        .and_then(|rest| rest.split(',').next()?.parse().ok())
+        .unwrap();
     assert!((30 * 86_400 - 60..=30 * 86_400).contains(&age), "{cache}");
 }
 
 #[tokio::test]
 async fn a_head_is_a_get_without_its_content() {
     let fixture = Fixture::new().await;
-    let path = fixture.uploaded("a.txt", Some("text/plain"), b"0123456789").await;
-    let (get, head) = (fixture.get(&path, &[]).await, ask(fixture.plain, "HEAD", &path, &[], b"").await);
+    let path = fixture
+        .uploaded("a.txt", Some("text/plain"), b"0123456789")
+        .await;
+    let (get, head) = (
+        fixture.get(&path, &[]).await,
+        ask(fixture.plain, "HEAD", &path, &[], b"").await,
+    );
     assert_eq!((head.status, head.body.len()), (200, 0));
     let without_date = |headers: &[(String, String)]| {
         let mut headers: Vec<_> = headers
@@ -38,14 +54,32 @@ async fn a_head_is_a_get_without_its_content() {
     };
     assert_eq!(without_date(&head.headers), without_date(&get.headers));
     assert_eq!(head.header("content-length"), Some("10"));
-    assert_eq!(ask(fixture.plain, "HEAD", &path.replace("a.txt", "b.txt"), &[], b"").await.status, 404);
+    assert_eq!(
+        ask(
+            fixture.plain,
+            "HEAD",
+            &path.replace("a.txt", "b.txt"),
+            &[],
+            b""
+        )
+        .await
+        .status,
+        404
+    );
 }
 
 #[tokio::test]
 async fn a_part_is_served_where_a_part_is_asked_for() {
     let fixture = Fixture::new().await;
-    let path = fixture.uploaded("a.txt", Some("text/plain"), b"0123456789").await;
-    let etag = fixture.get(&path, &[]).await.header("etag").expect("a tag").to_owned();
+    let path = fixture
+        .uploaded("a.txt", Some("text/plain"), b"0123456789")
+        .await;
+    let etag = fixture
+        .get(&path, &[])
+        .await
+        .header("etag")
+        .expect("a tag")
+        .to_owned();
     for (range, status, shown, body) in [
         ("bytes=2-4", 206, Some("bytes 2-4/10"), "234"),
         ("bytes=7-", 206, Some("bytes 7-9/10"), "789"),
@@ -59,27 +93,68 @@ async fn a_part_is_served_where_a_part_is_asked_for() {
         answer.check_security();
         assert_eq!((answer.status, answer.text()), (status, body), "{range}");
         assert_eq!(answer.header("content-range"), shown, "{range}");
-        assert_eq!(answer.header("content-length"), Some(body.len().to_string().as_str()), "{range}");
+        assert_eq!(
+            answer.header("content-length"),
+            Some(body.len().to_string().as_str()),
+            "{range}"
+        );
     }
     let range = "Range: bytes=2-4";
-    assert_eq!(fixture.get(&path, &[range, &format!("If-Range: {etag}")]).await.text(), "234");
-    assert_eq!(fixture.get(&path, &[range, "If-Range: \"other\""]).await.text(), "0123456789");
-    let known = fixture.get(&path, &[&format!("If-None-Match: {etag}")]).await;
-    assert_eq!((known.status, known.text(), known.header("etag")), (304, "", Some(etag.as_str())));
+    assert_eq!(
+        fixture
+            .get(&path, &[range, &format!("If-Range: {etag}")])
+            .await
+            .text(),
+        "234"
+    );
+    assert_eq!(
+        fixture
+            .get(&path, &[range, "If-Range: \"other\""])
+            .await
+            .text(),
+        "0123456789"
+    );
+    let known = fixture
+        .get(&path, &[&format!("If-None-Match: {etag}")])
+        .await;
+    assert_eq!(
+        (known.status, known.text(), known.header("etag")),
+        (304, "", Some(etag.as_str()))
+    );
 }
 
 #[tokio::test]
 async fn pages_of_other_hosts_may_ask() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 2, None).await;
-    let preflight = ["Origin: https://chat.example", "Access-Control-Request-Method: PUT"];
+    let preflight = [
+        "Origin: https://chat.example",
+        "Access-Control-Request-Method: PUT",
+    ];
     let answer = ask(fixture.plain, "OPTIONS", &slot.put, &preflight, b"").await;
     assert_eq!(answer.status, 204);
     answer.check_security();
-    assert_eq!(answer.header("access-control-allow-methods"), Some("OPTIONS, HEAD, GET, PUT"));
-    assert!(answer.header("access-control-allow-headers").is_some_and(|text| text.contains("Content-Type")));
-    let post = ask(fixture.plain, "POST", &slot.put, &["Content-Length: 0"], b"").await;
-    assert_eq!((post.status, post.header("allow")), (405, Some("OPTIONS, HEAD, GET, PUT")));
+    assert_eq!(
+        answer.header("access-control-allow-methods"),
+        Some("OPTIONS, HEAD, GET, PUT")
+    );
+    assert!(
+        answer
+            .header("access-control-allow-headers")
+            .is_some_and(|text| text.contains("Content-Type"))
+    );
+    let post = ask(
+        fixture.plain,
+        "POST",
+        &slot.put,
+        &["Content-Length: 0"],
+        b"",
+    )
+    .await;
+    assert_eq!(
+        (post.status, post.header("allow")),
+        (405, Some("OPTIONS, HEAD, GET, PUT"))
+    );
 }
 
 #[tokio::test]
@@ -105,20 +180,29 @@ async fn nothing_else_is_there() {
 async fn host_meta_lists_what_is_there() {
     let fixture = Fixture::new().await;
     let xrd = fixture.get("/.well-known/host-meta", &[]).await;
-    assert_eq!((xrd.status, xrd.header("access-control-allow-origin")), (200, Some("*")));
-    assert_eq!(xrd.header("content-type"), Some("application/xrd+xml; charset=utf-8"));
+    assert_eq!(
+        (xrd.status, xrd.header("access-control-allow-origin")),
+        (200, Some("*"))
+    );
+    assert_eq!(
+        xrd.header("content-type"),
+        Some("application/xrd+xml; charset=utf-8")
+    );
     let jrd = fixture.get("/.well-known/host-meta.json", &[]).await;
     assert_eq!(jrd.header("content-type"), Some("application/json"));
     let jrd: serde_json::Value = serde_json::from_str(jrd.text()).expect("JSON");
     let links = jrd["links"].as_array().expect("links");
     assert_eq!(links.len(), 2);
-    for (link, (kind, scheme, path)) in
-        links.iter().zip([("websocket", "wss:", "/ws-xmpp"), ("xbosh", "https:", "/http-bind")])
-    {
+    for (link, (kind, scheme, path)) in links.iter().zip([
+        ("websocket", "wss:", "/ws-xmpp"),
+        ("xbosh", "https:", "/http-bind"),
+    ]) {
         let href = link["href"].as_str().expect("a URL");
         assert!(href.starts_with(scheme) && href.ends_with(path), "{href}");
         assert!(
-            xrd.text().contains(&format!("<Link rel='urn:xmpp:alt-connections:{kind}' href='{href}'/>")),
+            xrd.text().contains(&format!(
+                "<Link rel='urn:xmpp:alt-connections:{kind}' href='{href}'/>"
+            )),
             "{}",
             xrd.text()
         );

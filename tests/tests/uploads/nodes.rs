@@ -13,13 +13,19 @@ async fn one_of_two_wins(configure: impl Fn(&mut Config)) {
     for round in 0..5 {
         let slot = one.slot("a.bin", 1 << 16, None).await;
         let (ours, theirs) = (vec![1; 1 << 16], vec![2; 1 << 16]);
-        let (at_one, at_two) = tokio::join!(one.put(&slot.put, &[], &ours), two.put(&slot.put, &[], &theirs));
+        let (at_one, at_two) = tokio::join!(
+            one.put(&slot.put, &[], &ours),
+            two.put(&slot.put, &[], &theirs)
+        );
         let mut statuses = [at_one.status, at_two.status];
         let winner = if at_one.status == 201 { &ours } else { &theirs };
         statuses.sort_unstable();
         assert_eq!(statuses, [201, 409], "round {round}");
         for node in [&one, &two] {
-            assert!(node.get(&slot.get, &[]).await.body == *winner, "round {round}");
+            assert!(
+                node.get(&slot.get, &[]).await.body == *winner,
+                "round {round}"
+            );
         }
     }
 }
@@ -43,7 +49,9 @@ async fn files_stay_where_they_were_when_the_place_changes() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let before = Fixture::new().await;
-    let on_disk = before.uploaded("a.txt", Some("text/plain"), b"on disk").await;
+    let on_disk = before
+        .uploaded("a.txt", Some("text/plain"), b"on disk")
+        .await;
     let after = before.beside(in_bucket(server.settings(&bucket))).await;
     assert_eq!(after.get(&on_disk, &[]).await.text(), "on disk");
     let in_s3 = after.uploaded("b.txt", Some("text/plain"), b"in s3").await;

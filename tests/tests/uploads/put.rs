@@ -11,7 +11,9 @@ async fn what_is_put_is_there_for_who_has_the_url() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("très cool.jpg", 6, Some("image/jpeg")).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
-    let answer = fixture.put(&slot.put, &["Content-Type: image/jpeg"], b"tototo").await;
+    let answer = fixture
+        .put(&slot.put, &["Content-Type: image/jpeg"], b"tototo")
+        .await;
     assert_eq!(answer.status, 201);
     answer.check_security();
     let read = fixture.get(&slot.get, &[]).await;
@@ -27,25 +29,85 @@ async fn what_is_not_the_slots_is_refused() {
     let plain = "Content-Type: text/plain";
     let (path, query) = slot.put.split_once('?').expect("a query");
     let (until, signature) = query.split_once('&').expect("two values");
-    let later =
-        format!("until={}", until.strip_prefix("until=").and_then(|s| s.parse::<u64>().ok()).unwrap() + 9);
+    let later = format!(
+        "until={}",
+        until
+            .strip_prefix("until=")
+            .and_then(|s| s.parse::<u64>().ok())
+            .unwrap()
+            + 9
+    );
     let other = fixture.slot("a.txt", 6, None).await;
     let other_path = other.put.split_once('?').expect("a query").0;
     let other_title = path.replace("a.txt", "b.txt");
     let flipped = signature.replace(['0', '1'], "2");
     for (what, path, headers, body, status) in [
-        ("longer", slot.put.clone(), &[plain][..], &b"tototo!"[..], 413),
+        (
+            "longer",
+            slot.put.clone(),
+            &[plain][..],
+            &b"tototo!"[..],
+            413,
+        ),
         ("shorter", slot.put.clone(), &[plain], b"totot", 400),
-        ("another type", slot.put.clone(), &["Content-Type: text/html"], b"tototo", 415),
+        (
+            "another type",
+            slot.put.clone(),
+            &["Content-Type: text/html"],
+            b"tototo",
+            415,
+        ),
         ("no type", slot.put.clone(), &[], b"tototo", 415),
         ("no signature", path.to_owned(), &[plain], b"tototo", 403),
-        ("an empty one", format!("{path}?{until}&signature="), &[plain], b"tototo", 403),
-        ("a forged one", format!("{path}?{until}&{flipped}"), &[plain], b"tototo", 403),
-        ("another time", format!("{path}?{later}&{signature}"), &[plain], b"tototo", 403),
-        ("another slot", format!("{other_path}?{query}"), &[plain], b"tototo", 403),
-        ("another title", format!("{other_title}?{query}"), &[plain], b"tototo", 403),
-        ("a path escape", format!("/upload/..%2F..%2Fmeerkat/a.txt?{query}"), &[plain], b"tototo", 403),
-        ("no such place", format!("/upload/../../etc/passwd?{query}"), &[plain], b"tototo", 404),
+        (
+            "an empty one",
+            format!("{path}?{until}&signature="),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "a forged one",
+            format!("{path}?{until}&{flipped}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "another time",
+            format!("{path}?{later}&{signature}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "another slot",
+            format!("{other_path}?{query}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "another title",
+            format!("{other_title}?{query}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "a path escape",
+            format!("/upload/..%2F..%2Fmeerkat/a.txt?{query}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
+        (
+            "no such place",
+            format!("/upload/../../etc/passwd?{query}"),
+            &[plain],
+            b"tototo",
+            404,
+        ),
     ] {
         let answer = fixture.put(&path, headers, body).await;
         assert_eq!(answer.status, status, "{what}: {}", answer.text());
@@ -56,7 +118,10 @@ async fn what_is_not_the_slots_is_refused() {
         assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{what}");
     }
     // It can still be used, once.
-    assert_eq!(fixture.put(&slot.put, &[plain], b"tototo").await.status, 201);
+    assert_eq!(
+        fixture.put(&slot.put, &[plain], b"tototo").await.status,
+        201
+    );
     let again = fixture.put(&slot.put, &[plain], b"TOTOTO").await;
     assert_eq!(again.status, 409);
     assert_eq!(fixture.get(&slot.get, &[]).await.text(), "tototo");
@@ -67,7 +132,14 @@ async fn an_upload_without_a_length_is_refused() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 6, None).await;
     let body = b"6\r\ntototo\r\n0\r\n\r\n";
-    let answer = ask(fixture.plain, "PUT", &slot.put, &["Transfer-Encoding: chunked"], body).await;
+    let answer = ask(
+        fixture.plain,
+        "PUT",
+        &slot.put,
+        &["Transfer-Encoding: chunked"],
+        body,
+    )
+    .await;
     assert_eq!(answer.status, 411);
     assert!(fixture.files().is_empty());
 }
@@ -77,10 +149,22 @@ async fn an_upload_without_a_length_is_refused() {
 async fn a_slot_without_a_type_takes_any() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.txt", 2, None).await;
-    assert_eq!(fixture.put(&slot.put, &["Content-Type: text/plain"], b"hi").await.status, 201);
-    assert_eq!(fixture.get(&slot.get, &[]).await.header("content-type"), Some("text/plain"));
+    assert_eq!(
+        fixture
+            .put(&slot.put, &["Content-Type: text/plain"], b"hi")
+            .await
+            .status,
+        201
+    );
+    assert_eq!(
+        fixture.get(&slot.get, &[]).await.header("content-type"),
+        Some("text/plain")
+    );
     let untyped = fixture.uploaded("b", None, b"hi").await;
-    assert_eq!(fixture.get(&untyped, &[]).await.header("content-type"), Some("application/octet-stream"));
+    assert_eq!(
+        fixture.get(&untyped, &[]).await.header("content-type"),
+        Some("application/octet-stream")
+    );
 }
 
 #[tokio::test]
@@ -88,7 +172,10 @@ async fn an_interrupted_upload_is_never_served_half() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
     let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
-    let head = format!("PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n", slot.put);
+    let head = format!(
+        "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
+        slot.put
+    );
     stream.write_all(head.as_bytes()).await.expect("sent");
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
     until(|| !fixture.files().is_empty()).await;
@@ -98,7 +185,11 @@ async fn an_interrupted_upload_is_never_served_half() {
     drop(stream);
     until(|| fixture.files().is_empty()).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
-    assert_eq!(fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status, 201, "it may be tried again");
+    assert_eq!(
+        fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status,
+        201,
+        "it may be tried again"
+    );
     assert_eq!(fixture.get(&slot.get, &[]).await.body, [8; 1 << 20]);
 }
 
@@ -108,7 +199,12 @@ async fn a_client_that_asks_first_is_told_first() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot("a.bin", 4, None).await;
     let expect = ["Content-Length: 100000", "Expect: 100-continue"];
-    assert_eq!(ask(fixture.plain, "PUT", &slot.put, &expect, b"").await.status, 413);
+    assert_eq!(
+        ask(fixture.plain, "PUT", &slot.put, &expect, b"")
+            .await
+            .status,
+        413
+    );
     let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
     let head = format!(
         "PUT {} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n",
@@ -116,7 +212,9 @@ async fn a_client_that_asks_first_is_told_first() {
     );
     stream.write_all(head.as_bytes()).await.expect("sent");
     let mut go_on = [0; 25];
-    tokio::io::AsyncReadExt::read_exact(&mut stream, &mut go_on).await.expect("a word");
+    tokio::io::AsyncReadExt::read_exact(&mut stream, &mut go_on)
+        .await
+        .expect("a word");
     assert_eq!(&go_on, b"HTTP/1.1 100 Continue\r\n\r\n");
     stream.write_all(b"toto").await.expect("sent");
     assert_eq!(read(stream).await.status, 201);
@@ -149,10 +247,19 @@ async fn a_store_that_is_away_is_said() {
     let fixture = Fixture::new().await;
     let get = fixture.uploaded("a.txt", None, b"hi").await;
     let slot = fixture.slot("b.txt", 2, None).await;
-    fixture.store.fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
+    fixture
+        .store
+        .fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
     let answer = fixture.put(&slot.put, &[], b"hi").await;
-    assert_eq!((answer.status, answer.header("retry-after")), (503, Some("10")));
-    assert_eq!(fixture.get(&get, &[]).await.status, 200, "what is there can be read");
+    assert_eq!(
+        (answer.status, answer.header("retry-after")),
+        (503, Some("10"))
+    );
+    assert_eq!(
+        fixture.get(&get, &[]).await.status,
+        200,
+        "what is there can be read"
+    );
     fixture.store.heal();
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
     assert_eq!(fixture.put(&slot.put, &[], b"hi").await.status, 201);
@@ -165,7 +272,10 @@ async fn a_server_that_stops_waits_for_uploads_and_not_for_ever() {
         let fixture = Fixture::configured(|config| config.general.drain_seconds = seconds).await;
         let slot = fixture.slot("a.bin", 8, None).await;
         let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
-        let head = format!("PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\ntoto", slot.put);
+        let head = format!(
+            "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 8\r\n\r\ntoto",
+            slot.put
+        );
         stream.write_all(head.as_bytes()).await.expect("sent");
         until(|| fixture.node.uploads.coming() == 1).await;
         let node = fixture.node.clone();
@@ -180,7 +290,10 @@ async fn a_server_that_stops_waits_for_uploads_and_not_for_ever() {
             assert!(answer.is_empty(), "{}", String::from_utf8_lossy(&answer));
         }
         stopping.await.expect("it stops");
-        assert_eq!((fixture.node.uploads.coming(), fixture.files().len()), (0, usize::from(in_time)));
+        assert_eq!(
+            (fixture.node.uploads.coming(), fixture.files().len()),
+            (0, usize::from(in_time))
+        );
     }
 }
 
@@ -190,5 +303,7 @@ pub async fn until(mut holds: impl FnMut() -> bool) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(30), wait).await.expect("in time");
+    tokio::time::timeout(Duration::from_secs(30), wait)
+        .await
+        .expect("in time");
 }

@@ -30,7 +30,11 @@ pub async fn curl(arguments: &[&str]) -> Output {
 /// What curl shows, with the status at its end.
 pub async fn said(arguments: &[&str]) -> String {
     let output = curl(&[&["-w", " %{http_code}"], arguments].concat()).await;
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
@@ -50,22 +54,40 @@ async fn what_curl_puts_is_there() {
         let file = fixture.folder.path().join("sonnet.txt");
         let text = "But soft, what light\n".repeat(10_000);
         std::fs::write(&file, &text).expect("written");
-        let slot = fixture.slot("très cool.txt", text.len() as u64, Some("text/plain")).await;
-        let (put, get, file) = (fixture.url(&slot.put), fixture.url(&slot.get), file.display().to_string());
+        let slot = fixture
+            .slot("très cool.txt", text.len() as u64, Some("text/plain"))
+            .await;
+        let (put, get, file) = (
+            fixture.url(&slot.put),
+            fixture.url(&slot.get),
+            file.display().to_string(),
+        );
         let type_ = "Content-Type: text/plain";
-        assert_eq!(said(&["-T", &file, "-H", type_, &put]).await, "It is there\n 201");
+        assert_eq!(
+            said(&["-T", &file, "-H", type_, &put]).await,
+            "It is there\n 201"
+        );
         assert_eq!(said(&[&get]).await, format!("{text} 200"));
         assert_eq!(said(&["-r", "4-7", &get]).await, "soft 206");
         let head = said(&["-I", &get]).await;
-        assert!(head.contains(&format!("content-length: {}\r\n", text.len())), "{head}");
-        assert!(head.contains("filename*=UTF-8''tr%C3%A8s%20cool.txt"), "{head}");
+        assert!(
+            head.contains(&format!("content-length: {}\r\n", text.len())),
+            "{head}"
+        );
+        assert!(
+            head.contains("filename*=UTF-8''tr%C3%A8s%20cool.txt"),
+            "{head}"
+        );
         assert_eq!(
             said(&["-T", &file, "-H", type_, &put]).await,
             "The slot was used; ask for another one\n 409"
         );
         let objects = server.objects(bucket);
         assert_eq!(objects.len(), 1, "{objects:?}");
-        assert!(objects[0].0.starts_with("uploads/") && objects[0].1 == text.len() as u64, "{objects:?}");
+        assert!(
+            objects[0].0.starts_with("uploads/") && objects[0].1 == text.len() as u64,
+            "{objects:?}"
+        );
         fixture.get(&slot.get, &[]).await.check_security();
     }
 }
@@ -80,20 +102,54 @@ async fn what_is_not_the_slots_never_reaches_the_bucket() {
     let plain = "Content-Type: text/plain";
     let (path, query) = slot.put.split_once('?').expect("a query");
     for (what, path, headers, body, status) in [
-        ("longer", slot.put.clone(), &[plain][..], &b"tototo!"[..], 413),
+        (
+            "longer",
+            slot.put.clone(),
+            &[plain][..],
+            &b"tototo!"[..],
+            413,
+        ),
         ("shorter", slot.put.clone(), &[plain], b"totot", 400),
-        ("another type", slot.put.clone(), &["Content-Type: text/html"], b"tototo", 415),
+        (
+            "another type",
+            slot.put.clone(),
+            &["Content-Type: text/html"],
+            b"tototo",
+            415,
+        ),
         ("no signature", path.to_owned(), &[plain], b"tototo", 403),
-        ("a path escape", format!("/upload/..%2F..%2Fother/a.txt?{query}"), &[plain], b"tototo", 403),
+        (
+            "a path escape",
+            format!("/upload/..%2F..%2Fother/a.txt?{query}"),
+            &[plain],
+            b"tototo",
+            403,
+        ),
     ] {
-        assert_eq!(fixture.put(&path, headers, body).await.status, status, "{what}");
+        assert_eq!(
+            fixture.put(&path, headers, body).await.status,
+            status,
+            "{what}"
+        );
         assert_eq!(server.objects(&bucket), [], "{what}");
         assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{what}");
     }
-    assert_eq!(fixture.put(&slot.put, &[plain], b"tototo").await.status, 201);
+    assert_eq!(
+        fixture.put(&slot.put, &[plain], b"tototo").await.status,
+        201
+    );
     let kept = server.objects(&bucket);
-    assert_eq!(fixture.put(&slot.put, &[plain], b"TOTOTO").await.status, 409);
-    assert_eq!((server.objects(&bucket), fixture.get(&slot.get, &[]).await.text()), (kept, "tototo"));
+    assert_eq!(
+        fixture.put(&slot.put, &[plain], b"TOTOTO").await.status,
+        409
+    );
+    assert_eq!(
+        (
+            server.objects(&bucket),
+            fixture.get(&slot.get, &[]).await.text()
+        ),
+        (kept, "tototo")
+    );
     // Nothing at all is a file too.
     let empty = fixture.uploaded("empty", None, b"").await;
     let answer = fixture.get(&empty, &[]).await;
@@ -107,7 +163,10 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
     let slot = fixture.slot("a.bin", 1 << 20, None).await;
     let mut stream = TcpStream::connect(fixture.plain).await.expect("it listens");
-    let head = format!("PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n", slot.put);
+    let head = format!(
+        "PUT {} HTTP/1.1\r\nHost: x\r\nContent-Length: 1048576\r\n\r\n",
+        slot.put
+    );
     stream.write_all(head.as_bytes()).await.expect("sent");
     stream.write_all(&[7; 1 << 19]).await.expect("sent");
     until(|| fixture.node.uploads.coming() == 1).await;
@@ -118,7 +177,11 @@ async fn an_interrupted_upload_leaves_nothing_in_the_bucket() {
     tokio::time::sleep(std::time::Duration::from_millis(500)).await;
     until(|| server.objects(&bucket).is_empty()).await;
     assert_eq!(fixture.get(&slot.get, &[]).await.status, 404);
-    assert_eq!(fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status, 201, "it may be tried again");
+    assert_eq!(
+        fixture.put(&slot.put, &[], &[8; 1 << 20]).await.status,
+        201,
+        "it may be tried again"
+    );
     assert_eq!(fixture.get(&slot.get, &[]).await.body, [8; 1 << 20]);
     let objects = server.objects(&bucket);
     assert!(objects.len() == 1 && objects[0].1 == 1 << 20, "{objects:?}");
@@ -130,8 +193,14 @@ async fn what_goes_goes_from_the_bucket() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(server.settings(&bucket))).await;
-    let [one, two] = [fixture.uploaded("1", None, b"hi").await, fixture.uploaded("2", None, b"hi").await];
-    assert_eq!(fixture.store.file_usage(None).await, Ok(Usage { count: 2, bytes: 4 }));
+    let [one, two] = [
+        fixture.uploaded("1", None, b"hi").await,
+        fixture.uploaded("2", None, b"hi").await,
+    ];
+    assert_eq!(
+        fixture.store.file_usage(None).await,
+        Ok(Usage { count: 2, bytes: 4 })
+    );
     let name = one.split('/').nth(2).expect("a name");
     assert_eq!(fixture.node.uploads.remove_file(name).await, Ok(true));
     assert_eq!(server.objects(&bucket).len(), 1);
@@ -150,24 +219,53 @@ async fn what_goes_goes_from_the_bucket() {
 async fn a_reader_is_sent_to_a_signed_url() {
     let tls = S3Server::over_tls();
     let ca = tls.authority().display().to_string();
-    for (server, virtual_style) in [(S3Server::shared(), false), (S3Server::shared(), true), (&tls, false)] {
+    for (server, virtual_style) in [
+        (S3Server::shared(), false),
+        (S3Server::shared(), true),
+        (&tls, false),
+    ] {
         let bucket = server.bucket();
-        let settings =
-            if virtual_style { server.virtual_settings(&bucket) } else { server.settings(&bucket) };
-        let fixture = Fixture::configured(in_bucket(S3 { get: S3Get::Redirect, ..settings })).await;
-        let path = fixture.uploaded("très cool.html", Some("text/html"), b"<script>").await;
+        let settings = if virtual_style {
+            server.virtual_settings(&bucket)
+        } else {
+            server.settings(&bucket)
+        };
+        let fixture = Fixture::configured(in_bucket(S3 {
+            get: S3Get::Redirect,
+            ..settings
+        }))
+        .await;
+        let path = fixture
+            .uploaded("très cool.html", Some("text/html"), b"<script>")
+            .await;
         let answer = fixture.get(&path, &[]).await;
-        assert_eq!((answer.status, answer.header("cache-control")), (302, Some("no-store")));
+        assert_eq!(
+            (answer.status, answer.header("cache-control")),
+            (302, Some("no-store"))
+        );
         answer.check_security();
         let url = answer.header("location").expect("a place").to_owned();
-        assert!(url.contains("X-Amz-Expires=300") && url.contains("X-Amz-Signature="), "{url}");
+        assert!(
+            url.contains("X-Amz-Expires=300") && url.contains("X-Amz-Signature="),
+            "{url}"
+        );
         let get = fixture.url(&path);
         assert_eq!(said(&["-L", "--cacert", &ca, &get]).await, "<script> 200");
-        assert_eq!(said(&["-L", "--cacert", &ca, "-r", "1-3", &get]).await, "scr 206");
-        let head = said(&["-D", "-", "-o", "/dev/null", "--cacert", &ca, &url]).await.to_ascii_lowercase();
+        assert_eq!(
+            said(&["-L", "--cacert", &ca, "-r", "1-3", &get]).await,
+            "scr 206"
+        );
+        let head = said(&["-D", "-", "-o", "/dev/null", "--cacert", &ca, &url])
+            .await
+            .to_ascii_lowercase();
         assert!(head.contains("content-type: text/html\r\n"), "{head}");
         assert!(head.contains("content-disposition: attachment; "), "{head}");
-        assert_eq!(ask(fixture.plain, "HEAD", &path, &[], b"").await.header("content-length"), Some("8"));
+        assert_eq!(
+            ask(fixture.plain, "HEAD", &path, &[], b"")
+                .await
+                .header("content-length"),
+            Some("8")
+        );
         // Without its signature, or for another object, it is worth nothing.
         let bare = url.split_once('?').expect("a query").0;
         assert!(said(&["--cacert", &ca, bare]).await.ends_with(" 403"));
@@ -182,17 +280,31 @@ async fn a_reader_is_sent_to_a_public_url() {
     let server = S3Server::shared();
     let bucket = server.bucket();
     server.publish(&bucket);
-    let public = S3 { get: S3Get::Public, ..server.settings(&bucket) };
+    let public = S3 {
+        get: S3Get::Public,
+        ..server.settings(&bucket)
+    };
     let fixture = Fixture::configured(in_bucket(public.clone())).await;
-    let path = fixture.uploaded("a.html", Some("text/html"), b"<script>").await;
+    let path = fixture
+        .uploaded("a.html", Some("text/html"), b"<script>")
+        .await;
     let answer = fixture.get(&path, &[]).await;
     let url = answer.header("location").expect("a place");
     assert!(answer.status == 302 && !url.contains('?'), "{url}");
     let head = said(&["-D", "-", url]).await.to_ascii_lowercase();
-    assert!(head.contains("content-disposition: attachment; ") && head.ends_with("<script> 200"), "{head}");
-    let proxied = S3 { public_url: "https://cdn.example.com/x/".parse().ok(), ..public };
+    assert!(
+        head.contains("content-disposition: attachment; ") && head.ends_with("<script> 200"),
+        "{head}"
+    );
+    let proxied = S3 {
+        public_url: "https://cdn.example.com/x/".parse().ok(),
+        ..public
+    };
     let beside = fixture.beside(in_bucket(proxied)).await;
     let answer = beside.get(&path, &[]).await;
     let place = answer.header("location").expect("a place");
-    assert!(place.starts_with("https://cdn.example.com/x/uploads/"), "{place}");
+    assert!(
+        place.starts_with("https://cdn.example.com/x/uploads/"),
+        "{place}"
+    );
 }

@@ -12,11 +12,16 @@ use crate::fixture::Fixture;
 use crate::s3::{in_bucket, said};
 
 fn direct(settings: S3) -> S3 {
-    S3 { put: S3Put::Direct, ..settings }
+    S3 {
+        put: S3Put::Direct,
+        ..settings
+    }
 }
 
 fn path(url: &str) -> &str {
-    url.find("/upload/").and_then(|start| url.get(start..)).expect("a path of ours")
+    url.find("/upload/")
+        .and_then(|start| url.get(start..))
+        .expect("a path of ours")
 }
 
 /// The node's own job looks, until what is asked for holds.
@@ -27,7 +32,9 @@ async fn looked_until(fixture: &Fixture, mut holds: impl AsyncFnMut() -> bool) {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(30), look).await.expect("in time");
+    tokio::time::timeout(Duration::from_secs(30), look)
+        .await
+        .expect("in time");
 }
 
 /// Over HTTP and HTTPS, in both styles of address.
@@ -49,16 +56,34 @@ async fn what_is_put_at_s3_is_served_here() {
         let file = file.display().to_string();
         let slot = fixture.grant("a.txt", 6, Some("text/plain")).await;
         let get = path(&slot.get);
-        assert_eq!(fixture.get(get, &[]).await.status, 404, "nothing was put yet");
-        let put = ["--cacert", &ca, "-T", &file, "-H", "Content-Type: text/plain", &slot.put];
+        assert_eq!(
+            fixture.get(get, &[]).await.status,
+            404,
+            "nothing was put yet"
+        );
+        let put = [
+            "--cacert",
+            &ca,
+            "-T",
+            &file,
+            "-H",
+            "Content-Type: text/plain",
+            &slot.put,
+        ];
         assert_eq!(said(&put).await, " 200");
         let answer = fixture.get(get, &[]).await;
         assert_eq!((answer.status, answer.text()), (200, "tototo"));
         assert_eq!(answer.header("content-type"), Some("text/plain"));
         answer.check_security();
-        assert_eq!(fixture.store.file_usage(Some(fixture.owner)).await, Ok(Usage { count: 1, bytes: 6 }));
+        assert_eq!(
+            fixture.store.file_usage(Some(fixture.owner)).await,
+            Ok(Usage { count: 1, bytes: 6 })
+        );
         let kept = server.objects(bucket);
-        assert!(kept.len() == 1 && !kept[0].0.contains("incoming"), "{kept:?}");
+        assert!(
+            kept.len() == 1 && !kept[0].0.contains("incoming"),
+            "{kept:?}"
+        );
         // S3 cannot know that the slot was used; what is put again changes nothing, and goes.
         std::fs::write(&file, "TOTOTO").expect("written");
         assert_eq!(said(&put).await, " 200");
@@ -93,7 +118,10 @@ async fn what_is_not_the_slots_is_refused_by_s3() {
         ("a path escape", &escape, plain, &right),
     ] {
         let answer = said(&["-T", file, "-H", type_, url]).await;
-        assert!(answer.ends_with(" 403") || answer.ends_with(" 400"), "{what}: {answer}");
+        assert!(
+            answer.ends_with(" 403") || answer.ends_with(" 400"),
+            "{what}: {answer}"
+        );
         assert_eq!(server.objects(&bucket), [], "{what}");
     }
     // The time is that of the S3 server, which nobody can set forward.
@@ -122,16 +150,33 @@ async fn what_nobody_asks_for_is_noticed() {
     let gone = fixture.grant("b.png", 3, None).await;
     let unused = fixture.grant("c.png", 3, None).await;
     for slot in [&slot, &gone] {
-        assert_eq!(said(&["-T", &file, "-H", "Content-Type: image/png", &slot.put]).await, " 200");
+        assert_eq!(
+            said(&["-T", &file, "-H", "Content-Type: image/png", &slot.put]).await,
+            " 200"
+        );
     }
     let name = path(&gone.get).split('/').nth(2).expect("a name");
     assert_eq!(fixture.node.uploads.remove_file(name).await, Ok(true));
-    assert_eq!(server.objects(&bucket).len(), 1, "it went with what had arrived");
+    assert_eq!(
+        server.objects(&bucket).len(),
+        1,
+        "it went with what had arrived"
+    );
     let name = path(&slot.get).split('/').nth(2).expect("a name");
-    let row = async || fixture.store.file(name).await.expect("a store").expect("a row");
+    let row = async || {
+        fixture
+            .store
+            .file(name)
+            .await
+            .expect("a store")
+            .expect("a row")
+    };
     looked_until(&fixture, async || row().await.stored).await;
     assert_eq!(row().await.media_type.as_deref(), Some("image/png"));
-    assert_eq!(fixture.store.file_usage(None).await, Ok(Usage { count: 1, bytes: 3 }));
+    assert_eq!(
+        fixture.store.file_usage(None).await,
+        Ok(Usage { count: 1, bytes: 3 })
+    );
     assert_eq!(fixture.get(path(&unused.get), &[]).await.status, 404);
 }
 
@@ -141,7 +186,11 @@ async fn an_upload_that_breaks_off_at_s3_is_none() {
     let bucket = server.bucket();
     let fixture = Fixture::configured(in_bucket(direct(server.settings(&bucket)))).await;
     let slot = fixture.grant("a.bin", 1 << 20, None).await;
-    let (host, target) = slot.put.strip_prefix("http://").and_then(|url| url.split_once('/')).expect("a URL");
+    let (host, target) = slot
+        .put
+        .strip_prefix("http://")
+        .and_then(|url| url.split_once('/'))
+        .expect("a URL");
     let mut stream = TcpStream::connect(host).await.expect("it listens");
     let head = format!("PUT /{target} HTTP/1.1\r\nHost: {host}\r\nContent-Length: 1048576\r\n\r\n");
     stream.write_all(head.as_bytes()).await.expect("sent");
@@ -161,7 +210,10 @@ async fn a_removed_account_leaves_nothing_that_arrived() {
     let file = fixture.folder.path().join("a");
     std::fs::write(&file, "hi").expect("written");
     let slot = fixture.grant("a", 2, None).await;
-    assert_eq!(said(&["-T", &file.display().to_string(), &slot.put]).await, " 200");
+    assert_eq!(
+        said(&["-T", &file.display().to_string(), &slot.put]).await,
+        " 200"
+    );
     let jid = xmpp_core::BareJid::parse("juliet@localhost").expect("an address");
     fixture.node.directory.remove(&jid).await.expect("removed");
     assert_eq!(fixture.get(path(&slot.get), &[]).await.status, 404);

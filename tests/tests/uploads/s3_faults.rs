@@ -16,7 +16,12 @@ use crate::put::until;
 use crate::s3::in_bucket;
 
 fn request() -> SlotRequest {
-    SlotRequest { title: "a.txt".to_owned(), size: 2, media_type: None, until: None }
+    SlotRequest {
+        title: "a.txt".to_owned(),
+        size: 2,
+        media_type: None,
+        until: None,
+    }
 }
 
 /// Each sentence names the place, and the key of the configuration that helps.
@@ -30,37 +35,75 @@ async fn a_wrong_setting_is_named() {
     let is_right: fn() -> SystemTime = SystemTime::now;
     for (settings, clock, words) in [
         (
-            S3 { bucket: Some("missing".to_owned()), ..right.clone() },
+            S3 {
+                bucket: Some("missing".to_owned()),
+                ..right.clone()
+            },
             is_right,
             ["missing", "storage.s3.bucket"],
         ),
         (
-            S3 { access_key: Some("who".to_owned()), ..right.clone() },
+            S3 {
+                access_key: Some("who".to_owned()),
+                ..right.clone()
+            },
             is_right,
             [&*bucket, "storage.s3.access_key"],
         ),
         (
-            S3 { secret_key: Some(Secret::new("wrong")), ..right.clone() },
+            S3 {
+                secret_key: Some(Secret::new("wrong")),
+                ..right.clone()
+            },
             is_right,
             [&bucket, "storage.s3.secret_key"],
         ),
-        (S3 { endpoint: nobody.parse().ok(), ..right.clone() }, is_right, [&nobody, "storage.s3.endpoint"]),
-        (S3 { ca: None, ..tls.settings(&tls.bucket()) }, is_right, ["certificate", "storage.s3.ca"]),
+        (
+            S3 {
+                endpoint: nobody.parse().ok(),
+                ..right.clone()
+            },
+            is_right,
+            [&nobody, "storage.s3.endpoint"],
+        ),
+        (
+            S3 {
+                ca: None,
+                ..tls.settings(&tls.bucket())
+            },
+            is_right,
+            ["certificate", "storage.s3.ca"],
+        ),
         (right.clone(), ahead, [&bucket, "clock"]),
     ] {
-        let options = Options { clock, ..Options::configured(&settings).expect("all is there") };
+        let options = Options {
+            clock,
+            ..Options::configured(&settings).expect("all is there")
+        };
         let begun = Instant::now();
-        let error = s3::S3::open(options).expect("it opens").health().await.expect_err("it is wrong");
+        let error = s3::S3::open(options)
+            .expect("it opens")
+            .health()
+            .await
+            .expect_err("it is wrong");
         assert!(begun.elapsed() < Duration::from_secs(5));
         let endpoint = settings.endpoint.expect("a URL").to_string();
-        let StoreError::Unavailable(sentence) = &error else { panic!("{error:?}") };
+        let StoreError::Unavailable(sentence) = &error else {
+            panic!("{error:?}")
+        };
         for word in words.into_iter().chain([endpoint.as_str()]) {
             assert!(sentence.contains(word), "{word}: {sentence}");
         }
-        assert!(!sentence.contains("not-so-secret") && !sentence.contains("wrong\""), "{sentence}");
+        assert!(
+            !sentence.contains("not-so-secret") && !sentence.contains("wrong\""),
+            "{sentence}"
+        );
     }
     assert_eq!(
-        s3::S3::open(Options::configured(&right).expect("all is there")).expect("it opens").health().await,
+        s3::S3::open(Options::configured(&right).expect("all is there"))
+            .expect("it opens")
+            .health()
+            .await,
         Ok(())
     );
 }
@@ -70,13 +113,27 @@ async fn a_file_of_authorities_that_is_none_is_refused() {
     let server = S3Server::shared();
     let settings = server.settings("x");
     let file = tempfile::NamedTempFile::new().expect("a file");
-    let named = S3 { ca: Some(file.path().to_owned()), ..settings.clone() };
-    let error =
-        s3::S3::open(Options::configured(&named).expect("it can be read")).err().expect("it is empty");
+    let named = S3 {
+        ca: Some(file.path().to_owned()),
+        ..settings.clone()
+    };
+    let error = s3::S3::open(Options::configured(&named).expect("it can be read"))
+        .err()
+        .expect("it is empty");
     assert!(error.to_string().contains("storage.s3.ca"), "{error}");
-    let missing = S3 { ca: Some("/nonexistent/ca.pem".into()), ..settings };
-    let error = Options::configured(&missing).err().expect("it is not there");
-    assert!(error.to_string().contains("/nonexistent/ca.pem (storage.s3.ca)"), "{error}");
+    let missing = S3 {
+        ca: Some("/nonexistent/ca.pem".into()),
+        ..settings
+    };
+    let error = Options::configured(&missing)
+        .err()
+        .expect("it is not there");
+    assert!(
+        error
+            .to_string()
+            .contains("/nonexistent/ca.pem (storage.s3.ca)"),
+        "{error}"
+    );
 }
 
 /// Slots are refused for now, uploads and downloads too, in a time that is bounded; then all is as before.
@@ -84,7 +141,10 @@ async fn a_file_of_authorities_that_is_none_is_refused() {
 async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
     let server = S3Server::start();
     let bucket = server.bucket();
-    let settings = S3 { wait_seconds: 2, ..server.settings(&bucket) };
+    let settings = S3 {
+        wait_seconds: 2,
+        ..server.settings(&bucket)
+    };
     let fixture = Fixture::configured(in_bucket(settings)).await;
     let there = fixture.uploaded("a.txt", None, b"hi").await;
     for (away, back) in [("kill", "start"), ("pause", "resume")] {
@@ -92,21 +152,56 @@ async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
         server.tell(away);
         let begun = Instant::now();
         let put = fixture.put(&slot.put, &[], b"hi").await;
-        assert_eq!((put.status, put.header("retry-after")), (503, Some("10")), "{away}");
-        let refused = fixture.node.uploads.grant(fixture.owner, "localhost", request()).await;
-        assert!(matches!(refused, Err(SlotError::Store(StoreError::Unavailable(_)))), "{away}: {refused:?}");
+        assert_eq!(
+            (put.status, put.header("retry-after")),
+            (503, Some("10")),
+            "{away}"
+        );
+        let refused = fixture
+            .node
+            .uploads
+            .grant(fixture.owner, "localhost", request())
+            .await;
+        assert!(
+            matches!(refused, Err(SlotError::Store(StoreError::Unavailable(_)))),
+            "{away}: {refused:?}"
+        );
         assert_eq!(fixture.get(&there, &[]).await.status, 503, "{away}");
-        assert_eq!(fixture.get("/.well-known/host-meta", &[]).await.status, 200, "{away}");
-        assert!(begun.elapsed() < Duration::from_secs(15), "{away}: {:?}", begun.elapsed());
+        assert_eq!(
+            fixture.get("/.well-known/host-meta", &[]).await.status,
+            200,
+            "{away}"
+        );
+        assert!(
+            begun.elapsed() < Duration::from_secs(15),
+            "{away}: {:?}",
+            begun.elapsed()
+        );
         server.tell(back);
         let granted = async {
-            while fixture.node.uploads.grant(fixture.owner, "localhost", request()).await.is_err() {
+            while fixture
+                .node
+                .uploads
+                .grant(fixture.owner, "localhost", request())
+                .await
+                .is_err()
+            {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
         };
-        tokio::time::timeout(Duration::from_secs(10), granted).await.expect("it is there again");
-        assert_eq!(fixture.get(&slot.get, &[]).await.status, 404, "{away}: nothing came");
-        assert_eq!(fixture.put(&slot.put, &[], b"ho").await.status, 201, "{away}");
+        tokio::time::timeout(Duration::from_secs(10), granted)
+            .await
+            .expect("it is there again");
+        assert_eq!(
+            fixture.get(&slot.get, &[]).await.status,
+            404,
+            "{away}: nothing came"
+        );
+        assert_eq!(
+            fixture.put(&slot.put, &[], b"ho").await.status,
+            201,
+            "{away}"
+        );
         assert_eq!(fixture.get(&there, &[]).await.text(), "hi", "{away}");
     }
     let metrics = fixture.node.metrics.text();
@@ -118,7 +213,10 @@ async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
         "meerkat_plugin_operations_total{plugin=\"s3\",operation=\"put\"} 5",
         "meerkat_plugin_errors_total{plugin=\"s3\",operation=\"put\"} 2",
     ] {
-        assert!(metrics.lines().any(|found| found == line), "{line}\n{metrics}");
+        assert!(
+            metrics.lines().any(|found| found == line),
+            "{line}\n{metrics}"
+        );
     }
 }
 
@@ -127,7 +225,10 @@ async fn s3_that_is_away_or_silent_keeps_nobody_waiting() {
 async fn s3_that_dies_in_the_middle_of_an_upload() {
     let server = S3Server::start();
     let bucket = server.bucket();
-    let settings = S3 { wait_seconds: 2, ..server.settings(&bucket) };
+    let settings = S3 {
+        wait_seconds: 2,
+        ..server.settings(&bucket)
+    };
     let fixture = Fixture::configured(in_bucket(settings)).await;
     let slot = fixture.slot("a.bin", 64 << 20, None).await;
     for (away, back) in [("kill", "start"), ("pause", "resume")] {
@@ -148,8 +249,10 @@ async fn s3_that_dies_in_the_middle_of_an_upload() {
                 }
             }
         });
-        let answer =
-            tokio::time::timeout(Duration::from_secs(20), upload).await.expect("in time").expect("no panic");
+        let answer = tokio::time::timeout(Duration::from_secs(20), upload)
+            .await
+            .expect("in time")
+            .expect("no panic");
         assert_eq!(answer.status, 503, "{away}: {}", answer.text());
         rest.abort();
         server.tell(back);

@@ -40,16 +40,30 @@ fn serve(stream: &TcpStream, keys: &Keys) {
     while let Some(request) = lines.next() {
         lines.by_ref().find(String::is_empty);
         let (method, rest) = request.split_once(' ').expect("a request");
-        let target = rest.split(' ').next().unwrap_or_default().trim_start_matches("/bucket");
+        let target = rest
+            .split(' ')
+            .next()
+            .unwrap_or_default()
+            .trim_start_matches("/bucket");
         let (status, body) = match method {
             "DELETE" => {
-                let key = target.trim_start_matches('/').split('?').next().unwrap_or_default();
-                assert!(keys.lock().expect("no panic").remove(key), "{key} is not there");
+                let key = target
+                    .trim_start_matches('/')
+                    .split('?')
+                    .next()
+                    .unwrap_or_default();
+                assert!(
+                    keys.lock().expect("no panic").remove(key),
+                    "{key} is not there"
+                );
                 ("204 No Content", String::new())
             }
             _ => ("200 OK", page(target, &keys.lock().expect("no panic"))),
         };
-        let head = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n", body.len());
+        let head = format!(
+            "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n",
+            body.len()
+        );
         let mut stream = stream;
         if stream.write_all((head + &body).as_bytes()).is_err() {
             return;
@@ -60,24 +74,38 @@ fn serve(stream: &TcpStream, keys: &Keys) {
 /// A token is the last key that was listed, and whether an empty page is due.
 fn page(target: &str, keys: &BTreeSet<String>) -> String {
     let parameter = |name: &str| {
-        let pairs = target.split(['?', '&']).filter_map(|pair| pair.split_once('='));
-        pairs.into_iter().find(|(key, _)| *key == name).map(|(_, value)| value.replace("%2F", "/"))
+        let pairs = target
+            .split(['?', '&'])
+            .filter_map(|pair| pair.split_once('='));
+        pairs
+            .into_iter()
+            .find(|(key, _)| *key == name)
+            .map(|(_, value)| value.replace("%2F", "/"))
     };
     let prefix = parameter("prefix").unwrap_or_default();
     let token = parameter("continuation-token").unwrap_or_default();
     let after = token.trim_end_matches('~');
-    let left: Vec<&String> =
-        keys.iter().filter(|key| key.starts_with(&prefix) && key.as_str() > after).collect();
-    let listed = if token.ends_with('~') { &[] } else { &left[..left.len().min(PAGE)] };
+    let left: Vec<&String> = keys
+        .iter()
+        .filter(|key| key.starts_with(&prefix) && key.as_str() > after)
+        .collect();
+    let listed = if token.ends_with('~') {
+        &[]
+    } else {
+        &left[..left.len().min(PAGE)]
+    };
     let next = match (listed.last(), token.ends_with('~')) {
         (_, true) => Some(after.to_owned()),
         (Some(last), false) if left.len() > PAGE => Some(format!("{last}~")),
         _ => None,
     };
-    let contents: String =
-        listed.iter().map(|key| format!("<Contents><Key>{key}</Key></Contents>")).collect();
-    let next_token =
-        next.as_ref().map(|next| format!("<NextContinuationToken>{next}</NextContinuationToken>"));
+    let contents: String = listed
+        .iter()
+        .map(|key| format!("<Contents><Key>{key}</Key></Contents>"))
+        .collect();
+    let next_token = next
+        .as_ref()
+        .map(|next| format!("<NextContinuationToken>{next}</NextContinuationToken>"));
     format!(
         "<ListBucketResult><IsTruncated>{}</IsTruncated>{}{contents}</ListBucketResult>",
         next.is_some(),
@@ -87,19 +115,32 @@ fn page(target: &str, keys: &BTreeSet<String>) -> String {
 
 #[tokio::test]
 async fn short_pages_and_empty_ones_hide_nothing() {
-    let names: Vec<BlobName> = (0..20).map(|number| BlobName::new([number; BlobName::BYTES])).collect();
+    let names: Vec<BlobName> = (0..20)
+        .map(|number| BlobName::new([number; BlobName::BYTES]))
+        .collect();
     let keys = Keys::default();
     let settings = stand_in(keys.clone());
     let prefix = settings.prefix.clone();
-    let put = |key: String| keys.lock().expect("no panic").insert(format!("{prefix}{key}"));
+    let put = |key: String| {
+        keys.lock()
+            .expect("no panic")
+            .insert(format!("{prefix}{key}"))
+    };
     // Others' objects sort first.
     (0..10).for_each(|number| _ = put(format!("incoming/!{number}")));
-    names.iter().for_each(|name| _ = put(format!("incoming/{name}")));
+    names
+        .iter()
+        .for_each(|name| _ = put(format!("incoming/{name}")));
     let s3 = s3::S3::open(Options::configured(&settings).expect("all is there")).expect("it opens");
 
     let (mut arrived, mut from) = (Vec::new(), None);
     loop {
-        let page = s3.around().expect("clients put there").arrivals(from, 200).await.expect("it lists");
+        let page = s3
+            .around()
+            .expect("clients put there")
+            .arrivals(from, 200)
+            .await
+            .expect("it lists");
         arrived.extend(page.files);
         from = page.next;
         if from.is_none() {
@@ -113,6 +154,9 @@ async fn short_pages_and_empty_ones_hide_nothing() {
     (0..20).for_each(|attempt| _ = put(file.attempt(attempt).to_string()));
     s3.clear(file).await.expect("it deletes");
     let left = keys.lock().expect("no panic").clone();
-    assert!(left.iter().all(|key| !key.contains(file.as_str())), "{left:?}");
+    assert!(
+        left.iter().all(|key| !key.contains(file.as_str())),
+        "{left:?}"
+    );
     assert_eq!(left.len(), 10 + 19);
 }

@@ -35,14 +35,16 @@ impl Jid {
     /// that PRECIS rejects and whose case-folded forms are equal: such a part was not normalised.
     #[inline]
     pub fn is_alike(&self, other: &Jid) -> bool {
-        self == other || (!(self.as_str().is_ascii() && other.as_str().is_ascii()) && self.folds_to(other))
+        self == other
+            || (!(self.as_str().is_ascii() && other.as_str().is_ascii()) && self.folds_to(other))
     }
 
     /// As [`Jid::is_alike`], for the bare addresses.
     #[inline]
     pub fn is_alike_bare(&self, other: &Jid) -> bool {
         let (one, two) = (self.bare_str(), other.bare_str());
-        one == two || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
+        one == two
+            || (!(one.is_ascii() && two.is_ascii()) && self.to_bare().folds_to(&other.to_bare()))
     }
 
     /// Stores the fingerprints of a new address, if it is long and not ASCII.
@@ -52,7 +54,10 @@ impl Jid {
             return self;
         }
         let [local, resource] = [Part::Local, Part::Resource].map(|part| part.fingerprint(&self));
-        Jid { text: format!("{}{SEPARATOR}{local}{resource}", self.as_str()).into(), ..self }
+        Jid {
+            text: format!("{}{SEPARATOR}{local}{resource}", self.as_str()).into(),
+            ..self
+        }
     }
 
     #[cold]
@@ -72,7 +77,8 @@ impl Part {
                         && !(self.is_valid(first) && self.is_valid(second));
                 }
                 let [first, second] = [one, other].map(|jid| {
-                    self.stored_fingerprint(jid).map_or_else(|| self.fingerprint(jid).into(), Cow::Borrowed)
+                    self.stored_fingerprint(jid)
+                        .map_or_else(|| self.fingerprint(jid).into(), Cow::Borrowed)
                 });
                 first.get(..2 * DIGEST_BYTES) == second.get(..2 * DIGEST_BYTES)
                     && (first.ends_with(KEPT) || second.ends_with(KEPT))
@@ -98,16 +104,23 @@ impl Part {
 
     fn fingerprint(self, jid: &Jid) -> String {
         let text = self.of(jid).unwrap_or_default();
-        let folded: String =
-            if text.is_ascii() { text.to_ascii_lowercase() } else { foreign::folded(text).collect() };
+        let folded: String = if text.is_ascii() {
+            text.to_ascii_lowercase()
+        } else {
+            foreign::folded(text).collect()
+        };
         let mut fingerprint = hex(&Sha256::digest(folded)[..DIGEST_BYTES]);
         fingerprint.push(if self.is_valid(text) { VALID } else { KEPT });
         fingerprint
     }
 
     fn stored_fingerprint(self, jid: &Jid) -> Option<&str> {
-        let start = jid.text.len().checked_sub(2 * FINGERPRINT_BYTES + SEPARATOR.len_utf8())?;
+        let start = jid
+            .text
+            .len()
+            .checked_sub(2 * FINGERPRINT_BYTES + SEPARATOR.len_utf8())?;
         let both = jid.text.get(start..)?.strip_prefix(SEPARATOR)?;
-        both.get(self as usize * FINGERPRINT_BYTES..)?.get(..FINGERPRINT_BYTES)
+        both.get(self as usize * FINGERPRINT_BYTES..)?
+            .get(..FINGERPRINT_BYTES)
     }
 }

@@ -6,7 +6,9 @@
 
 use std::borrow::Cow;
 
-use icu_properties::props::{BidiControl, BinaryProperty, DefaultIgnorableCodePoint, NoncharacterCodePoint};
+use icu_properties::props::{
+    BidiControl, BinaryProperty, DefaultIgnorableCodePoint, NoncharacterCodePoint,
+};
 use stringprep::tables::case_fold_for_nfkc;
 use unicode_normalization::UnicodeNormalization;
 
@@ -35,11 +37,20 @@ pub fn conform_resource(resource: &str) -> Cow<'_, str> {
     if resource.is_ascii() || is_valid(resource) {
         return Cow::Borrowed(resource);
     }
-    let valid = resource.nfc().filter_map(|character| match is_valid(character.encode_utf8(&mut [0; 4])) {
-        true => Some(character),
-        false => compatibility_jamo(character),
-    });
-    Cow::Owned(valid.collect::<String>().split_whitespace().collect::<Vec<_>>().join(" "))
+    let valid =
+        resource.nfc().filter_map(
+            |character| match is_valid(character.encode_utf8(&mut [0; 4])) {
+                true => Some(character),
+                false => compatibility_jamo(character),
+            },
+        );
+    Cow::Owned(
+        valid
+            .collect::<String>()
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" "),
+    )
 }
 
 /// Stringprep turns the Korean letter `ㅋ` into a conjoining jamo, which PRECIS rejects. This is the way back.
@@ -55,7 +66,11 @@ fn compatibility_jamo(jamo: char) -> Option<char> {
 /// to stringprep.
 pub fn folded(part: &str) -> impl Iterator<Item = char> {
     let visible = part.chars().filter(|character| !is_invisible(*character));
-    visible.nfkc().flat_map(char::to_lowercase).flat_map(case_fold_for_nfkc).nfkc()
+    visible
+        .nfkc()
+        .flat_map(char::to_lowercase)
+        .flat_map(case_fold_for_nfkc)
+        .nfkc()
 }
 
 fn is_invisible(character: char) -> bool {

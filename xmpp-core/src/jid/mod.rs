@@ -124,7 +124,12 @@ impl Jid {
     /// Three parts of at most 1023 bytes and two separators fit in sixteen bits.
     fn from_parts(text: Arc<str>, domain_at: usize, bare_len: usize) -> Jid {
         let len = text.len() as u16;
-        Jid { text, domain_at: domain_at as u16, bare_len: bare_len as u16, len }
+        Jid {
+            text,
+            domain_at: domain_at as u16,
+            bare_len: bare_len as u16,
+            len,
+        }
     }
 
     pub fn as_str(&self) -> &str {
@@ -132,7 +137,9 @@ impl Jid {
     }
 
     pub fn local(&self) -> Option<&str> {
-        usize::from(self.domain_at).checked_sub(1).map(|end| &self.text[..end])
+        usize::from(self.domain_at)
+            .checked_sub(1)
+            .map(|end| &self.text[..end])
     }
 
     pub fn domain(&self) -> &str {
@@ -140,7 +147,8 @@ impl Jid {
     }
 
     pub fn resource(&self) -> Option<&str> {
-        self.is_full().then(|| &self.text[usize::from(self.bare_len) + 1..usize::from(self.len)])
+        self.is_full()
+            .then(|| &self.text[usize::from(self.bare_len) + 1..usize::from(self.len)])
     }
 
     /// Without a resource.
@@ -164,7 +172,10 @@ impl Jid {
 
     /// The same address without its resource.
     pub fn to_bare(&self) -> Jid {
-        Jid { len: self.bare_len, ..self.clone() }
+        Jid {
+            len: self.bare_len,
+            ..self.clone()
+        }
     }
 
     /// The bare part as text, without a count.
@@ -179,7 +190,11 @@ impl Jid {
         text.push_str(self.bare_str());
         text.push('/');
         text.push_str(&resource);
-        let jid = Jid::from_parts(Arc::from(text), usize::from(self.domain_at), usize::from(self.bare_len));
+        let jid = Jid::from_parts(
+            Arc::from(text),
+            usize::from(self.domain_at),
+            usize::from(self.bare_len),
+        );
         Ok(jid.with_fingerprints())
     }
 
@@ -189,9 +204,16 @@ impl Jid {
         if self.domain().is_ascii() {
             return self.clone();
         }
-        let Ok(domain) = idna::domain_to_ascii(self.domain()) else { return self.clone() };
+        let Ok(domain) = idna::domain_to_ascii(self.domain()) else {
+            return self.clone();
+        };
         let (text, domain_at) = (self.as_str(), usize::from(self.domain_at));
-        let text = [&text[..domain_at], domain.as_str(), &text[usize::from(self.bare_len)..]].concat();
+        let text = [
+            &text[..domain_at],
+            domain.as_str(),
+            &text[usize::from(self.bare_len)..],
+        ]
+        .concat();
         Jid::from_parts(Arc::from(text), domain_at, domain_at + domain.len())
     }
 }
@@ -208,7 +230,11 @@ impl BareJid {
     }
 
     fn without_resource(jid: Jid) -> Result<BareJid, JidError> {
-        if jid.is_full() { Err(JidError::BadResource) } else { Ok(BareJid(jid)) }
+        if jid.is_full() {
+            Err(JidError::BadResource)
+        } else {
+            Ok(BareJid(jid))
+        }
     }
 
     pub fn new(local: Option<&str>, domain: &str) -> Result<BareJid, JidError> {
@@ -234,7 +260,8 @@ impl BareJid {
 
     /// Whether an account or room of this name may be created: its localpart is valid by PRECIS.
     pub fn is_strict(&self) -> bool {
-        self.local().is_none_or(|local| prepare::username(local, Rules::New).is_ok())
+        self.local()
+            .is_none_or(|local| prepare::username(local, Rules::New).is_ok())
     }
 
     /// See [`Jid::is_alike`].
@@ -327,7 +354,9 @@ impl fmt::Display for JidError {
             JidError::TooLong => "a part is longer than 1023 bytes",
             JidError::BadLocal => "the part before '@' has a character that is not allowed there",
             JidError::BadDomain => "the domain is neither a host name nor an IP address",
-            JidError::BadResource => "the part behind '/' has a character that is not allowed there",
+            JidError::BadResource => {
+                "the part behind '/' has a character that is not allowed there"
+            }
         })
     }
 }

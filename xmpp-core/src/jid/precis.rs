@@ -6,11 +6,13 @@
 use std::borrow::Cow;
 
 use icu_properties::props::{
-    BinaryProperty, ChangesWhenLowercased, DefaultIgnorableCodePoint, EnumeratedProperty, GeneralCategory,
-    GeneralCategoryGroup, HangulSyllableType,
+    BinaryProperty, ChangesWhenLowercased, DefaultIgnorableCodePoint, EnumeratedProperty,
+    GeneralCategory, GeneralCategoryGroup, HangulSyllableType,
 };
 use precis_profiles::precis_core::profile::Rules;
-use precis_profiles::precis_core::{DerivedPropertyValue, FreeformClass, IdentifierClass, StringClass};
+use precis_profiles::precis_core::{
+    DerivedPropertyValue, FreeformClass, IdentifierClass, StringClass,
+};
 use precis_profiles::{OpaqueString, UsernameCaseMapped};
 use unicode_normalization::UnicodeNormalization;
 
@@ -33,7 +35,9 @@ pub fn username(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
     let profile = UsernameCaseMapped::new();
     let text = profile.width_mapping_rule(text).ok()?;
     Class::Identifier(unicode).allows(&text).ok()?;
-    let text = profile.normalization_rule(profile.case_mapping_rule(text).ok()?).ok()?;
+    let text = profile
+        .normalization_rule(profile.case_mapping_rule(text).ok()?)
+        .ok()?;
     // Case mapping uses the compiler's tables, which can be older than ICU's. A name with a capital that they do not know
     // would change with the next compiler.
     if text.chars().any(ChangesWhenLowercased::for_char) {
@@ -51,28 +55,41 @@ pub fn opaque_string(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
 /// Enforces OpaqueString, but allows the invisible parts of emoji: a keyboard inserts them, and its user cannot know.
 pub fn password(text: &str) -> Option<Cow<'_, str>> {
     let class = Class::Freeform(Unicode::Current);
-    let visible: String = text.chars().filter(|character| !is_emoji_modifier(*character)).collect();
-    let is_allowed = class.allows(text).is_ok() || (!visible.is_empty() && class.allows(&visible).is_ok());
+    let visible: String = text
+        .chars()
+        .filter(|character| !is_emoji_modifier(*character))
+        .collect();
+    let is_allowed =
+        class.allows(text).is_ok() || (!visible.is_empty() && class.allows(&visible).is_ok());
     map_opaque_string(text).filter(|_| is_allowed)
 }
 
 fn map_opaque_string(text: &str) -> Option<Cow<'_, str>> {
     let profile = OpaqueString::new();
-    profile.normalization_rule(profile.additional_mapping_rule(text).ok()?).ok()
+    profile
+        .normalization_rule(profile.additional_mapping_rule(text).ok()?)
+        .ok()
 }
 
 /// The zero width joiner, the presentation selectors, and the tags of flags (UTS 51 section 1.4).
 fn is_emoji_modifier(character: char) -> bool {
-    matches!(character, '\u{200d}' | '\u{fe0e}' | '\u{fe0f}' | '\u{e0020}'..='\u{e007f}')
+    matches!(
+        character,
+        '\u{200d}' | '\u{fe0e}' | '\u{fe0f}' | '\u{e0020}'..='\u{e007f}'
+    )
 }
 
 impl StringClass for Class {
     fn get_value_from_char(&self, character: char) -> DerivedPropertyValue {
         let (value, unicode) = match *self {
-            Class::Identifier(unicode) => {
-                (IdentifierClass::default().get_value_from_char(character), unicode)
-            }
-            Class::Freeform(unicode) => (FreeformClass::default().get_value_from_char(character), unicode),
+            Class::Identifier(unicode) => (
+                IdentifierClass::default().get_value_from_char(character),
+                unicode,
+            ),
+            Class::Freeform(unicode) => (
+                FreeformClass::default().get_value_from_char(character),
+                unicode,
+            ),
         };
         match (value, unicode) {
             (DerivedPropertyValue::Unassigned, Unicode::Current) => self.derive(character),
@@ -81,8 +98,9 @@ impl StringClass for Class {
     }
 
     fn get_value_from_codepoint(&self, codepoint: u32) -> DerivedPropertyValue {
-        char::from_u32(codepoint)
-            .map_or(DerivedPropertyValue::Disallowed, |character| self.get_value_from_char(character))
+        char::from_u32(codepoint).map_or(DerivedPropertyValue::Disallowed, |character| {
+            self.get_value_from_char(character)
+        })
     }
 }
 
@@ -109,7 +127,9 @@ impl Class {
                 DerivedPropertyValue::PValid
             }
             LineSeparator | ParagraphSeparator => DerivedPropertyValue::Disallowed,
-            category if GeneralCategoryGroup::Other.contains(category) => DerivedPropertyValue::Disallowed,
+            category if GeneralCategoryGroup::Other.contains(category) => {
+                DerivedPropertyValue::Disallowed
+            }
             _ => match self {
                 Class::Identifier(_) => DerivedPropertyValue::SpecClassDis,
                 Class::Freeform(_) => DerivedPropertyValue::SpecClassPval,

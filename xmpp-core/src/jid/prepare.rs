@@ -32,7 +32,11 @@ pub fn prepare_password(password: &str) -> Result<String, JidError> {
 
 /// Whether all parts are ASCII as preparation would leave them. An error is one that preparation would
 /// find too; what is neither goes the long way.
-pub fn is_prepared(local: Option<&str>, domain: &str, resource: Option<&str>) -> Result<bool, JidError> {
+pub fn is_prepared(
+    local: Option<&str>,
+    domain: &str,
+    resource: Option<&str>,
+) -> Result<bool, JidError> {
     if domain.is_empty() {
         return Err(JidError::NoDomain);
     }
@@ -62,10 +66,15 @@ pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
     let prepared = if local.is_ascii() {
         Cow::Owned(local.to_ascii_lowercase())
     } else {
-        stable(local, JidError::BadLocal, |text| precis::username(text, rules.unicode()))?
+        stable(local, JidError::BadLocal, |text| {
+            precis::username(text, rules.unicode())
+        })?
     };
     // Excluded characters are looked for behind the mappings: a fullwidth '@' becomes one.
-    if prepared.bytes().any(|byte| byte.is_ascii() && CLASSES[usize::from(byte)] & LOCAL == 0) {
+    if prepared
+        .bytes()
+        .any(|byte| byte.is_ascii() && CLASSES[usize::from(byte)] & LOCAL == 0)
+    {
         return Err(JidError::BadLocal);
     }
     bounded(prepared)
@@ -76,12 +85,17 @@ pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
     if is_prepared_domain(domain) {
         return bounded(Cow::Borrowed(domain));
     }
-    if let Some(address) = domain.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+    if let Some(address) = domain
+        .strip_prefix('[')
+        .and_then(|rest| rest.strip_suffix(']'))
+    {
         let address: Ipv6Addr = address.parse().map_err(|_| JidError::BadDomain)?;
         return Ok(Cow::Owned(format!("[{address}]")));
     }
     // Section 3.2: a final dot is stripped before anything else.
-    let name = domain.strip_suffix(['.', '\u{3002}', '\u{ff0e}', '\u{ff61}']).unwrap_or(domain);
+    let name = domain
+        .strip_suffix(['.', '\u{3002}', '\u{ff0e}', '\u{ff61}'])
+        .unwrap_or(domain);
     if name.is_empty() {
         return Err(JidError::NoDomain);
     }
@@ -92,21 +106,33 @@ pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
         }
     }
     let unicode = stable(name, JidError::BadDomain, |text| {
-        let (unicode, result) =
-            Uts46::new().to_unicode(text.as_bytes(), AsciiDenyList::STD3, Hyphens::CheckFirstLast);
+        let (unicode, result) = Uts46::new().to_unicode(
+            text.as_bytes(),
+            AsciiDenyList::STD3,
+            Hyphens::CheckFirstLast,
+        );
         result.ok().map(|()| Cow::Owned(unicode.into_owned()))
     })?;
     // Label and name lengths are those of the ASCII form.
     Uts46::new()
-        .to_ascii(unicode.as_bytes(), AsciiDenyList::STD3, Hyphens::CheckFirstLast, DnsLength::Verify)
+        .to_ascii(
+            unicode.as_bytes(),
+            AsciiDenyList::STD3,
+            Hyphens::CheckFirstLast,
+            DnsLength::Verify,
+        )
         .map_err(|_| JidError::BadDomain)?;
     bounded(unicode)
 }
 
 /// OpaqueString (RFC 7622 section 3.4).
 pub fn resource(resource: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
-    match opaque(resource, |text| precis::opaque_string(text, rules.unicode())) {
-        Err(JidError::BadResource) if rules.keeps_foreign_parts() && foreign::is_resource(resource) => {
+    match opaque(resource, |text| {
+        precis::opaque_string(text, rules.unicode())
+    }) {
+        Err(JidError::BadResource)
+            if rules.keeps_foreign_parts() && foreign::is_resource(resource) =>
+        {
             bounded(Cow::Borrowed(resource))
         }
         prepared => bounded(prepared?),
@@ -185,7 +211,10 @@ const CLASSES: [u8; 256] = {
     while byte < 0x7f {
         let character = byte as u8;
         let small = !character.is_ascii_uppercase();
-        let excluded = matches!(character, b' ' | b'"' | b'&' | b'\'' | b'/' | b':' | b'<' | b'>' | b'@');
+        let excluded = matches!(
+            character,
+            b' ' | b'"' | b'&' | b'\'' | b'/' | b':' | b'<' | b'>' | b'@'
+        );
         if small && !excluded {
             classes[byte] |= LOCAL;
         }
@@ -199,5 +228,6 @@ const CLASSES: [u8; 256] = {
 };
 
 fn all(text: &str, class: u8) -> bool {
-    text.bytes().all(|byte| CLASSES[usize::from(byte)] & class != 0)
+    text.bytes()
+        .all(|byte| CLASSES[usize::from(byte)] & class != 0)
 }

@@ -27,8 +27,14 @@ fn examples_that_are_addresses() {
     ] {
         assert_eq!(parse(text).as_deref(), Ok(text));
     }
-    assert_eq!(parse("\u{3a3}@example.com/foo"), parse("\u{3c3}@example.com/foo"));
-    assert_ne!(parse("\u{3c2}@example.com/foo"), parse("\u{3c3}@example.com/foo"));
+    assert_eq!(
+        parse("\u{3a3}@example.com/foo"),
+        parse("\u{3c3}@example.com/foo")
+    );
+    assert_ne!(
+        parse("\u{3c2}@example.com/foo"),
+        parse("\u{3c3}@example.com/foo")
+    );
 }
 
 /// Table 2. Its example 18, a resource that begins with a space, breaks no rule of section 3.4: a message to
@@ -46,9 +52,15 @@ fn examples_that_are_none() {
     }
     // No such name is created here, but another server may have it.
     for local in ["henry\u{2163}", "\u{265a}"] {
-        assert_eq!(Jid::new(Some(local), "example.com", None), Err(JidError::BadLocal));
+        assert_eq!(
+            Jid::new(Some(local), "example.com", None),
+            Err(JidError::BadLocal)
+        );
     }
-    assert_eq!(parse("juliet@example.com/ foo").as_deref(), Ok("juliet@example.com/ foo"));
+    assert_eq!(
+        parse("juliet@example.com/ foo").as_deref(),
+        Ok("juliet@example.com/ foo")
+    );
 }
 
 #[test]
@@ -62,11 +74,17 @@ fn parts() {
 
     let bare = jid.bare();
     assert_eq!(bare.as_str(), "romeo@montague.example");
-    assert_eq!((bare.local(), bare.domain()), (Some("romeo"), "montague.example"));
+    assert_eq!(
+        (bare.local(), bare.domain()),
+        (Some("romeo"), "montague.example")
+    );
     assert!(jid.to_bare() == bare && jid != bare && bare.jid() == jid.to_bare());
     assert_eq!(jid.to_bare().resource(), None);
     assert!(jid.to_bare().is_bare() && !jid.to_bare().is_full());
-    assert_eq!(bare.with_resource("x y").unwrap().as_str(), "romeo@montague.example/x y");
+    assert_eq!(
+        bare.with_resource("x y").unwrap().as_str(),
+        "romeo@montague.example/x y"
+    );
     assert_eq!(jid.with_resource(""), Err(JidError::EmptyPart));
 
     let domain = Jid::parse("montague.example/x").unwrap();
@@ -86,7 +104,10 @@ fn equal_by_text() {
     let mut sorted = ["b@a", "a@b/c", "a@b"].map(|text| Jid::parse(text).unwrap());
     sorted.sort();
     assert_eq!(sorted.map(|jid| jid.to_string()), ["a@b", "a@b/c", "b@a"]);
-    assert_eq!(format!("{:>6}|{:?}", sorted_pad(), sorted_pad()), "   a@b|a@b");
+    assert_eq!(
+        format!("{:>6}|{:?}", sorted_pad(), sorted_pad()),
+        "   a@b|a@b"
+    );
 }
 
 fn sorted_pad() -> Jid {
@@ -174,7 +195,10 @@ fn domains() {
     ] {
         let result = prepare_domain(text);
         // A soft hyphen is mapped to nothing; all others are refused.
-        assert!(result == Err(JidError::BadDomain) || text == "a\u{ad}", "{text}: {result:?}");
+        assert!(
+            result == Err(JidError::BadDomain) || text == "a\u{ad}",
+            "{text}: {result:?}"
+        );
     }
     assert_eq!(prepare_domain(""), Err(JidError::NoDomain));
     assert_eq!(prepare_domain("."), Err(JidError::NoDomain));
@@ -183,14 +207,29 @@ fn domains() {
 /// RFC 7622 section 3.4: no case mapping, other spaces become spaces.
 #[test]
 fn resources() {
-    assert_eq!(prepare_resource("Foo \u{a0}\u{3000}Bar").as_deref(), Ok("Foo   Bar"));
+    assert_eq!(
+        prepare_resource("Foo \u{a0}\u{3000}Bar").as_deref(),
+        Ok("Foo   Bar")
+    );
     assert_eq!(prepare_resource("e\u{301}").as_deref(), Ok("\u{e9}"));
     assert_eq!(prepare_resource("a<b>&'\"/@").as_deref(), Ok("a<b>&'\"/@"));
-    for text in ["a\tb", "a\nb", "\0", "\u{7f}", "a\u{ad}", "\u{200b}", "\u{fffe}"] {
-        assert_eq!(prepare_resource(text), Err(JidError::BadResource), "{text:?}");
+    for text in [
+        "a\tb", "a\nb", "\0", "\u{7f}", "a\u{ad}", "\u{200b}", "\u{fffe}",
+    ] {
+        assert_eq!(
+            prepare_resource(text),
+            Err(JidError::BadResource),
+            "{text:?}"
+        );
     }
-    assert_eq!(prepare_password("pass\u{3000}word").as_deref(), Ok("pass word"));
-    assert_eq!(prepare_password(&"x".repeat(5000)).map(|prepared| prepared.len()), Ok(5000));
+    assert_eq!(
+        prepare_password("pass\u{3000}word").as_deref(),
+        Ok("pass word")
+    );
+    assert_eq!(
+        prepare_password(&"x".repeat(5000)).map(|prepared| prepared.len()),
+        Ok(5000)
+    );
 }
 
 /// Each part has 1023 bytes, counted behind preparation.
@@ -198,19 +237,43 @@ fn resources() {
 fn lengths() {
     let longest = "a".repeat(PART_MAX_BYTES);
     let jid = Jid::parse(&format!("{longest}@example.com/{longest}")).unwrap();
-    assert_eq!((jid.local(), jid.resource()), (Some(&*longest), Some(&*longest)));
-    assert_eq!(jid.bare().as_str().len(), PART_MAX_BYTES + "@example.com".len());
-    assert_eq!(parse(&format!("{longest}a@example.com")), Err(JidError::TooLong));
-    assert_eq!(parse(&format!("a@example.com/{longest}a")), Err(JidError::TooLong));
-    assert_eq!(parse(&format!("{}@example.com", "A".repeat(PART_MAX_BYTES + 1))), Err(JidError::TooLong));
+    assert_eq!(
+        (jid.local(), jid.resource()),
+        (Some(&*longest), Some(&*longest))
+    );
+    assert_eq!(
+        jid.bare().as_str().len(),
+        PART_MAX_BYTES + "@example.com".len()
+    );
+    assert_eq!(
+        parse(&format!("{longest}a@example.com")),
+        Err(JidError::TooLong)
+    );
+    assert_eq!(
+        parse(&format!("a@example.com/{longest}a")),
+        Err(JidError::TooLong)
+    );
+    assert_eq!(
+        parse(&format!("{}@example.com", "A".repeat(PART_MAX_BYTES + 1))),
+        Err(JidError::TooLong)
+    );
     // Two bytes each.
-    assert_eq!(parse(&format!("{}@example.com", "é".repeat(512))), Err(JidError::TooLong));
+    assert_eq!(
+        parse(&format!("{}@example.com", "é".repeat(512))),
+        Err(JidError::TooLong)
+    );
     assert!(parse(&format!("{}@example.com", "é".repeat(511))).is_ok());
     // Three bytes before and two behind composition.
     assert!(parse(&format!("{}@example.com", "e\u{301}".repeat(511))).is_ok());
-    assert_eq!(parse(&format!("a@{}", "a.".repeat(127) + "aa")), Err(JidError::BadDomain));
+    assert_eq!(
+        parse(&format!("a@{}", "a.".repeat(127) + "aa")),
+        Err(JidError::BadDomain)
+    );
     assert!(parse(&format!("a@{}", "a.".repeat(126) + "a")).is_ok());
-    assert_eq!(parse(&format!("a@{}.example", "a".repeat(64))), Err(JidError::BadDomain));
+    assert_eq!(
+        parse(&format!("a@{}.example", "a".repeat(64))),
+        Err(JidError::BadDomain)
+    );
     assert!(parse(&"é".repeat(100_000)).is_err());
 }
 
@@ -222,14 +285,23 @@ fn kept_parts_of_any_length_are_alike_in_every_spelling() {
         let banned = jid(format!("{small}♥@example.net"));
         assert_eq!(banned.as_str(), format!("{small}♥@example.net"));
         let sender = jid(format!("{capital}♥@example.net/{capital}"));
-        assert!(banned.is_alike_bare(&sender) && banned.is_alike(&sender.to_bare()), "{length}");
+        assert!(
+            banned.is_alike_bare(&sender) && banned.is_alike(&sender.to_bare()),
+            "{length}"
+        );
         assert!(!banned.is_alike(&sender), "{length}");
-        assert!(!banned.is_alike(&jid(format!("{capital}♠@example.net"))), "{length}");
+        assert!(
+            !banned.is_alike(&jid(format!("{capital}♠@example.net"))),
+            "{length}"
+        );
 
         // Valid resources are case-sensitive.
         let with = |resource: &str| jid(format!("anna@example.net/{resource}"));
         assert!(!with(&small).is_alike(&with(&capital)), "{length}");
-        assert!(with(&small).is_alike(&with(&format!("{capital}\u{200b}"))), "{length}");
+        assert!(
+            with(&small).is_alike(&with(&format!("{capital}\u{200b}"))),
+            "{length}"
+        );
     }
     let padded = jid(format!("An{}na@example.net", "\u{200b}".repeat(300)));
     assert!(jid("anna@example.net".to_owned()).is_alike(&padded));

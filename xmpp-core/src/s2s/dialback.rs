@@ -56,8 +56,8 @@ impl Secret {
 
     /// The key with which `pair.ours` claims its domain on the stream of this id.
     pub fn key(&self, pair: &Pair, id: &str) -> String {
-        let mut mac =
-            Hmac::<Sha256>::new_from_slice(self.0.as_bytes()).expect("HMAC takes keys of any length");
+        let mut mac = Hmac::<Sha256>::new_from_slice(self.0.as_bytes())
+            .expect("HMAC takes keys of any length");
         mac.update(format!("{} {} {id}", pair.theirs, pair.ours).as_bytes());
         hex(&mac.finalize().into_bytes())
     }
@@ -83,7 +83,10 @@ impl Dialback {
         let id = element.attribute("id").unwrap_or_default().to_owned();
         let key = element.content().trim().to_owned();
         if key.len().max(id.len()) > KEY_MAX_BYTES {
-            return Err(error(StreamCondition::PolicyViolation, "the dialback key or its id is too long"));
+            return Err(error(
+                StreamCondition::PolicyViolation,
+                "the dialback key or its id is too long",
+            ));
         }
         match (element.name(), Verdict::read(element)) {
             ("result", None) => Ok(Dialback::Claim { pair, key }),
@@ -108,20 +111,28 @@ impl Dialback {
             Dialback::Claim { pair, key } => ("result", pair, None, key.as_str(), None),
             Dialback::ClaimAnswer { pair, verdict } => ("result", pair, None, "", Some(verdict)),
             Dialback::Verify { pair, id, key } => ("verify", pair, Some(id), key.as_str(), None),
-            Dialback::VerifyAnswer { pair, id, verdict } => ("verify", pair, Some(id), "", Some(verdict)),
+            Dialback::VerifyAnswer { pair, id, verdict } => {
+                ("verify", pair, Some(id), "", Some(verdict))
+            }
         };
         out.extend_from_slice(format!("<db:{name}").as_bytes());
         escape::attribute("from", pair.ours.as_str(), out);
         escape::attribute("to", pair.theirs.as_str(), out);
-        id.into_iter().for_each(|id| escape::attribute("id", id, out));
-        verdict.into_iter().for_each(|verdict| escape::attribute("type", verdict.as_str(), out));
+        id.into_iter()
+            .for_each(|id| escape::attribute("id", id, out));
+        verdict
+            .into_iter()
+            .for_each(|verdict| escape::attribute("type", verdict.as_str(), out));
         if let Some(Verdict::Valid | Verdict::Invalid) = verdict {
             return out.extend_from_slice(b"/>");
         }
         out.push(b'>');
         escape::text(key, out);
         if let Some(Verdict::Error(condition, text)) = verdict {
-            StanzaError::new(*condition).with_text(text).to_element().write(ns::CLIENT, out);
+            StanzaError::new(*condition)
+                .with_text(text)
+                .to_element()
+                .write(ns::CLIENT, out);
         }
         out.extend_from_slice(format!("</db:{name}>").as_bytes());
     }
@@ -134,8 +145,13 @@ impl Verdict {
             "error" => {
                 let parts = || element.elements().flat_map(Element::elements);
                 let condition = parts().find_map(|part| Condition::from_name(part.name()));
-                let text = parts().find(|part| part.name() == "text").map(|text| printable(&text.content()));
-                Verdict::Error(condition.unwrap_or(Condition::UndefinedCondition), text.unwrap_or_default())
+                let text = parts()
+                    .find(|part| part.name() == "text")
+                    .map(|text| printable(&text.content()));
+                Verdict::Error(
+                    condition.unwrap_or(Condition::UndefinedCondition),
+                    text.unwrap_or_default(),
+                )
             }
             _ => Verdict::Invalid,
         })
@@ -152,5 +168,8 @@ impl Verdict {
 
 /// The error for an answer to nothing (section 3.1): taking it would let anybody vouch for any domain.
 pub fn unsolicited() -> StreamError {
-    error(StreamCondition::NotAuthorized, "a dialback answer that nobody asked for")
+    error(
+        StreamCondition::NotAuthorized,
+        "a dialback answer that nobody asked for",
+    )
 }

@@ -21,7 +21,10 @@ pub struct Features {
 
 impl Features {
     pub(super) fn read(offer: &Element) -> Features {
-        let mut mechanisms = offer.find("mechanisms", ns::SASL).into_iter().flat_map(Element::elements);
+        let mut mechanisms = offer
+            .find("mechanisms", ns::SASL)
+            .into_iter()
+            .flat_map(Element::elements);
         let inside = |outer, inner, ns| offer.find(outer, ns)?.find(inner, ns);
         let max_bytes = inside("limits", "max-bytes", ns::STREAM_LIMITS);
         let max_bytes = max_bytes.and_then(|bytes| bytes.content().trim().parse().ok());
@@ -37,11 +40,18 @@ impl Features {
     pub(super) fn write(&self, out: &mut Vec<u8>) {
         let external = Element::new("mechanism", ns::SASL).text("EXTERNAL");
         let errors = Element::new("errors", ns::DIALBACK_FEATURE);
-        let limits = Announced { max_bytes: self.max_bytes.map(|bytes| bytes as u64), idle_seconds: None };
+        let limits = Announced {
+            max_bytes: self.max_bytes.map(|bytes| bytes as u64),
+            idle_seconds: None,
+        };
         let offer = Element::new("features", ns::STREAM)
-            .children(self.external.then(|| Element::new("mechanisms", ns::SASL).child(external)))
             .children(
-                self.dialback_errors.then(|| Element::new("dialback", ns::DIALBACK_FEATURE).child(errors)),
+                self.external
+                    .then(|| Element::new("mechanisms", ns::SASL).child(external)),
+            )
+            .children(
+                self.dialback_errors
+                    .then(|| Element::new("dialback", ns::DIALBACK_FEATURE).child(errors)),
             )
             .children(self.bidi.then(|| Element::new("bidi", ns::BIDI_FEATURE)))
             .children(self.stream_management.then(|| Element::new("sm", ns::SM)))

@@ -88,9 +88,10 @@ impl Incoming {
             Frame::Header(header) => self.handle_header(&header, host, out),
             Frame::Element(element) => self.handle_element(&element, out),
             Frame::Close => Ok(Step::Ended(None)),
-            Frame::Stanza(_) | Frame::Malformed(_) => {
-                Err(error(StreamCondition::NotAuthorized, "a stanza before authentication"))
-            }
+            Frame::Stanza(_) | Frame::Malformed(_) => Err(error(
+                StreamCondition::NotAuthorized,
+                "a stanza before authentication",
+            )),
         }
     }
 
@@ -108,10 +109,23 @@ impl Incoming {
         out: &mut Vec<u8>,
     ) -> Result<Step, StreamError> {
         let ours = header.to.as_deref().and_then(domain);
-        let ours =
-            ours.ok_or_else(|| error(StreamCondition::HostUnknown, "the stream's 'to' names no domain"))?;
-        let no_domain = || error(StreamCondition::InvalidFrom, "the stream's 'from' is no domain");
-        let theirs = header.from.as_deref().map(|from| domain(from).ok_or_else(no_domain)).transpose()?;
+        let ours = ours.ok_or_else(|| {
+            error(
+                StreamCondition::HostUnknown,
+                "the stream's 'to' names no domain",
+            )
+        })?;
+        let no_domain = || {
+            error(
+                StreamCondition::InvalidFrom,
+                "the stream's 'from' is no domain",
+            )
+        };
+        let theirs = header
+            .from
+            .as_deref()
+            .map(|from| domain(from).ok_or_else(no_domain))
+            .transpose()?;
         host.admit(ours.as_str(), theirs.as_ref().map(Jid::as_str))?;
         if !is_supported_version(header.version.as_deref()) {
             return Err(error(
@@ -123,8 +137,16 @@ impl Incoming {
         if let Some((from, theirs)) = header.from.as_deref().zip(theirs.as_ref()) {
             self.uses_a_labels = from.is_ascii() && !theirs.as_str().is_ascii();
         }
-        let respelled = theirs.as_ref().filter(|_| self.uses_a_labels).map(Jid::with_a_labels);
-        write_header(Some(&ours), respelled.as_ref().or(theirs.as_ref()), Some(&self.id), out);
+        let respelled = theirs
+            .as_ref()
+            .filter(|_| self.uses_a_labels)
+            .map(Jid::with_a_labels);
+        write_header(
+            Some(&ours),
+            respelled.as_ref().or(theirs.as_ref()),
+            Some(&self.id),
+            out,
+        );
         if !self.is_encrypted {
             features::write(&features::tls_only(), out);
             self.expects = Expect::StartTls { ours };
@@ -132,11 +154,18 @@ impl Incoming {
         }
         // Dialback has no restart, so the features of an authenticated stream are offered before it too.
         let max_bytes = Some(self.max_bytes);
-        let offer =
-            Features { dialback_errors: true, stream_management: true, max_bytes, ..Features::default() };
+        let offer = Features {
+            dialback_errors: true,
+            stream_management: true,
+            max_bytes,
+            ..Features::default()
+        };
         if let Expect::HeaderOf(pair) = std::mem::replace(&mut self.expects, Expect::Auth) {
             if ours != pair.ours || theirs.is_some_and(|theirs| theirs != pair.theirs) {
-                return Err(error(StreamCondition::InvalidFrom, "the stream's domains have changed"));
+                return Err(error(
+                    StreamCondition::InvalidFrom,
+                    "the stream's domains have changed",
+                ));
             }
             offer.write(out);
             return Ok(Step::Authenticated(pair));
@@ -144,11 +173,20 @@ impl Incoming {
         // Many servers give up when EXTERNAL fails, so it is offered only where it will succeed.
         let theirs = theirs.filter(|theirs| host.is_certified(theirs.as_str()));
         self.certified = theirs.map(|theirs| Pair { ours, theirs });
-        Features { external: self.certified.is_some(), bidi: true, ..offer }.write(out);
+        Features {
+            external: self.certified.is_some(),
+            bidi: true,
+            ..offer
+        }
+        .write(out);
         Ok(Step::Read)
     }
 
-    fn handle_element(&mut self, element: &Element, out: &mut Vec<u8>) -> Result<Step, StreamError> {
+    fn handle_element(
+        &mut self,
+        element: &Element,
+        out: &mut Vec<u8>,
+    ) -> Result<Step, StreamError> {
         Ok(match (self.expects.clone(), element.ns(), element.name()) {
             (_, ns::STREAM, "error") => Step::Ended(StreamError::from_element(element)),
             (Expect::StartTls { ours }, ns::TLS, "starttls") => {
@@ -176,7 +214,9 @@ impl Incoming {
                     self.authorize(element.content().trim(), out)
                 }
             }
-            (Expect::Response, ns::SASL, "response") => self.authorize(element.content().trim(), out),
+            (Expect::Response, ns::SASL, "response") => {
+                self.authorize(element.content().trim(), out)
+            }
             (_, ns::SASL, "abort") => self.refuse("aborted", out),
             (Expect::Auth, ns::SM, "enable" | "resume") => {
                 out.extend(crate::sm::failed(crate::Condition::UnexpectedRequest, None));
@@ -202,7 +242,9 @@ impl Incoming {
     }
 
     fn refuse(&mut self, condition: &str, out: &mut Vec<u8>) -> Step {
-        Element::new("failure", ns::SASL).child(Element::new(condition, ns::SASL)).write(ns::SERVER, out);
+        Element::new("failure", ns::SASL)
+            .child(Element::new(condition, ns::SASL))
+            .write(ns::SERVER, out);
         self.expects = Expect::Auth;
         Step::Read
     }

@@ -32,12 +32,18 @@ pub enum Proof {
 impl Pair {
     /// `None` unless both are domains.
     pub fn new(ours: &str, theirs: &str) -> Option<Pair> {
-        Some(Pair { ours: domain(ours)?, theirs: domain(theirs)? })
+        Some(Pair {
+            ours: domain(ours)?,
+            theirs: domain(theirs)?,
+        })
     }
 
     /// The pair as it is written to a server that knows its own domain only in A-labels. See [`Jid::with_a_labels`].
     pub fn with_a_labels(&self) -> Pair {
-        Pair { ours: self.ours.clone(), theirs: self.theirs.with_a_labels() }
+        Pair {
+            ours: self.ours.clone(),
+            theirs: self.theirs.with_a_labels(),
+        }
     }
 }
 
@@ -51,30 +57,54 @@ impl Proof {
 }
 
 /// Finds the pair that a received stanza belongs to (RFC 6120 sections 8.1.1.2 and 8.1.2.2), as its place in `pairs`.
-pub fn find_pair<'a>(pairs: impl Iterator<Item = &'a Pair>, stanza: &Stanza) -> Result<usize, StreamError> {
+pub fn find_pair<'a>(
+    pairs: impl Iterator<Item = &'a Pair>,
+    stanza: &Stanza,
+) -> Result<usize, StreamError> {
     let mut pairs = pairs.enumerate().peekable();
     if pairs.peek().is_none() {
-        return Err(error(StreamCondition::NotAuthorized, "no domain is authenticated on this stream"));
+        return Err(error(
+            StreamCondition::NotAuthorized,
+            "no domain is authenticated on this stream",
+        ));
     }
     let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
-        return Err(error(StreamCondition::ImproperAddressing, "a stanza lacks a valid 'from' or 'to'"));
+        return Err(error(
+            StreamCondition::ImproperAddressing,
+            "a stanza lacks a valid 'from' or 'to'",
+        ));
     };
     let (ours, theirs) = (to.domain(), from.domain());
-    let mut to_us = pairs.filter(|(_, pair)| pair.ours.as_str() == ours).peekable();
+    let mut to_us = pairs
+        .filter(|(_, pair)| pair.ours.as_str() == ours)
+        .peekable();
     if to_us.peek().is_none() {
-        return Err(error(StreamCondition::HostUnknown, format!("this stream does not lead to {ours}")));
+        return Err(error(
+            StreamCondition::HostUnknown,
+            format!("this stream does not lead to {ours}"),
+        ));
     }
-    let found = to_us.find(|(_, pair)| pair.theirs.as_str() == theirs).map(|(at, _)| at);
+    let found = to_us
+        .find(|(_, pair)| pair.theirs.as_str() == theirs)
+        .map(|(at, _)| at);
     found.ok_or_else(|| {
-        error(StreamCondition::InvalidFrom, format!("{theirs} is not authenticated on this stream"))
+        error(
+            StreamCondition::InvalidFrom,
+            format!("{theirs} is not authenticated on this stream"),
+        )
     })
 }
 
 fn domain(text: &str) -> Option<Jid> {
-    Jid::parse(text).ok().filter(|jid| jid.local().is_none() && jid.is_bare())
+    Jid::parse(text)
+        .ok()
+        .filter(|jid| jid.local().is_none() && jid.is_bare())
 }
 
-fn error(condition: StreamCondition, text: impl Into<std::borrow::Cow<'static, str>>) -> StreamError {
+fn error(
+    condition: StreamCondition,
+    text: impl Into<std::borrow::Cow<'static, str>>,
+) -> StreamError {
     StreamError::new(condition).with_text(text)
 }
 
@@ -84,8 +114,14 @@ fn write_header(from: Option<&Jid>, to: Option<&Jid>, id: Option<&str>, out: &mu
         b"<?xml version='1.0'?><stream:stream xmlns='jabber:server' \
           xmlns:stream='http://etherx.jabber.org/streams' xmlns:db='jabber:server:dialback'",
     );
-    for (name, value) in [("from", from.map(Jid::as_str)), ("to", to.map(Jid::as_str)), ("id", id)] {
-        value.into_iter().for_each(|value| escape::attribute(name, value, out));
+    for (name, value) in [
+        ("from", from.map(Jid::as_str)),
+        ("to", to.map(Jid::as_str)),
+        ("id", id),
+    ] {
+        value
+            .into_iter()
+            .for_each(|value| escape::attribute(name, value, out));
     }
     out.extend_from_slice(b" version='1.0'>");
 }

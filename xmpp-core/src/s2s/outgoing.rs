@@ -99,7 +99,12 @@ impl Outgoing {
     /// Writes the stream header: at first, and at each restart.
     pub fn open(&mut self, out: &mut Vec<u8>) {
         self.expects = Expect::Header;
-        write_header(Some(&self.written.ours), Some(&self.written.theirs), None, out);
+        write_header(
+            Some(&self.written.ours),
+            Some(&self.written.theirs),
+            None,
+            out,
+        );
     }
 
     pub fn handle_frame(&mut self, frame: Frame, out: &mut Vec<u8>) -> Result<Step, Failure> {
@@ -143,14 +148,19 @@ impl Outgoing {
             (Expect::Sasl, ns::SASL, "failure") => {
                 let text = element.find("text", ns::SASL).map(Element::content);
                 let condition = element.elements().next().map_or("", Element::name);
-                Err(Failure::External(printable(text.as_deref().unwrap_or(condition))))
+                Err(Failure::External(printable(
+                    text.as_deref().unwrap_or(condition),
+                )))
             }
             (Expect::Dialback, ns::DIALBACK, _) => {
                 self.handle_dialback(Dialback::read(element).map_err(Failure::Protocol)?)
             }
             (_, _, name) => {
                 let text = format!("<{}/> was not expected", printable(name));
-                Err(Failure::Protocol(error(StreamCondition::UnsupportedStanzaType, text)))
+                Err(Failure::Protocol(error(
+                    StreamCondition::UnsupportedStanzaType,
+                    text,
+                )))
             }
         }
     }
@@ -163,16 +173,22 @@ impl Outgoing {
             return Step::Read;
         }
         if self.is_authenticated {
-            self.features = Features { bidi: self.features.bidi, ..features };
+            self.features = Features {
+                bidi: self.features.bidi,
+                ..features
+            };
             return self.done(Proof::External);
         }
         self.features = features;
         self.expects = Expect::Dialback;
         let pair = self.written.clone();
         match &self.purpose {
-            Purpose::Verify { id, key } => {
-                Dialback::Verify { pair, id: id.clone(), key: key.clone() }.write(out)
+            Purpose::Verify { id, key } => Dialback::Verify {
+                pair,
+                id: id.clone(),
+                key: key.clone(),
             }
+            .write(out),
             Purpose::Send { preferred, secret } => {
                 if features.bidi {
                     Element::new("bidi", ns::BIDI).write(ns::SERVER, out);
@@ -180,10 +196,15 @@ impl Outgoing {
                 if features.external && *preferred == Proof::External {
                     // XEP-0178 section 3: older servers need the authorization identity.
                     let auth = Element::new("auth", ns::SASL).attr("mechanism", "EXTERNAL");
-                    auth.text(&STANDARD.encode(pair.ours.as_str())).write(ns::SERVER, out);
+                    auth.text(&STANDARD.encode(pair.ours.as_str()))
+                        .write(ns::SERVER, out);
                     self.expects = Expect::Sasl;
                 } else {
-                    Dialback::Claim { key: secret.key(&self.pair, &self.id), pair }.write(out);
+                    Dialback::Claim {
+                        key: secret.key(&self.pair, &self.id),
+                        pair,
+                    }
+                    .write(out);
                 }
             }
         }
@@ -192,7 +213,11 @@ impl Outgoing {
 
     fn handle_dialback(&mut self, answer: Dialback) -> Result<Step, Failure> {
         let verdict = match (answer, &self.purpose) {
-            (Dialback::ClaimAnswer { pair, verdict }, Purpose::Send { .. }) if pair == self.pair => verdict,
+            (Dialback::ClaimAnswer { pair, verdict }, Purpose::Send { .. })
+                if pair == self.pair =>
+            {
+                verdict
+            }
             (Dialback::VerifyAnswer { pair, id, verdict }, Purpose::Verify { id: asked, .. })
                 if pair == self.pair && id == *asked =>
             {
@@ -207,6 +232,10 @@ impl Outgoing {
     }
 
     fn done(&self, proof: Proof) -> Step {
-        Step::Done(Established { id: self.id.clone(), proof, features: self.features })
+        Step::Done(Established {
+            id: self.id.clone(),
+            proof,
+            features: self.features,
+        })
     }
 }

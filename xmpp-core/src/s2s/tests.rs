@@ -13,7 +13,11 @@ struct Montague(&'static str);
 
 impl Host for Montague {
     fn admit(&self, ours: &str, _: Option<&str>) -> Result<(), StreamError> {
-        if ours == "montague.lit" { Ok(()) } else { Err(StreamCondition::HostUnknown.into()) }
+        if ours == "montague.lit" {
+            Ok(())
+        } else {
+            Err(StreamCondition::HostUnknown.into())
+        }
     }
 
     fn is_certified(&self, theirs: &str) -> bool {
@@ -45,18 +49,32 @@ fn play<S, E>(
     (last.unwrap(), String::from_utf8(out).unwrap())
 }
 
-fn receive(certified: &'static str, streams: &[&str]) -> (Result<incoming::Step, StreamError>, String) {
+fn receive(
+    certified: &'static str,
+    streams: &[&str],
+) -> (Result<incoming::Step, StreamError>, String) {
     let mut incoming = Incoming::new(true, 524_288);
-    play(streams, |frame, out| incoming.handle_frame(frame, &Montague(certified), out))
+    play(streams, |frame, out| {
+        incoming.handle_frame(frame, &Montague(certified), out)
+    })
 }
 
-fn initiate(purpose: Purpose, is_encrypted: bool, answer: &str) -> (Result<outgoing::Step, Failure>, String) {
+fn initiate(
+    purpose: Purpose,
+    is_encrypted: bool,
+    answer: &str,
+) -> (Result<outgoing::Step, Failure>, String) {
     let mut outgoing = Outgoing::new(pair(), purpose, is_encrypted);
-    play(&[&format!("{HEADER}{answer}")], |frame, out| outgoing.handle_frame(frame, out))
+    play(&[&format!("{HEADER}{answer}")], |frame, out| {
+        outgoing.handle_frame(frame, out)
+    })
 }
 
 fn to_send() -> Purpose {
-    Purpose::Send { preferred: Proof::External, secret: Secret::new(b"secret") }
+    Purpose::Send {
+        preferred: Proof::External,
+        secret: Secret::new(b"secret"),
+    }
 }
 
 #[test]
@@ -73,53 +91,96 @@ fn bidi_has_one_namespace_for_the_offer_and_another_for_the_request() {
     let first = format!("{HEADER}<bidi xmlns='urn:xmpp:bidi'/>{AUTH}Y2FwdWxldC5saXQ=</auth>");
     let (step, written) = receive("capulet.lit", &[&first, HEADER]);
     assert_eq!(step, Ok(incoming::Step::Authenticated(pair())));
-    assert_eq!(written.matches("<bidi xmlns='urn:xmpp:features:bidi'/>").count(), 1);
+    assert_eq!(
+        written
+            .matches("<bidi xmlns='urn:xmpp:features:bidi'/>")
+            .count(),
+        1
+    );
 
     let offer = "<stream:features><bidi xmlns='urn:xmpp:features:bidi'/></stream:features>";
     let (_, written) = initiate(to_send(), true, offer);
-    assert!(
-        written.starts_with("<bidi xmlns='urn:xmpp:bidi'/><db:result from='montague.lit' to='capulet.lit'>")
-    );
+    assert!(written.starts_with(
+        "<bidi xmlns='urn:xmpp:bidi'/><db:result from='montague.lit' to='capulet.lit'>"
+    ));
 }
 
 #[test]
 fn external_authenticates_the_certified_domain_and_no_other() {
     let (_, written) = receive("verona.lit", &[&format!("{HEADER}{AUTH}=</auth>")]);
-    assert!(!written.contains("EXTERNAL") && written.contains("<invalid-mechanism/>"), "{written}");
-    let (_, written) = receive("capulet.lit", &[&format!("{HEADER}{AUTH}dmVyb25hLmxpdA==</auth>")]);
+    assert!(
+        !written.contains("EXTERNAL") && written.contains("<invalid-mechanism/>"),
+        "{written}"
+    );
+    let (_, written) = receive(
+        "capulet.lit",
+        &[&format!("{HEADER}{AUTH}dmVyb25hLmxpdA==</auth>")],
+    );
     assert!(written.contains("<invalid-authzid/>"), "{written}");
-    let (step, _) =
-        receive("capulet.lit", &[&format!("{HEADER}{AUTH}=</auth>"), &HEADER.replace("capulet", "verona")]);
+    let (step, _) = receive(
+        "capulet.lit",
+        &[
+            &format!("{HEADER}{AUTH}=</auth>"),
+            &HEADER.replace("capulet", "verona"),
+        ],
+    );
     assert_eq!(step.unwrap_err().condition, StreamCondition::InvalidFrom);
 }
 
 #[test]
 fn nothing_happens_without_tls() {
-    let (step, written) =
-        initiate(to_send(), false, "<stream:features/><failure xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>");
+    let (step, written) = initiate(
+        to_send(),
+        false,
+        "<stream:features/><failure xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
+    );
     assert_eq!(
         (step, written.as_str()),
-        (Err(Failure::NoTls), "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>")
+        (
+            Err(Failure::NoTls),
+            "<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>"
+        )
     );
 
     let mut incoming = Incoming::new(false, 524_288);
     let claim = format!("{HEADER}<db:result from='capulet.lit' to='montague.lit'>key</db:result>");
-    let (step, _) = play(&[&claim], |frame, out| incoming.handle_frame(frame, &Montague(""), out));
-    assert_eq!(step.unwrap_err().condition, StreamCondition::PolicyViolation);
-    let claimed = incoming::Step::Dialback(Dialback::Claim { pair: pair(), key: "key".into() });
+    let (step, _) = play(&[&claim], |frame, out| {
+        incoming.handle_frame(frame, &Montague(""), out)
+    });
+    assert_eq!(
+        step.unwrap_err().condition,
+        StreamCondition::PolicyViolation
+    );
+    let claimed = incoming::Step::Dialback(Dialback::Claim {
+        pair: pair(),
+        key: "key".into(),
+    });
     assert_eq!(receive("", &[&claim]).0, Ok(claimed));
 }
 
 #[test]
 fn a_verdict_counts_only_for_the_key_that_was_asked_about() {
     let ask = |answer: &str| {
-        let purpose = Purpose::Verify { id: "7".into(), key: "key".into() };
-        initiate(purpose, true, &format!("<stream:features/><db:{answer} to='montague.lit' type='valid'/>")).0
+        let purpose = Purpose::Verify {
+            id: "7".into(),
+            key: "key".into(),
+        };
+        initiate(
+            purpose,
+            true,
+            &format!("<stream:features/><db:{answer} to='montague.lit' type='valid'/>"),
+        )
+        .0
     };
-    assert!(matches!(ask("verify from='capulet.lit' id='7'"), Ok(outgoing::Step::Done(_))));
-    for other in
-        ["verify from='capulet.lit' id='8'", "verify from='verona.lit' id='7'", "result from='capulet.lit'"]
-    {
+    assert!(matches!(
+        ask("verify from='capulet.lit' id='7'"),
+        Ok(outgoing::Step::Done(_))
+    ));
+    for other in [
+        "verify from='capulet.lit' id='8'",
+        "verify from='verona.lit' id='7'",
+        "result from='capulet.lit'",
+    ] {
         assert_eq!(ask(other), Err(Failure::Protocol(unsolicited())));
     }
 }
@@ -132,7 +193,16 @@ fn a_stanza_belongs_to_one_pair_and_not_to_halves_of_two() {
         find_pair(pairs.iter(), &stanza).map_err(|error| error.condition)
     };
     assert_eq!(find("from='a@verona.lit/x' to='b@mantua.lit'"), Ok(1));
-    assert_eq!(find("from='a@verona.lit' to='b@montague.lit'"), Err(StreamCondition::InvalidFrom));
-    assert_eq!(find("from='a@verona.lit' to='b@capulet.lit'"), Err(StreamCondition::HostUnknown));
-    assert_eq!(find("to='b@mantua.lit'"), Err(StreamCondition::ImproperAddressing));
+    assert_eq!(
+        find("from='a@verona.lit' to='b@montague.lit'"),
+        Err(StreamCondition::InvalidFrom)
+    );
+    assert_eq!(
+        find("from='a@verona.lit' to='b@capulet.lit'"),
+        Err(StreamCondition::HostUnknown)
+    );
+    assert_eq!(
+        find("to='b@mantua.lit'"),
+        Err(StreamCondition::ImproperAddressing)
+    );
 }

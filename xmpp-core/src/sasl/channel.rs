@@ -22,7 +22,9 @@ impl BindingType {
     }
 
     pub fn from_name(name: &str) -> Option<BindingType> {
-        BindingType::ALL.into_iter().find(|binding| binding.name() == name)
+        BindingType::ALL
+            .into_iter()
+            .find(|binding| binding.name() == name)
     }
 }
 
@@ -42,7 +44,10 @@ pub struct TlsInfo {
 impl TlsInfo {
     /// TLS that ends at a proxy: nothing more is known of it.
     pub fn of_proxy() -> TlsInfo {
-        TlsInfo { ends_at_proxy: true, ..TlsInfo::default() }
+        TlsInfo {
+            ends_at_proxy: true,
+            ..TlsInfo::default()
+        }
     }
 
     /// As XEP-0515 writes it.
@@ -72,6 +77,9 @@ impl TlsInfo {
     }
 
     pub fn bindings(&self) -> Vec<BindingType> {
-        BindingType::ALL.into_iter().filter(|binding| self.binding(*binding).is_some()).collect()
+        BindingType::ALL
+            .into_iter()
+            .filter(|binding| self.binding(*binding).is_some())
+            .collect()
     }
 }

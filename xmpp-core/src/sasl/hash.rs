@@ -65,21 +65,32 @@ impl ScramHash {
         let mut salted = vec![0; self.output_bytes()];
         match self {
             ScramHash::Sha1 => pbkdf2::pbkdf2_hmac::<Sha1>(password, salt, iterations, &mut salted),
-            ScramHash::Sha256 => pbkdf2::pbkdf2_hmac::<Sha256>(password, salt, iterations, &mut salted),
-            ScramHash::Sha512 => pbkdf2::pbkdf2_hmac::<Sha512>(password, salt, iterations, &mut salted),
+            ScramHash::Sha256 => {
+                pbkdf2::pbkdf2_hmac::<Sha256>(password, salt, iterations, &mut salted)
+            }
+            ScramHash::Sha512 => {
+                pbkdf2::pbkdf2_hmac::<Sha512>(password, salt, iterations, &mut salted)
+            }
         }
         salted
     }
 
     /// The same of several passwords, each with its salt.
-    pub(crate) fn salted_passwords(self, inputs: &[(&[u8], &[u8])], iterations: u32) -> Vec<Vec<u8>> {
+    pub(crate) fn salted_passwords(
+        self,
+        inputs: &[(&[u8], &[u8])],
+        iterations: u32,
+    ) -> Vec<Vec<u8>> {
         #[cfg(target_arch = "x86_64")]
         if inputs.len() > 1
             && let Some(salted) = lanes::salted_passwords(self, inputs, iterations)
         {
             return salted;
         }
-        inputs.iter().map(|(password, salt)| self.salted_password(password, salt, iterations)).collect()
+        inputs
+            .iter()
+            .map(|(password, salt)| self.salted_password(password, salt, iterations))
+            .collect()
     }
 }
 

@@ -18,13 +18,17 @@ impl TokenProof {
         let username = str::from_utf8(&message[..end]).map_err(|_| AuthError::Malformed)?;
         Ok((
             username.to_owned(),
-            TokenProof { initiator: message[end + 1..].to_vec(), binding: binding.to_vec() },
+            TokenProof {
+                initiator: message[end + 1..].to_vec(),
+                binding: binding.to_vec(),
+            },
         ))
     }
 
     /// The server's own proof, if it was made with this token. All wrong tokens take the same time.
     pub fn verify(&self, token: &str) -> Option<Vec<u8>> {
-        let sign = |side: &[u8]| ScramHash::Sha256.hmac(token.as_bytes(), &[side, &self.binding].concat());
+        let sign =
+            |side: &[u8]| ScramHash::Sha256.hmac(token.as_bytes(), &[side, &self.binding].concat());
         bool::from(sign(b"Initiator").ct_eq(&self.initiator)).then(|| sign(b"Responder"))
     }
 }

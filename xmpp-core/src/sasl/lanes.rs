@@ -9,7 +9,11 @@ use std::array::from_fn;
 use super::ScramHash;
 
 /// `Hi(str, salt, i)` of RFC 5802 section 2.2 for each password with its salt; nothing where the processor has no AVX2.
-pub fn salted_passwords(hash: ScramHash, inputs: &[(&[u8], &[u8])], iterations: u32) -> Option<Vec<Vec<u8>>> {
+pub fn salted_passwords(
+    hash: ScramHash,
+    inputs: &[(&[u8], &[u8])],
+    iterations: u32,
+) -> Option<Vec<Vec<u8>>> {
     if !is_x86_feature_detected!("avx2") {
         return None;
     }
@@ -25,22 +29,29 @@ pub fn salted_passwords(hash: ScramHash, inputs: &[(&[u8], &[u8])], iterations: 
 #[target_feature(enable = "avx2")]
 fn with_avx2(hash: ScramHash, inputs: &[(&[u8], &[u8])], iterations: u32) -> Vec<Vec<u8>> {
     match hash {
-        ScramHash::Sha1 => words_of_32::in_lanes(hash, inputs, iterations, SHA_1, |state, block| {
-            words_of_32::sha1(state, block)
-        }),
-        ScramHash::Sha256 => words_of_32::in_lanes(hash, inputs, iterations, SHA_256, |state, block| {
-            words_of_32::sha2(state, block)
-        }),
-        ScramHash::Sha512 => words_of_64::in_lanes(hash, inputs, iterations, SHA_512, |state, block| {
-            words_of_64::sha2(state, block)
-        }),
+        ScramHash::Sha1 => {
+            words_of_32::in_lanes(hash, inputs, iterations, SHA_1, |state, block| {
+                words_of_32::sha1(state, block)
+            })
+        }
+        ScramHash::Sha256 => {
+            words_of_32::in_lanes(hash, inputs, iterations, SHA_256, |state, block| {
+                words_of_32::sha2(state, block)
+            })
+        }
+        ScramHash::Sha512 => {
+            words_of_64::in_lanes(hash, inputs, iterations, SHA_512, |state, block| {
+                words_of_64::sha2(state, block)
+            })
+        }
     }
 }
 
 /// What a hash begins with (FIPS 180-4 section 5.3).
 const SHA_1: [u32; 5] = [0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0];
-const SHA_256: [u32; 8] =
-    [0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19];
+const SHA_256: [u32; 8] = [
+    0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
+];
 #[rustfmt::skip]
 const SHA_512: [u64; 8] = [
     0x6a09e667f3bcc908, 0xbb67ae8584caa73b, 0x3c6ef372fe94f82b, 0xa54ff53a5f1d36f1,
@@ -248,7 +259,11 @@ mod words_of_32 {
         for round in 0..80 {
             let at = round % 16;
             if round >= 16 {
-                let three = xor3(schedule[(at + 13) % 16], schedule[(at + 8) % 16], schedule[(at + 2) % 16]);
+                let three = xor3(
+                    schedule[(at + 13) % 16],
+                    schedule[(at + 8) % 16],
+                    schedule[(at + 2) % 16],
+                );
                 schedule[at] = rotate_right::<31, 1>(_mm256_xor_si256(three, schedule[at]));
             }
             let (mixed, constant) = match round / 20 {
@@ -299,5 +314,8 @@ fn choose(x: __m256i, y: __m256i, z: __m256i) -> __m256i {
 #[target_feature(enable = "avx2")]
 #[inline]
 fn majority(x: __m256i, y: __m256i, z: __m256i) -> __m256i {
-    _mm256_or_si256(_mm256_and_si256(x, y), _mm256_and_si256(z, _mm256_or_si256(x, y)))
+    _mm256_or_si256(
+        _mm256_and_si256(x, y),
+        _mm256_and_si256(z, _mm256_or_si256(x, y)),
+    )
 }

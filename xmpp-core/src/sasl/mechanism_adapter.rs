@@ -21,15 +21,26 @@ where
     C: FnMut(&mut [u8]),
 {
     pub fn new(exchange: Exchange, offer: Offer, lookup: L, chance: C) -> InHand<L, C> {
-        InHand { exchange, offer, username: String::new(), lookup, chance }
+        InHand {
+            exchange,
+            offer,
+            username: String::new(),
+            lookup,
+            chance,
+        }
     }
 
     fn finish(&mut self, mut step: Step) -> Result<Response, MechanismError> {
         loop {
             step = match step {
                 // The trait has no place for somebody else's name.
-                Step::Ask { authzid: Some(_), .. } => return Err(mechanism_error(AuthError::InvalidAuthzid)),
-                Step::Ask { username, authzid: None } => {
+                Step::Ask {
+                    authzid: Some(_), ..
+                } => return Err(mechanism_error(AuthError::InvalidAuthzid)),
+                Step::Ask {
+                    username,
+                    authzid: None,
+                } => {
                     let secret = (self.lookup)(&username);
                     self.username = username;
                     self.exchange.answer(secret, &self.offer, &mut self.chance)

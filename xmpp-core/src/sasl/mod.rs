@@ -50,24 +50,60 @@ pub enum Mechanism {
 impl Mechanism {
     /// All of those that prove a password, in the order in which a server prefers them.
     pub const ALL: [Mechanism; 7] = [
-        Mechanism::Scram { hash: ScramHash::Sha512, plus: true },
-        Mechanism::Scram { hash: ScramHash::Sha256, plus: true },
-        Mechanism::Scram { hash: ScramHash::Sha1, plus: true },
-        Mechanism::Scram { hash: ScramHash::Sha512, plus: false },
-        Mechanism::Scram { hash: ScramHash::Sha256, plus: false },
-        Mechanism::Scram { hash: ScramHash::Sha1, plus: false },
+        Mechanism::Scram {
+            hash: ScramHash::Sha512,
+            plus: true,
+        },
+        Mechanism::Scram {
+            hash: ScramHash::Sha256,
+            plus: true,
+        },
+        Mechanism::Scram {
+            hash: ScramHash::Sha1,
+            plus: true,
+        },
+        Mechanism::Scram {
+            hash: ScramHash::Sha512,
+            plus: false,
+        },
+        Mechanism::Scram {
+            hash: ScramHash::Sha256,
+            plus: false,
+        },
+        Mechanism::Scram {
+            hash: ScramHash::Sha1,
+            plus: false,
+        },
         Mechanism::Plain,
     ];
 
     /// The registered name, as in `<mechanism/>` and in the configuration.
     pub fn name(self) -> &'static str {
         match self {
-            Mechanism::Scram { hash: ScramHash::Sha512, plus: true } => "SCRAM-SHA-512-PLUS",
-            Mechanism::Scram { hash: ScramHash::Sha256, plus: true } => "SCRAM-SHA-256-PLUS",
-            Mechanism::Scram { hash: ScramHash::Sha1, plus: true } => "SCRAM-SHA-1-PLUS",
-            Mechanism::Scram { hash: ScramHash::Sha512, plus: false } => "SCRAM-SHA-512",
-            Mechanism::Scram { hash: ScramHash::Sha256, plus: false } => "SCRAM-SHA-256",
-            Mechanism::Scram { hash: ScramHash::Sha1, plus: false } => "SCRAM-SHA-1",
+            Mechanism::Scram {
+                hash: ScramHash::Sha512,
+                plus: true,
+            } => "SCRAM-SHA-512-PLUS",
+            Mechanism::Scram {
+                hash: ScramHash::Sha256,
+                plus: true,
+            } => "SCRAM-SHA-256-PLUS",
+            Mechanism::Scram {
+                hash: ScramHash::Sha1,
+                plus: true,
+            } => "SCRAM-SHA-1-PLUS",
+            Mechanism::Scram {
+                hash: ScramHash::Sha512,
+                plus: false,
+            } => "SCRAM-SHA-512",
+            Mechanism::Scram {
+                hash: ScramHash::Sha256,
+                plus: false,
+            } => "SCRAM-SHA-256",
+            Mechanism::Scram {
+                hash: ScramHash::Sha1,
+                plus: false,
+            } => "SCRAM-SHA-1",
             Mechanism::Plain => "PLAIN",
             Mechanism::Token(Some(BindingType::TlsExporter)) => "HT-SHA-256-EXPR",
             Mechanism::Token(Some(BindingType::TlsServerEndPoint)) => "HT-SHA-256-ENDP",
@@ -78,7 +114,9 @@ impl Mechanism {
     }
 
     pub fn from_name(name: &str) -> Option<Mechanism> {
-        Mechanism::ALL.into_iter().find(|mechanism| mechanism.name() == name)
+        Mechanism::ALL
+            .into_iter()
+            .find(|mechanism| mechanism.name() == name)
     }
 
     /// The hash that the account's secret must have; `None` where any secret serves.
@@ -107,7 +145,11 @@ mod tests {
         for mechanism in Mechanism::ALL {
             assert_eq!(Mechanism::from_name(mechanism.name()), Some(mechanism));
             assert_eq!(mechanism.name().ends_with("-PLUS"), mechanism.is_plus());
-            assert!(mechanism.hash().is_none_or(|hash| mechanism.name().contains(hash.name())));
+            assert!(
+                mechanism
+                    .hash()
+                    .is_none_or(|hash| mechanism.name().contains(hash.name()))
+            );
         }
         assert_eq!(Mechanism::from_name("scram-sha-1"), None);
         assert_eq!(Mechanism::from_name("DIGEST-MD5"), None);

@@ -7,8 +7,15 @@ pub(crate) const INVALID_TOKEN: &[u8] = br#"{"status":"invalid_token"}"#;
 
 /// The authorization identity, and the token.
 pub(crate) fn parse(message: &[u8]) -> Result<(Option<String>, Password), AuthError> {
-    let mut parts = str::from_utf8(message).map_err(|_| AuthError::Malformed)?.split('\x01');
-    let authzid = match parts.next().unwrap_or_default().split(',').collect::<Vec<_>>()[..] {
+    let mut parts = str::from_utf8(message)
+        .map_err(|_| AuthError::Malformed)?
+        .split('\x01');
+    let authzid = match parts
+        .next()
+        .unwrap_or_default()
+        .split(',')
+        .collect::<Vec<_>>()[..]
+    {
         ["n" | "y", name, ..] => name.strip_prefix("a=").filter(|name| !name.is_empty()),
         _ => return Err(AuthError::Malformed),
     };

@@ -63,7 +63,11 @@ impl Offer {
     ) -> Offer {
         let with_data = |binding| {
             let tls = channel.tls?;
-            let data = if has_sasl2 { tls.sasl2_binding(binding) } else { tls.binding(binding) };
+            let data = if has_sasl2 {
+                tls.sasl2_binding(binding)
+            } else {
+                tls.binding(binding)
+            };
             Some((binding, data?.to_vec()))
         };
         let bindings: Vec<_> = BindingType::ALL.into_iter().filter_map(with_data).collect();
@@ -107,7 +111,10 @@ impl Offer {
     pub(crate) fn for_profile(&self, is_sasl2: bool) -> Cow<'_, Offer> {
         let mut offer = Cow::Borrowed(self);
         if self.plus_needs_sasl2 && !is_sasl2 {
-            offer.to_mut().mechanisms.retain(|mechanism| !mechanism.is_plus());
+            offer
+                .to_mut()
+                .mechanisms
+                .retain(|mechanism| !mechanism.is_plus());
         }
         offer
     }
@@ -115,7 +122,10 @@ impl Offer {
     /// What no channel gives: the bindings of a specification's example.
     #[cfg(test)]
     pub(crate) fn of(mechanisms: &[Mechanism], bindings: &[(BindingType, &[u8])]) -> Offer {
-        let bindings = bindings.iter().map(|(binding, data)| (*binding, data.to_vec())).collect();
+        let bindings = bindings
+            .iter()
+            .map(|(binding, data)| (*binding, data.to_vec()))
+            .collect();
         Offer {
             mechanisms: mechanisms.to_vec(),
             bindings,
@@ -130,7 +140,10 @@ impl Offer {
 
     /// For clients that fail on attributes that they do not know, which RFC 5802 section 5.1 tells them to ignore.
     pub fn protected(self, is_protected: bool) -> Offer {
-        Offer { is_protected, ..self }
+        Offer {
+            is_protected,
+            ..self
+        }
     }
 
     pub(crate) fn is_protected(&self) -> bool {
@@ -143,7 +156,11 @@ impl Offer {
 
     /// The mechanisms of XEP-0484, which are offered apart from the others.
     pub fn tokens(&self) -> impl Iterator<Item = Mechanism> + '_ {
-        self.bindings().map(Some).chain([None]).filter(|_| self.has_tokens).map(Mechanism::Token)
+        self.bindings()
+            .map(Some)
+            .chain([None])
+            .filter(|_| self.has_tokens)
+            .map(Mechanism::Token)
     }
 
     pub fn find_token(&self, name: &str) -> Option<Mechanism> {
@@ -165,7 +182,11 @@ impl Offer {
 
     /// The mechanism of an `<auth mechanism='...'/>`, if this stream offers it.
     pub fn find(&self, name: &str) -> Result<Mechanism, AuthError> {
-        match self.mechanisms.iter().find(|mechanism| mechanism.name() == name) {
+        match self
+            .mechanisms
+            .iter()
+            .find(|mechanism| mechanism.name() == name)
+        {
             Some(mechanism) => Ok(*mechanism),
             None if name == Mechanism::Plain.name() && self.plain_needs_tls => {
                 Err(AuthError::EncryptionRequired)
@@ -177,7 +198,10 @@ impl Offer {
     /// What a client that binds to the type of this name must have bound to.
     pub(crate) fn binding_data(&self, name: &str) -> Option<&[u8]> {
         let wanted = BindingType::from_name(name)?;
-        let (_, data) = self.bindings.iter().find(|(binding, _)| *binding == wanted)?;
+        let (_, data) = self
+            .bindings
+            .iter()
+            .find(|(binding, _)| *binding == wanted)?;
         Some(data)
     }
 
@@ -241,11 +265,22 @@ mod tests {
     }
 
     fn names(offer: &Offer) -> Vec<&'static str> {
-        offer.mechanisms().iter().map(|mechanism| mechanism.name()).collect()
+        offer
+            .mechanisms()
+            .iter()
+            .map(|mechanism| mechanism.name())
+            .collect()
     }
 
     fn offer(credentials: &Credentials, tls: Option<&TlsInfo>) -> Offer {
-        Offer::new(&Mechanism::ALL, credentials, Channel { tls, plain_without_tls: false })
+        Offer::new(
+            &Mechanism::ALL,
+            credentials,
+            Channel {
+                tls,
+                plain_without_tls: false,
+            },
+        )
     }
 
     #[test]
@@ -256,49 +291,94 @@ mod tests {
         assert_eq!(offered.bindings().collect::<Vec<_>>(), BindingType::ALL);
 
         let offered = offer(&all, Some(&tls(false)));
-        assert_eq!(names(&offered), ["SCRAM-SHA-512", "SCRAM-SHA-256", "SCRAM-SHA-1", "PLAIN"]);
+        assert_eq!(
+            names(&offered),
+            ["SCRAM-SHA-512", "SCRAM-SHA-256", "SCRAM-SHA-1", "PLAIN"]
+        );
         assert_eq!(offered.bindings().count(), 0);
 
         let offered = offer(&all, None);
-        assert_eq!(names(&offered), ["SCRAM-SHA-512", "SCRAM-SHA-256", "SCRAM-SHA-1"]);
+        assert_eq!(
+            names(&offered),
+            ["SCRAM-SHA-512", "SCRAM-SHA-256", "SCRAM-SHA-1"]
+        );
         assert_eq!(offered.find("PLAIN"), Err(AuthError::EncryptionRequired));
-        assert_eq!(offered.find("SCRAM-SHA-1-PLUS"), Err(AuthError::InvalidMechanism));
+        assert_eq!(
+            offered.find("SCRAM-SHA-1-PLUS"),
+            Err(AuthError::InvalidMechanism)
+        );
 
-        let no_binding = TlsInfo { version_1_3: true, ..TlsInfo::default() };
+        let no_binding = TlsInfo {
+            version_1_3: true,
+            ..TlsInfo::default()
+        };
         assert!(!offer(&all, Some(&no_binding)).has_plus());
     }
 
     #[test]
     fn the_credentials_decide() {
         let one = Credentials::Secrets(vec![ScramHash::Sha256]);
-        assert_eq!(names(&offer(&one, Some(&tls(true)))), ["SCRAM-SHA-256-PLUS", "SCRAM-SHA-256", "PLAIN"]);
+        assert_eq!(
+            names(&offer(&one, Some(&tls(true)))),
+            ["SCRAM-SHA-256-PLUS", "SCRAM-SHA-256", "PLAIN"]
+        );
         let verify = offer(&Credentials::Verify, Some(&tls(true)));
         assert_eq!(names(&verify), ["PLAIN"]);
         assert_eq!(verify.bindings().count(), 0, "no mechanism would use them");
-        assert_eq!(names(&offer(&Credentials::Verify, None)), Vec::<&str>::new());
-        assert_eq!(names(&offer(&Credentials::Secrets(Vec::new()), Some(&tls(true)))), Vec::<&str>::new());
+        assert_eq!(
+            names(&offer(&Credentials::Verify, None)),
+            Vec::<&str>::new()
+        );
+        assert_eq!(
+            names(&offer(&Credentials::Secrets(Vec::new()), Some(&tls(true)))),
+            Vec::<&str>::new()
+        );
     }
 
     #[test]
     fn the_configuration_decides_and_orders() {
-        let configured =
-            ["PLAIN", "SCRAM-SHA-1", "PLAIN"].map(|name| Mechanism::from_name(name).expect("known"));
+        let configured = ["PLAIN", "SCRAM-SHA-1", "PLAIN"]
+            .map(|name| Mechanism::from_name(name).expect("known"));
         let credentials = Credentials::Secrets(ScramHash::ALL.to_vec());
-        let clear = Channel { tls: None, plain_without_tls: true };
-        assert_eq!(names(&Offer::new(&configured, &credentials, clear)), ["PLAIN", "SCRAM-SHA-1"]);
-        let offered =
-            Offer::new(&configured[1..2], &credentials, Channel { plain_without_tls: false, ..clear });
+        let clear = Channel {
+            tls: None,
+            plain_without_tls: true,
+        };
+        assert_eq!(
+            names(&Offer::new(&configured, &credentials, clear)),
+            ["PLAIN", "SCRAM-SHA-1"]
+        );
+        let offered = Offer::new(
+            &configured[1..2],
+            &credentials,
+            Channel {
+                plain_without_tls: false,
+                ..clear
+            },
+        );
         assert_eq!(offered.find("PLAIN"), Err(AuthError::InvalidMechanism));
     }
 
     /// The example of XEP-0474 section 5.3, as XEP-0515 has it.
     #[test]
     fn downgrade_protection_of_the_specification() {
-        let configured = [true, false].map(|plus| Mechanism::Scram { hash: ScramHash::Sha1, plus });
+        let configured = [true, false].map(|plus| Mechanism::Scram {
+            hash: ScramHash::Sha1,
+            plus,
+        });
         let credentials = Credentials::Secrets(vec![ScramHash::Sha1]);
         let tls = tls(true);
-        let offer =
-            Offer::new(&configured, &credentials, Channel { tls: Some(&tls), plain_without_tls: false });
-        assert_eq!(offer.downgrade_protection(ScramHash::Sha1), "G6k/rBLDqgOhRRaCuuatSDFkJ08=,t=0304");
+        let offer = Offer::new(
+            &configured,
+            &credentials,
+            Channel {
+                tls: Some(&tls),
+                plain_without_tls: false,
+            },
+        );
+        assert_eq!(
+            offer.downgrade_protection(ScramHash::Sha1),
+            "G6k/rBLDqgOhRRaCuuatSDFkJ08=,t=0304"
+        );
     }
 }

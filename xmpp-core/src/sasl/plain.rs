@@ -59,13 +59,29 @@ mod tests {
         assert_eq!((message.authzid, message.username.as_str()), (None, "tim"));
         assert_eq!(message.password.as_str(), "tanstaaftanstaaf");
         let message = PlainMessage::parse(b"Ursel\0Kurt\0xipj3plmq").expect("RFC 4616 section 4");
-        assert_eq!((message.authzid.as_deref(), message.username.as_str()), (Some("Ursel"), "Kurt"));
+        assert_eq!(
+            (message.authzid.as_deref(), message.username.as_str()),
+            (Some("Ursel"), "Kurt")
+        );
     }
 
     #[test]
     fn anything_else_is_malformed() {
-        for bad in [b"".as_slice(), b"\0", b"\0\0", b"\0a\0", b"\0\0b", b"a\0b", b"\0a\0b\0c", b"\0\xff\0b"] {
-            assert_eq!(PlainMessage::parse(bad), Err(AuthError::Malformed), "{bad:?}");
+        for bad in [
+            b"".as_slice(),
+            b"\0",
+            b"\0\0",
+            b"\0a\0",
+            b"\0\0b",
+            b"a\0b",
+            b"\0a\0b\0c",
+            b"\0\xff\0b",
+        ] {
+            assert_eq!(
+                PlainMessage::parse(bad),
+                Err(AuthError::Malformed),
+                "{bad:?}"
+            );
         }
     }
 }

@@ -50,8 +50,18 @@ impl std::fmt::Debug for PreparedPassword {
 /// obeys those cannot log in with such a password at all; most leave some of them out, and so emoji, which Unicode 3.2 does
 /// not know, come here as they are.
 fn saslprep(password: &str) -> String {
-    let kept = password.chars().filter(|character| !commonly_mapped_to_nothing(*character));
-    kept.map(|character| if non_ascii_space_character(character) { ' ' } else { character }).nfkc().collect()
+    let kept = password
+        .chars()
+        .filter(|character| !commonly_mapped_to_nothing(*character));
+    kept.map(|character| {
+        if non_ascii_space_character(character) {
+            ' '
+        } else {
+            character
+        }
+    })
+    .nfkc()
+    .collect()
 }
 
 #[cfg(test)]
@@ -60,15 +70,22 @@ mod tests {
 
     fn forms(password: &str) -> (String, Option<String>) {
         let prepared = PreparedPassword::new(password).expect("a fair password");
-        (prepared.opaque().to_owned(), prepared.saslprep().map(str::to_owned))
+        (
+            prepared.opaque().to_owned(),
+            prepared.saslprep().map(str::to_owned),
+        )
     }
 
     /// Those of RFC 4013 section 3 that give a text.
     #[test]
     fn the_examples_of_saslprep() {
-        for (text, prepared) in
-            [("I\u{ad}X", "IX"), ("user", "user"), ("USER", "USER"), ("\u{aa}", "a"), ("\u{2168}", "IX")]
-        {
+        for (text, prepared) in [
+            ("I\u{ad}X", "IX"),
+            ("user", "user"),
+            ("USER", "USER"),
+            ("\u{aa}", "a"),
+            ("\u{2168}", "IX"),
+        ] {
             assert_eq!(saslprep(text), prepared, "{text:?}");
         }
     }
@@ -84,7 +101,10 @@ mod tests {
             ("\u{ff21}\u{ff22}\u{ff43}", "ABc"),
             ("½ 😀", "1\u{2044}2 😀"),
         ] {
-            assert_eq!(forms(password), (password.to_owned(), Some(saslprep.to_owned())));
+            assert_eq!(
+                forms(password),
+                (password.to_owned(), Some(saslprep.to_owned()))
+            );
         }
     }
 
@@ -110,6 +130,9 @@ mod tests {
 
     #[test]
     fn it_is_not_printed() {
-        assert_eq!(format!("{:?}", PreparedPassword::new("m²")), "Ok(PreparedPassword(..))");
+        assert_eq!(
+            format!("{:?}", PreparedPassword::new("m²")),
+            "Ok(PreparedPassword(..))"
+        );
     }
 }

@@ -45,12 +45,16 @@ impl Asked {
         let mut channel_binding = message.gs2_header.as_bytes().to_vec();
         match (plus, message.flag) {
             (true, BindingFlag::Bound(name)) => {
-                let data = offer.binding_data(name).ok_or(AuthError::UnsupportedBinding)?;
+                let data = offer
+                    .binding_data(name)
+                    .ok_or(AuthError::UnsupportedBinding)?;
                 channel_binding.extend_from_slice(data);
             }
             // The mechanism's name and the flag must agree (RFC 5801 section 5).
             (true, _) | (false, BindingFlag::Bound(_)) => return Err(AuthError::Malformed),
-            (false, BindingFlag::NotOffered) if offer.has_plus() => return Err(AuthError::Downgrade),
+            (false, BindingFlag::NotOffered) if offer.has_plus() => {
+                return Err(AuthError::Downgrade);
+            }
             (false, BindingFlag::NotOffered | BindingFlag::No) => {}
         }
         Ok(Asked {
@@ -71,14 +75,27 @@ impl Asked {
         downgrade_protection: Option<&str>,
     ) -> (ExpectProof, String) {
         let nonce = self.client_nonce + server_nonce;
-        let mut server_first = format!("r={nonce},s={},i={}", BASE64.encode(&secret.salt), secret.iterations);
+        let mut server_first = format!(
+            "r={nonce},s={},i={}",
+            BASE64.encode(&secret.salt),
+            secret.iterations
+        );
         if let Some(hash) = downgrade_protection {
             server_first.push_str(",h=");
             server_first.push_str(hash);
         }
         let signed = format!("{},{server_first}", self.client_first_bare);
         let channel_binding = self.channel_binding;
-        (ExpectProof { hash: self.hash, secret, channel_binding, nonce, signed }, server_first)
+        (
+            ExpectProof {
+                hash: self.hash,
+                secret,
+                channel_binding,
+                nonce,
+                signed,
+            },
+            server_first,
+        )
     }
 }
 
@@ -93,10 +110,17 @@ impl ExpectProof {
             return Err(AuthError::NonceMismatch);
         }
         let signed = format!("{},{}", self.signed, message.without_proof);
-        let ScramSecret { stored_key, server_key, saslprep, .. } = &self.secret;
+        let ScramSecret {
+            stored_key,
+            server_key,
+            saslprep,
+            ..
+        } = &self.secret;
         // Always two keys, the first one twice where there is no second: the time must tell neither whose password has two
         // forms nor that nobody is there.
-        let second = saslprep.as_ref().map_or(stored_key, |keys| &keys.stored_key);
+        let second = saslprep
+            .as_ref()
+            .map_or(stored_key, |keys| &keys.stored_key);
         let fits_first = is_proof(self.hash, &message.proof, stored_key, &signed);
         let fits_second = is_proof(self.hash, &message.proof, second, &signed);
         let server_key = match saslprep {
@@ -115,7 +139,10 @@ fn is_proof(hash: ScramHash, proof: &[u8], stored_key: &[u8], signed: &str) -> b
     if proof.len() != client_signature.len() {
         return false;
     }
-    let client_key: Vec<u8> =
-        proof.iter().zip(&client_signature).map(|(proof, signature)| proof ^ signature).collect();
+    let client_key: Vec<u8> = proof
+        .iter()
+        .zip(&client_signature)
+        .map(|(proof, signature)| proof ^ signature)
+        .collect();
     hash.digest(&client_key).ct_eq(stored_key).into()
 }

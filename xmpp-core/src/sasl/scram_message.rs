@@ -59,7 +59,14 @@ impl<'a> ClientFirst<'a> {
         let username = parse_saslname(expect(attributes.next(), "n=")?)?;
         let nonce = parse_nonce(expect(attributes.next(), "r=")?)?;
         skip_extensions(attributes)?;
-        Ok(ClientFirst { flag, authzid, username, nonce, gs2_header, bare })
+        Ok(ClientFirst {
+            flag,
+            authzid,
+            username,
+            nonce,
+            gs2_header,
+            bare,
+        })
     }
 }
 
@@ -73,7 +80,12 @@ impl<'a> ClientFinal<'a> {
         let nonce = parse_nonce(expect(attributes.next(), "r=")?)?;
         skip_extensions(attributes)?;
         let proof = parse_base64(expect(Some(proof), "p=")?)?;
-        Ok(ClientFinal { channel_binding, nonce, proof, without_proof })
+        Ok(ClientFinal {
+            channel_binding,
+            nonce,
+            proof,
+            without_proof,
+        })
     }
 }
 
@@ -136,12 +148,20 @@ fn parse_saslname(name: &str) -> Result<String, AuthError> {
         plain.push(replacement);
         plain.push_str(rest);
     }
-    if plain.is_empty() { Err(AuthError::Malformed) } else { Ok(plain) }
+    if plain.is_empty() {
+        Err(AuthError::Malformed)
+    } else {
+        Ok(plain)
+    }
 }
 
 fn parse_nonce(nonce: &str) -> Result<&str, AuthError> {
     let printable = |byte| matches!(byte, 0x21..=0x2b | 0x2d..=0x7e);
-    if nonce.is_empty() || !nonce.bytes().all(printable) { Err(AuthError::Malformed) } else { Ok(nonce) }
+    if nonce.is_empty() || !nonce.bytes().all(printable) {
+        Err(AuthError::Malformed)
+    } else {
+        Ok(nonce)
+    }
 }
 
 fn parse_base64(text: &str) -> Result<Vec<u8>, AuthError> {
@@ -162,7 +182,8 @@ mod tests {
 
     #[test]
     fn a_first_message_with_everything() {
-        let message = first("p=tls-exporter,a=u=2C=3D@x,n=us=3Der,r=abc,x=1,yy=z=,q=").expect("parses");
+        let message =
+            first("p=tls-exporter,a=u=2C=3D@x,n=us=3Der,r=abc,x=1,yy=z=,q=").expect("parses");
         assert_eq!(message.flag, BindingFlag::Bound("tls-exporter"));
         assert_eq!(message.authzid.as_deref(), Some("u,=@x"));
         assert_eq!((message.username.as_str(), message.nonce), ("us=er", "abc"));
@@ -204,10 +225,19 @@ mod tests {
 
     #[test]
     fn a_mandatory_extension_is_refused_wherever_it_stands() {
-        for bad in ["n,,m=x,n=u,r=a", "n,,n=u,m=x,r=a", "n,,n=u,r=a,m=x", "n,,n=u,r=a,y=1,m=x"] {
+        for bad in [
+            "n,,m=x,n=u,r=a",
+            "n,,n=u,m=x,r=a",
+            "n,,n=u,r=a,m=x",
+            "n,,n=u,r=a,y=1,m=x",
+        ] {
             assert_eq!(first(bad), Err(AuthError::UnknownExtension), "{bad:?}");
         }
-        for bad in ["m=x,c=biws,r=a,p=AAAA", "c=biws,r=a,m=x,p=AAAA", "c=biws,r=a,m=x"] {
+        for bad in [
+            "m=x,c=biws,r=a,p=AAAA",
+            "c=biws,r=a,m=x,p=AAAA",
+            "c=biws,r=a,m=x",
+        ] {
             assert_eq!(last(bad), Err(AuthError::UnknownExtension), "{bad:?}");
         }
     }
@@ -215,7 +245,10 @@ mod tests {
     #[test]
     fn a_final_message_with_an_extension() {
         let message = last("c=biws,r=ab%,x=y,p=AAEC").expect("parses");
-        assert_eq!((message.channel_binding.as_slice(), message.nonce), (b"n,,".as_slice(), "ab%"));
+        assert_eq!(
+            (message.channel_binding.as_slice(), message.nonce),
+            (b"n,,".as_slice(), "ab%")
+        );
         assert_eq!(message.proof, [0, 1, 2]);
         assert_eq!(message.without_proof, "c=biws,r=ab%,x=y");
     }

@@ -41,7 +41,12 @@ impl ScramSecret {
         salt: &[u8],
         iterations: u32,
     ) -> Result<ScramSecret, BadPassword> {
-        Ok(ScramSecret::derive_prepared(hash, &PreparedPassword::new(password)?, salt, iterations))
+        Ok(ScramSecret::derive_prepared(
+            hash,
+            &PreparedPassword::new(password)?,
+            salt,
+            iterations,
+        ))
     }
 
     /// As `derive`.
@@ -53,7 +58,11 @@ impl ScramSecret {
     ) -> ScramSecret {
         let iterations = iterations.max(1);
         let keys = |form| ScramKeys::derive(hash, form, salt, iterations);
-        ScramSecret::new((hash, salt, iterations), keys(password.opaque()), password.saslprep().map(keys))
+        ScramSecret::new(
+            (hash, salt, iterations),
+            keys(password.opaque()),
+            password.saslprep().map(keys),
+        )
     }
 
     /// As `derive_prepared`, of several passwords, each with its salt: together they take less time.
@@ -80,16 +89,31 @@ impl ScramSecret {
     }
 
     /// Of the SaltedPassword that a client has made (XEP-0480).
-    pub(crate) fn of_salted(hash: ScramHash, salted: &[u8], salt: &[u8], iterations: u32) -> ScramSecret {
+    pub(crate) fn of_salted(
+        hash: ScramHash,
+        salted: &[u8],
+        salt: &[u8],
+        iterations: u32,
+    ) -> ScramSecret {
         ScramSecret::new((hash, salt, iterations), ScramKeys::of(hash, salted), None)
     }
 
     fn new(
         (hash, salt, iterations): (ScramHash, &[u8], u32),
-        ScramKeys { stored_key, server_key }: ScramKeys,
+        ScramKeys {
+            stored_key,
+            server_key,
+        }: ScramKeys,
         saslprep: Option<ScramKeys>,
     ) -> ScramSecret {
-        ScramSecret { hash, salt: salt.to_vec(), iterations, stored_key, server_key, saslprep }
+        ScramSecret {
+            hash,
+            salt: salt.to_vec(),
+            iterations,
+            stored_key,
+            server_key,
+            saslprep,
+        }
     }
 
     /// Is this the password, in either of its forms? Wrong ones take the same time, whatever the secret.
@@ -102,8 +126,12 @@ impl ScramSecret {
         // A client that prepares passwords does so for PLAIN too, and keys that came from another server are often of that
         // form alone. So each form may fit each of the keys.
         let fits = |form: &str| {
-            let derived = ScramKeys::derive(self.hash, form, &self.salt, self.iterations).stored_key;
-            let second = self.saslprep.as_ref().map_or(&self.stored_key, |keys| &keys.stored_key);
+            let derived =
+                ScramKeys::derive(self.hash, form, &self.salt, self.iterations).stored_key;
+            let second = self
+                .saslprep
+                .as_ref()
+                .map_or(&self.stored_key, |keys| &keys.stored_key);
             bool::from(self.stored_key.ct_eq(&derived) | second.ct_eq(&derived))
         };
         fits(password.opaque()) || password.saslprep().is_some_and(fits)
@@ -112,19 +140,30 @@ impl ScramSecret {
 
 impl ScramKeys {
     fn derive(hash: ScramHash, password: &str, salt: &[u8], iterations: u32) -> ScramKeys {
-        ScramKeys::of(hash, &hash.salted_password(password.as_bytes(), salt, iterations))
+        ScramKeys::of(
+            hash,
+            &hash.salted_password(password.as_bytes(), salt, iterations),
+        )
     }
 
     fn of(hash: ScramHash, salted: &[u8]) -> ScramKeys {
         let client_key = hash.hmac(salted, b"Client Key");
-        ScramKeys { stored_key: hash.digest(&client_key), server_key: hash.hmac(salted, b"Server Key") }
+        ScramKeys {
+            stored_key: hash.digest(&client_key),
+            server_key: hash.hmac(salted, b"Server Key"),
+        }
     }
 }
 
 /// No key in a log line.
 impl std::fmt::Debug for ScramSecret {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "ScramSecret({}, {} iterations)", self.hash.name(), self.iterations)
+        write!(
+            f,
+            "ScramSecret({}, {} iterations)",
+            self.hash.name(),
+            self.iterations
+        )
     }
 }
 
@@ -139,7 +178,12 @@ impl std::fmt::Debug for ScramKeys {
 /// tells that nobody is there (RFC 5802 section 9).
 ///
 /// `account` is the prepared bare JID; `iterations` what existing accounts have.
-pub fn fake_secret(server_key: &[u8; 32], account: &str, hash: ScramHash, iterations: u32) -> ScramSecret {
+pub fn fake_secret(
+    server_key: &[u8; 32],
+    account: &str,
+    hash: ScramHash,
+    iterations: u32,
+) -> ScramSecret {
     let part = |label: &str| {
         let text = format!("{label}\0{}\0{account}", hash.name());
         // One HMAC with SHA-512 is long enough for every field, whatever the mechanism's hash is.
@@ -170,7 +214,8 @@ mod tests {
     #[test]
     fn the_right_password_alone_is_right() {
         for hash in ScramHash::ALL {
-            let secret = ScramSecret::derive(hash, "pencil", b"0123456789abcdef", 10).expect("derives");
+            let secret =
+                ScramSecret::derive(hash, "pencil", b"0123456789abcdef", 10).expect("derives");
             assert!(secret.verify_password("pencil"), "{hash:?}");
             assert!(!secret.verify_password("Pencil"), "{hash:?}");
             assert!(!secret.verify_password(""), "{hash:?}");
@@ -188,7 +233,10 @@ mod tests {
 
     #[test]
     fn what_is_no_password_has_no_secret() {
-        assert_eq!(ScramSecret::derive(ScramHash::Sha1, "a\u{7}b", b"salt", 1), Err(BadPassword));
+        assert_eq!(
+            ScramSecret::derive(ScramHash::Sha1, "a\u{7}b", b"salt", 1),
+            Err(BadPassword)
+        );
         assert!(!secret("pencil").verify_password("a\u{7}b"));
     }
 
@@ -196,13 +244,23 @@ mod tests {
     fn a_password_with_two_forms_has_two_pairs_of_keys() {
         for hash in ScramHash::ALL {
             let secret = ScramSecret::derive(hash, "m²", b"salt", 3).expect("a fair password");
-            let second = secret.saslprep.as_ref().expect("SASLprep makes another text of it");
-            let of_other_form = ScramSecret::derive(hash, "m2", b"salt", 3).expect("a fair password");
+            let second = secret
+                .saslprep
+                .as_ref()
+                .expect("SASLprep makes another text of it");
+            let of_other_form =
+                ScramSecret::derive(hash, "m2", b"salt", 3).expect("a fair password");
             assert_eq!(second.stored_key, of_other_form.stored_key);
             assert_eq!(second.server_key, of_other_form.server_key);
             assert_eq!(of_other_form.saslprep, None);
-            for (password, is_right) in [("m²", true), ("m2", true), ("m\u{b3}", false), ("m", false)] {
-                assert_eq!(secret.verify_password(password), is_right, "{hash:?} {password}");
+            for (password, is_right) in
+                [("m²", true), ("m2", true), ("m\u{b3}", false), ("m", false)]
+            {
+                assert_eq!(
+                    secret.verify_password(password),
+                    is_right,
+                    "{hash:?} {password}"
+                );
             }
             // As another server may have made it.
             assert!(of_other_form.verify_password("m²"));
@@ -213,21 +271,34 @@ mod tests {
     #[test]
     fn several_are_derived_as_one_is() {
         let lengths = [1, 55, 56, 63, 64, 65, 111, 127, 128, 129, 300];
-        let texts = ["pencil", "m²", "´", "art thou"].map(str::to_owned).into_iter();
-        let texts = texts.chain(lengths.map(|length| "romeo".chars().cycle().take(length).collect()));
+        let texts = ["pencil", "m²", "´", "art thou"]
+            .map(str::to_owned)
+            .into_iter();
+        let texts =
+            texts.chain(lengths.map(|length| "romeo".chars().cycle().take(length).collect()));
         let passwords: Vec<(PreparedPassword, String)> = texts
             .enumerate()
-            .map(|(at, text)| (PreparedPassword::new(&text).expect("fair"), "salt".repeat(at)))
+            .map(|(at, text)| {
+                (
+                    PreparedPassword::new(&text).expect("fair"),
+                    "salt".repeat(at),
+                )
+            })
             .collect();
-        let inputs: Vec<(&PreparedPassword, &[u8])> =
-            passwords.iter().map(|(password, salt)| (password, salt.as_bytes())).collect();
+        let inputs: Vec<(&PreparedPassword, &[u8])> = passwords
+            .iter()
+            .map(|(password, salt)| (password, salt.as_bytes()))
+            .collect();
         for hash in ScramHash::ALL {
             for iterations in [1, 2, 5] {
                 let one = |(password, salt): &(&PreparedPassword, &[u8])| {
                     ScramSecret::derive_prepared(hash, password, salt, iterations)
                 };
                 let one_by_one: Vec<ScramSecret> = inputs.iter().map(one).collect();
-                assert!(ScramSecret::derive_all(hash, &inputs, iterations) == one_by_one, "{hash:?}");
+                assert!(
+                    ScramSecret::derive_all(hash, &inputs, iterations) == one_by_one,
+                    "{hash:?}"
+                );
             }
         }
     }
@@ -245,17 +316,27 @@ mod tests {
         for hash in ScramHash::ALL {
             let fake = fake_secret(&key, "nobody@localhost", hash, 4096);
             assert_eq!(fake, fake_secret(&key, "nobody@localhost", hash, 4096));
-            assert_ne!(fake.salt, fake_secret(&key, "noone@localhost", hash, 4096).salt);
-            assert_ne!(fake.salt, fake_secret(&[8; 32], "nobody@localhost", hash, 4096).salt);
+            assert_ne!(
+                fake.salt,
+                fake_secret(&key, "noone@localhost", hash, 4096).salt
+            );
+            assert_ne!(
+                fake.salt,
+                fake_secret(&[8; 32], "nobody@localhost", hash, 4096).salt
+            );
             assert_eq!(fake.salt.len(), SALT_BYTES);
             assert_eq!(fake.stored_key.len(), hash.output_bytes());
         }
-        let salts = ScramHash::ALL.map(|hash| fake_secret(&key, "nobody@localhost", hash, 4096).salt);
+        let salts =
+            ScramHash::ALL.map(|hash| fake_secret(&key, "nobody@localhost", hash, 4096).salt);
         assert!(salts[0] != salts[1] && salts[1] != salts[2] && salts[0] != salts[2]);
     }
 
     #[test]
     fn no_key_is_printed() {
-        assert_eq!(format!("{:?}", secret("pencil")), "ScramSecret(SHA-256, 1 iterations)");
+        assert_eq!(
+            format!("{:?}", secret("pencil")),
+            "ScramSecret(SHA-256, 1 iterations)"
+        );
     }
 }

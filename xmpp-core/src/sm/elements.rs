@@ -42,8 +42,13 @@ pub struct Resume {
 impl Enable {
     /// An attribute that makes no sense is taken for one that is not there.
     pub fn parse(element: &Element) -> Enable {
-        let resume = element.attribute("resume").is_some_and(|value| matches!(value.trim(), "true" | "1"));
-        let max = element.attribute("max").and_then(parse_number).filter(|max| *max > 0);
+        let resume = element
+            .attribute("resume")
+            .is_some_and(|value| matches!(value.trim(), "true" | "1"));
+        let max = element
+            .attribute("max")
+            .and_then(parse_number)
+            .filter(|max| *max > 0);
         Enable { resume, max }
     }
 }
@@ -51,9 +56,14 @@ impl Enable {
 impl Resume {
     /// `None` without both attributes.
     pub fn parse(element: &Element) -> Option<Resume> {
-        let previd = element.attribute("previd").filter(|previd| !previd.is_empty())?;
+        let previd = element
+            .attribute("previd")
+            .filter(|previd| !previd.is_empty())?;
         let h = element.attribute("h").and_then(parse_number)?;
-        Some(Resume { previd: previd.to_owned(), h })
+        Some(Resume {
+            previd: previd.to_owned(),
+            h,
+        })
     }
 }
 
@@ -128,39 +138,91 @@ mod tests {
     #[test]
     fn enable_is_read_kindly() {
         let enable = |attributes: &str| {
-            Enable::parse(&element(&format!("<enable xmlns='urn:xmpp:sm:3' {attributes}/>")))
+            Enable::parse(&element(&format!(
+                "<enable xmlns='urn:xmpp:sm:3' {attributes}/>"
+            )))
         };
-        assert_eq!(enable(""), Enable { resume: false, max: None });
-        assert_eq!(enable("resume='true' max='300'"), Enable { resume: true, max: Some(300) });
-        assert_eq!(enable("resume='1' max='0'"), Enable { resume: true, max: None });
-        assert_eq!(enable("resume='yes' max='-1'"), Enable { resume: false, max: None });
+        assert_eq!(
+            enable(""),
+            Enable {
+                resume: false,
+                max: None
+            }
+        );
+        assert_eq!(
+            enable("resume='true' max='300'"),
+            Enable {
+                resume: true,
+                max: Some(300)
+            }
+        );
+        assert_eq!(
+            enable("resume='1' max='0'"),
+            Enable {
+                resume: true,
+                max: None
+            }
+        );
+        assert_eq!(
+            enable("resume='yes' max='-1'"),
+            Enable {
+                resume: false,
+                max: None
+            }
+        );
     }
 
     #[test]
     fn resume_needs_both_attributes() {
         let resume = |attributes: &str| {
-            Resume::parse(&element(&format!("<resume xmlns='urn:xmpp:sm:3' {attributes}/>")))
+            Resume::parse(&element(&format!(
+                "<resume xmlns='urn:xmpp:sm:3' {attributes}/>"
+            )))
         };
-        assert_eq!(resume("previd='x' h='4294967295'"), Some(Resume { previd: "x".to_owned(), h: u32::MAX }));
-        for bad in
-            ["", "previd='x'", "h='1'", "previd='' h='1'", "previd='x' h='-1'", "previd='x' h='4294967296'"]
-        {
+        assert_eq!(
+            resume("previd='x' h='4294967295'"),
+            Some(Resume {
+                previd: "x".to_owned(),
+                h: u32::MAX
+            })
+        );
+        for bad in [
+            "",
+            "previd='x'",
+            "h='1'",
+            "previd='' h='1'",
+            "previd='x' h='-1'",
+            "previd='x' h='4294967296'",
+        ] {
             assert_eq!(resume(bad), None, "{bad}");
         }
     }
 
     #[test]
     fn acknowledgements() {
-        assert_eq!(parse_a(&element("<a xmlns='urn:xmpp:sm:3' h=' 12 '/>")), Some(12));
+        assert_eq!(
+            parse_a(&element("<a xmlns='urn:xmpp:sm:3' h=' 12 '/>")),
+            Some(12)
+        );
         assert_eq!(parse_a(&element("<a xmlns='urn:xmpp:sm:3'/>")), None);
-        assert_eq!(text(|out| write_a(7, out)), "<a xmlns='urn:xmpp:sm:3' h='7'/>");
+        assert_eq!(
+            text(|out| write_a(7, out)),
+            "<a xmlns='urn:xmpp:sm:3' h='7'/>"
+        );
         assert_eq!(text(write_r), "<r xmlns='urn:xmpp:sm:3'/>");
     }
 
     #[test]
     fn answers() {
-        assert_eq!(text(|out| write_enabled(Enabled::default(), out)), "<enabled xmlns='urn:xmpp:sm:3'/>");
-        let enabled = Enabled { id: Some("a'b"), max: Some(60), location: Some("[::1]:5222") };
+        assert_eq!(
+            text(|out| write_enabled(Enabled::default(), out)),
+            "<enabled xmlns='urn:xmpp:sm:3'/>"
+        );
+        let enabled = Enabled {
+            id: Some("a'b"),
+            max: Some(60),
+            location: Some("[::1]:5222"),
+        };
         assert_eq!(
             text(|out| write_enabled(enabled, out)),
             "<enabled xmlns='urn:xmpp:sm:3' id='a&apos;b' resume='true' max='60' location='[::1]:5222'/>"

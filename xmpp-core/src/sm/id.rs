@@ -25,7 +25,11 @@ impl SmId {
         let mut bytes = [0; BYTES];
         let (place, random) = bytes.split_at_mut(BYTES - RANDOM_BYTES);
         chance(random);
-        let fields = node.to_be_bytes().into_iter().chain(boot.to_be_bytes()).chain(number.to_be_bytes());
+        let fields = node
+            .to_be_bytes()
+            .into_iter()
+            .chain(boot.to_be_bytes())
+            .chain(number.to_be_bytes());
         for (byte, field) in place.iter_mut().zip(fields) {
             *byte = field;
         }
@@ -43,7 +47,10 @@ impl SmId {
     }
 
     pub fn node(&self) -> u32 {
-        self.bytes.iter().take(4).fold(0, |number, byte| number << 8 | u32::from(*byte))
+        self.bytes
+            .iter()
+            .take(4)
+            .fold(0, |number, byte| number << 8 | u32::from(*byte))
     }
 
     pub fn boot(&self) -> u64 {
@@ -56,7 +63,11 @@ impl SmId {
     }
 
     fn number_at(&self, at: usize) -> u64 {
-        self.bytes.iter().skip(at).take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
+        self.bytes
+            .iter()
+            .skip(at)
+            .take(8)
+            .fold(0, |number, byte| number << 8 | u64::from(*byte))
     }
 }
 
@@ -83,7 +94,10 @@ mod tests {
         assert_eq!((id.node(), id.boot(), id.number()), (7, 1 << 40, u64::MAX));
         assert_eq!(id.encode().len(), 48);
         assert_eq!(SmId::parse(&id.encode()), Some(id));
-        assert_eq!(format!("{id:?}"), "SmId(7.1099511627776.18446744073709551615)");
+        assert_eq!(
+            format!("{id:?}"),
+            "SmId(7.1099511627776.18446744073709551615)"
+        );
     }
 
     #[test]
@@ -91,7 +105,10 @@ mod tests {
         let zeros = SmId::new(1, 2, 3, &mut |bytes| bytes.fill(0));
         let ones = SmId::new(1, 2, 3, &mut |bytes| bytes.fill(1));
         assert_ne!(zeros, ones);
-        assert_eq!((zeros.node(), zeros.boot(), zeros.number()), (ones.node(), ones.boot(), ones.number()));
+        assert_eq!(
+            (zeros.node(), zeros.boot(), zeros.number()),
+            (ones.node(), ones.boot(), ones.number())
+        );
     }
 
     #[test]

@@ -40,7 +40,9 @@ mod tests {
 
     #[test]
     fn the_count_wraps() {
-        let mut incoming = Incoming { handled: u32::MAX - 1 };
+        let mut incoming = Incoming {
+            handled: u32::MAX - 1,
+        };
         incoming.decided();
         assert_eq!(incoming.h(), u32::MAX);
         incoming.decided();

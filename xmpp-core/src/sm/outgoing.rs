@@ -58,7 +58,11 @@ impl<T> Outgoing<T> {
     /// One that was kept elsewhere so far, with the counts of `counts`; what was in it is pushed once more.
     pub fn continued(max_stanzas: usize, max_bytes: usize, counts: (u32, u64)) -> Outgoing<T> {
         let (acknowledged, ever_acknowledged) = counts;
-        Outgoing { acknowledged, ever_acknowledged, ..Outgoing::new(max_stanzas, max_bytes) }
+        Outgoing {
+            acknowledged,
+            ever_acknowledged,
+            ..Outgoing::new(max_stanzas, max_bytes)
+        }
     }
 
     /// The `h` of the last acknowledgement, and how many stanzas were ever acknowledged.
@@ -89,7 +93,14 @@ impl<T> Outgoing<T> {
             let behind = self.acknowledged.wrapping_sub(h);
             // Where counts wrap, the nearer half is the past.
             let is_old = u64::from(behind) <= self.ever_acknowledged.min(1 << 31);
-            return if is_old { Ok(Vec::new()) } else { Err(HandledTooHigh { h, sent: self.sent() }) };
+            return if is_old {
+                Ok(Vec::new())
+            } else {
+                Err(HandledTooHigh {
+                    h,
+                    sent: self.sent(),
+                })
+            };
         }
         self.acknowledged = h;
         self.ever_acknowledged += newly as u64;
@@ -117,7 +128,8 @@ impl<T> Outgoing<T> {
     /// write for the moment; then one is asked for unless one is out already, so that a busy stream
     /// carries one per batch and a silent peer is not asked again and again.
     pub fn take_request(&mut self, idle: bool) -> bool {
-        let many = self.unrequested >= REQUEST_AFTER_STANZAS || self.unrequested_bytes >= REQUEST_AFTER_BYTES;
+        let many = self.unrequested >= REQUEST_AFTER_STANZAS
+            || self.unrequested_bytes >= REQUEST_AFTER_BYTES;
         let last = idle && !self.requested && self.unrequested > 0;
         if many || last {
             self.unrequested = 0;
@@ -163,7 +175,9 @@ impl HandledTooHigh {
             .attr("h", h.to_string())
             .attr("send-count", sent.to_string());
         StreamError::new(StreamCondition::UndefinedCondition)
-            .with_text(format!("You acknowledged {h} stanzas, but only {sent} were sent so far."))
+            .with_text(format!(
+                "You acknowledged {h} stanzas, but only {sent} were sent so far."
+            ))
             .with_extra(extra)
     }
 }
@@ -187,10 +201,20 @@ mod tests {
     #[test]
     fn numbers_begin_with_one_and_acknowledgements_drain_in_order() {
         let mut outgoing = Outgoing::new(10, 1_000);
-        assert_eq!([outgoing.push('a', 1), outgoing.push('b', 2), outgoing.push('c', 3)], [1, 2, 3]);
+        assert_eq!(
+            [
+                outgoing.push('a', 1),
+                outgoing.push('b', 2),
+                outgoing.push('c', 3)
+            ],
+            [1, 2, 3]
+        );
         assert_eq!(outgoing.acked(0), Ok(vec![]));
         assert_eq!(outgoing.acked(2), Ok(vec!['a', 'b']));
-        assert_eq!((outgoing.len(), outgoing.bytes(), outgoing.sent()), (1, 3, 3));
+        assert_eq!(
+            (outgoing.len(), outgoing.bytes(), outgoing.sent()),
+            (1, 3, 3)
+        );
         assert_eq!(outgoing.acked(2), Ok(vec![]), "said twice");
         assert_eq!(outgoing.acked(1), Ok(vec![]), "an older one");
         assert_eq!(outgoing.into_items().collect::<Vec<_>>(), ['c']);
@@ -200,10 +224,26 @@ mod tests {
     fn what_was_never_sent_cannot_be_handled() {
         let mut outgoing = outgoing(&[1, 2, 3]);
         assert_eq!(outgoing.acked(4), Err(HandledTooHigh { h: 4, sent: 3 }));
-        assert_eq!(outgoing.acked(u32::MAX), Err(HandledTooHigh { h: u32::MAX, sent: 3 }));
-        assert_eq!(outgoing.acked(3), Ok(vec![1, 2, 3]), "an error takes nothing");
+        assert_eq!(
+            outgoing.acked(u32::MAX),
+            Err(HandledTooHigh {
+                h: u32::MAX,
+                sent: 3
+            })
+        );
+        assert_eq!(
+            outgoing.acked(3),
+            Ok(vec![1, 2, 3]),
+            "an error takes nothing"
+        );
         assert_eq!(outgoing.acked(4), Err(HandledTooHigh { h: 4, sent: 3 }));
-        assert_eq!(outgoing.acked(u32::MAX), Err(HandledTooHigh { h: u32::MAX, sent: 3 }));
+        assert_eq!(
+            outgoing.acked(u32::MAX),
+            Err(HandledTooHigh {
+                h: u32::MAX,
+                sent: 3
+            })
+        );
         let error = HandledTooHigh { h: 10, sent: 8 }.stream_error();
         assert_eq!(
             String::from_utf8(error.to_xml()).expect("text"),
@@ -231,10 +271,21 @@ mod tests {
         let mut outgoing = outgoing(&[]);
         outgoing.acknowledged = u32::MAX - 1;
         outgoing.ever_acknowledged = u64::from(u32::MAX) - 1;
-        assert_eq!([outgoing.push(1, 1), outgoing.push(2, 1), outgoing.push(3, 1)], [u32::MAX, 0, 1]);
+        assert_eq!(
+            [
+                outgoing.push(1, 1),
+                outgoing.push(2, 1),
+                outgoing.push(3, 1)
+            ],
+            [u32::MAX, 0, 1]
+        );
         assert_eq!(outgoing.acked(2), Err(HandledTooHigh { h: 2, sent: 1 }));
         assert_eq!(outgoing.acked(0), Ok(vec![1, 2]));
-        assert_eq!(outgoing.acked(u32::MAX - 5), Ok(vec![]), "an older one, across the wrap");
+        assert_eq!(
+            outgoing.acked(u32::MAX - 5),
+            Ok(vec![]),
+            "an older one, across the wrap"
+        );
         assert_eq!(outgoing.acked(1), Ok(vec![3]));
     }
 
@@ -263,13 +314,19 @@ mod tests {
         assert_eq!(outgoing.acked(2), Ok(vec![1, 2]));
         assert!(outgoing.take_request(true));
         outgoing.push(4, REQUEST_AFTER_BYTES);
-        assert!(outgoing.take_request(false), "too much to wait for the end of the batch");
+        assert!(
+            outgoing.take_request(false),
+            "too much to wait for the end of the batch"
+        );
         for item in 0..REQUEST_AFTER_STANZAS as u32 {
             assert!(!outgoing.take_request(false));
             outgoing.push(item, 1);
         }
         assert!(outgoing.take_request(false));
-        assert!(!Outgoing::<u32>::new(1, 1).take_request(true), "nothing was ever written");
+        assert!(
+            !Outgoing::<u32>::new(1, 1).take_request(true),
+            "nothing was ever written"
+        );
     }
 
     #[test]
@@ -278,7 +335,10 @@ mod tests {
         assert!(outgoing.take_request(true));
         assert_eq!(outgoing.resume(1), Ok(vec![1]));
         assert_eq!(outgoing.iter().copied().collect::<Vec<_>>(), [2, 3]);
-        assert!(outgoing.take_request(true), "the old connection took the request with it");
+        assert!(
+            outgoing.take_request(true),
+            "the old connection took the request with it"
+        );
         assert_eq!(outgoing.push(4, 10), 4);
         assert_eq!(outgoing.acked(4), Ok(vec![2, 3, 4]));
         assert!(outgoing.resume(5).is_err());

@@ -47,7 +47,10 @@ impl Stanza {
             self.id.as_deref(),
             self.lang.as_deref(),
         ];
-        let there = texts.iter().rev().fold(0, |bits, text| bits << 1 | u8::from(text.is_some()));
+        let there = texts
+            .iter()
+            .rev()
+            .fold(0, |bits, text| bits << 1 | u8::from(text.is_some()));
         out.reserve(self.payload.len_bytes() + 256);
         out.extend_from_slice(&[(self.kind as u8) << TYPE_BITS | self.type_ as u8, there]);
         for text in texts.into_iter().flatten() {
@@ -55,7 +58,11 @@ impl Stanza {
             out.extend_from_slice(text.as_bytes());
         }
         put_number(out, self.payload.index().len() as u32);
-        self.payload.index().iter().flat_map(Child::numbers).for_each(|number| put_number(out, number));
+        self.payload
+            .index()
+            .iter()
+            .flat_map(Child::numbers)
+            .for_each(|number| put_number(out, number));
         out.extend_from_slice(self.payload.bytes());
     }
 
@@ -66,16 +73,44 @@ impl Stanza {
         let (what, there) = (bytes.try_get_u8().ok()?, bytes.try_get_u8().ok()?);
         let kind = *KINDS.get(usize::from(what >> TYPE_BITS))?;
         let type_ = *TYPES.get(usize::from(what & ((1 << TYPE_BITS) - 1)))?;
-        if there >> 4 != 0 || type_.as_str().is_some_and(|name| Type::of(kind, name).is_none()) {
+        if there >> 4 != 0
+            || type_
+                .as_str()
+                .is_some_and(|name| Type::of(kind, name).is_none())
+        {
             return None;
         }
         let is_there = |place: u8| there & 1 << place != 0;
-        let from = if is_there(0) { Some(address(&mut bytes)?) } else { None };
-        let to = if is_there(1) { Some(address(&mut bytes)?) } else { None };
-        let id = if is_there(2) { Some(text(&mut bytes, |text| Some(Arc::from(text)))?) } else { None };
-        let lang = if is_there(3) { Some(text(&mut bytes, |text| Some(Arc::from(text)))?) } else { None };
+        let from = if is_there(0) {
+            Some(address(&mut bytes)?)
+        } else {
+            None
+        };
+        let to = if is_there(1) {
+            Some(address(&mut bytes)?)
+        } else {
+            None
+        };
+        let id = if is_there(2) {
+            Some(text(&mut bytes, |text| Some(Arc::from(text)))?)
+        } else {
+            None
+        };
+        let lang = if is_there(3) {
+            Some(text(&mut bytes, |text| Some(Arc::from(text)))?)
+        } else {
+            None
+        };
         let payload = payload(bytes)?;
-        Some(Stanza { kind, type_, from, to, id, lang, payload })
+        Some(Stanza {
+            kind,
+            type_,
+            from,
+            to,
+            id,
+            lang,
+            payload,
+        })
     }
 }
 
@@ -144,7 +179,14 @@ mod tests {
             assert_eq!((again.kind, again.type_), (stanza.kind, stanza.type_));
             let children = |stanza: &Stanza| -> Vec<_> {
                 let all = stanza.payload.children();
-                all.map(|child| (child.name.to_owned(), child.ns.to_owned(), child.raw().to_vec())).collect()
+                all.map(|child| {
+                    (
+                        child.name.to_owned(),
+                        child.ns.to_owned(),
+                        child.raw().to_vec(),
+                    )
+                })
+                .collect()
             };
             assert_eq!(children(&again), children(&stanza));
             assert_eq!(encoded(&again), encoded(&stanza));
@@ -171,7 +213,10 @@ mod tests {
                     wrong[place] = value;
                     if let Some(mut stanza) = Stanza::decode_internal(wrong.into()) {
                         written(&stanza);
-                        stanza.payload.children().for_each(|child| drop(child.element()));
+                        stanza
+                            .payload
+                            .children()
+                            .for_each(|child| drop(child.element()));
                         stanza.payload.retain(|child| child.name != "body");
                     }
                 }
@@ -184,10 +229,21 @@ mod tests {
         let stanza = Stanza::read(b"<message><a/><b xmlns='urn:b'/></message>").unwrap();
         let bytes = encoded(&stanza);
         let first = 2 + 4;
-        for (at, number) in [(0, 5), (4, 100), (4, 5), (8, 4), (16, 3), (20, 1000), (28, 20)] {
+        for (at, number) in [
+            (0, 5),
+            (4, 100),
+            (4, 5),
+            (8, 4),
+            (16, 3),
+            (20, 1000),
+            (28, 20),
+        ] {
             let mut wrong = bytes.to_vec();
             wrong[first + at..first + at + 4].copy_from_slice(&u32::to_be_bytes(number));
-            assert!(Stanza::decode_internal(wrong.into()).is_none(), "{number} at {at}");
+            assert!(
+                Stanza::decode_internal(wrong.into()).is_none(),
+                "{number} at {at}"
+            );
         }
         assert!(Stanza::decode_internal(bytes.slice(..bytes.len() - 1)).is_none());
     }

@@ -110,7 +110,15 @@ impl Type {
 /// Building.
 impl Stanza {
     pub fn new(kind: Kind, type_: Type) -> Stanza {
-        Stanza { kind, type_, from: None, to: None, id: None, lang: None, payload: Payload::empty() }
+        Stanza {
+            kind,
+            type_,
+            from: None,
+            to: None,
+            id: None,
+            lang: None,
+            payload: Payload::empty(),
+        }
     }
 
     pub fn message(type_: Type) -> Stanza {
@@ -126,19 +134,31 @@ impl Stanza {
     }
 
     pub fn with_to(self, to: Jid) -> Stanza {
-        Stanza { to: Some(to), ..self }
+        Stanza {
+            to: Some(to),
+            ..self
+        }
     }
 
     pub fn with_from(self, from: Jid) -> Stanza {
-        Stanza { from: Some(from), ..self }
+        Stanza {
+            from: Some(from),
+            ..self
+        }
     }
 
     pub fn with_id(self, id: &str) -> Stanza {
-        Stanza { id: Some(id.into()), ..self }
+        Stanza {
+            id: Some(id.into()),
+            ..self
+        }
     }
 
     pub fn with_lang(self, lang: &str) -> Stanza {
-        Stanza { lang: Some(lang.into()), ..self }
+        Stanza {
+            lang: Some(lang.into()),
+            ..self
+        }
     }
 
     pub fn with_child(mut self, child: &Element) -> Stanza {
@@ -182,7 +202,9 @@ impl Stanza {
 
     /// The `<error/>` of a stanza of type error.
     pub fn error(&self) -> Option<StanzaError> {
-        let error = self.is_error().then(|| self.payload.get("error", ns::CLIENT))?;
+        let error = self
+            .is_error()
+            .then(|| self.payload.get("error", ns::CLIENT))?;
         StanzaError::from_element(&error?)
     }
 
@@ -289,7 +311,10 @@ mod tests {
         stanza.write_in(ns::SERVER, &mut stored);
         assert!(stored.starts_with(b"<message xmlns='jabber:server' from="));
         assert_eq!(written(&Stanza::presence(Type::None)), "<presence/>");
-        assert_eq!(written(&Stanza::iq(Type::Get, "1")), "<iq id='1' type='get'/>");
+        assert_eq!(
+            written(&Stanza::iq(Type::Get, "1")),
+            "<iq id='1' type='get'/>"
+        );
     }
 
     #[test]
@@ -317,7 +342,11 @@ mod tests {
             }
             assert_eq!(Type::of(kind, "error"), Some(Type::Error));
             assert_eq!(
-                (Type::of(kind, ""), Type::of(kind, "available"), Type::None.as_str()),
+                (
+                    Type::of(kind, ""),
+                    Type::of(kind, "available"),
+                    Type::None.as_str()
+                ),
                 (None, None, None)
             );
         }
@@ -327,13 +356,18 @@ mod tests {
     #[test]
     fn replies() {
         let get = read("<iq from='a@b/c' to='d' id='1' type='get'><query xmlns='urn:x'/></iq>");
-        assert_eq!(written(&get.result()), "<iq from='d' to='a@b/c' id='1' type='result'/>");
+        assert_eq!(
+            written(&get.result()),
+            "<iq from='d' to='a@b/c' id='1' type='result'/>"
+        );
         let found = get.result_with(&Element::new("query", "urn:x"));
         assert_eq!(
             written(&found),
             "<iq from='d' to='a@b/c' id='1' type='result'><query xmlns='urn:x'/></iq>"
         );
-        let error = get.error_reply(&StanzaError::service_unavailable()).unwrap();
+        let error = get
+            .error_reply(&StanzaError::service_unavailable())
+            .unwrap();
         assert_eq!(
             written(&error),
             "<iq from='d' to='a@b/c' id='1' type='error'><error type='cancel'>\
@@ -342,12 +376,20 @@ mod tests {
         assert_eq!(error.error(), Some(StanzaError::service_unavailable()));
         assert!(error.is_error() && !get.is_error() && get.error().is_none());
         assert!(error.error_reply(&StanzaError::bad_request()).is_none());
-        assert!(get.result().error_reply(&StanzaError::bad_request()).is_none());
+        assert!(
+            get.result()
+                .error_reply(&StanzaError::bad_request())
+                .is_none()
+        );
     }
 
     #[test]
     fn read_alone() {
-        for xml in ["<message xmlns='jabber:client'/>", " <message/>\n", "<message></message>"] {
+        for xml in [
+            "<message xmlns='jabber:client'/>",
+            " <message/>\n",
+            "<message></message>",
+        ] {
             assert_eq!(written(&read(xml)), "<message/>");
         }
         for xml in [

@@ -57,11 +57,21 @@ impl Child {
 
     /// All there is to know of it, for `of_numbers`.
     pub(super) fn numbers(&self) -> [u32; 4] {
-        [self.start, self.end, self.name_length, self.namespace_length]
+        [
+            self.start,
+            self.end,
+            self.name_length,
+            self.namespace_length,
+        ]
     }
 
     pub(super) fn of_numbers([start, end, name_length, namespace_length]: [u32; 4]) -> Child {
-        Child { start, end, name_length, namespace_length }
+        Child {
+            start,
+            end,
+            name_length,
+            namespace_length,
+        }
     }
 
     /// Where it ends, if it begins no earlier than there and has room for its name and namespace.
@@ -70,17 +80,22 @@ impl Child {
             INHERITS => 0,
             length => u64::from(length) + " xmlns=''".len() as u64,
         };
-        let least = u64::from(self.start) + "</>".len() as u64 + u64::from(self.name_length) + namespace;
+        let least =
+            u64::from(self.start) + "</>".len() as u64 + u64::from(self.name_length) + namespace;
         (start <= self.start && least <= u64::from(self.end)).then_some(self.end)
     }
 
     fn raw<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
-        bytes.get(self.start as usize..self.end as usize).unwrap_or_default()
+        bytes
+            .get(self.start as usize..self.end as usize)
+            .unwrap_or_default()
     }
 
     fn name<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
         let at = self.start as usize + 1;
-        bytes.get(at..at + self.name_length as usize).unwrap_or_default()
+        bytes
+            .get(at..at + self.name_length as usize)
+            .unwrap_or_default()
     }
 
     fn namespace<'p>(&self, bytes: &'p [u8]) -> &'p [u8] {
@@ -88,7 +103,9 @@ impl Child {
             return ns::CLIENT.as_bytes();
         }
         let at = self.start as usize + 1 + self.name_length as usize + " xmlns='".len();
-        bytes.get(at..at + self.namespace_length as usize).unwrap_or_default()
+        bytes
+            .get(at..at + self.namespace_length as usize)
+            .unwrap_or_default()
     }
 
     fn is(&self, bytes: &[u8], name: &str, ns: &str) -> bool {
@@ -177,16 +194,23 @@ impl Payload {
     }
 
     pub fn has(&self, name: &str, ns: &str) -> bool {
-        self.index().iter().any(|child| child.is(self.bytes(), name, ns))
+        self.index()
+            .iter()
+            .any(|child| child.is(self.bytes(), name, ns))
     }
 
     pub fn has_ns(&self, ns: &str) -> bool {
-        self.index().iter().any(|child| child.namespace(self.bytes()) == ns.as_bytes())
+        self.index()
+            .iter()
+            .any(|child| child.namespace(self.bytes()) == ns.as_bytes())
     }
 
     /// Parses the first child of that name, and only that.
     pub fn get(&self, name: &str, ns: &str) -> Option<Element> {
-        let child = self.index().iter().find(|child| child.is(self.bytes(), name, ns))?;
+        let child = self
+            .index()
+            .iter()
+            .find(|child| child.is(self.bytes(), name, ns))?;
         parse(child.raw(self.bytes()))
     }
 
@@ -239,7 +263,10 @@ impl Payload {
     }
 
     fn to_builder(&self) -> Builder {
-        Builder { bytes: self.bytes().to_vec(), children: self.index().into() }
+        Builder {
+            bytes: self.bytes().to_vec(),
+            children: self.index().into(),
+        }
     }
 }
 
@@ -272,9 +299,14 @@ impl Builder {
     /// Notes the child that reaches from there to the end.
     fn note(&mut self, start: usize) {
         let name = self.bytes.get(start + 1..).unwrap_or_default();
-        let name_length =
-            name.iter().position(|byte| matches!(byte, b' ' | b'/' | b'>')).unwrap_or(name.len());
-        let behind = name.get(name_length..).unwrap_or_default().strip_prefix(b" xmlns='");
+        let name_length = name
+            .iter()
+            .position(|byte| matches!(byte, b' ' | b'/' | b'>'))
+            .unwrap_or(name.len());
+        let behind = name
+            .get(name_length..)
+            .unwrap_or_default()
+            .strip_prefix(b" xmlns='");
         let namespace_length = behind.and_then(|uri| uri.iter().position(|byte| *byte == b'\''));
         let mut child = Child::new(start, name_length, namespace_length);
         child.set_end(self.bytes.len());
@@ -288,7 +320,11 @@ impl Builder {
     fn copy_child(&mut self, child: &Child, bytes: &[u8]) {
         let start = self.bytes.len() as u32;
         self.copy(child.raw(bytes));
-        self.children.push(Child { start, end: self.bytes.len() as u32, ..*child });
+        self.children.push(Child {
+            start,
+            end: self.bytes.len() as u32,
+            ..*child
+        });
     }
 
     fn finish(self) -> Payload {
@@ -306,7 +342,9 @@ mod tests {
     use crate::stanza::Stanza;
 
     fn payload(children: &str) -> Payload {
-        Stanza::read(format!("<message>{children}</message>").as_bytes()).unwrap().payload
+        Stanza::read(format!("<message>{children}</message>").as_bytes())
+            .unwrap()
+            .payload
     }
 
     fn text(payload: &Payload) -> &str {
@@ -318,17 +356,34 @@ mod tests {
         let payload = payload(
             " <body>hi <b/></body>x<a xmlns='urn:a' b='c'/><body xml:lang='de'>hallo</body><c xmlns=''/>",
         );
-        let names: Vec<_> =
-            payload.children().map(|child| (child.name.to_owned(), child.ns.to_owned())).collect();
-        let expected = [("body", ns::CLIENT), ("a", "urn:a"), ("body", ns::CLIENT), ("c", "")];
-        assert_eq!(names, expected.map(|(name, ns)| (name.to_owned(), ns.to_owned())));
-        assert!(payload.has("a", "urn:a") && !payload.has("a", ns::CLIENT) && !payload.has("b", ns::CLIENT));
+        let names: Vec<_> = payload
+            .children()
+            .map(|child| (child.name.to_owned(), child.ns.to_owned()))
+            .collect();
+        let expected = [
+            ("body", ns::CLIENT),
+            ("a", "urn:a"),
+            ("body", ns::CLIENT),
+            ("c", ""),
+        ];
+        assert_eq!(
+            names,
+            expected.map(|(name, ns)| (name.to_owned(), ns.to_owned()))
+        );
+        assert!(
+            payload.has("a", "urn:a")
+                && !payload.has("a", ns::CLIENT)
+                && !payload.has("b", ns::CLIENT)
+        );
         assert!(payload.has_ns("urn:a") && payload.has_ns("") && !payload.has_ns("urn:b"));
         assert_eq!(payload.get("a", "urn:a").unwrap().attribute("b"), Some("c"));
         assert_eq!(payload.text_of("body", ns::CLIENT).as_deref(), Some("hi "));
         assert_eq!(payload.first().unwrap().raw(), b"<body>hi <b/></body>");
         assert!(payload.first().unwrap().is("body", ns::CLIENT));
-        assert_eq!((payload.child_count(), payload.len_bytes()), (4, text(&payload).len()));
+        assert_eq!(
+            (payload.child_count(), payload.len_bytes()),
+            (4, text(&payload).len())
+        );
     }
 
     #[test]
@@ -344,7 +399,10 @@ mod tests {
             text(&all),
             "<body>a&lt;b</body><x xmlns='urn:&apos;x&apos;' y='z'/><n xmlns='urn:n'><m/></n><o/>"
         );
-        assert_eq!(text(&before), "<body>a&lt;b</body><x xmlns='urn:&apos;x&apos;' y='z'/>");
+        assert_eq!(
+            text(&before),
+            "<body>a&lt;b</body><x xmlns='urn:&apos;x&apos;' y='z'/>"
+        );
         assert!(all.has("n", "urn:n") && all.has("o", ns::CLIENT) && all.has("body", ns::CLIENT));
         assert_eq!(all.get("x", "urn:&apos;x&apos;").unwrap().ns(), "urn:'x'");
         assert_eq!(all, payload(text(&all)));
@@ -360,7 +418,11 @@ mod tests {
         assert_eq!(kept.bytes().as_ptr(), original.bytes().as_ptr());
         kept.retain(|child| child.name != "b");
         assert_eq!(text(&kept), "1<a/>23<c/>4");
-        assert!(kept.has("c", ns::CLIENT) && kept.get("c", ns::CLIENT).is_some() && !kept.has_ns("urn:b"));
+        assert!(
+            kept.has("c", ns::CLIENT)
+                && kept.get("c", ns::CLIENT).is_some()
+                && !kept.has_ns("urn:b")
+        );
         kept.retain(|_| false);
         assert_eq!((text(&kept), kept.child_count()), ("1234", 0));
         let mut all = payload("<a/>");

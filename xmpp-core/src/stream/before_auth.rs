@@ -59,7 +59,10 @@ impl ExpectHeader {
         core.header_seen = true;
         let claimed = header.from.as_deref().map(Jid::parse);
         core.greeting = ResponseHeader::of(&core.settings.hosts.default().name);
-        core.greeting.to = claimed.as_ref().and_then(|from| from.as_ref().ok()).map(Jid::bare);
+        core.greeting.to = claimed
+            .as_ref()
+            .and_then(|from| from.as_ref().ok())
+            .map(Jid::bare);
         let lang = language_tag(header.lang.as_deref());
         core.greeting.set_lang(lang);
         let host = self.find_host(&header, core)?;
@@ -75,14 +78,25 @@ impl ExpectHeader {
                 }
                 // RFC 6120 section 4.9.3.9: another account's. What is nobody's address is a hint that says nothing; some
                 // clients put the server's domain there.
-                let named = claimed.and_then(Result::ok).filter(|from| from.local().is_some());
+                let named = claimed
+                    .and_then(Result::ok)
+                    .filter(|from| from.local().is_some());
                 if named.is_some_and(|from| from.bare() != login.account) {
                     return Err(StreamCondition::InvalidFrom.into());
                 }
                 core.open(&features::after_auth(&core.settings.clone(), &host), chance);
-                Ok(State::ExpectBind(ExpectBind::new(login, lang.map(str::to_owned))))
+                Ok(State::ExpectBind(ExpectBind::new(
+                    login,
+                    lang.map(str::to_owned),
+                )))
             }
-            None => Ok(offer(host, claimed.and_then(Result::ok), lang, core, chance)),
+            None => Ok(offer(
+                host,
+                claimed.and_then(Result::ok),
+                lang,
+                core,
+                chance,
+            )),
         }
     }
 
@@ -94,7 +108,8 @@ impl ExpectHeader {
             (None, None) => Some(hosts.default()),
             (Some(to), _) => prepare_domain(to).ok().and_then(|name| hosts.find(&name)),
         };
-        host.cloned().ok_or_else(|| StreamCondition::HostUnknown.into())
+        host.cloned()
+            .ok_or_else(|| StreamCondition::HostUnknown.into())
     }
 }
 
@@ -111,21 +126,35 @@ fn offer(
         core.open(&features::tls_only(), chance);
         return State::ExpectTls(ExpectTls { host });
     }
-    let channel = Channel { tls: core.tls.as_ref(), plain_without_tls: settings.plain_without_tls };
+    let channel = Channel {
+        tls: core.tls.as_ref(),
+        plain_without_tls: settings.plain_without_tls,
+    };
     let has_sasl2 = host.sasl2.is_some() && core.tls.is_some();
     let offer = Offer::for_stream(&host.mechanisms, &host.credentials, channel, has_sasl2)
         .protected(host.downgrade_protection)
         .with_tokens(host.sasl2.as_ref().is_some_and(|sasl2| sasl2.fast));
-    core.open(&features::before_auth(core, &host, &offer, start_tls), chance);
+    core.open(
+        &features::before_auth(core, &host, &offer, start_tls),
+        chance,
+    );
     // Only an address with a local part can be anybody's.
-    let claimed = claimed.map(|from| from.bare()).filter(|from| core.tls.is_some() && !from.is_domain());
+    let claimed = claimed
+        .map(|from| from.bare())
+        .filter(|from| core.tls.is_some() && !from.is_domain());
     let mut guest = String::new();
     if host.credentials == Credentials::Anonymous {
         let mut bytes = [0; 16];
         chance(&mut bytes);
         guest = crate::hex(&bytes);
     }
-    State::ExpectAuth(ExpectAuth { host, offer, claimed, lang: lang.map(str::to_owned), guest })
+    State::ExpectAuth(ExpectAuth {
+        host,
+        offer,
+        claimed,
+        lang: lang.map(str::to_owned),
+        guest,
+    })
 }
 
 impl ExpectTls {
@@ -160,14 +189,26 @@ impl ExpectAuth {
             Early::StartTls => Ok(refuse_tls(core)),
             Early::Sasl(element) => self.sasl(&element, core),
             Early::Registration(request) => {
-                match self.host.registration.or(self.host.invitations.then_some(INVITED_REQUESTS)) {
+                match self
+                    .host
+                    .registration
+                    .or(self.host.invitations.then_some(INVITED_REQUESTS))
+                {
                     Some(most) => {
                         core.count_registration(most)?;
-                        core.act(Action::Register { host: self.host.clone(), request });
+                        core.act(Action::Register {
+                            host: self.host.clone(),
+                            request,
+                        });
                         Ok(State::WaitRegister(self))
                     }
                     None => {
-                        answer_registration(&request, &StanzaError::service_unavailable(), &self.host, core)?;
+                        answer_registration(
+                            &request,
+                            &StanzaError::service_unavailable(),
+                            &self.host,
+                            core,
+                        )?;
                         Ok(State::ExpectAuth(self))
                     }
                 }
@@ -237,7 +278,9 @@ fn refuse_stream_management(core: &mut Core) -> Result<(), StreamError> {
 }
 
 fn start_tls(core: &mut Core) -> State {
-    core.act(Action::StartTls { proceed: b"<proceed xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>" });
+    core.act(Action::StartTls {
+        proceed: b"<proceed xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>",
+    });
     State::WaitTls
 }
 

@@ -44,7 +44,11 @@ impl ExpectBind {
             Frame::Stanza(stanza) => self.stanza(stanza, core, chance),
             Frame::Malformed(malformed) => {
                 core.count_aside()?;
-                answer_error(&malformed.stanza, &StanzaError::new(malformed.condition), core);
+                answer_error(
+                    &malformed.stanza,
+                    &StanzaError::new(malformed.condition),
+                    core,
+                );
                 Ok(State::ExpectBind(self))
             }
             Frame::Element(element) => self.element(&element, core),
@@ -84,15 +88,22 @@ impl ExpectBind {
         }
     }
 
-    fn bind(self, request: Stanza, bind: &Element, core: &mut Core, chance: Chance<'_>) -> Transition {
+    fn bind(
+        self,
+        request: Stanza,
+        bind: &Element,
+        core: &mut Core,
+        chance: Chance<'_>,
+    ) -> Transition {
         let account = &self.login.account;
         // RFC 6120 section 7.7.2.1: of one that is none the server may make one.
-        let wanted = bind.find("resource", ns::BIND).map(Element::content).map(|text| {
-            match account.with_resource(&text) {
-                Ok(_) => text,
-                Err(_) => conforming(account, &text),
-            }
-        });
+        let wanted =
+            bind.find("resource", ns::BIND)
+                .map(Element::content)
+                .map(|text| match account.with_resource(&text) {
+                    Ok(_) => text,
+                    Err(_) => conforming(account, &text),
+                });
         let wanted = wanted.filter(|text| !text.is_empty());
         let by_server = wanted.is_none();
         let resource = wanted.unwrap_or_else(|| {
@@ -100,7 +111,10 @@ impl ExpectBind {
             chance(&mut bytes);
             BASE64_URL.encode(bytes)
         });
-        let wait = WaitBind { request, expect: self };
+        let wait = WaitBind {
+            request,
+            expect: self,
+        };
         match wait.expect.login.account.with_resource(&resource) {
             Ok(jid) => {
                 core.act(Action::Bind { jid, by_server });
@@ -133,7 +147,10 @@ impl ExpectBind {
             Some(_) if !core.settings.resumption => Condition::FeatureNotImplemented,
             Some(resume) => {
                 core.count_aside()?;
-                core.act(Action::Resume { account: self.login.account.clone(), resume });
+                core.act(Action::Resume {
+                    account: self.login.account.clone(),
+                    resume,
+                });
                 return Ok(State::WaitResume(self));
             }
         };
@@ -142,8 +159,16 @@ impl ExpectBind {
     }
 
     pub(super) fn establish(self, jid: Jid, resumed: bool, core: &mut Core) -> State {
-        let Login { host, mechanism, .. } = self.login;
-        core.act(Action::Established(Established { jid, host, mechanism, lang: self.lang, resumed }));
+        let Login {
+            host, mechanism, ..
+        } = self.login;
+        core.act(Action::Established(Established {
+            jid,
+            host,
+            mechanism,
+            lang: self.lang,
+            resumed,
+        }));
         State::Established
     }
 }
@@ -151,7 +176,11 @@ impl ExpectBind {
 impl WaitBind {
     pub(super) fn bound(self, jid: &Jid, core: &mut Core) -> State {
         let text = Element::new("jid", ns::BIND).text(jid.as_str());
-        core.send_stanza(&self.request.result_with(&Element::new("bind", ns::BIND).child(text)));
+        core.send_stanza(
+            &self
+                .request
+                .result_with(&Element::new("bind", ns::BIND).child(text)),
+        );
         self.expect.establish(jid.clone(), false, core)
     }
 
@@ -179,7 +208,10 @@ pub(super) fn conforming(account: &BareJid, resource: &str) -> String {
     let mut conforming = String::new();
     for character in resource.chars() {
         let mut bytes = [0; 4];
-        let is_fine = character == ' ' || account.with_resource(character.encode_utf8(&mut bytes)).is_ok();
+        let is_fine = character == ' '
+            || account
+                .with_resource(character.encode_utf8(&mut bytes))
+                .is_ok();
         if is_fine && conforming.len() + character.len_utf8() <= MAX_RESOURCE_BYTES {
             conforming.push(character);
         }

@@ -139,11 +139,16 @@ impl Core {
         self.exchanges += 1;
         // RFC 5802 section 6 has a client try the binding types it knows where XEP-0440 is unknown to it,
         // and a fault of ours is not the client's.
-        if !matches!(error, AuthError::UnsupportedBinding | AuthError::Unavailable) {
+        if !matches!(
+            error,
+            AuthError::UnsupportedBinding | AuthError::Unavailable
+        ) {
             self.logins += 1;
         }
         let logins_max = self.settings.login_attempts;
-        if self.logins >= logins_max || self.exchanges >= logins_max.saturating_mul(EXCHANGES_PER_LOGIN) {
+        if self.logins >= logins_max
+            || self.exchanges >= logins_max.saturating_mul(EXCHANGES_PER_LOGIN)
+        {
             return Err(StreamError::exceeded(Exceeded::Logins));
         }
         Ok(())
@@ -151,17 +156,29 @@ impl Core {
 
     pub(super) fn count_bind(&mut self) -> Result<(), StreamError> {
         self.binds += 1;
-        if self.binds >= BINDS_MAX { Err(too_many("too many refused binds")) } else { Ok(()) }
+        if self.binds >= BINDS_MAX {
+            Err(too_many("too many refused binds"))
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn count_registration(&mut self, most: u32) -> Result<(), StreamError> {
         self.registrations += 1;
-        if self.registrations > most { Err(too_many("too many registrations on one stream")) } else { Ok(()) }
+        if self.registrations > most {
+            Err(too_many("too many registrations on one stream"))
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn count_aside(&mut self) -> Result<(), StreamError> {
         self.asides += 1;
-        if self.asides >= ASIDES_MAX { Err(too_many("nothing to the purpose")) } else { Ok(()) }
+        if self.asides >= ASIDES_MAX {
+            Err(too_many("nothing to the purpose"))
+        } else {
+            Ok(())
+        }
     }
 }
 

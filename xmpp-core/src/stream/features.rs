@@ -29,7 +29,8 @@ pub(super) fn before_auth(core: &Core, host: &Host, offer: &Offer, start_tls: bo
         }
     }
     if offer.has_plus() {
-        let binding = |name| Element::new("channel-binding", ns::SASL_CHANNEL_BINDING).attr("type", name);
+        let binding =
+            |name| Element::new("channel-binding", ns::SASL_CHANNEL_BINDING).attr("type", name);
         let names = offer.bindings().map(|binding| binding.name());
         let bindings = Element::new("sasl-channel-binding", ns::SASL_CHANNEL_BINDING);
         features.push(bindings.children(names.map(binding)));
@@ -60,7 +61,10 @@ pub(crate) fn write(features: &Element, out: &mut Vec<u8>) {
 pub(super) fn write_without(features: &Element, namespaces: &[&str], out: &mut Vec<u8>) {
     // The prefix is declared by the header, which a stand-alone element cannot know.
     out.extend_from_slice(b"<stream:features>");
-    for feature in features.elements().filter(|feature| !namespaces.contains(&feature.ns())) {
+    for feature in features
+        .elements()
+        .filter(|feature| !namespaces.contains(&feature.ns()))
+    {
         feature.write(ns::CLIENT, out);
     }
     out.extend_from_slice(b"</stream:features>");
@@ -73,9 +77,15 @@ fn features() -> Element {
 /// XEP-0478.
 pub(crate) fn limits(announced: Announced) -> Option<Element> {
     let limit = |name, value: String| Element::new(name, ns::STREAM_LIMITS).text(&value);
-    let max_bytes = announced.max_bytes.map(|bytes| limit("max-bytes", bytes.to_string()));
-    let idle_seconds = announced.idle_seconds.map(|seconds| limit("idle-seconds", seconds.to_string()));
+    let max_bytes = announced
+        .max_bytes
+        .map(|bytes| limit("max-bytes", bytes.to_string()));
+    let idle_seconds = announced
+        .idle_seconds
+        .map(|seconds| limit("idle-seconds", seconds.to_string()));
     let any = max_bytes.is_some() || idle_seconds.is_some();
-    let limits = Element::new("limits", ns::STREAM_LIMITS).children(max_bytes).children(idle_seconds);
+    let limits = Element::new("limits", ns::STREAM_LIMITS)
+        .children(max_bytes)
+        .children(idle_seconds);
     any.then_some(limits)
 }

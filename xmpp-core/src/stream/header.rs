@@ -18,7 +18,11 @@ pub(super) struct ResponseHeader {
 
 impl ResponseHeader {
     pub(super) fn of(host: &str) -> ResponseHeader {
-        ResponseHeader { from: host.to_owned(), to: None, lang: Some(OWN_LANG.to_owned()) }
+        ResponseHeader {
+            from: host.to_owned(),
+            to: None,
+            lang: Some(OWN_LANG.to_owned()),
+        }
     }
 
     /// Takes the client's preferred language if it is one that this server speaks (section 4.7.4).
@@ -54,7 +58,9 @@ pub(super) fn language_tag(lang: Option<&str>) -> Option<&str> {
 
 /// At least 1.0, compared as numbers (section 4.7.5).
 pub(crate) fn is_supported_version(version: Option<&str>) -> bool {
-    let major = version.and_then(|version| version.split_once('.')).map(|(major, _)| major);
+    let major = version
+        .and_then(|version| version.split_once('.'))
+        .map(|(major, _)| major);
     let digits = major.unwrap_or_default().trim_start_matches('0');
     !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
@@ -68,9 +74,16 @@ mod tests {
         for good in ["1.0", "1.1", "01.0", "2.4", "99999999999999999999.0"] {
             assert!(is_supported_version(Some(good)), "{good}");
         }
-        for bad in
-            [None, Some(""), Some("0.9"), Some("1"), Some("x.1"), Some("-1.0"), Some(".1"), Some("00.9")]
-        {
+        for bad in [
+            None,
+            Some(""),
+            Some("0.9"),
+            Some("1"),
+            Some("x.1"),
+            Some("-1.0"),
+            Some(".1"),
+            Some("00.9"),
+        ] {
             assert!(!is_supported_version(bad), "{bad:?}");
         }
     }

@@ -8,8 +8,8 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use crate::jid::BareJid;
 use crate::ns;
 use crate::sasl::{
-    AuthError, Credentials, Exchange, Mechanism, ScramHash, ScramSecret, Step, TokenProof, fake_secret,
-    oauthbearer,
+    AuthError, Credentials, Exchange, Mechanism, ScramHash, ScramSecret, Step, TokenProof,
+    fake_secret, oauthbearer,
 };
 use crate::stream::before_auth::{ExpectAuth, ExpectHeader};
 use crate::stream::core::Core;
@@ -56,7 +56,10 @@ impl ExpectAuth {
     }
 
     fn begin(self, auth: &Element, core: &mut Core) -> Transition {
-        let (name, is_sasl2) = (auth.attribute("mechanism").unwrap_or_default(), auth.ns() == ns::SASL2);
+        let (name, is_sasl2) = (
+            auth.attribute("mechanism").unwrap_or_default(),
+            auth.ns() == ns::SASL2,
+        );
         let token = self.offer.find_token(name).filter(|_| is_sasl2);
         let found = token.map_or_else(|| self.offer.for_profile(is_sasl2).find(name), Ok);
         let mechanism = match found {
@@ -64,9 +67,18 @@ impl ExpectAuth {
             Err(error) => return self.refuse(auth, error, core),
         };
         let inline = is_sasl2.then(|| Box::new(Inline::parse(auth, &self.offer)));
-        let attempt =
-            Attempt { auth: self, exchange: Exchange::new(mechanism), account: None, refusal: None, inline };
-        let initial = if is_sasl2 { auth.find("initial-response", ns::SASL2) } else { Some(auth) };
+        let attempt = Attempt {
+            auth: self,
+            exchange: Exchange::new(mechanism),
+            account: None,
+            refusal: None,
+            inline,
+        };
+        let initial = if is_sasl2 {
+            auth.find("initial-response", ns::SASL2)
+        } else {
+            Some(auth)
+        };
         match initial.map_or(Ok(None), decode) {
             // XEP-0175 section 4: a guest has nothing to say.
             Ok(None) if mechanism == Mechanism::Anonymous => attempt.respond(&[], core),
@@ -80,7 +92,11 @@ impl ExpectAuth {
 
     /// A failure before there is an exchange.
     fn refuse(self, request: &Element, error: AuthError, core: &mut Core) -> Transition {
-        core.act(Action::AuthFailed { account: None, mechanism: None, error });
+        core.act(Action::AuthFailed {
+            account: None,
+            mechanism: None,
+            error,
+        });
         core.send_element(&failure(request.ns(), error));
         core.count_login(error)?;
         Ok(State::ExpectAuth(self))
@@ -91,11 +107,15 @@ impl Attempt {
     pub(super) fn frame(self, frame: Frame, core: &mut Core) -> Transition {
         let element = match frame {
             Frame::Element(element) => element,
-            Frame::Stanza(_) | Frame::Malformed(_) => return Err(StreamCondition::NotAuthorized.into()),
+            Frame::Stanza(_) | Frame::Malformed(_) => {
+                return Err(StreamCondition::NotAuthorized.into());
+            }
             Frame::Header(_) | Frame::Close => return Err(StreamCondition::BadFormat.into()),
         };
         match element.name() {
-            _ if element.ns() != self.profile() => Err(StreamCondition::UnsupportedStanzaType.into()),
+            _ if element.ns() != self.profile() => {
+                Err(StreamCondition::UnsupportedStanzaType.into())
+            }
             "response" => match decode(&element) {
                 Ok(message) => self.respond(&message.unwrap_or_default(), core),
                 Err(error) => self.fail(error, core),
@@ -111,7 +131,12 @@ impl Attempt {
     }
 
     /// `Action::Secret` is answered.
-    pub(super) fn found(mut self, lookup: Lookup, core: &mut Core, chance: Chance<'_>) -> Transition {
+    pub(super) fn found(
+        mut self,
+        lookup: Lookup,
+        core: &mut Core,
+        chance: Chance<'_>,
+    ) -> Transition {
         let secret = match lookup {
             Lookup::Found(secret) if self.serves(&secret) => Some(secret),
             Lookup::Refused { secret, error } if self.serves(&secret) => {
@@ -127,7 +152,11 @@ impl Attempt {
             self.refusal = Some(AuthError::UnknownAccount);
             fake
         });
-        let step = self.exchange.answer(secret, &self.auth.offer.for_profile(self.inline.is_some()), chance);
+        let step = self.exchange.answer(
+            secret,
+            &self.auth.offer.for_profile(self.inline.is_some()),
+            chance,
+        );
         self.step(step, core)
     }
 
@@ -151,14 +180,19 @@ impl Attempt {
     ) -> Transition {
         let error = match result {
             Ok((account, _))
-                if self.account.iter().chain(&self.auth.claimed).any(|named| *named != account) =>
+                if self
+                    .account
+                    .iter()
+                    .chain(&self.auth.claimed)
+                    .any(|named| *named != account) =>
             {
                 AuthError::InvalidAuthzid
             }
             Ok((account, data)) => return Ok(self.succeed(account, &data, core)),
             Err(error) => error,
         };
-        if self.exchange.mechanism() != Mechanism::OAuthBearer || error != AuthError::WrongPassword {
+        if self.exchange.mechanism() != Mechanism::OAuthBearer || error != AuthError::WrongPassword
+        {
             return self.fail(error, core);
         }
         self.refusal = Some(error);
@@ -174,8 +208,9 @@ impl Attempt {
                 Err(error) => Err(error),
             },
             Mechanism::Scram { .. } | Mechanism::Plain => {
-                let step =
-                    self.exchange.respond(message, &self.auth.offer.for_profile(self.inline.is_some()));
+                let step = self
+                    .exchange
+                    .respond(message, &self.auth.offer.for_profile(self.inline.is_some()));
                 return self.step(step, core);
             }
         };
@@ -191,9 +226,11 @@ impl Attempt {
     fn read_token(&mut self, message: &[u8]) -> Result<Action, AuthError> {
         let mechanism = self.exchange.mechanism();
         let binding = match mechanism {
-            Mechanism::Token(Some(binding)) => {
-                self.auth.offer.binding_data(binding.name()).ok_or(AuthError::UnsupportedBinding)?
-            }
+            Mechanism::Token(Some(binding)) => self
+                .auth
+                .offer
+                .binding_data(binding.name())
+                .ok_or(AuthError::UnsupportedBinding)?,
             _ => &[],
         };
         let (username, proof) = TokenProof::parse(message, binding)?;
@@ -204,7 +241,12 @@ impl Attempt {
             .as_ref()
             .and_then(|inline| inline.agent.clone())
             .ok_or(AuthError::CredentialsExpired)?;
-        Ok(Action::VerifyToken { account, agent, mechanism, proof })
+        Ok(Action::VerifyToken {
+            account,
+            agent,
+            mechanism,
+            proof,
+        })
     }
 
     fn read_bearer(&mut self, message: &[u8]) -> Result<Action, AuthError> {
@@ -213,7 +255,10 @@ impl Attempt {
             .map(|authzid| BareJid::parse(&authzid))
             .transpose()
             .map_err(|_| AuthError::InvalidAuthzid)?;
-        Ok(Action::VerifyBearer { host: self.auth.host.clone(), token })
+        Ok(Action::VerifyBearer {
+            host: self.auth.host.clone(),
+            token,
+        })
     }
 
     fn account_named(&self, username: &str) -> Result<BareJid, AuthError> {
@@ -222,7 +267,11 @@ impl Attempt {
 
     /// The namespace of its elements.
     fn profile(&self) -> &'static str {
-        if self.inline.is_some() { ns::SASL2 } else { ns::SASL }
+        if self.inline.is_some() {
+            ns::SASL2
+        } else {
+            ns::SASL
+        }
     }
 
     fn step(self, step: Step, core: &mut Core) -> Transition {
@@ -241,7 +290,9 @@ impl Attempt {
                 (refusal, _) => self.fail(refusal.unwrap_or(AuthError::UnknownAccount), core),
             },
             // For the log; the client is told the same.
-            Step::Failed(AuthError::WrongPassword) if self.refusal == Some(AuthError::UnknownAccount) => {
+            Step::Failed(AuthError::WrongPassword)
+                if self.refusal == Some(AuthError::UnknownAccount) =>
+            {
                 self.fail(AuthError::UnknownAccount, core)
             }
             Step::Failed(error) => self.fail(error, core),
@@ -259,12 +310,20 @@ impl Attempt {
             return self.fail(AuthError::InvalidAuthzid, core);
         }
         // Said in the header, and so of no authorization identity: to its client it is a login that fails.
-        if self.auth.claimed.as_ref().is_some_and(|claimed| *claimed != account) {
+        if self
+            .auth
+            .claimed
+            .as_ref()
+            .is_some_and(|claimed| *claimed != account)
+        {
             self.refusal = Some(AuthError::UnknownAccount);
         }
         match self.auth.host.credentials {
             Credentials::Secrets(_) => {
-                core.act(Action::Secret { account, mechanism: self.exchange.mechanism() });
+                core.act(Action::Secret {
+                    account,
+                    mechanism: self.exchange.mechanism(),
+                });
                 Ok(State::WaitSecret(self))
             }
             _ => match self.exchange.take_password() {
@@ -280,15 +339,27 @@ impl Attempt {
 
     fn succeed(self, account: BareJid, data: &[u8], core: &mut Core) -> State {
         let mechanism = self.exchange.mechanism();
-        core.act(Action::Authenticated { account: account.clone(), mechanism });
-        let login = Login { account: account.clone(), host: self.auth.host.clone(), mechanism };
+        core.act(Action::Authenticated {
+            account: account.clone(),
+            mechanism,
+        });
+        let login = Login {
+            account: account.clone(),
+            host: self.auth.host.clone(),
+            mechanism,
+        };
         let Some(inline) = self.inline else {
             core.send_element(&with_data("success", ns::SASL, data));
             core.act(Action::NewStream);
             core.restart();
             return State::ExpectHeader(ExpectHeader::after(login));
         };
-        let proved = Proved { auth: self.auth, login, inline, data: data.to_vec() };
+        let proved = Proved {
+            auth: self.auth,
+            login,
+            inline,
+            data: data.to_vec(),
+        };
         // With a stolen token somebody could set a password of their own.
         if proved.inline.upgrades.is_empty() || mechanism.is_token() {
             return proved.ask_for_session(core);
@@ -299,7 +370,11 @@ impl Attempt {
 
     fn fail(self, error: AuthError, core: &mut Core) -> Transition {
         let (mechanism, profile) = (Some(self.exchange.mechanism()), self.profile());
-        core.act(Action::AuthFailed { account: self.account, mechanism, error });
+        core.act(Action::AuthFailed {
+            account: self.account,
+            mechanism,
+            error,
+        });
         // SASL2 clients treat every `<failure/>` as permanent: they drop their token, and Monal disables the account.
         // After a stream error they reconnect.
         if error == AuthError::Unavailable && self.inline.is_some() {
@@ -312,7 +387,10 @@ impl Attempt {
     }
 
     fn serves(&self, secret: &ScramSecret) -> bool {
-        self.exchange.mechanism().hash().is_none_or(|hash| hash == secret.hash)
+        self.exchange
+            .mechanism()
+            .hash()
+            .is_none_or(|hash| hash == secret.hash)
     }
 
     fn fake(&self, core: &Core) -> ScramSecret {
@@ -320,8 +398,17 @@ impl Attempt {
             Credentials::Secrets(hashes) => hashes.first().copied(),
             _ => None,
         };
-        let hash = self.exchange.mechanism().hash().or(usual).unwrap_or(ScramHash::Sha256);
-        let account = self.account.as_ref().map(BareJid::as_str).unwrap_or_default();
+        let hash = self
+            .exchange
+            .mechanism()
+            .hash()
+            .or(usual)
+            .unwrap_or(ScramHash::Sha256);
+        let account = self
+            .account
+            .as_ref()
+            .map(BareJid::as_str)
+            .unwrap_or_default();
         let fakes = &core.settings.fakes;
         fake_secret(&fakes.key, account, hash, fakes.iterations)
     }
@@ -331,10 +418,17 @@ impl Attempt {
 /// nothing else may stand (section 13.9.1). The examples of XEP-0388 have white space around it.
 pub(super) fn decode(element: &Element) -> Result<Option<Vec<u8>>, AuthError> {
     let text = element.content();
-    match if element.ns() == ns::SASL { &text } else { text.trim() } {
+    match if element.ns() == ns::SASL {
+        &text
+    } else {
+        text.trim()
+    } {
         "" => Ok(None),
         "=" => Ok(Some(Vec::new())),
-        text => BASE64.decode(text).map(Some).map_err(|_| AuthError::BadEncoding),
+        text => BASE64
+            .decode(text)
+            .map(Some)
+            .map_err(|_| AuthError::BadEncoding),
     }
 }
 

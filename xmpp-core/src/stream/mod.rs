@@ -38,7 +38,9 @@ mod upgrade;
 use std::sync::Arc;
 
 use crate::jid::{BareJid, Jid};
-use crate::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof};
+use crate::sasl::{
+    AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof,
+};
 use crate::sm::Resume;
 use crate::stanza::Stanza;
 use crate::stanza_error::{Condition, StanzaError};
@@ -65,23 +67,44 @@ pub enum Action {
     NewStream,
     /// Look the account's secret up and tell `answer_secret`: the one of the mechanism's hash, or where
     /// that is `None` (PLAIN) any, preferably of the first hash of the host's `Credentials::Secrets`.
-    Secret { account: BareJid, mechanism: Mechanism },
+    Secret {
+        account: BareJid,
+        mechanism: Mechanism,
+    },
     /// Run this where it may take milliseconds, and tell `answer_checked`.
     CheckPassword(PasswordCheck),
     /// Ask whoever checks passwords of this account's domain, and tell `answer_checked`.
-    VerifyPassword { account: BareJid, password: Password },
+    VerifyPassword {
+        account: BareJid,
+        password: Password,
+    },
     /// Find the device's token that this proves, and tell `answer_verified`.
-    VerifyToken { account: BareJid, agent: UserAgent, mechanism: Mechanism, proof: TokenProof },
+    VerifyToken {
+        account: BareJid,
+        agent: UserAgent,
+        mechanism: Mechanism,
+        proof: TokenProof,
+    },
     /// Find the account that this token names, and tell `answer_verified`.
     VerifyBearer { host: Arc<Host>, token: Password },
     /// Tell `answer_hashes` those of which the account has keys.
     StoredHashes { account: BareJid },
     /// Do what the client has asked for with its login, and tell `answer_inline`.
-    Inline { account: BareJid, inline: Box<Inline> },
+    Inline {
+        account: BareJid,
+        inline: Box<Inline>,
+    },
     /// A fact to count and to log.
-    Authenticated { account: BareJid, mechanism: Mechanism },
+    Authenticated {
+        account: BareJid,
+        mechanism: Mechanism,
+    },
     /// A fact to count and to log; `error.is_failed_login()` says whether limits count it.
-    AuthFailed { account: Option<BareJid>, mechanism: Option<Mechanism>, error: AuthError },
+    AuthFailed {
+        account: Option<BareJid>,
+        mechanism: Option<Mechanism>,
+        error: AuthError,
+    },
     /// An IQ of `jabber:iq:register` before authentication (XEP-0077 section 3.1), to this host. Tell
     /// the reply by `answer_register`.
     Register { host: Arc<Host>, request: Stanza },
@@ -173,7 +196,10 @@ impl Negotiation {
     /// A connection has come; `tls` if it began with TLS.
     pub fn new(settings: Arc<Settings>, tls: Option<TlsInfo>, chance: Chance<'_>) -> Negotiation {
         let state = State::ExpectHeader(before_auth::ExpectHeader::first());
-        Negotiation { core: Core::new(settings, tls, chance), state }
+        Negotiation {
+            core: Core::new(settings, tls, chance),
+            state,
+        }
     }
 
     /// Somebody is invited: registration is announced, without which clients do not show their token.
@@ -238,7 +264,8 @@ impl Negotiation {
     /// There was something behind `<starttls/>`. It was sent in the clear, by the client or by somebody
     /// on the way, and must not be taken for a part of the encrypted stream (RFC 6120 section 5.4.3.3).
     pub fn handle_injection(&mut self) {
-        let error = StreamError::new(StreamCondition::PolicyViolation).with_text("data behind <starttls/>");
+        let error =
+            StreamError::new(StreamCondition::PolicyViolation).with_text("data behind <starttls/>");
         self.handle_error(error);
     }
 

@@ -73,13 +73,29 @@ pub(super) struct Proved {
 impl Inline {
     pub(super) fn parse(authenticate: &Element, offer: &Offer) -> Inline {
         let name_in = |parent: &Element, name| -> String {
-            let text = parent.find(name, parent.ns()).map(Element::content).unwrap_or_default();
-            text.trim().chars().filter(|character| !character.is_control()).take(NAME_CHARACTERS).collect()
+            let text = parent
+                .find(name, parent.ns())
+                .map(Element::content)
+                .unwrap_or_default();
+            text.trim()
+                .chars()
+                .filter(|character| !character.is_control())
+                .take(NAME_CHARACTERS)
+                .collect()
         };
-        let agent = authenticate.find("user-agent", ns::SASL2).and_then(|agent| {
-            let id = agent.attribute("id").filter(|id| !id.is_empty())?.to_owned();
-            Some(UserAgent { id, software: name_in(agent, "software"), device: name_in(agent, "device") })
-        });
+        let agent = authenticate
+            .find("user-agent", ns::SASL2)
+            .and_then(|agent| {
+                let id = agent
+                    .attribute("id")
+                    .filter(|id| !id.is_empty())?
+                    .to_owned();
+                Some(UserAgent {
+                    id,
+                    software: name_in(agent, "software"),
+                    device: name_in(agent, "device"),
+                })
+            });
         let bind = authenticate.find("bind", ns::BIND2).map(|bind| Bind2 {
             tag: name_in(bind, "tag"),
             carbons: bind.find("enable", ns::CARBONS).is_some(),
@@ -88,7 +104,12 @@ impl Inline {
         });
         let of_fast = |name, attribute| authenticate.find(name, ns::FAST)?.attribute(attribute);
         // One that cannot be read is answered as one of a session that is not there.
-        let resume = |resume| Resume::parse(resume).unwrap_or(Resume { previd: String::new(), h: 0 });
+        let resume = |resume| {
+            Resume::parse(resume).unwrap_or(Resume {
+                previd: String::new(),
+                h: 0,
+            })
+        };
         Inline {
             agent,
             bind,
@@ -101,7 +122,9 @@ impl Inline {
     }
 
     fn conform_to(&mut self, account: &BareJid) {
-        self.bind.iter_mut().for_each(|bind| bind.tag = conforming(account, &bind.tag));
+        self.bind
+            .iter_mut()
+            .for_each(|bind| bind.tag = conforming(account, &bind.tag));
     }
 }
 
@@ -116,7 +139,12 @@ impl Proved {
     }
 
     /// The stream goes on without a new header. A resumed one has no features (XEP-0198 section 9).
-    pub(super) fn succeed(mut self, session: InlineSession, results: Vec<Element>, core: &mut Core) -> State {
+    pub(super) fn succeed(
+        mut self,
+        session: InlineSession,
+        results: Vec<Element>,
+        core: &mut Core,
+    ) -> State {
         let jid = match &session {
             InlineSession::Resumed(jid) | InlineSession::Bound { jid, .. } => jid.clone(),
             InlineSession::None => self.login.account.jid(),
@@ -133,14 +161,24 @@ impl Proved {
         let is_on: &[&str] = match session {
             InlineSession::Resumed(_) => return expect.resumed(core),
             // A client that is offered it again enables it twice, which ends the stream.
-            InlineSession::Bound { is_managed: true, .. } => &[ns::BIND, ns::SESSION, ns::SM],
+            InlineSession::Bound {
+                is_managed: true, ..
+            } => &[ns::BIND, ns::SESSION, ns::SM],
             InlineSession::Bound { .. } => &[ns::BIND, ns::SESSION],
             InlineSession::None => &[],
         };
         let mut out = Vec::new();
-        features::write_without(&features::after_auth(&core.settings, &host), is_on, &mut out);
+        features::write_without(
+            &features::after_auth(&core.settings, &host),
+            is_on,
+            &mut out,
+        );
         core.send(out);
-        if jid.is_full() { expect.establish(jid, false, core) } else { State::ExpectBind(expect) }
+        if jid.is_full() {
+            expect.establish(jid, false, core)
+        } else {
+            State::ExpectBind(expect)
+        }
     }
 
     pub(super) fn take_data(&mut self) -> Option<Element> {
@@ -151,14 +189,22 @@ impl Proved {
 
 /// The same for every `from`, so that it betrays no account.
 pub(super) fn feature(settings: &Settings, sasl2: &Sasl2, offer: &Offer) -> Element {
-    let named = |ns| move |mechanism: Mechanism| Element::new("mechanism", ns).text(mechanism.name());
-    let at_bind = sasl2.bind_features.iter().map(|var| Element::new("feature", ns::BIND2).attr("var", var));
-    let inline = Element::new("inline", ns::SASL2)
-        .children(settings.resumption.then(|| Element::new("sm", ns::SM)))
-        .child(Element::new("bind", ns::BIND2).child(Element::new("inline", ns::BIND2).children(at_bind)))
-        .children(
-            sasl2.fast.then(|| Element::new("fast", ns::FAST).children(offer.tokens().map(named(ns::FAST)))),
-        );
+    let named =
+        |ns| move |mechanism: Mechanism| Element::new("mechanism", ns).text(mechanism.name());
+    let at_bind = sasl2
+        .bind_features
+        .iter()
+        .map(|var| Element::new("feature", ns::BIND2).attr("var", var));
+    let inline =
+        Element::new("inline", ns::SASL2)
+            .children(settings.resumption.then(|| Element::new("sm", ns::SM)))
+            .child(
+                Element::new("bind", ns::BIND2)
+                    .child(Element::new("inline", ns::BIND2).children(at_bind)),
+            )
+            .children(sasl2.fast.then(|| {
+                Element::new("fast", ns::FAST).children(offer.tokens().map(named(ns::FAST)))
+            }));
     Element::new("authentication", ns::SASL2)
         .children(offer.mechanisms().iter().copied().map(named(ns::SASL2)))
         .child(inline)

@@ -93,8 +93,10 @@ pub struct Hosts {
 impl Hosts {
     pub fn new(default: Host, others: impl IntoIterator<Item = Host>) -> Hosts {
         let default = Arc::new(default);
-        let mut by_name: HashMap<_, _> =
-            others.into_iter().map(|host| (host.name.clone(), Arc::new(host))).collect();
+        let mut by_name: HashMap<_, _> = others
+            .into_iter()
+            .map(|host| (host.name.clone(), Arc::new(host)))
+            .collect();
         by_name.insert(default.name.clone(), default.clone());
         Hosts { default, by_name }
     }

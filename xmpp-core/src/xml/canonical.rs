@@ -33,7 +33,13 @@ impl<'o> Canonical<'o> {
         out.reserve(512);
         let mut open = SmallVec::new();
         open.push(content);
-        Canonical { out, children: SmallVec::new(), open, tag_is_open: false, max_bytes }
+        Canonical {
+            out,
+            children: SmallVec::new(),
+            open,
+            tag_is_open: false,
+            max_bytes,
+        }
     }
 
     /// Writes everything up to the end of the element that surrounds it.
@@ -69,14 +75,22 @@ impl<'o> Canonical<'o> {
         let mut namespace_length = None;
         if !inherits {
             self.out.extend_from_slice(b" xmlns");
-            self.value(tokens.scope.uri(start.namespace), tokens.scope.is_plain(start.namespace));
+            self.value(
+                tokens.scope.uri(start.namespace),
+                tokens.scope.is_plain(start.namespace),
+            );
             namespace_length = Some(self.out.len() - at - 1 - start.name.len() - " xmlns=''".len());
         }
         if self.open.len() == 1 {
-            self.children.push(Child::new(at, start.name.len(), namespace_length));
+            self.children
+                .push(Child::new(at, start.name.len(), namespace_length));
         }
         for (index, attribute) in tokens.attributes.iter().enumerate() {
-            self.attribute(attribute, tokens.attributes.get(..index).unwrap_or_default(), tokens);
+            self.attribute(
+                attribute,
+                tokens.attributes.get(..index).unwrap_or_default(),
+                tokens,
+            );
         }
         if start.empty {
             self.out.extend_from_slice(b"/>");
@@ -88,12 +102,17 @@ impl<'o> Canonical<'o> {
     }
 
     fn attribute(&mut self, attribute: &Attribute, before: &[Attribute], tokens: &Tokens) {
-        if let Some(namespace) = attribute.namespace.filter(|namespace| *namespace != NamespaceId::XML)
+        if let Some(namespace) = attribute
+            .namespace
+            .filter(|namespace| *namespace != NamespaceId::XML)
             && before.iter().all(|other| other.prefix != attribute.prefix)
         {
             self.out.extend_from_slice(b" xmlns:");
             self.out.extend_from_slice(attribute.prefix.as_bytes());
-            self.value(tokens.scope.uri(namespace), tokens.scope.is_plain(namespace));
+            self.value(
+                tokens.scope.uri(namespace),
+                tokens.scope.is_plain(namespace),
+            );
         }
         self.out.push(b' ');
         if !attribute.prefix.is_empty() {

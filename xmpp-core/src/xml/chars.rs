@@ -41,7 +41,10 @@ pub fn is(byte: u8, class: u8) -> bool {
 
 /// How many bytes at the beginning belong to the class. For short things; see `plain_text` for long ones.
 pub fn span(bytes: &[u8], class: u8) -> usize {
-    bytes.iter().position(|byte| !is(*byte, class)).unwrap_or(bytes.len())
+    bytes
+        .iter()
+        .position(|byte| !is(*byte, class))
+        .unwrap_or(bytes.len())
 }
 
 /// How many bytes at the beginning are `PLAIN_TEXT`.
@@ -59,7 +62,12 @@ pub fn plain_text(text: &str) -> usize {
 /// How many bytes at the beginning are `PLAIN_VALUE`.
 pub fn plain_value(text: &str) -> usize {
     let special = |byte: u8| {
-        (byte < b' ') | (byte == b'&') | (byte == b'<') | (byte == b'\'') | (byte == b'"') | (byte == 0xEF)
+        (byte < b' ')
+            | (byte == b'&')
+            | (byte == b'<')
+            | (byte == b'\'')
+            | (byte == b'"')
+            | (byte == 0xEF)
     };
     skip_plain(text.as_bytes(), special, PLAIN_VALUE)
 }
@@ -80,7 +88,8 @@ fn skip_plain(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
 /// vector instructions.
 fn skip_blocks(bytes: &[u8], special: impl Fn(u8) -> bool, class: u8) -> usize {
     let (blocks, _) = bytes.as_chunks::<16>();
-    let clean = |block: &&[u8; 16]| u128::from_ne_bytes(block.map(|byte| u8::from(special(byte)))) == 0;
+    let clean =
+        |block: &&[u8; 16]| u128::from_ne_bytes(block.map(|byte| u8::from(special(byte)))) == 0;
     let skipped = blocks.iter().take_while(clean).count() * 16;
     skipped + span(bytes.get(skipped..).unwrap_or_default(), class)
 }
@@ -102,7 +111,9 @@ pub fn is_space(byte: u8) -> bool {
 
 /// `NCName` of Namespaces in XML 1.0 section 3: a name without a colon.
 pub fn is_name(name: &str) -> bool {
-    let Some(&first) = name.as_bytes().first() else { return false };
+    let Some(&first) = name.as_bytes().first() else {
+        return false;
+    };
     if is(first, NAME_START) && span(name.as_bytes(), NAME) == name.len() {
         return true;
     }

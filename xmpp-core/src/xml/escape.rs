@@ -8,7 +8,9 @@ pub fn text(text: &str, out: &mut Vec<u8>) {
     loop {
         let (plain, special) = rest.split_at(chars::plain_text(rest));
         out.extend_from_slice(plain.as_bytes());
-        let Some(character) = special.chars().next() else { return };
+        let Some(character) = special.chars().next() else {
+            return;
+        };
         match character {
             '<' => out.extend_from_slice(b"&lt;"),
             '&' => out.extend_from_slice(b"&amp;"),
@@ -32,7 +34,9 @@ pub fn value(value: &str, out: &mut Vec<u8>) {
         }
         let (plain, special) = rest.split_at(plain);
         out.extend_from_slice(plain.as_bytes());
-        let Some(character) = special.chars().next() else { return };
+        let Some(character) = special.chars().next() else {
+            return;
+        };
         match character {
             '<' => out.extend_from_slice(b"&lt;"),
             '&' => out.extend_from_slice(b"&amp;"),
@@ -59,7 +63,11 @@ pub fn attribute(name: &str, attribute_value: &str, out: &mut Vec<u8>) {
 
 /// What XML has no way to write becomes U+FFFD, so that no peer's parser stumbles over us.
 fn push_character(character: char, out: &mut Vec<u8>) {
-    let written = if chars::is_char(character) { character } else { char::REPLACEMENT_CHARACTER };
+    let written = if chars::is_char(character) {
+        character
+    } else {
+        char::REPLACEMENT_CHARACTER
+    };
     out.extend_from_slice(written.encode_utf8(&mut [0; 4]).as_bytes());
 }
 
@@ -75,7 +83,10 @@ mod tests {
 
     #[test]
     fn text_is_escaped() {
-        assert_eq!(written(text, "a<b>&'\"\t\r\n\u{e9}"), "a&lt;b&gt;&amp;'\"\t&#xD;\n\u{e9}");
+        assert_eq!(
+            written(text, "a<b>&'\"\t\r\n\u{e9}"),
+            "a&lt;b&gt;&amp;'\"\t&#xD;\n\u{e9}"
+        );
         assert_eq!(
             written(text, "\0\u{1f}\u{fffe}\u{ffff}\u{feff}"),
             "\u{fffd}\u{fffd}\u{fffd}\u{fffd}\u{feff}"
@@ -84,6 +95,9 @@ mod tests {
 
     #[test]
     fn values_are_escaped() {
-        assert_eq!(written(value, "a<b>&'\"\t\r\n\u{e9}"), "a&lt;b>&amp;&apos;\"&#x9;&#xD;&#xA;\u{e9}");
+        assert_eq!(
+            written(value, "a<b>&'\"\t\r\n\u{e9}"),
+            "a&lt;b>&amp;&apos;\"&#x9;&#xD;&#xA;\u{e9}"
+        );
     }
 }

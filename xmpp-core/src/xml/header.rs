@@ -39,7 +39,9 @@ impl StreamScope {
 
     /// The declarations in force for a first-level element.
     pub fn scope<'a>(&'a self, content: &'static str) -> Result<Scope<'a>, StreamError> {
-        let Some(declarations) = &self.declarations else { return Ok(Scope::of_stream(content)) };
+        let Some(declarations) = &self.declarations else {
+            return Ok(Scope::of_stream(content));
+        };
         let mut scope = Scope::new(DECLARATIONS_MAX);
         for (prefix, uri) in declarations {
             scope.declare(prefix, Value::any(uri))?;
@@ -66,7 +68,10 @@ pub fn read(
     if !matches!(default, "" | ns::STREAM) && default != content {
         return Err(StreamCondition::InvalidNamespace.into());
     }
-    let mut header = StreamHeader { content_ns: content.to_owned(), ..StreamHeader::default() };
+    let mut header = StreamHeader {
+        content_ns: content.to_owned(),
+        ..StreamHeader::default()
+    };
     for attribute in &tokens.attributes {
         let place = match attribute.name {
             _ if attribute.is_lang() => &mut header.lang,
@@ -80,10 +85,16 @@ pub fn read(
         *place = Some(attribute.value.as_ref().to_owned());
     }
     let name = tag.get(1..).unwrap_or_default();
-    let name = name.split([' ', '\t', '\r', '\n', '/', '>']).next().unwrap_or_default();
+    let name = name
+        .split([' ', '\t', '\r', '\n', '/', '>'])
+        .next()
+        .unwrap_or_default();
     Ok((
         header,
-        StreamScope { name: other_than(name, "stream:stream"), declarations: others(&tokens.scope, content) },
+        StreamScope {
+            name: other_than(name, "stream:stream"),
+            declarations: others(&tokens.scope, content),
+        },
     ))
 }
 
@@ -118,7 +129,12 @@ fn others(scope: &Scope, content: &str) -> Option<Box<[Declaration]>> {
         (prefix.is_empty() && uri == content) || (prefix == "stream" && uri == ns::STREAM)
     };
     let all_usual = scope.declarations().count() == 2 && scope.declarations().all(usual);
-    (!all_usual).then(|| scope.declarations().map(|(prefix, uri)| (prefix.into(), uri.into())).collect())
+    (!all_usual).then(|| {
+        scope
+            .declarations()
+            .map(|(prefix, uri)| (prefix.into(), uri.into()))
+            .collect()
+    })
 }
 
 /// Whether an opening tag inside a stream is that of a stream.
@@ -135,7 +151,9 @@ pub fn is_header<'a>(tag: &'a str, scope: Scope<'a>) -> Result<bool, StreamError
 /// Checks an XML declaration, `<?xml` to `?>` (XML 1.0 section 2.8, productions 23 to 26, 32 and 80).
 pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
     let malformed = || StreamError::not_well_formed("a malformed XML declaration");
-    let inside = declaration.strip_prefix("<?xml").and_then(|rest| rest.strip_suffix("?>"));
+    let inside = declaration
+        .strip_prefix("<?xml")
+        .and_then(|rest| rest.strip_suffix("?>"));
     let mut tag = TagReader::new(inside.unwrap_or_default());
     let version = tag.attribute()?.filter(|(name, _)| name.is("version"));
     if version.is_none_or(|(_, value)| value.text != "1.0") {

@@ -20,7 +20,9 @@ pub struct Inbox {
 impl Inbox {
     /// The frame up to where it was scanned.
     pub fn frame(&self) -> &str {
-        self.text.get(self.frame_at..self.scanned).unwrap_or_default()
+        self.text
+            .get(self.frame_at..self.scanned)
+            .unwrap_or_default()
     }
 
     /// The frame and what is behind it, but no more bytes than that.
@@ -110,7 +112,8 @@ impl Inbox {
             Err(error) => error,
         };
         let (valid, rest) = bytes.split_at(error.valid_up_to());
-        self.text.push_str(str::from_utf8(valid).unwrap_or_default());
+        self.text
+            .push_str(str::from_utf8(valid).unwrap_or_default());
         self.tail = rest.to_vec();
         self.broken = error.error_len().map(|_| Box::new(not_utf8(rest)));
     }

@@ -77,7 +77,11 @@ const DECLARATION: &[u8] = b"<?xml";
 
 impl Lexer {
     pub fn new() -> Lexer {
-        Lexer { lexeme: Lexeme::Text, tag_at: 0, attributes: 0 }
+        Lexer {
+            lexeme: Lexeme::Text,
+            tag_at: 0,
+            attributes: 0,
+        }
     }
 
     pub fn in_text(&self) -> bool {
@@ -232,7 +236,9 @@ impl Lexer {
             self.lexeme = Lexeme::Text;
             return Mark::DeclarationEnds;
         }
-        self.lexeme = Lexeme::Declaration { question: byte == b'?' };
+        self.lexeme = Lexeme::Declaration {
+            question: byte == b'?',
+        };
         Mark::Nothing
     }
 }

@@ -49,7 +49,13 @@ pub const DEPTH_MAX: usize = 1000;
 
 impl Default for Limits {
     fn default() -> Limits {
-        Limits { stanza_bytes: 262_144, header_bytes: 10_000, elements: 10_000, depth: 100, attributes: 100 }
+        Limits {
+            stanza_bytes: 262_144,
+            header_bytes: 10_000,
+            elements: 10_000,
+            depth: 100,
+            attributes: 100,
+        }
     }
 }
 
@@ -92,7 +98,11 @@ impl Malformed {
     /// The error for the sender, with a text that names the fault. `None` for a stanza that is never answered.
     pub fn error_reply(&self) -> Option<Stanza> {
         let is_join = self.stanza.kind == Kind::Presence && self.stanza.payload.has("x", ns::MUC);
-        let has_valid_account = self.stanza.to.as_ref().is_some_and(|to| to.local().is_some());
+        let has_valid_account = self
+            .stanza
+            .to
+            .as_ref()
+            .is_some_and(|to| to.local().is_some());
         let text = match self.fault {
             Fault::From => "'from' is not a valid JID",
             Fault::To if is_join && has_valid_account => {
@@ -107,9 +117,15 @@ impl Malformed {
             Fault::Id => "an IQ must have an 'id'",
             Fault::Children => "an IQ of type get or set must have exactly one child element",
         };
-        let reply = self.stanza.error_reply(&StanzaError::new(self.condition).with_text(text))?;
+        let reply = self
+            .stanza
+            .error_reply(&StanzaError::new(self.condition).with_text(text))?;
         // Clients recognize the answer to a join by its `<x/>` (XEP-0045 section 7.2).
-        Some(if is_join { reply.with_child(&Element::new("x", ns::MUC)) } else { reply })
+        Some(if is_join {
+            reply.with_child(&Element::new("x", ns::MUC))
+        } else {
+            reply
+        })
     }
 }
 

@@ -16,9 +16,14 @@ pub fn continues(character: char) -> bool {
 }
 
 fn contains(ranges: &[(u16, u16)], character: char) -> bool {
-    let Ok(code) = u16::try_from(u32::from(character)) else { return false };
+    let Ok(code) = u16::try_from(u32::from(character)) else {
+        return false;
+    };
     let behind = ranges.partition_point(|(first, _)| *first <= code);
-    behind.checked_sub(1).and_then(|at| ranges.get(at)).is_some_and(|(_, last)| code <= *last)
+    behind
+        .checked_sub(1)
+        .and_then(|at| ranges.get(at))
+        .is_some_and(|(_, last)| code <= *last)
 }
 
 /// First and last of each run of letters.
@@ -106,7 +111,8 @@ mod tests {
         for character in "\u{b7}\u{301}٣ー々".chars() {
             assert!(!begins(character) && continues(character), "{character}");
         }
-        for character in "×÷\u{37e}\u{200c}\u{2070}\u{fdf0}\u{feff}\u{fffd}😀\u{10000}ⅳ、".chars() {
+        for character in "×÷\u{37e}\u{200c}\u{2070}\u{fdf0}\u{feff}\u{fffd}😀\u{10000}ⅳ、".chars()
+        {
             assert!(!continues(character), "{character}");
         }
     }

@@ -43,8 +43,8 @@ pub fn frame<'a>(
         true => kind_of(start.name),
         false => None,
     };
-    let has_normalized_resource =
-        kind == Some(Kind::Presence) && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
+    let has_normalized_resource = kind == Some(Kind::Presence)
+        && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
     let frame = match kind {
         Some(kind) => stanza(kind, &start, &mut tokens, limits, scratch)?,
         None if start.name == "stream" && tokens.scope.uri(start.namespace) == ns::STREAM => {
@@ -52,15 +52,26 @@ pub fn frame<'a>(
         }
         None => Frame::Element(Element::read(&start, &mut tokens)?),
     };
-    Ok(Read { frame, length: tokens.position(), work: tokens.work(), has_normalized_resource })
+    Ok(Read {
+        frame,
+        length: tokens.position(),
+        work: tokens.work(),
+        has_normalized_resource,
+    })
 }
 
 fn raw_to<'a>(attributes: &'a [Attribute]) -> Option<&'a str> {
-    attributes.iter().find(|attribute| attribute.is("to")).map(|attribute| &*attribute.value)
+    attributes
+        .iter()
+        .find(|attribute| attribute.is("to"))
+        .map(|attribute| &*attribute.value)
 }
 
 fn has_unprepared_resource(to: &str) -> bool {
-    let resource = to.split_once('/').map(|(_, resource)| resource).filter(|resource| !resource.is_ascii());
+    let resource = to
+        .split_once('/')
+        .map(|(_, resource)| resource)
+        .filter(|resource| !resource.is_ascii());
     resource.is_some() && Jid::parse(to).is_ok_and(|prepared| prepared.resource() != resource)
 }
 
@@ -90,7 +101,8 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     match read.frame {
         Frame::Stanza(stanza) => Ok(stanza),
         Frame::Malformed(malformed) => {
-            Err(StreamError::new(StreamCondition::BadFormat).with_text(malformed.condition.as_str()))
+            Err(StreamError::new(StreamCondition::BadFormat)
+                .with_text(malformed.condition.as_str()))
         }
         _ => Err(StreamCondition::UnsupportedStanzaType.into()),
     }
@@ -98,8 +110,8 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
 
 /// An element in bytes of its own, which may have white space around it.
 pub fn standing_alone(xml: &[u8]) -> Result<&str, StreamError> {
-    let text =
-        str::from_utf8(xml).map_err(|error| not_utf8(xml.get(error.valid_up_to()..).unwrap_or_default()))?;
+    let text = str::from_utf8(xml)
+        .map_err(|error| not_utf8(xml.get(error.valid_up_to()..).unwrap_or_default()))?;
     let text = text.trim_matches(chars::SPACE);
     match text.starts_with('<') {
         true => Ok(text),
@@ -116,10 +128,14 @@ fn stanza(
 ) -> Result<Frame, StreamError> {
     let (mut stanza, mut fault) = envelope(kind, &tokens.attributes, &limits);
     if !start.empty {
-        stanza.payload = Canonical::new(start.namespace, scratch, limits.stanza_bytes).write(tokens)?;
+        stanza.payload =
+            Canonical::new(start.namespace, scratch, limits.stanza_bytes).write(tokens)?;
     }
     // RFC 6120 section 8.2.3, rules 3 and 4.
-    if fault.is_none() && matches!(stanza.type_, Type::Get | Type::Set) && stanza.payload.child_count() != 1 {
+    if fault.is_none()
+        && matches!(stanza.type_, Type::Get | Type::Set)
+        && stanza.payload.child_count() != 1
+    {
         fault = Some(Fault::Children);
     }
     Ok(match fault {
@@ -129,13 +145,21 @@ fn stanza(
                 Fault::From | Fault::To => Condition::JidMalformed,
                 Fault::Type | Fault::Id | Fault::Children => Condition::BadRequest,
             };
-            Frame::Malformed(Malformed { stanza, condition, fault })
+            Frame::Malformed(Malformed {
+                stanza,
+                condition,
+                fault,
+            })
         }
     })
 }
 
 /// The header of a stanza. Attributes that RFC 6120 section 8.1 does not know have no meaning and stay here.
-fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>, limits: &Limits) -> (Stanza, Option<Fault>) {
+fn envelope(
+    kind: Kind,
+    attributes: &SmallVec<[Attribute; 8]>,
+    limits: &Limits,
+) -> (Stanza, Option<Fault>) {
     let mut stanza = Stanza::new(kind, Type::None);
     let (mut from_is_bad, mut to_is_bad, mut type_is_bad) = (false, false, kind == Kind::Iq);
     for attribute in attributes {
@@ -143,10 +167,14 @@ fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>, limits: &Limits) 
         if attribute.is_lang() {
             stanza.lang = Some(value.into());
         } else if attribute.is("from") {
-            stanza.from = Jid::parse(value).ok().or_else(|| stored_address(value, limits));
+            stanza.from = Jid::parse(value)
+                .ok()
+                .or_else(|| stored_address(value, limits));
             from_is_bad = stanza.from.is_none();
         } else if attribute.is("to") {
-            stanza.to = Jid::parse(value).ok().or_else(|| stored_address(value, limits));
+            stanza.to = Jid::parse(value)
+                .ok()
+                .or_else(|| stored_address(value, limits));
             to_is_bad = stanza.to.is_none();
         } else if attribute.is("id") {
             stanza.id = Some(value.into());
@@ -166,7 +194,13 @@ fn envelope(kind: Kind, attributes: &SmallVec<[Attribute; 8]>, limits: &Limits) 
         (type_is_bad, Fault::Type),
         (kind == Kind::Iq && stanza.id.is_none(), Fault::Id),
     ];
-    (stanza, faults.into_iter().find(|(bad, _)| *bad).map(|(_, fault)| fault))
+    (
+        stanza,
+        faults
+            .into_iter()
+            .find(|(bad, _)| *bad)
+            .map(|(_, fault)| fault),
+    )
 }
 
 /// A stored stanza stays readable while [`LegacyAddresses`](crate::jid::LegacyAddresses) restricts input.

@@ -49,7 +49,13 @@ impl NamespaceId {
 
 impl<'a> Scope<'a> {
     pub fn new(max: usize) -> Scope<'a> {
-        Scope { bindings: SmallVec::new(), default: NamespaceId::NONE, depth: 0, max, work: 0 }
+        Scope {
+            bindings: SmallVec::new(),
+            default: NamespaceId::NONE,
+            depth: 0,
+            max,
+            work: 0,
+        }
     }
 
     /// What an ordinary stream header declares.
@@ -84,14 +90,24 @@ impl<'a> Scope<'a> {
             _ => name != ns::XML && name != ns::XMLNS && (prefix.is_empty() || !name.is_empty()),
         };
         if !allowed {
-            return Err(StreamError::not_well_formed("a namespace declaration that is not allowed"));
+            return Err(StreamError::not_well_formed(
+                "a namespace declaration that is not allowed",
+            ));
         }
-        let mut own = self.bindings.iter().rev().take_while(|binding| binding.depth == self.depth);
+        let mut own = self
+            .bindings
+            .iter()
+            .rev()
+            .take_while(|binding| binding.depth == self.depth);
         if own.any(|binding| binding.prefix == prefix) {
-            return Err(StreamError::not_well_formed("a namespace declaration that is there twice"));
+            return Err(StreamError::not_well_formed(
+                "a namespace declaration that is there twice",
+            ));
         }
         if self.bindings.len() >= self.max {
-            return Err(StreamError::stanza_too_big("too many namespace declarations"));
+            return Err(StreamError::stanza_too_big(
+                "too many namespace declarations",
+            ));
         }
         self.work += self.bindings.len() as u64;
         self.push(prefix, uri);
@@ -103,7 +119,13 @@ impl<'a> Scope<'a> {
         if prefix.is_empty() {
             self.default = NamespaceId(self.bindings.len() as u32);
         }
-        self.bindings.push(Binding { prefix, uri, shared: None, depth: self.depth, default_before });
+        self.bindings.push(Binding {
+            prefix,
+            uri,
+            shared: None,
+            depth: self.depth,
+            default_before,
+        });
     }
 
     /// What elements without a prefix are in.
@@ -115,29 +137,42 @@ impl<'a> Scope<'a> {
         if prefix == "xml" {
             return Ok(NamespaceId::XML);
         }
-        let found = self.bindings.iter().rposition(|binding| binding.prefix == prefix);
+        let found = self
+            .bindings
+            .iter()
+            .rposition(|binding| binding.prefix == prefix);
         self.work += (self.bindings.len() - found.unwrap_or_default()) as u64;
         match found {
             Some(at) => Ok(NamespaceId(at as u32)),
-            None => Err(StreamError::not_well_formed("a prefix that is not declared")),
+            None => Err(StreamError::not_well_formed(
+                "a prefix that is not declared",
+            )),
         }
     }
 
     pub fn uri(&self, id: NamespaceId) -> &str {
         match id {
             NamespaceId::XML => ns::XML,
-            _ => self.bindings.get(id.0 as usize).map_or("", |binding| &binding.uri.text),
+            _ => self
+                .bindings
+                .get(id.0 as usize)
+                .map_or("", |binding| &binding.uri.text),
         }
     }
 
     /// Whether nothing in the namespace needs to be escaped.
     pub fn is_plain(&self, id: NamespaceId) -> bool {
-        self.bindings.get(id.0 as usize).is_none_or(|binding| binding.uri.plain)
+        self.bindings
+            .get(id.0 as usize)
+            .is_none_or(|binding| binding.uri.plain)
     }
 
     pub fn shared_uri(&mut self, id: NamespaceId) -> Arc<str> {
         match self.bindings.get_mut(id.0 as usize) {
-            Some(binding) => binding.shared.get_or_insert_with(|| Arc::from(&*binding.uri.text)).clone(),
+            Some(binding) => binding
+                .shared
+                .get_or_insert_with(|| Arc::from(&*binding.uri.text))
+                .clone(),
             None => Arc::from(self.uri(id)),
         }
     }
@@ -148,7 +183,9 @@ impl<'a> Scope<'a> {
 
     /// Prefix and namespace of each declaration, in order.
     pub fn declarations(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.bindings.iter().map(|binding| (binding.prefix, &*binding.uri.text))
+        self.bindings
+            .iter()
+            .map(|binding| (binding.prefix, &*binding.uri.text))
     }
 
     pub fn work(&self) -> u64 {

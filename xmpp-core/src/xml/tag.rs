@@ -67,18 +67,33 @@ impl<'a> TagReader<'a> {
     pub fn name(&mut self) -> Result<Name<'a>, StreamError> {
         let first = self.name_part()?;
         if self.peek() != Some(b':') {
-            return Ok(Name { prefix: "", local: first });
+            return Ok(Name {
+                prefix: "",
+                local: first,
+            });
         }
         self.at += 1;
-        Ok(Name { prefix: first, local: self.name_part()? })
+        Ok(Name {
+            prefix: first,
+            local: self.name_part()?,
+        })
     }
 
     fn name_part(&mut self) -> Result<&'a str, StreamError> {
         let rest = self.tag.get(self.at..).unwrap_or_default();
         let mut end = chars::span(rest.as_bytes(), NAME);
-        let mut is_name = rest.bytes().next().is_some_and(|first| chars::is(first, NAME_START));
-        if rest.as_bytes().get(end).is_some_and(|byte| !byte.is_ascii()) {
-            let beyond = rest.bytes().position(|byte| byte.is_ascii() && !chars::is(byte, NAME));
+        let mut is_name = rest
+            .bytes()
+            .next()
+            .is_some_and(|first| chars::is(first, NAME_START));
+        if rest
+            .as_bytes()
+            .get(end)
+            .is_some_and(|byte| !byte.is_ascii())
+        {
+            let beyond = rest
+                .bytes()
+                .position(|byte| byte.is_ascii() && !chars::is(byte, NAME));
             end = beyond.unwrap_or(rest.len());
             is_name = chars::is_name(&rest[..end]);
         }
@@ -90,17 +105,26 @@ impl<'a> TagReader<'a> {
     }
 
     fn value(&mut self) -> Result<Value<'a>, StreamError> {
-        let quote = self.peek().filter(|quote| matches!(quote, b'\'' | b'"')).ok_or_else(malformed)?;
+        let quote = self
+            .peek()
+            .filter(|quote| matches!(quote, b'\'' | b'"'))
+            .ok_or_else(malformed)?;
         self.at += 1;
         let rest = self.tag.get(self.at..).unwrap_or_default();
         let plain = chars::plain_value(rest);
         if rest.as_bytes().get(plain) == Some(&quote) {
             self.at += plain + 1;
-            return Ok(Value { text: Cow::Borrowed(&rest[..plain]), plain: true });
+            return Ok(Value {
+                text: Cow::Borrowed(&rest[..plain]),
+                plain: true,
+            });
         }
         let end = memchr(quote, rest.as_bytes()).ok_or_else(malformed)?;
         self.at += end + 1;
-        Ok(Value { text: normalised(&rest[..end])?, plain: false })
+        Ok(Value {
+            text: normalised(&rest[..end])?,
+            plain: false,
+        })
     }
 
     fn peek(&self) -> Option<u8> {
@@ -117,12 +141,18 @@ impl<'a> TagReader<'a> {
 impl<'a> Value<'a> {
     /// One that we know to need no escaping.
     pub fn plain(text: &'a str) -> Value<'a> {
-        Value { text: Cow::Borrowed(text), plain: true }
+        Value {
+            text: Cow::Borrowed(text),
+            plain: true,
+        }
     }
 
     /// One that may need it.
     pub fn any(text: &'a str) -> Value<'a> {
-        Value { text: Cow::Borrowed(text), plain: false }
+        Value {
+            text: Cow::Borrowed(text),
+            plain: false,
+        }
     }
 }
 
@@ -130,8 +160,12 @@ impl<'a> Value<'a> {
 pub fn tag_name(tag: &str, at_least: usize) -> &str {
     let behind = tag.get(1..).unwrap_or_default();
     let rest = behind.as_bytes().get(at_least..).unwrap_or_default();
-    let more = rest.iter().position(|byte| chars::is_space(*byte) || matches!(byte, b'/' | b'>'));
-    behind.get(..at_least + more.unwrap_or(rest.len())).unwrap_or_default()
+    let more = rest
+        .iter()
+        .position(|byte| chars::is_space(*byte) || matches!(byte, b'/' | b'>'));
+    behind
+        .get(..at_least + more.unwrap_or(rest.len()))
+        .unwrap_or_default()
 }
 
 /// Resolves references and turns white space into spaces (XML 1.0 section 3.3.3).
@@ -141,7 +175,9 @@ fn normalised(raw: &str) -> Result<Cow<'_, str>, StreamError> {
     loop {
         let (plain, special) = rest.split_at(chars::plain_value(rest));
         value.push_str(plain);
-        let Some(character) = special.chars().next() else { return Ok(Cow::Owned(value)) };
+        let Some(character) = special.chars().next() else {
+            return Ok(Cow::Owned(value));
+        };
         rest = &special[character.len_utf8()..];
         match character {
             '<' => return Err(StreamError::not_well_formed("'<' in an attribute value")),

@@ -106,9 +106,13 @@ impl<'a> Tokens<'a> {
             Event::CData(_) => Kind::CData,
             Event::GeneralRef(_) => Kind::Reference,
             Event::Eof => return Ok(None),
-            Event::Comment(_) => return Err(StreamError::restricted_xml("comments are not allowed")),
+            Event::Comment(_) => {
+                return Err(StreamError::restricted_xml("comments are not allowed"));
+            }
             Event::PI(_) | Event::Decl(_) => {
-                return Err(StreamError::restricted_xml("processing instructions are not allowed"));
+                return Err(StreamError::restricted_xml(
+                    "processing instructions are not allowed",
+                ));
             }
             Event::DocType(_) => return Err(StreamError::restricted_xml("a DTD is not allowed")),
         };
@@ -150,12 +154,20 @@ impl<'a> Tokens<'a> {
         // The element's own declarations are in force for its own name.
         let namespace = match name.prefix {
             "" => self.scope.default_namespace(),
-            "xml" => return Err(StreamError::not_well_formed("an element with the prefix 'xml'")),
+            "xml" => {
+                return Err(StreamError::not_well_formed(
+                    "an element with the prefix 'xml'",
+                ));
+            }
             prefix => self.scope.resolve(prefix)?,
         };
         self.depth += 1;
         self.ended = empty;
-        Ok(Token::Start(Start { name: name.local, namespace, empty }))
+        Ok(Token::Start(Start {
+            name: name.local,
+            namespace,
+            empty,
+        }))
     }
 
     /// quick-xml has compared the name with the start tag's.
@@ -179,19 +191,32 @@ impl<'a> Tokens<'a> {
                 ("xmlns", prefix) => self.scope.declare(prefix, value)?,
                 (prefix, name) => {
                     let Value { text: value, plain } = value;
-                    self.attributes.push(Attribute { prefix, name, namespace: None, value, plain });
+                    self.attributes.push(Attribute {
+                        prefix,
+                        name,
+                        namespace: None,
+                        value,
+                        plain,
+                    });
                 }
             }
         }
         for at in 0..self.attributes.len() {
             let (before, rest) = self.attributes.split_at_mut(at);
-            let Some(attribute) = rest.first_mut() else { break };
+            let Some(attribute) = rest.first_mut() else {
+                break;
+            };
             if !attribute.prefix.is_empty() {
                 attribute.namespace = Some(self.scope.resolve(attribute.prefix)?);
             }
             self.work += at as u64;
-            if before.iter().any(|other| same_attribute(&self.scope, other, attribute)) {
-                return Err(StreamError::not_well_formed("an attribute that is there twice"));
+            if before
+                .iter()
+                .any(|other| same_attribute(&self.scope, other, attribute))
+            {
+                return Err(StreamError::not_well_formed(
+                    "an attribute that is there twice",
+                ));
             }
         }
         Ok(())
@@ -220,14 +245,20 @@ fn same_attribute(scope: &Scope, left: &Attribute, right: &Attribute) -> bool {
 
 /// Without so many bytes at the beginning and the end.
 fn inside(raw: &str, before: usize, behind: usize) -> &str {
-    raw.len().checked_sub(behind).and_then(|end| raw.get(before..end)).unwrap_or_default()
+    raw.len()
+        .checked_sub(behind)
+        .and_then(|end| raw.get(before..end))
+        .unwrap_or_default()
 }
 
 /// Checks text and normalises its line ends (XML 1.0 section 2.11). `]]>` is not allowed outside of CDATA.
 fn text(raw: &str, outside: bool) -> Result<Text<'_>, StreamError> {
     let plain = chars::plain_text(raw);
     if plain == raw.len() {
-        return Ok(Text { text: Cow::Borrowed(raw), plain: true });
+        return Ok(Text {
+            text: Cow::Borrowed(raw),
+            plain: true,
+        });
     }
     if outside && raw.contains("]]>") {
         return Err(StreamError::not_well_formed("']]>' in text"));
@@ -246,7 +277,9 @@ fn text(raw: &str, outside: bool) -> Result<Text<'_>, StreamError> {
 pub fn legal(character: char) -> Result<char, StreamError> {
     match chars::is_char(character) {
         true => Ok(character),
-        false => Err(StreamError::not_well_formed("a character that XML does not allow")),
+        false => Err(StreamError::not_well_formed(
+            "a character that XML does not allow",
+        )),
     }
 }
 

@@ -136,11 +136,17 @@ fn check(jid: &Jid) -> Result<(), TestCaseError> {
     let again = Jid::parse(jid.as_str());
     prop_assert_eq!(again.as_ref().ok(), Some(jid), "{:?}", again);
     let parts = [jid.local(), Some(jid.domain()), jid.resource()];
-    prop_assert!(parts.into_iter().flatten().all(|part| !part.is_empty() && part.len() <= PART_MAX_BYTES));
+    prop_assert!(
+        parts
+            .into_iter()
+            .flatten()
+            .all(|part| !part.is_empty() && part.len() <= PART_MAX_BYTES)
+    );
     // What is written into XML without escaping must not need it (see `Stanza::write`).
     let bare = jid.bare();
     let needs_escaping = ['<', '&', '\'', '"', '>', '/', '\u{fffe}', '\u{ffff}'];
-    let is_plain = |character: char| !character.is_control() && !needs_escaping.contains(&character);
+    let is_plain =
+        |character: char| !character.is_control() && !needs_escaping.contains(&character);
     prop_assert!(bare.as_str().chars().all(is_plain));
     Ok(())
 }

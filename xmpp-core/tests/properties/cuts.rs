@@ -72,7 +72,10 @@ fn frames<'a>(limits: Limits, pieces: impl Iterator<Item = &'a [u8]>) -> Vec<Str
 
 fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
-        assert!(stanza.payload.len_bytes() <= limits.stanza_bytes, "canonical bytes keep the limit");
+        assert!(
+            stanza.payload.len_bytes() <= limits.stanza_bytes,
+            "canonical bytes keep the limit"
+        );
     }
     format!("{frame:?}")
 }

@@ -14,6 +14,9 @@ fn cases(count: u32) -> proptest::test_runner::Config {
     let config = proptest::test_runner::Config::default();
     match std::env::var_os("PROPTEST_CASES") {
         Some(_) => config,
-        None => proptest::test_runner::Config { cases: count, ..config },
+        None => proptest::test_runner::Config {
+            cases: count,
+            ..config
+        },
     }
 }

@@ -20,7 +20,8 @@ use xmpp_core::{Element, Frame, Limits, Scanner, Stanza};
 use crate::rxml::{declares_twice, read as oracle, tree};
 use crate::tape::{self, Tape};
 
-const HEADER: &str = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
+const HEADER: &str =
+    "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
 proptest! {
     #![proptest_config(crate::cases(3000))]
@@ -82,7 +83,9 @@ fn compare(document: &str) -> Result<(), TestCaseError> {
         (Err(_), None) => {}
         (Err(_), Some(_)) if document.contains("<xml:") || declares_twice(document) => {}
         (Ok(_), None) => prop_assert!(false, "we accept, rxml refuses: {document:?}"),
-        (Err(error), Some(_)) => prop_assert!(false, "rxml accepts, we refuse: {document:?}: {error}"),
+        (Err(error), Some(_)) => {
+            prop_assert!(false, "rxml accepts, we refuse: {document:?}: {error}")
+        }
     }
     Ok(())
 }

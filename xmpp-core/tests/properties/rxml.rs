@@ -46,13 +46,21 @@ pub fn read(document: &str) -> Option<Vec<Tree>> {
             None => return Some(trees),
             Some(Event::XmlDeclaration(..)) => {}
             Some(Event::StartElement(_, (namespace, name), attributes)) => {
-                let owned = |((namespace, name), value): ((&::rxml::Namespace, &::rxml::NcName), &String)| {
+                let owned = |((namespace, name), value): (
+                    (&::rxml::Namespace, &::rxml::NcName),
+                    &String,
+                )| {
                     (namespace.to_string(), name.to_string(), value.clone())
                 };
                 let mut attributes: Vec<_> = attributes.iter().map(owned).collect();
                 attributes.sort();
                 let (name, namespace) = (name.to_string(), namespace.to_string());
-                around.push(Tree::Element { name, namespace, attributes, children: Vec::new() });
+                around.push(Tree::Element {
+                    name,
+                    namespace,
+                    attributes,
+                    children: Vec::new(),
+                });
             }
             Some(Event::EndElement(_)) => {
                 let tree = around.pop()?;
@@ -67,7 +75,9 @@ pub fn read(document: &str) -> Option<Vec<Tree>> {
 }
 
 fn push_text(tree: &mut Tree, more: &str) {
-    let Tree::Element { children, .. } = tree else { return };
+    let Tree::Element { children, .. } = tree else {
+        return;
+    };
     match children.last_mut() {
         _ if more.is_empty() => {}
         Some(Tree::Text(text)) => text.push_str(more),
@@ -78,7 +88,10 @@ fn push_text(tree: &mut Tree, more: &str) {
 /// We take fewer of them than rxml, prefixes included: see xmpp-core/src/xml/names.rs. Inside a tag and outside
 /// its quotes there are names and nothing else.
 pub fn has_names_beyond_ascii(document: &str) -> bool {
-    let mut tags = document.split('<').skip(1).filter(|tag| !tag.starts_with("![CDATA["));
+    let mut tags = document
+        .split('<')
+        .skip(1)
+        .filter(|tag| !tag.starts_with("![CDATA["));
     tags.any(|tag| {
         let mut quote = None;
         for character in tag.chars() {
@@ -97,11 +110,19 @@ pub fn has_names_beyond_ascii(document: &str) -> bool {
 /// rxml 0.14 takes no character reference of more than eight characters, zeros in front included.
 pub fn has_long_reference(document: &str) -> bool {
     let references = document.split("&#").skip(1);
-    references.map(|rest| rest.split(';').next().unwrap_or(rest)).any(|digits| digits.len() > 6)
+    references
+        .map(|rest| rest.split(';').next().unwrap_or(rest))
+        .any(|digits| digits.len() > 6)
 }
 
 /// rxml 0.14 takes a default namespace that one tag declares twice.
 pub fn declares_twice(document: &str) -> bool {
     let declares = |rest: &str| rest.trim_start().starts_with('=');
-    document.split('<').any(|tag| tag.split("xmlns").skip(1).filter(|rest| declares(rest)).count() > 1)
+    document.split('<').any(|tag| {
+        tag.split("xmlns")
+            .skip(1)
+            .filter(|rest| declares(rest))
+            .count()
+            > 1
+    })
 }

@@ -5,7 +5,9 @@ pub struct Tape<'a>(pub &'a [u8]);
 
 impl Tape<'_> {
     pub fn byte(&mut self) -> u8 {
-        let Some((first, rest)) = self.0.split_first() else { return 0 };
+        let Some((first, rest)) = self.0.split_first() else {
+            return 0;
+        };
         self.0 = rest;
         *first
     }
@@ -38,9 +40,18 @@ pub fn soup(tape: &mut Tape) -> Vec<u8> {
     out
 }
 
-const NAMES: &[&str] = &["a", "b", "body", "p:a", "q:b", "é", "_-.1", "message", "x:ü"];
-const URIS: &[&str] =
-    &["urn:1", "urn:2", "jabber:client", "", "urn:a&amp;b", "urn:'", "http://etherx.jabber.org/streams"];
+const NAMES: &[&str] = &[
+    "a", "b", "body", "p:a", "q:b", "é", "_-.1", "message", "x:ü",
+];
+const URIS: &[&str] = &[
+    "urn:1",
+    "urn:2",
+    "jabber:client",
+    "",
+    "urn:a&amp;b",
+    "urn:'",
+    "http://etherx.jabber.org/streams",
+];
 const TEXTS: &[&str] = &[
     "text",
     "é日😀",
@@ -66,8 +77,9 @@ const TEXTS: &[&str] = &[
     "\u{fffd}",
 ];
 /// What may stand in text and values but seldom should.
-const MISTAKES: &[&str] =
-    &["]]>", "<", "&", "&foo;", "&#0;", "\u{1}", "\u{ffff}", "&#xD800;", "&#;", "<!---->", "<?p?>"];
+const MISTAKES: &[&str] = &[
+    "]]>", "<", "&", "&foo;", "&#0;", "\u{1}", "\u{ffff}", "&#xD800;", "&#;", "<!---->", "<?p?>",
+];
 
 fn write_element(tape: &mut Tape, out: &mut String, depth: usize) {
     let name = tape.choose(NAMES);
@@ -99,7 +111,11 @@ fn write_content(tape: &mut Tape, out: &mut String, depth: usize) {
             0..=2 if depth < 8 => write_element(tape, out, depth),
             3 => {
                 out.push_str("<![CDATA[");
-                write_text(tape, out, &["<", "&", "&amp;", "]", "]]", ">", "x", "\r\n", "é"]);
+                write_text(
+                    tape,
+                    out,
+                    &["<", "&", "&amp;", "]", "]]", ">", "x", "\r\n", "é"],
+                );
                 out.push_str("]]>");
             }
             4 if tape.byte() % 16 == 1 => out.push_str(tape.choose(MISTAKES)),

@@ -3,9 +3,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use xmpp_core::sasl::{AuthError, Credentials, Mechanism, SALT_BYTES, ScramHash, ScramSecret, TlsInfo};
+use xmpp_core::sasl::{
+    AuthError, Credentials, Mechanism, SALT_BYTES, ScramHash, ScramSecret, TlsInfo,
+};
 use xmpp_core::stream::{
-    Action, Announced, Established, Fakes, Host, Hosts, Lookup, Negotiation, Settings, StartTls, Verdict,
+    Action, Announced, Established, Fakes, Host, Hosts, Lookup, Negotiation, Settings, StartTls,
+    Verdict,
 };
 use xmpp_core::{Condition, Element, Limits, Scanner, StanzaError};
 
@@ -113,12 +116,18 @@ impl Setup {
         Arc::new(Settings {
             hosts: Hosts::new(
                 host("localhost", &self.credentials),
-                [host("tokens.example", &Credentials::Verify), host("bücher.example", &self.credentials)],
+                [
+                    host("tokens.example", &Credentials::Verify),
+                    host("bücher.example", &self.credentials),
+                ],
             ),
             start_tls: self.start_tls,
             plain_without_tls: self.plain_without_tls,
             login_attempts: 5,
-            fakes: Fakes { key: [3; 32], iterations: ITERATIONS },
+            fakes: Fakes {
+                key: [3; 32],
+                iterations: ITERATIONS,
+            },
             limits_before_login: self.limits,
             limits: self.limits,
             resumption: self.resumption,
@@ -147,7 +156,9 @@ pub struct Server {
 fn chance(state: &mut u64) -> impl FnMut(&mut [u8]) + '_ {
     move |bytes| {
         for byte in bytes {
-            *state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            *state = state
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
             *byte = (*state >> 56) as u8;
         }
     }
@@ -195,8 +206,14 @@ impl Server {
         while let Some(header) = rest.find("<?xml") {
             let from = header + rest[header..].find(" id='").expect("a header has an id") + 5;
             let to = from + rest[from..].find('\'').expect("a quote ends it");
-            assert!(rest[from..to].bytes().all(|byte| byte.is_ascii_digit()) && from < to, "{rest}");
-            assert!(!self.ids.contains(&rest[from..to].to_owned()), "an id comes twice");
+            assert!(
+                rest[from..to].bytes().all(|byte| byte.is_ascii_digit()) && from < to,
+                "{rest}"
+            );
+            assert!(
+                !self.ids.contains(&rest[from..to].to_owned()),
+                "an id comes twice"
+            );
             self.ids.push(rest[from..to].to_owned());
             said.push_str(&rest[..from]);
             said.push('#');
@@ -220,7 +237,9 @@ impl Server {
                 return;
             }
             match self.scanner.next() {
-                Ok(Some(frame)) => self.negotiation.handle_frame(frame, &mut chance(&mut self.chance)),
+                Ok(Some(frame)) => self
+                    .negotiation
+                    .handle_frame(frame, &mut chance(&mut self.chance)),
                 Ok(None) => return,
                 Err(error) => self.negotiation.handle_error(error),
             }
@@ -241,13 +260,19 @@ impl Server {
             }
             Action::NewStream => self.scanner.reset(),
             Action::Secret { account, mechanism } => {
-                self.facts.push(format!("secret of {account} for {}", mechanism.name()));
+                self.facts
+                    .push(format!("secret of {account} for {}", mechanism.name()));
                 let lookup = self.look_up(account.as_str(), mechanism);
-                self.negotiation.answer_secret(lookup, &mut chance(&mut self.chance));
+                self.negotiation
+                    .answer_secret(lookup, &mut chance(&mut self.chance));
             }
             Action::CheckPassword(check) => {
                 self.facts.push("check".to_owned());
-                let verdict = if check.run() { Verdict::Right } else { Verdict::Wrong };
+                let verdict = if check.run() {
+                    Verdict::Right
+                } else {
+                    Verdict::Wrong
+                };
                 self.negotiation.answer_checked(verdict);
             }
             Action::VerifyPassword { account, password } => {
@@ -260,7 +285,8 @@ impl Server {
                 });
             }
             Action::Authenticated { account, mechanism } => {
-                self.facts.push(format!("{account} by {}", mechanism.name()));
+                self.facts
+                    .push(format!("{account} by {}", mechanism.name()));
             }
             Action::AuthFailed { account, error, .. } => {
                 let account = account.map_or("nobody".to_owned(), |account| account.to_string());
@@ -283,7 +309,10 @@ impl Server {
                 }
             },
             Action::Resume { account, resume } => {
-                self.facts.push(format!("resume {} of {account} from {}", resume.previd, resume.h));
+                self.facts.push(format!(
+                    "resume {} of {account} from {}",
+                    resume.previd, resume.h
+                ));
                 match self.setup.resume_error {
                     Some((condition, h)) => self.negotiation.resume_failed(condition, h),
                     None => self.negotiation.resumed(),
@@ -309,7 +338,10 @@ impl Server {
             ScramSecret::derive(hash, "pencil", &[b's'; SALT_BYTES], ITERATIONS).expect("derives")
         });
         match self.setup.disabled.contains(&account) {
-            true => Lookup::Refused { secret: secret.clone(), error: AuthError::AccountDisabled },
+            true => Lookup::Refused {
+                secret: secret.clone(),
+                error: AuthError::AccountDisabled,
+            },
             false => Lookup::Found(secret.clone()),
         }
     }
@@ -351,7 +383,14 @@ pub fn with_romeo(setup: &Setup, lines: &[Line]) -> Server {
         <mechanism>PLAIN</mechanism></mechanisms></stream:features>";
     let first = format!("{HEADER}{mechanisms}");
     let second = format!("{HEADER}{FEATURES}");
-    let mut all = vec![C(CLIENT_HEADER), S(&first), C(ROMEO), S(SUCCESS), C(CLIENT_HEADER), S(&second)];
+    let mut all = vec![
+        C(CLIENT_HEADER),
+        S(&first),
+        C(ROMEO),
+        S(SUCCESS),
+        C(CLIENT_HEADER),
+        S(&second),
+    ];
     all.extend(lines.iter().map(|line| match line {
         C(text) => C(text),
         S(text) => S(text),

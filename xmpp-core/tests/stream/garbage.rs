@@ -37,8 +37,17 @@ fn pieces() -> impl Strategy<Value = Vec<&'static str>> {
 /// SCRAM that is quick enough to be tried often.
 fn setups() -> impl Strategy<Value = Setup> {
     (any::<bool>(), any::<bool>(), any::<bool>()).prop_map(|(required, registration, tls)| {
-        let setup = if required { Setup::usual() } else { Setup::open() };
-        Setup { registration, tls: tls.then(tls_1_3), unavailable: true, ..setup }
+        let setup = if required {
+            Setup::usual()
+        } else {
+            Setup::open()
+        };
+        Setup {
+            registration,
+            tls: tls.then(tls_1_3),
+            unavailable: true,
+            ..setup
+        }
     })
 }
 

@@ -5,7 +5,9 @@ use xmpp_core::{Condition, StanzaError};
 use crate::driver::*;
 
 fn bind(id: &str, resource: &str) -> String {
-    format!("<iq type='set' id='{id}'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>{resource}</bind></iq>")
+    format!(
+        "<iq type='set' id='{id}'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>{resource}</bind></iq>"
+    )
 }
 
 fn refusal(id: &str, type_: &str, condition: &str) -> String {
@@ -17,7 +19,12 @@ fn refusal(id: &str, type_: &str, condition: &str) -> String {
 
 #[test]
 fn the_server_makes_up_what_the_client_leaves_open() {
-    for nothing in ["", "<resource/>", "<resource></resource>", "<resource>&#x9;</resource>"] {
+    for nothing in [
+        "",
+        "<resource/>",
+        "<resource></resource>",
+        "<resource>&#x9;</resource>",
+    ] {
         let mut server = with_romeo(&Setup::open(), &[]);
         server.feed(bind("1", nothing).as_bytes());
         let said = server.said();
@@ -40,16 +47,34 @@ fn of_a_resource_that_is_none_the_server_makes_one() {
             "<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
              <jid>romeo@localhost/{given}</jid></bind></iq>"
         );
-        with_romeo(&Setup::open(), &[C(&bind("1", &format!("<resource>{wanted}</resource>"))), S(&bound)]);
+        with_romeo(
+            &Setup::open(),
+            &[
+                C(&bind("1", &format!("<resource>{wanted}</resource>"))),
+                S(&bound),
+            ],
+        );
     }
     let longest = format!("<resource>{longest}</resource>");
-    let setup = Setup { bind_error: Some(StanzaError::conflict()), ..Setup::open() };
-    with_romeo(&setup, &[C(&bind("1", &longest)), S(&refusal("1", "cancel", "conflict"))]);
+    let setup = Setup {
+        bind_error: Some(StanzaError::conflict()),
+        ..Setup::open()
+    };
+    with_romeo(
+        &setup,
+        &[
+            C(&bind("1", &longest)),
+            S(&refusal("1", "cancel", "conflict")),
+        ],
+    );
 }
 
 #[test]
 fn ten_binds_may_be_refused() {
-    let setup = Setup { bind_error: Some(StanzaError::resource_constraint_wait()), ..Setup::open() };
+    let setup = Setup {
+        bind_error: Some(StanzaError::resource_constraint_wait()),
+        ..Setup::open()
+    };
     let mut server = with_romeo(&setup, &[]);
     let request = bind("1", "<resource>orchard</resource>");
     for _ in 0..9 {
@@ -75,22 +100,39 @@ fn the_header_behind_a_login_is_the_accounts() {
     let to_romeo = HEADER.replace(" version='1.0' ", " to='romeo@localhost' version='1.0' ");
     let features = format!("{HEADER}{FEATURES}");
     second(&with(""), &features);
-    let mut server =
-        second(&with(" from='ROMEO@localhost/x' xml:lang='de'"), &format!("{to_romeo}{FEATURES}"));
+    let mut server = second(
+        &with(" from='ROMEO@localhost/x' xml:lang='de'"),
+        &format!("{to_romeo}{FEATURES}"),
+    );
     server.feed(bind("1", "").as_bytes());
-    assert_eq!(server.established.expect("established").lang.as_deref(), Some("de"));
+    assert_eq!(
+        server.established.expect("established").lang.as_deref(),
+        Some("de")
+    );
 
     let to_juliet = to_romeo.replace("romeo", "juliet");
-    second(&with(" from='juliet@localhost'"), &format!("{to_juliet}{}", stream_error("invalid-from")));
+    second(
+        &with(" from='juliet@localhost'"),
+        &format!("{to_juliet}{}", stream_error("invalid-from")),
+    );
     // Nobody's: a hint that says nothing.
     second(&with(" from='@'"), &features);
     let to_domain = to_romeo.replace("romeo@", "");
-    second(&with(" from='localhost'"), &format!("{to_domain}{FEATURES}"));
-    second(&with(" to='elsewhere'"), &format!("{HEADER}{}", stream_error("host-unknown")));
+    second(
+        &with(" from='localhost'"),
+        &format!("{to_domain}{FEATURES}"),
+    );
+    second(
+        &with(" to='elsewhere'"),
+        &format!("{HEADER}{}", stream_error("host-unknown")),
+    );
     let mut server = Server::new(&Setup::open());
     server.feed(format!("{CLIENT_HEADER}{ROMEO}").as_bytes());
     server.feed(with(" to='tokens.example'").as_bytes());
-    assert!(server.closed && server.said().contains("<not-authorized "), "another domain's stream");
+    assert!(
+        server.closed && server.said().contains("<not-authorized "),
+        "another domain's stream"
+    );
 }
 
 #[test]
@@ -124,7 +166,10 @@ fn before_binding_only_the_server_and_the_account_can_be_spoken_to() {
         "<iq type='set' id='1' to='juliet@localhost'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>",
         "<presence/>",
     ] {
-        let server = with_romeo(&Setup::open(), &[C(stanza), S(&stream_error("not-authorized"))]);
+        let server = with_romeo(
+            &Setup::open(),
+            &[C(stanza), S(&stream_error("not-authorized"))],
+        );
         assert!(server.closed, "{stanza}");
     }
 }
@@ -147,13 +192,24 @@ fn what_comes_too_early_or_not_at_all() {
             S(&failed("bad-request")),
             C("<inactive xmlns='urn:xmpp:csi:0'/>"),
             C(&bind("1", "<resource>orchard</resource>")),
-            S("<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
-               <jid>romeo@localhost/orchard</jid></bind></iq>"),
+            S(
+                "<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
+               <jid>romeo@localhost/orchard</jid></bind></iq>",
+            ),
         ],
     );
     assert!(server.established.is_some());
-    with_romeo(&Setup::open(), &[C(ROMEO), S(&stream_error("unsupported-stanza-type"))]);
-    with_romeo(&Setup::open(), &[C("<foo xmlns='bar'/>"), S(&stream_error("unsupported-stanza-type"))]);
+    with_romeo(
+        &Setup::open(),
+        &[C(ROMEO), S(&stream_error("unsupported-stanza-type"))],
+    );
+    with_romeo(
+        &Setup::open(),
+        &[
+            C("<foo xmlns='bar'/>"),
+            S(&stream_error("unsupported-stanza-type")),
+        ],
+    );
 }
 
 #[test]
@@ -167,7 +223,10 @@ fn a_session_goes_on() {
         Some("resume some-long-sm-id of romeo@localhost from 7")
     );
 
-    let setup = Setup { resume_error: Some((Condition::ItemNotFound, Some(9))), ..Setup::open() };
+    let setup = Setup {
+        resume_error: Some((Condition::ItemNotFound, Some(9))),
+        ..Setup::open()
+    };
     let server = with_romeo(
         &setup,
         &[
@@ -175,13 +234,18 @@ fn a_session_goes_on() {
             S("<failed xmlns='urn:xmpp:sm:3' h='9'>\
                <item-not-found xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></failed>"),
             C(&bind("1", "<resource>balcony</resource>")),
-            S("<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
-               <jid>romeo@localhost/balcony</jid></bind></iq>"),
+            S(
+                "<iq id='1' type='result'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>\
+               <jid>romeo@localhost/balcony</jid></bind></iq>",
+            ),
         ],
     );
     assert!(!server.established.expect("established").resumed);
 
-    let setup = Setup { resumption: false, ..Setup::open() };
+    let setup = Setup {
+        resumption: false,
+        ..Setup::open()
+    };
     with_romeo(
         &setup,
         &[

@@ -21,13 +21,20 @@ fn response(message: &[u8]) -> String {
 
 fn content(said: &str, name: &str) -> Vec<u8> {
     let inside = said
-        .strip_prefix(&format!("<{name} xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>"))
+        .strip_prefix(&format!(
+            "<{name} xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>"
+        ))
         .and_then(|rest| rest.strip_suffix(&format!("</{name}>")));
-    BASE64.decode(inside.unwrap_or_else(|| panic!("no {name}: {said}"))).expect("base64")
+    BASE64
+        .decode(inside.unwrap_or_else(|| panic!("no {name}: {said}")))
+        .expect("base64")
 }
 
 fn tls_server() -> Server {
-    let mut server = Server::new(&Setup { tls: Some(tls_1_3()), ..Setup::usual() });
+    let mut server = Server::new(&Setup {
+        tls: Some(tls_1_3()),
+        ..Setup::usual()
+    });
     server.feed(CLIENT_HEADER.as_bytes());
     server.said();
     server
@@ -42,11 +49,15 @@ fn log_in(server: &mut Server, client: &mut dyn Mechanism) -> String {
     if said.starts_with("<failure") {
         return said;
     }
-    let last = client.response(&content(&said, "challenge")).expect("a fair challenge");
+    let last = client
+        .response(&content(&said, "challenge"))
+        .expect("a fair challenge");
     server.feed_by_byte(response(&last).as_bytes());
     let said = server.said();
     if said.starts_with("<success") {
-        client.success(&content(&said, "success")).expect("the server has the password too");
+        client
+            .success(&content(&said, "success"))
+            .expect("the server has the password too");
     }
     said
 }
@@ -59,22 +70,41 @@ fn client(name: &str, password: &str) -> Scram<Sha256> {
 fn another_implementation_logs_in() {
     let mut server = tls_server();
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
-    assert_eq!(server.facts.last().map(String::as_str), Some("romeo@localhost by SCRAM-SHA-256"));
+    assert_eq!(
+        server.facts.last().map(String::as_str),
+        Some("romeo@localhost by SCRAM-SHA-256")
+    );
 
     let exporter = ChannelBinding::TlsExporter(EXPORTER.to_vec());
     let mut server = tls_server();
-    let mut bound = Scram::<Sha1>::new("romeo", "pencil", exporter).expect("there is chance enough");
+    let mut bound =
+        Scram::<Sha1>::new("romeo", "pencil", exporter).expect("there is chance enough");
     assert!(log_in(&mut server, &mut bound).starts_with("<success"));
-    assert_eq!(server.facts.last().map(String::as_str), Some("romeo@localhost by SCRAM-SHA-1-PLUS"));
+    assert_eq!(
+        server.facts.last().map(String::as_str),
+        Some("romeo@localhost by SCRAM-SHA-1-PLUS")
+    );
 }
 
 #[test]
 fn a_failed_login_may_be_repeated() {
     let mut server = tls_server();
-    assert_eq!(log_in(&mut server, &mut client("romeo", "wrong")), failure("not-authorized"));
-    assert_eq!(log_in(&mut server, &mut client("nobody", "pencil")), failure("not-authorized"));
-    assert_eq!(log_in(&mut server, &mut client("=", "pencil")), failure("malformed-request"));
-    assert_eq!(log_in(&mut server, &mut client("a b", "pencil")), failure("not-authorized"));
+    assert_eq!(
+        log_in(&mut server, &mut client("romeo", "wrong")),
+        failure("not-authorized")
+    );
+    assert_eq!(
+        log_in(&mut server, &mut client("nobody", "pencil")),
+        failure("not-authorized")
+    );
+    assert_eq!(
+        log_in(&mut server, &mut client("=", "pencil")),
+        failure("malformed-request")
+    );
+    assert_eq!(
+        log_in(&mut server, &mut client("a b", "pencil")),
+        failure("not-authorized")
+    );
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
 }
 
@@ -84,8 +114,12 @@ fn unsupported_bindings_are_not_counted() {
     let mut server = tls_server();
     for _ in 0..10 {
         let unique = ChannelBinding::TlsUnique(vec![1; 12]);
-        let mut client = Scram::<Sha256>::new("romeo", "pencil", unique).expect("there is chance enough");
-        assert_eq!(log_in(&mut server, &mut client), failure("malformed-request"));
+        let mut client =
+            Scram::<Sha256>::new("romeo", "pencil", unique).expect("there is chance enough");
+        assert_eq!(
+            log_in(&mut server, &mut client),
+            failure("malformed-request")
+        );
     }
     assert!(log_in(&mut server, &mut client("romeo", "pencil")).starts_with("<success"));
 }
@@ -95,7 +129,8 @@ fn unsupported_bindings_are_not_counted() {
 fn a_downgrade_is_found_out() {
     let mut server = tls_server();
     let fooled = ChannelBinding::Unsupported;
-    let mut client = Scram::<Sha256>::new("romeo", "pencil", fooled).expect("there is chance enough");
+    let mut client =
+        Scram::<Sha256>::new("romeo", "pencil", fooled).expect("there is chance enough");
     assert_eq!(log_in(&mut server, &mut client), failure("not-authorized"));
     assert_eq!(
         server.facts.last().map(String::as_str),
@@ -117,7 +152,11 @@ fn a_fake_challenge_looks_real_and_stays() {
         attributes[1].clone()
     };
     assert_eq!(challenge("nobody").len(), challenge("romeo").len());
-    assert_eq!(challenge("nobody"), challenge("NOBODY"), "one account, one salt");
+    assert_eq!(
+        challenge("nobody"),
+        challenge("NOBODY"),
+        "one account, one salt"
+    );
     assert_ne!(challenge("nobody"), challenge("no-one"));
     assert_ne!(challenge("nobody"), challenge("romeo"));
 }
@@ -136,7 +175,10 @@ fn a_recorded_login_is_worth_nothing() {
     assert_ne!(content(&server.said(), "challenge"), challenge);
     server.feed(last.as_bytes());
     assert_eq!(server.said(), failure("not-authorized"));
-    assert_eq!(server.facts.last().map(String::as_str), Some("romeo@localhost: nonce does not match"));
+    assert_eq!(
+        server.facts.last().map(String::as_str),
+        Some("romeo@localhost: nonce does not match")
+    );
 }
 
 #[test]
@@ -145,7 +187,10 @@ fn the_authorization_identity_is_checked_before_anything_is_looked_up() {
     let message = b"n,a=juliet@localhost,n=romeo,r=nonce";
     server.feed(auth("SCRAM-SHA-256", message).as_bytes());
     assert_eq!(server.said(), failure("invalid-authzid"));
-    assert_eq!(server.facts, ["romeo@localhost: invalid authorization identity"]);
+    assert_eq!(
+        server.facts,
+        ["romeo@localhost: invalid authorization identity"]
+    );
     server.feed(auth("SCRAM-SHA-256", b"n,a=romeo@localhost,n=romeo,r=nonce").as_bytes());
     assert!(server.said().starts_with("<challenge"));
 }

@@ -34,18 +34,30 @@ impl HttpAuth {
     pub fn new(settings: &HttpDirectory, patience: Duration) -> Result<HttpAuth, String> {
         let client = HttpClient::new(settings.ca.as_deref(), patience)
             .map_err(|error| format!("auth.http.ca: {error}"))?;
-        Ok(HttpAuth { settings: settings.clone(), client, has_logged_not_found: AtomicBool::new(false) })
+        Ok(HttpAuth {
+            settings: settings.clone(),
+            client,
+            has_logged_not_found: AtomicBool::new(false),
+        })
     }
 
     async fn ask(&self, path: &str, fields: &[(&str, &str)]) -> Result<Reply, StoreError> {
-        let (base, fields) = (self.settings.url.as_ref().map_or("", |url| url.base()), form(fields));
+        let (base, fields) = (
+            self.settings.url.as_ref().map_or("", |url| url.base()),
+            form(fields),
+        );
         let (mut request, body) = match self.settings.method {
-            HttpAuthMethod::Post => {
-                (Request::post(format!("{base}/{path}")).header(header::CONTENT_TYPE, FORM), fields)
-            }
-            HttpAuthMethod::Get => {
-                (Request::get(format!("{base}/{path}?{}", String::from_utf8_lossy(&fields))), Bytes::new())
-            }
+            HttpAuthMethod::Post => (
+                Request::post(format!("{base}/{path}")).header(header::CONTENT_TYPE, FORM),
+                fields,
+            ),
+            HttpAuthMethod::Get => (
+                Request::get(format!(
+                    "{base}/{path}?{}",
+                    String::from_utf8_lossy(&fields)
+                )),
+                Bytes::new(),
+            ),
         };
         if let Some(authorization) = &self.settings.authorization {
             request = request.header(header::AUTHORIZATION, authorization.reveal());
@@ -88,23 +100,37 @@ impl Authenticator for HttpAuth {
     ) -> StoreFut<'a, Option<Identified>> {
         Box::pin(async move {
             let Some(user) = user else { return Ok(None) };
-            let reply =
-                self.ask(CHECK_PASSWORD, &[("user", user), ("server", domain), ("pass", secret)]).await?;
+            let reply = self
+                .ask(
+                    CHECK_PASSWORD,
+                    &[("user", user), ("server", domain), ("pass", secret)],
+                )
+                .await?;
             Ok(Identified::by_password(user, domain).filter(|_| reply == Reply::Yes))
         })
     }
 
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>> {
         Box::pin(async move {
-            Ok(Some(self.ask(USER_EXISTS, &[("user", user), ("server", domain)]).await? == Reply::Yes))
+            Ok(Some(
+                self.ask(USER_EXISTS, &[("user", user), ("server", domain)])
+                    .await?
+                    == Reply::Yes,
+            ))
         })
     }
 
     fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            match self.ask(USER_EXISTS, &[("user", user), ("server", domain)]).await? {
+            match self
+                .ask(USER_EXISTS, &[("user", user), ("server", domain)])
+                .await?
+            {
                 // A reverse proxy returns 404 during a deployment, which must not cost every device its token.
-                Reply::NotFound => Err(unavailable(USER_EXISTS, &format!("status 404; {NOT_FOUND_ADVICE}"))),
+                Reply::NotFound => Err(unavailable(
+                    USER_EXISTS,
+                    &format!("status 404; {NOT_FOUND_ADVICE}"),
+                )),
                 reply => Ok(reply == Reply::No),
             }
         })

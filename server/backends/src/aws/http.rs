@@ -20,7 +20,9 @@ pub fn http_client(authorities: Option<Vec<u8>>) -> Result<SharedHttpClient, Str
     }
     let tls = TlsContext::builder().with_trust_store(trusted).build();
     let tls = tls.map_err(|error| format!("failed to set up TLS for the AWS SDK: {error}"))?;
-    let builder = Builder::new().pool_idle_timeout(IDLE).tls_provider(Provider::rustls(CryptoMode::AwsLc));
+    let builder = Builder::new()
+        .pool_idle_timeout(IDLE)
+        .tls_provider(Provider::rustls(CryptoMode::AwsLc));
     Ok(builder.tls_context(tls).build_with_resolver(Resolver))
 }
 
@@ -33,10 +35,15 @@ impl ResolveDns for Resolver {
     fn resolve_dns<'a>(&'a self, name: &'a str) -> DnsFuture<'a> {
         let bare = name.trim_end_matches('.').to_ascii_lowercase();
         if bare == "localhost" || bare.ends_with(".localhost") {
-            return DnsFuture::ready(Ok(vec![Ipv4Addr::LOCALHOST.into(), Ipv6Addr::LOCALHOST.into()]));
+            return DnsFuture::ready(Ok(vec![
+                Ipv4Addr::LOCALHOST.into(),
+                Ipv6Addr::LOCALHOST.into(),
+            ]));
         }
         DnsFuture::new(async move {
-            let found = tokio::net::lookup_host((name, 0)).await.map_err(ResolveDnsError::new)?;
+            let found = tokio::net::lookup_host((name, 0))
+                .await
+                .map_err(ResolveDnsError::new)?;
             Ok(found.map(|address| address.ip()).collect::<Vec<IpAddr>>())
         })
     }

@@ -63,14 +63,27 @@ struct Cache {
 impl Chain {
     /// Contacts nothing yet.
     pub fn new(http: SharedHttpClient, region: String) -> Chain {
-        let cache =
-            Cache { loaded: None, error: None, querying: Source::Environment, refresh_at: Instant::now() };
-        Chain(Arc::new(Shared { http, region, cache: Mutex::new(cache), loading: Arc::default() }))
+        let cache = Cache {
+            loaded: None,
+            error: None,
+            querying: Source::Environment,
+            refresh_at: Instant::now(),
+        };
+        Chain(Arc::new(Shared {
+            http,
+            region,
+            cache: Mutex::new(cache),
+            loading: Arc::default(),
+        }))
     }
 
     /// Returns unexpired credentials. If the cached ones last less than `wanted`, it waits for a running refresh, for
     /// `patience` at most. The result may still last less than `wanted`.
-    pub async fn credentials(&self, wanted: Duration, patience: Duration) -> Result<Loaded, ChainError> {
+    pub async fn credentials(
+        &self,
+        wanted: Duration,
+        patience: Duration,
+    ) -> Result<Loaded, ChainError> {
         let is_due = self.0.cache.lock().refresh_at <= Instant::now();
         if is_due && let Ok(turn) = self.0.loading.clone().try_lock_owned() {
             // A task of its own, so that a caller's timeout does not cancel the load.
@@ -86,13 +99,23 @@ impl Chain {
         }
         drop(timeout(patience, self.0.loading.lock()).await);
         let cache = self.0.cache.lock();
-        let error = || cache.error.clone().unwrap_or(ChainError::Silent(cache.querying));
+        let error = || {
+            cache
+                .error
+                .clone()
+                .unwrap_or(ChainError::Silent(cache.querying))
+        };
         cache.lasting(Duration::ZERO).ok_or_else(error)
     }
 
     /// The source of the cached credentials.
     pub fn source(&self) -> Option<Source> {
-        self.0.cache.lock().loaded.as_ref().map(|loaded| loaded.source)
+        self.0
+            .cache
+            .lock()
+            .loaded
+            .as_ref()
+            .map(|loaded| loaded.source)
     }
 
     /// A service has rejected the credentials, which may have been revoked or rotated.
@@ -110,7 +133,9 @@ impl ProvideCredentials for Chain {
     {
         future::ProvideCredentials::new(async move {
             let loaded = self.credentials(Duration::ZERO, Duration::ZERO).await;
-            loaded.map(|loaded| loaded.credentials).map_err(CredentialsError::provider_error)
+            loaded
+                .map(|loaded| loaded.credentials)
+                .map_err(CredentialsError::provider_error)
         })
     }
 }
@@ -130,7 +155,10 @@ impl Shared {
         let mut cache = self.cache.lock();
         let next = match result {
             Ok(loaded) => {
-                let is_same = cache.loaded.as_ref().is_some_and(|old| old.source == loaded.source);
+                let is_same = cache
+                    .loaded
+                    .as_ref()
+                    .is_some_and(|old| old.source == loaded.source);
                 if cache.error.take().is_some() || !is_same {
                     tracing::info!(source = %loaded.source, "loaded AWS credentials");
                 }
@@ -143,7 +171,11 @@ impl Shared {
                     tracing::warn!(%error, "failed to load AWS credentials");
                 }
                 cache.error = Some(error);
-                if cache.lasting(REQUEST_TIME).is_some() { RETRY_WHILE_VALID } else { RETRY_AFTER }
+                if cache.lasting(REQUEST_TIME).is_some() {
+                    RETRY_WHILE_VALID
+                } else {
+                    RETRY_AFTER
+                }
             }
         };
         cache.refresh_at = Instant::now() + next;
@@ -152,10 +184,17 @@ impl Shared {
 
 impl Cache {
     fn lasting(&self, wanted: Duration) -> Option<Loaded> {
-        self.loaded.clone().filter(|loaded| loaded.remaining().is_none_or(|remaining| remaining > wanted))
+        self.loaded.clone().filter(|loaded| {
+            loaded
+                .remaining()
+                .is_none_or(|remaining| remaining > wanted)
+        })
     }
 }
 
 fn refresh_after(remaining: Duration) -> Duration {
-    remaining.saturating_sub(REFRESH_BEFORE).max(remaining / 2).max(RETRY_AFTER)
+    remaining
+        .saturating_sub(REFRESH_BEFORE)
+        .max(remaining / 2)
+        .max(RETRY_AFTER)
 }

@@ -6,7 +6,9 @@ use std::fmt;
 use std::time::Duration;
 
 use aws_config::ecs::EcsCredentialsProvider;
-use aws_config::environment::{EnvironmentVariableCredentialsProvider, EnvironmentVariableRegionProvider};
+use aws_config::environment::{
+    EnvironmentVariableCredentialsProvider, EnvironmentVariableRegionProvider,
+};
 use aws_config::imds::credentials::ImdsCredentialsProvider;
 use aws_config::meta::region::RegionProviderChain;
 use aws_config::profile::{ProfileFileCredentialsProvider, ProfileFileRegionProvider};
@@ -25,8 +27,13 @@ use super::Loaded;
 const SOURCE_LIMIT: Duration = Duration::from_secs(8);
 /// With the SDK's four attempts, a machine outside EC2 would exceed that limit.
 const METADATA_ATTEMPTS: u32 = 2;
-const ORDER: [Source; 5] =
-    [Source::Environment, Source::Profile, Source::WebIdentity, Source::Container, Source::Instance];
+const ORDER: [Source; 5] = [
+    Source::Environment,
+    Source::Profile,
+    Source::WebIdentity,
+    Source::Container,
+    Source::Instance,
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Source {
@@ -51,11 +58,18 @@ pub enum ChainError {
 
 /// `AWS_REGION`, `AWS_DEFAULT_REGION`, or the region of the profile.
 pub fn region_of_environment() -> Option<String> {
-    let profile = ProfileFileRegionProvider::builder().configure(&ProviderConfig::without_region()).build();
-    let chain = RegionProviderChain::first_try(EnvironmentVariableRegionProvider::new()).or_else(profile);
+    let profile = ProfileFileRegionProvider::builder()
+        .configure(&ProviderConfig::without_region())
+        .build();
+    let chain =
+        RegionProviderChain::first_try(EnvironmentVariableRegionProvider::new()).or_else(profile);
     // Both providers read synchronously, so the future is ready at once.
-    let region = tokio::task::unconstrained(chain.region()).now_or_never().flatten();
-    region.map(|region| region.to_string()).filter(|region| !region.is_empty())
+    let region = tokio::task::unconstrained(chain.region())
+        .now_or_never()
+        .flatten();
+    region
+        .map(|region| region.to_string())
+        .filter(|region| !region.is_empty())
 }
 
 /// The providers are created anew for each load, because they would keep the profile files as they first read them.
@@ -65,7 +79,9 @@ pub async fn load(
     querying: impl Fn(Source),
 ) -> Result<Loaded, ChainError> {
     let region = Region::new(region_of_environment().unwrap_or_else(|| region.to_owned()));
-    let config = ProviderConfig::without_region().with_http_client(http.clone()).with_region(Some(region));
+    let config = ProviderConfig::without_region()
+        .with_http_client(http.clone())
+        .with_region(Some(region));
     let mut last_reason = String::new();
     for source in ORDER {
         querying(source);
@@ -73,9 +89,16 @@ pub async fn load(
         let provided = timeout(SOURCE_LIMIT, provider.provide_credentials()).await;
         match provided.map_err(|_| ChainError::Silent(source))? {
             Ok(credentials) => {
-                let loaded = Loaded { credentials, source };
+                let loaded = Loaded {
+                    credentials,
+                    source,
+                };
                 let has_expired = loaded.remaining() == Some(Duration::ZERO);
-                return if has_expired { Err(ChainError::Expired(source)) } else { Ok(loaded) };
+                return if has_expired {
+                    Err(ChainError::Expired(source))
+                } else {
+                    Ok(loaded)
+                };
             }
             Err(error @ CredentialsError::CredentialsNotLoaded(_)) => last_reason = reason(&error),
             Err(error) => return Err(ChainError::Failed(source, reason(&error))),
@@ -88,15 +111,30 @@ impl Source {
     fn provider(self, config: &ProviderConfig) -> Box<dyn ProvideCredentials> {
         match self {
             Source::Environment => Box::new(EnvironmentVariableCredentialsProvider::new()),
-            Source::Profile => Box::new(ProfileFileCredentialsProvider::builder().configure(config).build()),
-            Source::WebIdentity => {
-                Box::new(WebIdentityTokenCredentialsProvider::builder().configure(config).build())
+            Source::Profile => Box::new(
+                ProfileFileCredentialsProvider::builder()
+                    .configure(config)
+                    .build(),
+            ),
+            Source::WebIdentity => Box::new(
+                WebIdentityTokenCredentialsProvider::builder()
+                    .configure(config)
+                    .build(),
+            ),
+            Source::Container => {
+                Box::new(EcsCredentialsProvider::builder().configure(config).build())
             }
-            Source::Container => Box::new(EcsCredentialsProvider::builder().configure(config).build()),
             Source::Instance => {
-                let client =
-                    imds::Client::builder().configure(config).max_attempts(METADATA_ATTEMPTS).build();
-                Box::new(ImdsCredentialsProvider::builder().configure(config).imds_client(client).build())
+                let client = imds::Client::builder()
+                    .configure(config)
+                    .max_attempts(METADATA_ATTEMPTS)
+                    .build();
+                Box::new(
+                    ImdsCredentialsProvider::builder()
+                        .configure(config)
+                        .imds_client(client)
+                        .build(),
+                )
             }
         }
     }
@@ -104,16 +142,24 @@ impl Source {
 
 /// The causes of an error. Its own text only names its kind.
 fn reason(error: &CredentialsError) -> String {
-    let mut causes: Vec<String> =
-        std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string).collect();
+    let mut causes: Vec<String> = std::iter::successors(error.source(), |&cause| cause.source())
+        .map(ToString::to_string)
+        .collect();
     // The SDK quotes the token in this message.
-    if causes.iter().any(|cause| cause.contains("header value for the auth token")) {
+    if causes
+        .iter()
+        .any(|cause| cause.contains("header value for the auth token"))
+    {
         return "the authorization token contains a line break or another control character \
                 (AWS_CONTAINER_AUTHORIZATION_TOKEN or AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE)"
             .to_owned();
     }
     causes.dedup();
-    if causes.is_empty() { error.to_string() } else { causes.join(": ") }
+    if causes.is_empty() {
+        error.to_string()
+    } else {
+        causes.join(": ")
+    }
 }
 
 impl fmt::Display for Source {
@@ -121,7 +167,9 @@ impl fmt::Display for Source {
         f.write_str(match self {
             Source::Environment => "the environment (AWS_ACCESS_KEY_ID)",
             Source::Profile => "the AWS profile (AWS_PROFILE, ~/.aws)",
-            Source::WebIdentity => "the web identity role (AWS_ROLE_ARN, AWS_WEB_IDENTITY_TOKEN_FILE)",
+            Source::WebIdentity => {
+                "the web identity role (AWS_ROLE_ARN, AWS_WEB_IDENTITY_TOKEN_FILE)"
+            }
             Source::Container => "the container credentials endpoint (ECS or EKS Pod Identity)",
             Source::Instance => "the EC2 instance role (IMDSv2)",
         })
@@ -140,9 +188,14 @@ impl fmt::Display for ChainError {
             ChainError::Failed(source, why) => {
                 write!(f, "failed to get AWS credentials from {source}: {why}")
             }
-            ChainError::Silent(source) => write!(f, "timed out waiting for AWS credentials from {source}"),
+            ChainError::Silent(source) => {
+                write!(f, "timed out waiting for AWS credentials from {source}")
+            }
             ChainError::Expired(source) => {
-                write!(f, "the AWS credentials from {source} have expired; check this machine's clock")
+                write!(
+                    f,
+                    "the AWS credentials from {source} have expired; check this machine's clock"
+                )
             }
         }
     }

@@ -65,8 +65,11 @@ impl State {
 
     /// Why an event was refused, in a sentence.
     pub fn refusal(&self, topic: Topic, bytes: usize, error: &KafkaError) -> String {
-        let name =
-            self.topics.iter().find(|(known, _)| *known == topic).and_then(|(_, name)| name.as_deref());
+        let name = self
+            .topics
+            .iter()
+            .find(|(known, _)| *known == topic)
+            .and_then(|(_, name)| name.as_deref());
         failure::refusal(&self.brokers, topic, name.unwrap_or_default(), bytes, error)
     }
 
@@ -91,14 +94,20 @@ impl State {
     }
 
     fn token(&self) -> Result<OAuthToken, Box<dyn Error>> {
-        let token = self.tokens.as_ref().ok_or("no source of tokens is configured")?.wait_for_token();
+        let token = self
+            .tokens
+            .as_ref()
+            .ok_or("no source of tokens is configured")?
+            .wait_for_token();
         *self.token_failure.lock() = token.as_ref().err().map(ToString::to_string);
         Ok(token?)
     }
 
     fn hear(&self, error: &KafkaError, reason: &str) {
         tracing::debug!(%error, reason, "Kafka");
-        let Some(trouble) = self.describe(error, reason) else { return };
+        let Some(trouble) = self.describe(error, reason) else {
+            return;
+        };
         // That none is there says less than why.
         let says_why = *error != KafkaError::Global(RDKafkaErrorCode::AllBrokersDown);
         if says_why || self.trouble.lock().is_none() {
@@ -131,7 +140,11 @@ impl Window {
     pub fn begin(&self, events: usize) -> u32 {
         let mut state = self.state.lock();
         let number = state.number.wrapping_add(1);
-        *state = Underway { number, left: 0, outcomes: Vec::with_capacity(events) };
+        *state = Underway {
+            number,
+            left: 0,
+            outcomes: Vec::with_capacity(events),
+        };
         number
     }
 
@@ -194,11 +207,18 @@ pub struct Connections {
 
 impl Connections {
     pub fn new(watch: &Arc<dyn StoreObserver>) -> Connections {
-        Connections { watch: watch.clone(), open: Mutex::default() }
+        Connections {
+            watch: watch.clone(),
+            open: Mutex::default(),
+        }
     }
 
     fn told(&self, statistics: &Statistics) {
-        let up = statistics.brokers.values().filter(|broker| broker.state == "UP").count();
+        let up = statistics
+            .brokers
+            .values()
+            .filter(|broker| broker.state == "UP")
+            .count();
         let in_use = || InState::new(&self.watch, Plugin::Kafka, Pooled::InUse);
         self.open.lock().resize_with(up, in_use);
     }
@@ -238,7 +258,9 @@ impl ProducerContext for Loose {
             Ok(_) => self.state.delivered.fetch_add(1, Relaxed),
             Err(_) => self.state.lost.fetch_add(1, Relaxed),
         };
-        self.connections.watch.operated(Operation::KafkaOffer, offered.elapsed(), result.is_ok());
+        self.connections
+            .watch
+            .operated(Operation::KafkaOffer, offered.elapsed(), result.is_ok());
     }
 }
 

@@ -37,15 +37,18 @@ pub async fn examine(options: Options) -> Vec<Finding> {
 
 async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     let brokers = &kafka.options.brokers;
-    let wanted: Vec<_> =
-        kafka.options.topics.iter().filter_map(|(topic, name)| Some((*topic, name.clone()?))).collect();
+    let wanted: Vec<_> = kafka
+        .options
+        .topics
+        .iter()
+        .filter_map(|(topic, name)| Some((*topic, name.clone()?)))
+        .collect();
     let (token, login) = match &kafka.state.tokens {
         None => (None, String::new()),
         Some(tokens) => match tokens.token().await {
             Ok(token) => (Some(token), format!("; logged in with {}", tokens.origin())),
             Err(error) => {
-                let advice =
-                    "check the source of the token, or correct [storage.kafka]; events wait in the outbox";
+                let advice = "check the source of the token, or correct [storage.kafka]; events wait in the outbox";
                 return vec![Finding::failed(CHECK, error.to_string(), advice)];
             }
         },
@@ -57,7 +60,10 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
             let answer = asked.loose.client().fetch_metadata(None, STEP);
             let waited = begun.elapsed();
             // What is known to be wrong does not become right by waiting.
-            if answer.is_ok() || waited >= LIMIT || (waited >= ENOUGH && asked.status().trouble.is_some()) {
+            if answer.is_ok()
+                || waited >= LIMIT
+                || (waited >= ENOUGH && asked.status().trouble.is_some())
+            {
                 return answer;
             }
         }
@@ -66,7 +72,10 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     let answer = match answer {
         Ok(Ok(answer)) => answer,
         Ok(Err(error)) => {
-            let why = kafka.status().trouble.or_else(|| kafka.state.describe(&error, &error.to_string()));
+            let why = kafka
+                .status()
+                .trouble
+                .or_else(|| kafka.state.describe(&error, &error.to_string()));
             let why = why.unwrap_or_else(|| format!("{brokers} (storage.kafka.brokers): {error}"));
             return vec![Finding::failed(
                 CHECK,
@@ -74,7 +83,13 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
                 "start Kafka, or correct [storage.kafka]; events wait in the outbox",
             )];
         }
-        Err(_) => return vec![Finding::failed(CHECK, "the examination did not end", "try again")],
+        Err(_) => {
+            return vec![Finding::failed(
+                CHECK,
+                "the examination did not end",
+                "try again",
+            )];
+        }
     };
     let seen = format!(
         "{brokers}: {} brokers, {} topics; answers in {:.1} ms{login}",
@@ -82,7 +97,9 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         answer.topics().len(),
         begun.elapsed().as_secs_f64() * 1e3
     );
-    let missing = wanted.iter().filter(|(_, name)| !answer.topics().iter().any(|topic| topic.name() == name));
+    let missing = wanted
+        .iter()
+        .filter(|(_, name)| !answer.topics().iter().any(|topic| topic.name() == name));
     let missing = missing.map(|(topic, name)| {
         Finding::warning(
             CHECK,
@@ -95,23 +112,36 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         )
     });
     let weak = weak(kafka, token, &wanted).await;
-    std::iter::once(Finding::ok(CHECK, seen)).chain(missing).chain(weak).collect()
+    std::iter::once(Finding::ok(CHECK, seen))
+        .chain(missing)
+        .chain(weak)
+        .collect()
 }
 
 /// Kept topics of which one broker's disk may have the only copy. Who may not ask is told nothing.
 async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -> Vec<Finding> {
-    let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else { return Vec::new() };
+    let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else {
+        return Vec::new();
+    };
     if token.is_some_and(|token| !set_token(&admin, &token)) {
         return Vec::new();
     }
     let kept = wanted.iter().filter(|(topic, _)| topic.is_kept());
-    let topics: Vec<ResourceSpecifier<'_>> = kept.map(|(_, name)| ResourceSpecifier::Topic(name)).collect();
+    let topics: Vec<ResourceSpecifier<'_>> = kept
+        .map(|(_, name)| ResourceSpecifier::Topic(name))
+        .collect();
     let options = AdminOptions::new().request_timeout(Some(LIMIT));
-    let Ok(answers) = admin.describe_configs(&topics, &options).await else { return Vec::new() };
+    let Ok(answers) = admin.describe_configs(&topics, &options).await else {
+        return Vec::new();
+    };
     let mut weak = Vec::new();
     for topic in answers.into_iter().flatten() {
-        let replicas = topic.get(REPLICAS).and_then(|entry| entry.value.as_deref()?.parse::<u32>().ok());
-        if let (Some(replicas @ 0..2), OwnedResourceSpecifier::Topic(name)) = (replicas, &topic.specifier) {
+        let replicas = topic
+            .get(REPLICAS)
+            .and_then(|entry| entry.value.as_deref()?.parse::<u32>().ok());
+        if let (Some(replicas @ 0..2), OwnedResourceSpecifier::Topic(name)) =
+            (replicas, &topic.specifier)
+        {
             weak.push(Finding::warning(
                 CHECK,
                 format!("the topic {name} counts an event as kept when {replicas} broker has it"),
@@ -124,7 +154,8 @@ async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -
 
 /// Returns whether the driver accepts the token.
 fn set_token(admin: &AdminClient<DefaultClientContext>, token: &Token) -> bool {
-    let (Ok(value), Ok(principal)) = (CString::new(token.value.as_str()), CString::new(PRINCIPAL)) else {
+    let (Ok(value), Ok(principal)) = (CString::new(token.value.as_str()), CString::new(PRINCIPAL))
+    else {
         return false;
     };
     let mut error = [0; 256];

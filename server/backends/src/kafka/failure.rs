@@ -12,13 +12,21 @@ pub fn unusable(brokers: &str, error: &KafkaError) -> String {
 }
 
 /// Why an event was refused.
-pub fn refusal(brokers: &str, topic: Topic, name: &str, bytes: usize, error: &KafkaError) -> String {
+pub fn refusal(
+    brokers: &str,
+    topic: Topic,
+    name: &str,
+    bytes: usize,
+    error: &KafkaError,
+) -> String {
     let key = format!("storage.kafka.topics.{}", topic.word().replace('.', "_"));
     match code(error) {
-        Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => format!(
-            "the topic {name} does not exist on the brokers at {brokers}: make it, or let the brokers make topics by \
+        Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => {
+            format!(
+                "the topic {name} does not exist on the brokers at {brokers}: make it, or let the brokers make topics by \
              themselves, or name another ({key})"
-        ),
+            )
+        }
         Some(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => format!(
             "the brokers at {brokers} let this user not write to the topic {name} (storage.kafka.username, {key})"
         ),
@@ -26,20 +34,33 @@ pub fn refusal(brokers: &str, topic: Topic, name: &str, bytes: usize, error: &Ka
             "the brokers at {brokers} take no event of {bytes} bytes or no batch with it in the topic {name}: raise its \
              max.message.bytes, or lower storage.kafka.max_event_bytes"
         ),
-        Some(code) => format!("the brokers at {brokers} refuse events for the topic {name} ({key}): {code}"),
+        Some(code) => {
+            format!("the brokers at {brokers} refuse events for the topic {name} ({key}): {code}")
+        }
         None => format!("events for the topic {name} at {brokers} ({key}) cannot be sent: {error}"),
     }
 }
 
 /// What a fault of the connection means; `None`, where it means nothing to anybody.
-pub fn trouble(brokers: &str, login_keys: &str, error: &KafkaError, reason: &str) -> Option<String> {
+pub fn trouble(
+    brokers: &str,
+    login_keys: &str,
+    error: &KafkaError,
+    reason: &str,
+) -> Option<String> {
     let keys = match code(error)? {
-        Code::Authentication | Code::SaslAuthenticationFailed | Code::UnsupportedSASLMechanism => login_keys,
+        Code::Authentication | Code::SaslAuthenticationFailed | Code::UnsupportedSASLMechanism => {
+            login_keys
+        }
         // The broker's TLS alert: it wants a client certificate, or another one.
         Code::SSL | Code::BrokerTransportFailure
-            if ["alert bad certificate", "alert certificate", "alert unknown ca"]
-                .iter()
-                .any(|alert| reason.contains(alert)) =>
+            if [
+                "alert bad certificate",
+                "alert certificate",
+                "alert unknown ca",
+            ]
+            .iter()
+            .any(|alert| reason.contains(alert)) =>
         {
             "storage.kafka.certificate, storage.kafka.key"
         }
@@ -66,7 +87,9 @@ pub fn trouble(brokers: &str, login_keys: &str, error: &KafkaError, reason: &str
     };
     // How long it took and how often it was said before would make a new sentence of each.
     let reason = reason.split(" (after ").next().unwrap_or(reason);
-    Some(format!("Kafka at {brokers} ({keys}) cannot be reached: {reason}"))
+    Some(format!(
+        "Kafka at {brokers} ({keys}) cannot be reached: {reason}"
+    ))
 }
 
 fn code(error: &KafkaError) -> Option<Code> {

@@ -11,7 +11,11 @@ use super::token::TokenSource;
 #[derive(Debug, Clone)]
 pub enum Sasl {
     /// PLAIN or SCRAM.
-    Password { mechanism: &'static str, username: String, password: Secret },
+    Password {
+        mechanism: &'static str,
+        username: String,
+        password: Secret,
+    },
     /// OAUTHBEARER (RFC 7628).
     Token(TokenSource),
 }
@@ -31,7 +35,9 @@ impl Sasl {
                 Some(file) => TokenSource::File(file.clone()),
                 None => TokenSource::Endpoint(Box::new(settings.oauth.clone())),
             }),
-            KafkaSasl::AwsMskIam => Sasl::Token(TokenSource::Msk { region: settings.msk_region() }),
+            KafkaSasl::AwsMskIam => Sasl::Token(TokenSource::Msk {
+                region: settings.msk_region(),
+            }),
             mechanism => Sasl::Password {
                 mechanism: mechanism.as_str(),
                 username: settings.username.clone(),
@@ -42,8 +48,14 @@ impl Sasl {
 
     pub fn apply(&self, settings: &mut ClientConfig) {
         match self {
-            Sasl::Password { mechanism, username, password } => {
-                settings.set("sasl.mechanism", *mechanism).set("sasl.username", username);
+            Sasl::Password {
+                mechanism,
+                username,
+                password,
+            } => {
+                settings
+                    .set("sasl.mechanism", *mechanism)
+                    .set("sasl.username", username);
                 settings.set("sasl.password", password.reveal());
             }
             Sasl::Token(_) => _ = settings.set("sasl.mechanism", "OAUTHBEARER"),
@@ -56,7 +68,9 @@ impl Sasl {
             None | Some(Sasl::Password { .. }) => {
                 "storage.kafka.sasl, storage.kafka.username, storage.kafka.password"
             }
-            Some(Sasl::Token(TokenSource::Msk { .. })) => "storage.kafka.sasl, storage.kafka.aws_region",
+            Some(Sasl::Token(TokenSource::Msk { .. })) => {
+                "storage.kafka.sasl, storage.kafka.aws_region"
+            }
             Some(Sasl::Token(_)) => "storage.kafka.sasl, storage.kafka.oauth",
         }
     }
@@ -64,7 +78,10 @@ impl Sasl {
 
 impl ClientCertificate {
     pub fn configured(settings: &meerkat_config::Kafka) -> Option<ClientCertificate> {
-        Some(ClientCertificate { certificate: settings.certificate.clone()?, key: settings.key.clone()? })
+        Some(ClientCertificate {
+            certificate: settings.certificate.clone()?,
+            key: settings.key.clone()?,
+        })
     }
 
     /// Reads both files. The error is a message for the operator.
@@ -73,9 +90,14 @@ impl ClientCertificate {
             pem::read_clean(file, content)
                 .map_err(|fault| format!("{} (storage.kafka.{key}) {fault}", file.display()))
         };
-        settings
-            .set("ssl.certificate.pem", read(&self.certificate, PemContent::Certificates, "certificate")?);
-        settings.set("ssl.key.pem", read(&self.key, PemContent::PrivateKey, "key")?);
+        settings.set(
+            "ssl.certificate.pem",
+            read(&self.certificate, PemContent::Certificates, "certificate")?,
+        );
+        settings.set(
+            "ssl.key.pem",
+            read(&self.key, PemContent::PrivateKey, "key")?,
+        );
         Ok(())
     }
 }

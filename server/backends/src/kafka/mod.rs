@@ -86,11 +86,16 @@ impl Kafka {
         }
         let settings = settings(&options)?;
         let tokens = match &options.sasl {
-            Some(Sasl::Token(source)) => Some(Tokens::new(source).map_err(|error| error.to_string())?),
+            Some(Sasl::Token(source)) => {
+                Some(Tokens::new(source).map_err(|error| error.to_string())?)
+            }
             _ => None,
         };
         let state = Arc::new(State::new(&options, tokens));
-        let context = Loose { state: state.clone(), connections: Connections::new(&options.watch) };
+        let context = Loose {
+            state: state.clone(),
+            connections: Connections::new(&options.watch),
+        };
         let loose = loose_settings(settings.clone(), &options).create_with_context(context);
         let loose = loose.map_err(|error| failure::unusable(&options.brokers, &error))?;
         let kafka = Kafka {
@@ -107,21 +112,33 @@ impl Kafka {
     }
 
     fn name(&self, topic: Topic) -> Option<&str> {
-        let found = self.options.topics.iter().find(|(known, _)| *known == topic);
+        let found = self
+            .options
+            .topics
+            .iter()
+            .find(|(known, _)| *known == topic);
         found.and_then(|(_, name)| name.as_deref())
     }
 
     /// The one for what must not be lost.
     fn producer(&self) -> Result<Arc<ThreadedProducer<Kept>>, String> {
         let mut kept = self.kept.lock();
-        if let Some(producer) = kept.as_ref().filter(|producer| producer.client().fatal_error().is_none()) {
+        if let Some(producer) = kept
+            .as_ref()
+            .filter(|producer| producer.client().fatal_error().is_none())
+        {
             return Ok(producer.clone());
         }
         self.drop_apart(kept.take());
         let connections = Connections::new(&self.options.watch);
-        let context = Kept { state: self.state.clone(), window: self.window.clone(), connections };
+        let context = Kept {
+            state: self.state.clone(),
+            window: self.window.clone(),
+            connections,
+        };
         let producer = kept_settings(self.settings.clone()).create_with_context(context);
-        let producer = producer.map_err(|error| failure::unusable(&self.options.brokers, &error))?;
+        let producer =
+            producer.map_err(|error| failure::unusable(&self.options.brokers, &error))?;
         Ok(kept.insert(Arc::new(producer)).clone())
     }
 
@@ -140,7 +157,9 @@ impl Kafka {
         name: &str,
     ) -> Result<(), KafkaError> {
         loop {
-            let record = BaseRecord::with_opaque_to(name, ticket).key(&event.key).payload(&event.payload);
+            let record = BaseRecord::with_opaque_to(name, ticket)
+                .key(&event.key)
+                .payload(&event.payload);
             match producer.send(record) {
                 Ok(()) => return Ok(()),
                 Err((KafkaError::MessageProduction(RDKafkaErrorCode::QueueFull), _)) => {
@@ -155,7 +174,10 @@ impl Kafka {
         let producer = self.producer()?;
         // Whoever gives up in the middle takes the producer with it: what it still has is not to arrive behind
         // what another server sends meanwhile.
-        let mut giving_up = GivingUp { kafka: self, done: false };
+        let mut giving_up = GivingUp {
+            kafka: self,
+            done: false,
+        };
         let window = self.window.begin(batch.len());
         let (mut trouble, mut too_large) = (None, Vec::new());
         let one_by_one = self.one_by_one.load(Relaxed);
@@ -164,7 +186,10 @@ impl Kafka {
                 self.window.settle(window, place, None);
                 continue;
             };
-            if let Err(error) = self.send(&producer, Window::ticket(window, place), event, name).await {
+            if let Err(error) = self
+                .send(&producer, Window::ticket(window, place), event, name)
+                .await
+            {
                 if is_for_size(&error) {
                     too_large.push(place);
                     continue;
@@ -185,13 +210,16 @@ impl Kafka {
                 Some(error) => {
                     self.one_by_one.fetch_or(is_for_size(&error), Relaxed);
                     let event = batch.pending().find(|(pending, _)| *pending == place);
-                    let (topic, bytes) =
-                        event.map_or((Topic::Account, 0), |(_, event)| (event.topic, event.payload.len()));
+                    let (topic, bytes) = event.map_or((Topic::Account, 0), |(_, event)| {
+                        (event.topic, event.payload.len())
+                    });
                     trouble.get_or_insert_with(|| self.state.refusal(topic, bytes, &error));
                 }
             }
         }
-        too_large.into_iter().for_each(|place| batch.leave_out(place));
+        too_large
+            .into_iter()
+            .for_each(|place| batch.leave_out(place));
         giving_up.done = true;
         match trouble {
             None => {
@@ -235,12 +263,20 @@ impl EventStream for Kafka {
     }
 
     fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), String>> {
-        self.options.watch.batched(Plugin::Kafka, batch.pending().count());
-        Box::pin(watched(&self.options.watch, Operation::KafkaPublish, self.publish_now(batch)))
+        self.options
+            .watch
+            .batched(Plugin::Kafka, batch.pending().count());
+        Box::pin(watched(
+            &self.options.watch,
+            Operation::KafkaPublish,
+            self.publish_now(batch),
+        ))
     }
 
     fn offer(&self, event: Event) {
-        let Some(name) = self.name(event.topic) else { return };
+        let Some(name) = self.name(event.topic) else {
+            return;
+        };
         let record = BaseRecord::with_opaque_to(name, Box::new(Instant::now()))
             .key(&event.key)
             .payload(&event.payload);
@@ -306,7 +342,9 @@ fn settings(options: &Options) -> Result<ClientConfig, String> {
 
 /// It never gives up by itself: what it has is in the outbox too, and the queue is as long as one batch.
 fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
-    settings.set("enable.idempotence", "true").set("enable.gapless.guarantee", "true");
+    settings
+        .set("enable.idempotence", "true")
+        .set("enable.gapless.guarantee", "true");
     settings.set("message.timeout.ms", "0");
     settings
 }
@@ -318,7 +356,10 @@ fn loose_settings(mut settings: ClientConfig, options: &Options) -> ClientConfig
         .set("enable.idempotence", "false")
         .set("max.in.flight.requests.per.connection", "1")
         .set("message.timeout.ms", "30000")
-        .set("queue.buffering.max.messages", options.buffer_events.to_string())
+        .set(
+            "queue.buffering.max.messages",
+            options.buffer_events.to_string(),
+        )
         .set("queue.buffering.max.kbytes", "65536");
     settings
 }

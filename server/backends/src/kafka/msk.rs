@@ -26,36 +26,64 @@ pub struct Signer {
 
 impl Signer {
     pub fn new(region: Option<String>) -> Result<Signer, TokenError> {
-        let unknown = || TokenError::Msk("the region is unknown: set storage.kafka.aws_region".to_owned());
-        let region = region.or_else(aws::region_of_environment).ok_or_else(unknown)?;
+        let unknown =
+            || TokenError::Msk("the region is unknown: set storage.kafka.aws_region".to_owned());
+        let region = region
+            .or_else(aws::region_of_environment)
+            .ok_or_else(unknown)?;
         let http = aws::http_client(None).map_err(TokenError::Msk)?;
-        Ok(Signer { chain: Chain::new(http, region.clone()), region })
+        Ok(Signer {
+            chain: Chain::new(http, region.clone()),
+            region,
+        })
     }
 
     pub async fn token(&self) -> Result<Token, TokenError> {
         let loaded = self.chain.credentials(LIFETIME, TOKEN_LIMIT).await;
         let loaded = loaded.map_err(|error| TokenError::Msk(error.to_string()))?;
         let now = SystemTime::now();
-        let url = self.presigned(&loaded, now).map_err(|error| TokenError::Msk(error.to_string()))?;
+        let url = self
+            .presigned(&loaded, now)
+            .map_err(|error| TokenError::Msk(error.to_string()))?;
         // The signature is valid only as long as its credentials are.
-        let lifetime = loaded.remaining().map_or(LIFETIME, |remaining| remaining.min(LIFETIME));
-        Ok(Token { value: URL_SAFE_NO_PAD.encode(url), expires: now + lifetime })
+        let lifetime = loaded
+            .remaining()
+            .map_or(LIFETIME, |remaining| remaining.min(LIFETIME));
+        Ok(Token {
+            value: URL_SAFE_NO_PAD.encode(url),
+            expires: now + lifetime,
+        })
     }
 
     pub fn origin(&self) -> String {
-        let source = self.chain.source().map(|source| format!(" from {source}")).unwrap_or_default();
+        let source = self
+            .chain
+            .source()
+            .map(|source| format!(" from {source}"))
+            .unwrap_or_default();
         format!("AWS credentials{source}, for {}", self.region)
     }
 
     fn presigned(&self, loaded: &Loaded, now: SystemTime) -> Result<String, Box<dyn Error>> {
-        let mut url = format!("https://kafka.{}.amazonaws.com/?Action={SERVICE}%3AConnect", self.region);
+        let mut url = format!(
+            "https://kafka.{}.amazonaws.com/?Action={SERVICE}%3AConnect",
+            self.region
+        );
         let identity = Identity::from(loaded.credentials.clone());
         let mut settings = SigningSettings::default();
         settings.signature_location = SignatureLocation::QueryParams;
         settings.expires_in = Some(LIFETIME);
-        let params = v4::SigningParams::builder().identity(&identity).region(&self.region).name(SERVICE);
+        let params = v4::SigningParams::builder()
+            .identity(&identity)
+            .region(&self.region)
+            .name(SERVICE);
         let params = SigningParams::from(params.time(now).settings(settings).build()?);
-        let request = SignableRequest::new("GET", url.clone(), std::iter::empty(), SignableBody::Bytes(&[]))?;
+        let request = SignableRequest::new(
+            "GET",
+            url.clone(),
+            std::iter::empty(),
+            SignableBody::Bytes(&[]),
+        )?;
         let (instructions, _) = sign(request, &params)?.into_parts();
         for (name, value) in instructions.params() {
             url.push_str(&format!("&{name}={}", percent::encode(value)));

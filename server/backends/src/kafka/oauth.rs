@@ -28,26 +28,56 @@ pub struct Endpoint {
 
 impl Endpoint {
     pub fn new(settings: &KafkaOauth) -> Result<Endpoint, TokenError> {
-        let url = settings.token_url.as_ref().map(ToString::to_string).unwrap_or_default();
+        let url = settings
+            .token_url
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default();
         let client = HttpClient::new(settings.ca.as_deref(), TOKEN_LIMIT).map_err(|error| {
-            TokenError::Endpoint { url: url.clone(), why: format!("{error} (storage.kafka.oauth.ca)") }
+            TokenError::Endpoint {
+                url: url.clone(),
+                why: format!("{error} (storage.kafka.oauth.ca)"),
+            }
         })?;
         // Section 2.3.1: both parts are form-encoded before they are joined.
         let secret = settings.client_secret.as_ref().map_or("", Secret::reveal);
-        let basic = format!("{}:{}", percent::encode(&settings.client_id), percent::encode(secret));
+        let basic = format!(
+            "{}:{}",
+            percent::encode(&settings.client_id),
+            percent::encode(secret)
+        );
         let mut fields = vec![("grant_type", "client_credentials")];
         fields.extend(settings.scope.as_deref().map(|scope| ("scope", scope)));
-        fields.extend(settings.audience.as_deref().map(|audience| ("audience", audience)));
+        fields.extend(
+            settings
+                .audience
+                .as_deref()
+                .map(|audience| ("audience", audience)),
+        );
         let authorization = basic_authorization(&basic);
-        Ok(Endpoint { url, client, authorization, body: form(&fields) })
+        Ok(Endpoint {
+            url,
+            client,
+            authorization,
+            body: form(&fields),
+        })
     }
 
     pub async fn token(&self) -> Result<Token, TokenError> {
-        let failed = |why: String| TokenError::Endpoint { url: self.url.clone(), why };
-        let head = Request::post(self.url.as_str()).header(AUTHORIZATION, self.authorization.as_str());
-        let head = head.header(CONTENT_TYPE, FORM).header(ACCEPT, "application/json");
+        let failed = |why: String| TokenError::Endpoint {
+            url: self.url.clone(),
+            why,
+        };
+        let head =
+            Request::post(self.url.as_str()).header(AUTHORIZATION, self.authorization.as_str());
+        let head = head
+            .header(CONTENT_TYPE, FORM)
+            .header(ACCEPT, "application/json");
         let requested = SystemTime::now();
-        let exchange = Box::pin(self.client.exchange(head, self.body.clone(), RESPONSE_MAX_BYTES));
+        let exchange = Box::pin(
+            self.client
+                .exchange(head, self.body.clone(), RESPONSE_MAX_BYTES),
+        );
         let (status, body) = exchange.await.map_err(|error| failed(error.to_string()))?;
         let body = body.map_err(|error| failed(error.to_string()))?;
         let response: Value = serde_json::from_slice(&body).unwrap_or_default();
@@ -58,16 +88,29 @@ impl Endpoint {
             let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
             return Err(failed(format!("the response is {status}{code}")));
         }
-        let value = response["access_token"].as_str().filter(|value| is_token(value));
+        let value = response["access_token"]
+            .as_str()
+            .filter(|value| is_token(value));
         let value = value.ok_or_else(|| failed("the response has no access_token".to_owned()))?;
         // Microsoft Entra ID sends the number as a string.
         let expires_in = &response["expires_in"];
-        let seconds = expires_in.as_u64().or_else(|| expires_in.as_str()?.parse().ok());
-        let claimed = || jwt_expiry(value).map(|expiry| expiry.duration_since(requested).unwrap_or_default());
-        let lifetime = seconds.map(Duration::from_secs).or_else(claimed).unwrap_or(DEFAULT_LIFETIME);
+        let seconds = expires_in
+            .as_u64()
+            .or_else(|| expires_in.as_str()?.parse().ok());
+        let claimed =
+            || jwt_expiry(value).map(|expiry| expiry.duration_since(requested).unwrap_or_default());
+        let lifetime = seconds
+            .map(Duration::from_secs)
+            .or_else(claimed)
+            .unwrap_or(DEFAULT_LIFETIME);
         if lifetime.is_zero() {
-            return Err(failed("the token has expired; check this machine's clock".to_owned()));
+            return Err(failed(
+                "the token has expired; check this machine's clock".to_owned(),
+            ));
         }
-        Ok(Token { value: value.to_owned(), expires: requested + lifetime.min(MAX_LIFETIME) })
+        Ok(Token {
+            value: value.to_owned(),
+            expires: requested + lifetime.min(MAX_LIFETIME),
+        })
     }
 }

@@ -30,14 +30,22 @@ fn options(brokers: String) -> Options {
 }
 
 fn event(topic: Topic, key: &str, payload: &str) -> Event {
-    Event { topic, key: key.to_owned(), payload: payload.as_bytes().to_vec() }
+    Event {
+        topic,
+        key: key.to_owned(),
+        payload: payload.as_bytes().to_vec(),
+    }
 }
 
 /// So many events of two keys, in turn.
 fn batch(from: usize, to: usize) -> EventBatch {
     let mut batch = EventBatch::default();
     for n in from..to {
-        batch.push(event(Topic::MessageAccepted, ["a", "b"][n % 2], &n.to_string()));
+        batch.push(event(
+            Topic::MessageAccepted,
+            ["a", "b"][n % 2],
+            &n.to_string(),
+        ));
     }
     batch
 }
@@ -64,7 +72,9 @@ fn consumed(brokers: &str) -> Vec<usize> {
         .create()
         .expect("a consumer");
     let mut places = TopicPartitionList::new();
-    places.add_partition_offset(TOPIC, 0, Offset::Beginning).expect("a place");
+    places
+        .add_partition_offset(TOPIC, 0, Offset::Beginning)
+        .expect("a place");
     consumer.assign(&places).expect("assigned");
     let mut found = Vec::new();
     let mut quiet = 0;
@@ -72,7 +82,12 @@ fn consumed(brokers: &str) -> Vec<usize> {
         match consumer.poll(Duration::from_millis(200)) {
             Some(Ok(message)) => {
                 let payload = message.payload().expect("a payload");
-                found.push(std::str::from_utf8(payload).expect("text").parse().expect("a number"));
+                found.push(
+                    std::str::from_utf8(payload)
+                        .expect("text")
+                        .parse()
+                        .expect("a number"),
+                );
                 quiet = 0;
             }
             _ => quiet += 1,
@@ -95,7 +110,11 @@ fn assert_in_order(found: &[usize], count: usize) {
     }
 }
 
-fn cluster() -> (MockCluster<'static, rdkafka::producer::DefaultProducerContext>, Kafka, String) {
+fn cluster() -> (
+    MockCluster<'static, rdkafka::producer::DefaultProducerContext>,
+    Kafka,
+    String,
+) {
     let cluster = MockCluster::new(1).expect("a cluster");
     cluster.create_topic(TOPIC, 1, 1).expect("a topic");
     let brokers = cluster.bootstrap_servers();
@@ -107,13 +126,20 @@ fn cluster() -> (MockCluster<'static, rdkafka::producer::DefaultProducerContext>
 async fn what_is_published_arrives_in_its_order() {
     let (_cluster, kafka, brokers) = cluster();
     for n in 0..5 {
-        assert_eq!(insist(&kafka, batch(n * 100, (n + 1) * 100)).await, Vec::<String>::new());
+        assert_eq!(
+            insist(&kafka, batch(n * 100, (n + 1) * 100)).await,
+            Vec::<String>::new()
+        );
     }
     let found = consumed(&brokers);
     assert_eq!(found.len(), 500, "none twice, where nothing went wrong");
     assert_in_order(&found, 500);
     assert_eq!(kafka.status().trouble, None);
-    assert!(kafka.takes(Topic::MessageAccepted) && !kafka.takes(Topic::Push) && !kafka.takes(Topic::Room));
+    assert!(
+        kafka.takes(Topic::MessageAccepted)
+            && !kafka.takes(Topic::Push)
+            && !kafka.takes(Topic::Room)
+    );
 }
 
 /// What passes by itself is tried again by the driver, and nobody hears of it.
@@ -142,13 +168,20 @@ async fn a_refused_batch_is_not_overtaken() {
     let (cluster, kafka, brokers) = cluster();
     insist(&kafka, batch(0, 10)).await;
     use RDKafkaRespErr::*;
-    for (part, error) in
-        [RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, RD_KAFKA_RESP_ERR_INVALID_RECORD].into_iter().enumerate()
+    for (part, error) in [
+        RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
+        RD_KAFKA_RESP_ERR_INVALID_RECORD,
+    ]
+    .into_iter()
+    .enumerate()
     {
         cluster.request_errors(RDKafkaApiKey::Produce, &[error]);
         let from = 10 + part * 1_000;
         let troubles = insist(&kafka, batch(from, from + 1_000)).await;
-        assert!(troubles[0].contains(TOPIC) && troubles[0].contains(&brokers), "{troubles:?}");
+        assert!(
+            troubles[0].contains(TOPIC) && troubles[0].contains(&brokers),
+            "{troubles:?}"
+        );
     }
     assert_in_order(&consumed(&brokers), 2_010);
 }
@@ -158,8 +191,10 @@ async fn a_refused_batch_is_not_overtaken() {
 async fn an_event_that_is_too_large_is_left_out() {
     let (cluster, kafka, brokers) = cluster();
     // The batch, and then its first event alone.
-    cluster
-        .request_errors(RDKafkaApiKey::Produce, &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE; 2]);
+    cluster.request_errors(
+        RDKafkaApiKey::Produce,
+        &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE; 2],
+    );
     let mut batch = batch(0, 10);
     batch.push(event(Topic::MessageAccepted, "a", &"x".repeat(200_000)));
     let mut left_out = 0;
@@ -180,7 +215,9 @@ async fn what_may_be_lost_arrives_where_idempotence_is_refused() {
     let cluster = MockCluster::new(1).expect("a cluster");
     let refused = RDKafkaRespErr::RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED;
     cluster.request_errors(RDKafkaApiKey::InitProducerId, &[refused; 20]);
-    cluster.create_topic("test.presence", 1, 1).expect("a topic");
+    cluster
+        .create_topic("test.presence", 1, 1)
+        .expect("a topic");
     let kafka = Kafka::new(options(cluster.bootstrap_servers())).expect("settings");
     kafka.offer(event(Topic::Presence, "a", "1"));
     until_delivered(&kafka, 1).await;
@@ -200,16 +237,23 @@ async fn until_delivered(kafka: &Kafka, count: u64) {
 async fn a_topic_that_is_not_there_is_named() {
     let (cluster, kafka, brokers) = cluster();
     use RDKafkaRespErr::*;
-    cluster.topic_error(TOPIC, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART).expect("set");
+    cluster
+        .topic_error(TOPIC, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        .expect("set");
     let mut batch = batch(0, 10);
-    let trouble = kafka.publish(&mut batch).await.expect_err("it is not there");
+    let trouble = kafka
+        .publish(&mut batch)
+        .await
+        .expect_err("it is not there");
     for part in [TOPIC, &brokers, "storage.kafka.topics.message_accepted"] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
     assert_eq!(batch.pending().count(), 10);
     assert_eq!(kafka.status().trouble, Some(trouble));
     // Somebody makes it.
-    cluster.topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR).expect("set");
+    cluster
+        .topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR)
+        .expect("set");
     insist(&kafka, batch).await;
     assert_eq!(kafka.status().trouble, None);
     assert_in_order(&consumed(&brokers), 10);
@@ -224,7 +268,10 @@ async fn a_broker_that_is_away_is_waited_for() {
     let waited = tokio::time::timeout(Duration::from_secs(3), kafka.publish(&mut waiting)).await;
     assert!(waited.is_err(), "it waits, and says neither yes nor no");
     let trouble = kafka.status().trouble.expect("it is away");
-    assert!(trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"), "{trouble}");
+    assert!(
+        trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"),
+        "{trouble}"
+    );
     // What was given up is not sent by stealth.
     cluster.broker_up(1).expect("up");
     insist(&kafka, batch(10, 30)).await;

@@ -79,10 +79,16 @@ impl Tokens {
             TokenSource::Msk { region } => Issuer::Msk(super::msk::Signer::new(region.clone())?),
             #[cfg(not(feature = "s3"))]
             TokenSource::Msk { .. } => {
-                return Err(TokenError::Msk("this binary was built without the feature `s3`".to_owned()));
+                return Err(TokenError::Msk(
+                    "this binary was built without the feature `s3`".to_owned(),
+                ));
             }
         };
-        Ok(Arc::new(Tokens { issuer, runtime: Handle::current(), last: Default::default() }))
+        Ok(Arc::new(Tokens {
+            issuer,
+            runtime: Handle::current(),
+            last: Default::default(),
+        }))
     }
 
     pub async fn token(&self) -> Result<Token, TokenError> {
@@ -101,7 +107,13 @@ impl Tokens {
             Issuer::Msk(signer) => signer.token().await,
         };
         let reused = match &result {
-            Ok(token) => token.expires.duration_since(SystemTime::now()).unwrap_or_default() / 2,
+            Ok(token) => {
+                token
+                    .expires
+                    .duration_since(SystemTime::now())
+                    .unwrap_or_default()
+                    / 2
+            }
             Err(_) => FAILURE_LIFETIME,
         };
         *last = Some((result.clone(), Instant::now() + reused));
@@ -111,9 +123,12 @@ impl Tokens {
     /// Blocks the calling thread, which is one of the driver's, for little more than [`TOKEN_LIMIT`] at most.
     pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, TokenError> {
         let (tokens, (sender, receiver)) = (self.clone(), mpsc::sync_channel(1));
-        self.runtime.spawn(async move { _ = sender.send(tokens.token().await) });
+        self.runtime
+            .spawn(async move { _ = sender.send(tokens.token().await) });
         let limit = TOKEN_LIMIT + Duration::from_millis(500);
-        let token = receiver.recv_timeout(limit).map_err(|_| TokenError::Unanswered)??;
+        let token = receiver
+            .recv_timeout(limit)
+            .map_err(|_| TokenError::Unanswered)??;
         Ok(OAuthToken {
             lifetime_ms: token.expires_ms(),
             token: token.value,
@@ -135,7 +150,10 @@ impl Tokens {
 impl Token {
     /// In milliseconds since 1970.
     pub fn expires_ms(&self) -> i64 {
-        self.expires.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as i64
+        self.expires
+            .duration_since(UNIX_EPOCH)
+            .unwrap_or_default()
+            .as_millis() as i64
     }
 }
 
@@ -152,31 +170,54 @@ pub fn is_token(text: &str) -> bool {
 }
 
 fn read_file(file: &Path) -> Result<Token, TokenError> {
-    let failed = |why: &str| TokenError::File { file: file.to_owned(), why: why.to_owned() };
+    let failed = |why: &str| TokenError::File {
+        file: file.to_owned(),
+        why: why.to_owned(),
+    };
     let unreadable = |error: std::io::Error| failed(&format!("cannot be read: {error}"));
     let metadata = std::fs::metadata(file).map_err(unreadable)?;
     if !metadata.is_file() || metadata.len() > FILE_MAX_BYTES {
-        return Err(failed(&format!("is not a regular file of at most {FILE_MAX_BYTES} bytes")));
+        return Err(failed(&format!(
+            "is not a regular file of at most {FILE_MAX_BYTES} bytes"
+        )));
     }
-    let value = text_encoding::one_value(file).map_err(unreadable)?.trim().to_owned();
+    let value = text_encoding::one_value(file)
+        .map_err(unreadable)?
+        .trim()
+        .to_owned();
     if !is_token(&value) {
         return Err(failed("must contain one token and nothing else"));
     }
     let now = SystemTime::now();
-    let expires = jwt_expiry(&value).map_or(now + FILE_LIFETIME, |expiry| expiry.min(now + FILE_LIFETIME));
-    if expires <= now { Err(failed("contains an expired token")) } else { Ok(Token { value, expires }) }
+    let expires = jwt_expiry(&value).map_or(now + FILE_LIFETIME, |expiry| {
+        expiry.min(now + FILE_LIFETIME)
+    });
+    if expires <= now {
+        Err(failed("contains an expired token"))
+    } else {
+        Ok(Token { value, expires })
+    }
 }
 
 impl fmt::Display for TokenError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             TokenError::Endpoint { url, why } => {
-                write!(f, "no token from {url} (storage.kafka.oauth.token_url): {why}")
+                write!(
+                    f,
+                    "no token from {url} (storage.kafka.oauth.token_url): {why}"
+                )
             }
             TokenError::File { file, why } => {
-                write!(f, "{} (storage.kafka.oauth.token_path) {why}", file.display())
+                write!(
+                    f,
+                    "{} (storage.kafka.oauth.token_path) {why}",
+                    file.display()
+                )
             }
-            TokenError::Msk(why) => write!(f, "no token for Amazon MSK (storage.kafka.sasl): {why}"),
+            TokenError::Msk(why) => {
+                write!(f, "no token for Amazon MSK (storage.kafka.sasl): {why}")
+            }
             TokenError::Unanswered => write!(f, "no token within {} s", TOKEN_LIMIT.as_secs()),
         }
     }

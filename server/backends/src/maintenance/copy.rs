@@ -76,15 +76,28 @@ pub const PLAIN_TABLES: [PlainTable; 4] = [
         texts: &["jid", "bare", "state"],
         blobs: &[],
     },
-    PlainTable { name: "pubsub_usage", numbers: &["account", "nodes", "bytes"], texts: &[], blobs: &[] },
+    PlainTable {
+        name: "pubsub_usage",
+        numbers: &["account", "nodes", "bytes"],
+        texts: &[],
+        blobs: &[],
+    },
 ];
 
 impl PlainTable {
     /// Its name, and the statement of its [`Sum`]. Whole times would overflow that.
     pub fn sum(&self) -> (&'static str, String) {
-        let numbers = self.numbers.iter().map(|column| format!("coalesce({column}, 0) % 1000003"));
+        let numbers = self
+            .numbers
+            .iter()
+            .map(|column| format!("coalesce({column}, 0) % 1000003"));
         let terms: Vec<_> = numbers
-            .chain(self.texts.iter().chain(self.blobs).map(|column| format!("octet_length({column})")))
+            .chain(
+                self.texts
+                    .iter()
+                    .chain(self.blobs)
+                    .map(|column| format!("octet_length({column})")),
+            )
             .collect();
         (
             self.name,
@@ -119,7 +132,10 @@ pub async fn copy(
     to: &crate::postgres::Options,
     tell: &mut dyn FnMut(u64),
 ) -> Result<Vec<String>, StoreError> {
-    let source = std::path::absolute(&from.path).unwrap_or_else(|_| from.path.clone()).display().to_string();
+    let source = std::path::absolute(&from.path)
+        .unwrap_or_else(|_| from.path.clone())
+        .display()
+        .to_string();
     let mut export = Export::open(from).await?;
     let (mut import, mut progress) = Import::open(to, &source).await?;
     let last_account = export.last_account().await?;
@@ -171,7 +187,10 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
                 "the copy differs from what was copied: {read:?} is not {there:?}"
             )));
         }
-        lines.push(format!("{:<15} {:>10} rows, sum {}", there.table, there.rows, there.sum));
+        lines.push(format!(
+            "{:<15} {:>10} rows, sum {}",
+            there.table, there.rows, there.sum
+        ));
     }
     let (read, there) = import.message_sums().await?;
     if read != there {
@@ -180,6 +199,9 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
         )));
     }
     let [messages, bytes, entries] = there;
-    lines.push(format!("{:<15} {messages:>10} rows, {bytes} bytes, {entries} entries", "message"));
+    lines.push(format!(
+        "{:<15} {messages:>10} rows, {bytes} bytes, {entries} entries",
+        "message"
+    ));
     Ok(lines)
 }

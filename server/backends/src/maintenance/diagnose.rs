@@ -9,7 +9,10 @@ use meerkat_config::{Config, MainStore};
 
 /// The examinations that this configuration asks for. Each has bounds of its own for what it waits for.
 pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Finding>>> {
-    #[allow(unused_mut, reason = "where no service is compiled in there is none to add")]
+    #[allow(
+        unused_mut,
+        reason = "where no service is compiled in there is none to add"
+    )]
     let mut all: Vec<Fut<'a, Vec<Finding>>> = vec![Box::pin(store(config, data_dir))];
     #[cfg(feature = "redis")]
     if config.storage.redis.url.is_some() {
@@ -17,10 +20,9 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
     }
     #[cfg(feature = "kafka")]
     if !config.storage.kafka.brokers.is_empty() {
-        all.push(Box::pin(crate::kafka::diagnose::examine(crate::kafka_options(
-            config,
-            std::sync::Arc::new(meerkat_storage::Unwatched),
-        ))));
+        all.push(Box::pin(crate::kafka::diagnose::examine(
+            crate::kafka_options(config, std::sync::Arc::new(meerkat_storage::Unwatched)),
+        )));
     }
     #[cfg(feature = "s3")]
     if config.storage.s3.bucket.is_some() {
@@ -35,24 +37,39 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
 /// Writes a file where old messages are moved to, reads it and removes it.
 async fn cold(config: &Config, data_dir: &Path) -> Finding {
     let remedy = "correct [modules.mam.cold], and with \"s3\" [storage.s3]; until then no old message can be moved or read";
-    let opened = crate::open_cold(config, data_dir, std::sync::Arc::new(meerkat_storage::Unwatched));
+    let opened = crate::open_cold(
+        config,
+        data_dir,
+        std::sync::Arc::new(meerkat_storage::Unwatched),
+    );
     let place = match opened.map(|places| places.into_iter().next()) {
         Ok(Some(place)) => place,
         Ok(None) => return Finding::failed("cold archive", "there is no place for it", remedy),
         Err(error) => return Finding::failed("cold archive", error.to_string(), remedy),
     };
     match meerkat_storage::blobs::try_out(&*place).await {
-        Ok(_) => Finding::ok("cold archive", format!("{}: written, read and removed", place.place())),
+        Ok(_) => Finding::ok(
+            "cold archive",
+            format!("{}: written, read and removed", place.place()),
+        ),
         Err(error) => Finding::failed("cold archive", error.to_string(), remedy),
     }
 }
 
 #[cfg(feature = "redis")]
 async fn redis(config: &Config) -> Vec<Finding> {
-    match crate::redis_options(config, "doctor", std::sync::Arc::new(meerkat_storage::Unwatched)) {
+    match crate::redis_options(
+        config,
+        "doctor",
+        std::sync::Arc::new(meerkat_storage::Unwatched),
+    ) {
         Ok(Some(options)) => crate::redis::diagnose::examine(&options).await,
         Ok(None) => Vec::new(),
-        Err(error) => vec![Finding::failed("redis", error.to_string(), "correct [storage.redis]")],
+        Err(error) => vec![Finding::failed(
+            "redis",
+            error.to_string(),
+            "correct [storage.redis]",
+        )],
     }
 }
 
@@ -60,17 +77,27 @@ async fn redis(config: &Config) -> Vec<Finding> {
 #[cfg(feature = "s3")]
 async fn s3(config: &Config) -> Vec<Finding> {
     use meerkat_storage::Blobs;
-    let remedy = "correct [storage.s3], the bucket or what its user may do; until then there are no uploads";
+    let remedy =
+        "correct [storage.s3], the bucket or what its user may do; until then there are no uploads";
     let opened = crate::s3::Options::configured(&config.storage.s3).and_then(crate::s3::S3::open);
     let bucket = match opened {
         Ok(bucket) => bucket,
         Err(error) => return vec![Finding::failed("s3", error.to_string(), remedy)],
     };
     let is_direct = config.storage.s3.put == meerkat_config::S3Put::Direct;
-    let url_seconds = if is_direct { config.modules.upload.slot_seconds.into() } else { 0 };
-    let credentials = bucket.examine_credentials(std::time::Duration::from_secs(url_seconds)).await;
+    let url_seconds = if is_direct {
+        config.modules.upload.slot_seconds.into()
+    } else {
+        0
+    };
+    let credentials = bucket
+        .examine_credentials(std::time::Duration::from_secs(url_seconds))
+        .await;
     let mut findings = Vec::from_iter(credentials);
-    if findings.iter().any(|finding| finding.level == meerkat_base::finding::Level::Failed) {
+    if findings
+        .iter()
+        .any(|finding| finding.level == meerkat_base::finding::Level::Failed)
+    {
         return findings;
     }
     let tried = match meerkat_storage::blobs::try_out(&bucket).await {
@@ -97,7 +124,11 @@ async fn store(config: &Config, data_dir: &Path) -> Vec<Finding> {
         MainStore::Postgres => match crate::postgres_options(config, data_dir) {
             Ok(options) => crate::postgres::diagnose::examine(&options).await,
             Err(error) => {
-                vec![Finding::failed("postgres", error.to_string(), "correct storage.postgres.url")]
+                vec![Finding::failed(
+                    "postgres",
+                    error.to_string(),
+                    "correct storage.postgres.url",
+                )]
             }
         },
         #[cfg(feature = "sqlite")]
@@ -112,8 +143,14 @@ async fn store(config: &Config, data_dir: &Path) -> Vec<Finding> {
             let _ = data_dir;
             vec![Finding::failed(
                 "store",
-                format!("this binary was built without the store {}", config.storage.main),
-                format!("build with `--features {}`, or choose another storage.main", config.storage.main),
+                format!(
+                    "this binary was built without the store {}",
+                    config.storage.main
+                ),
+                format!(
+                    "build with `--features {}`, or choose another storage.main",
+                    config.storage.main
+                ),
             )]
         }
     }
@@ -144,14 +181,20 @@ async fn sqlite_file(options: &crate::sqlite::Options) -> Finding {
     if !options.path.exists() {
         return Finding::ok(
             "sqlite",
-            format!("{} is not there yet: the first start makes it", options.path.display()),
+            format!(
+                "{} is not there yet: the first start makes it",
+                options.path.display()
+            ),
         );
     }
     let begun = tokio::time::Instant::now();
     match crate::sqlite::tools::status(options).await {
         Ok(status) if status.schema > status.newest_schema => Finding::failed(
             "sqlite",
-            format!("{} has schema {}, of a newer Meerkat", status.place, status.schema),
+            format!(
+                "{} has schema {}, of a newer Meerkat",
+                status.place, status.schema
+            ),
             "start the newer Meerkat, or put back a backup from before the upgrade",
         ),
         Ok(status) => Finding::ok(

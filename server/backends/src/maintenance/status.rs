@@ -60,7 +60,11 @@ impl Status {
     pub fn schema_status(&self) -> SchemaStatus {
         let [version, prepared, newest] = [self.schema, self.prepared_schema, self.newest_schema]
             .map(|version| u32::try_from(version).unwrap_or_default());
-        SchemaStatus { version, prepared, newest }
+        SchemaStatus {
+            version,
+            prepared,
+            newest,
+        }
     }
 }
 
@@ -72,11 +76,21 @@ pub fn sqlite_has_data(path: &Path) -> bool {
         return false;
     }
     let examine = || {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
-        runtime.block_on(crate::sqlite::tools::has_data(&crate::sqlite::Options::new(path))).ok()
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .ok()?;
+        runtime
+            .block_on(crate::sqlite::tools::has_data(
+                &crate::sqlite::Options::new(path),
+            ))
+            .ok()
     };
     // Callers may be inside a runtime, where another one cannot be started.
-    std::thread::scope(|scope| scope.spawn(examine).join()).ok().flatten().unwrap_or(true)
+    std::thread::scope(|scope| scope.spawn(examine).join())
+        .ok()
+        .flatten()
+        .unwrap_or(true)
 }
 
 #[cfg(not(feature = "sqlite"))]
@@ -91,12 +105,17 @@ pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
             crate::postgres::tools::status(&crate::postgres_options(config, data_dir)?).await
         }
         #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => crate::sqlite::tools::status(&crate::sqlite_options(config, data_dir)).await,
+        MainStore::Sqlite => {
+            crate::sqlite::tools::status(&crate::sqlite_options(config, data_dir)).await
+        }
         _ => Err(nothing_there(data_dir)),
     };
     let after = config.storage.finish_after();
     status.map(|status| {
-        let finishes = status.new_since.zip(after).map(|(since, after)| since + after.as_millis() as Millis);
+        let finishes = status
+            .new_since
+            .zip(after)
+            .map(|(since, after)| since + after.as_millis() as Millis);
         Status { finishes, ..status }
     })
 }
@@ -124,7 +143,9 @@ pub async fn migrate(config: &Config, data_dir: &Path) -> Result<Status, StoreEr
             crate::postgres::tools::migrate(&crate::postgres_options(config, data_dir)?).await?
         }
         #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => crate::sqlite::tools::migrate(&crate::sqlite_options(config, data_dir)).await?,
+        MainStore::Sqlite => {
+            crate::sqlite::tools::migrate(&crate::sqlite_options(config, data_dir)).await?
+        }
         _ => return Err(nothing_there(data_dir)),
     }
     status(config, data_dir).await
@@ -142,7 +163,9 @@ pub async fn finish(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
             crate::postgres::tools::finish(&crate::postgres_options(config, data_dir)?).await?
         }
         #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => crate::sqlite::tools::finish(&crate::sqlite_options(config, data_dir)).await?,
+        MainStore::Sqlite => {
+            crate::sqlite::tools::finish(&crate::sqlite_options(config, data_dir)).await?
+        }
         _ => return Err(nothing_there(data_dir)),
     }
     self::status(config, data_dir).await
@@ -155,7 +178,9 @@ pub async fn accept(config: &Config, data_dir: &Path) -> Result<Accepted, StoreE
         return crate::postgres::tools::accept(&crate::postgres_options(config, data_dir)?).await;
     }
     let _ = (config, data_dir);
-    Err(StoreError::Unavailable("only a PostgreSQL database has to be accepted (storage.main)".to_owned()))
+    Err(StoreError::Unavailable(
+        "only a PostgreSQL database has to be accepted (storage.main)".to_owned(),
+    ))
 }
 
 /// Everything in it that contradicts itself, a sentence each.
@@ -166,7 +191,9 @@ pub async fn check(config: &Config, data_dir: &Path) -> Result<Vec<String>, Stor
             crate::postgres::tools::check(&crate::postgres_options(config, data_dir)?).await
         }
         #[cfg(feature = "sqlite")]
-        MainStore::Sqlite => crate::sqlite::tools::check(&crate::sqlite_options(config, data_dir)).await,
+        MainStore::Sqlite => {
+            crate::sqlite::tools::check(&crate::sqlite_options(config, data_dir)).await
+        }
         _ => Err(nothing_there(data_dir)),
     }
 }
@@ -188,10 +215,13 @@ pub async fn copy(
 
 #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
 pub async fn copy(_: &Config, _: &Path, _: &mut dyn FnMut(u64)) -> Result<Vec<String>, StoreError> {
-    let why = "this binary was built without one of the two: build with `--features sqlite,postgres`";
+    let why =
+        "this binary was built without one of the two: build with `--features sqlite,postgres`";
     Err(StoreError::Unavailable(why.to_owned()))
 }
 
 fn nothing_there(_: &Path) -> StoreError {
-    StoreError::Unavailable("storage.main names no store of this binary that keeps anything".to_owned())
+    StoreError::Unavailable(
+        "storage.main names no store of this binary that keeps anything".to_owned(),
+    )
 }

@@ -80,7 +80,9 @@ impl Archive for Postgres {
         limit: usize,
     ) -> StoreFut<'a, Vec<Saved>> {
         Box::pin(async move {
-            let Some(question) = self.question(owner, filter).await? else { return Ok(Vec::new()) };
+            let Some(question) = self.question(owner, filter).await? else {
+                return Ok(Vec::new());
+            };
             let mut rows = Vec::new();
             for span in self.spans.between(&self.pool, question.range(), end).await {
                 let left = limit - rows.len();
@@ -88,7 +90,11 @@ impl Archive for Postgres {
                     break;
                 }
                 let sql = question.page(end, span);
-                rows.extend(self.pool.all::<SavedRow>(|| question.bind(&sql, left as u64)).await?);
+                rows.extend(
+                    self.pool
+                        .all::<SavedRow>(|| question.bind(&sql, left as u64))
+                        .await?,
+                );
             }
             if end == End::Newest {
                 rows.reverse();
@@ -104,9 +110,15 @@ impl Archive for Postgres {
         at_most: u64,
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
-            let Some(question) = self.question(owner, filter).await? else { return Ok(0) };
+            let Some(question) = self.question(owner, filter).await? else {
+                return Ok(0);
+            };
             let mut count = 0;
-            for span in self.spans.between(&self.pool, question.range(), End::Newest).await {
+            for span in self
+                .spans
+                .between(&self.pool, question.range(), End::Newest)
+                .await
+            {
                 if count == at_most {
                     break;
                 }
@@ -142,7 +154,9 @@ impl Postgres {
         let lexemes = match &filter.text {
             None => None,
             Some(text) => {
-                let Some(lexemes) = lexemes(owner, text) else { return Ok(None) };
+                let Some(lexemes) = lexemes(owner, text) else {
+                    return Ok(None);
+                };
                 self.catch_up_text().await?;
                 Some(lexemes)
             }
@@ -163,7 +177,15 @@ impl Postgres {
             before = before.min(last.saturating_add(1));
         }
         let peer = filter.with.map_or(0, |peer| peer.0 as i64);
-        Ok(Some(Question { owner: owner.0 as i64, filter, after, before, peer, ids, lexemes }))
+        Ok(Some(Question {
+            owner: owner.0 as i64,
+            filter,
+            after,
+            before,
+            peer,
+            ids,
+            lexemes,
+        }))
     }
 
     /// Two ids: what lies before the first came before a time, what lies at the second or behind it came then or later.
@@ -171,7 +193,10 @@ impl Postgres {
         let time = millis(time);
         // Ids are times, so that it is here; but for those that came from elsewhere, or under a clock that was wrong.
         let id = time.min(i64::MAX >> 20) << 20;
-        let spans = self.spans.between(&self.pool, (id - 1, id.saturating_add(1)), End::Newest).await;
+        let spans = self
+            .spans
+            .between(&self.pool, (id - 1, id.saturating_add(1)), End::Newest)
+            .await;
         for span in spans.into_iter().chain([Span::ALL]) {
             let sql = around(span);
             let query = || sqlx::query_as(AssertSqlSafe(sql.as_str())).bind(time);
@@ -220,7 +245,11 @@ impl Question<'_> {
     fn count(&self, span: Span) -> String {
         let (_, entries) = self.entries("", span);
         let times = self.filter.start.is_some() || self.filter.end.is_some();
-        let message = if times { message_of("archive", span) } else { String::new() };
+        let message = if times {
+            message_of("archive", span)
+        } else {
+            String::new()
+        };
         let conditions = self.conditions(span);
         format!(
             "SELECT count(*) FROM (SELECT FROM {entries} {message} WHERE {conditions} LIMIT $4) AS matching"
@@ -239,15 +268,21 @@ impl Question<'_> {
         match (lexemes, ids) {
             (Some(lexemes), _) => {
                 // `id + 0`: or the database would go through all messages of all accounts by their ids, which are in order.
-                let words =
-                    format!("words @@ {lexemes}::tsquery AND id + 0 > $2 AND id + 0 < $3 AND {within}");
-                let found =
-                    format!("SELECT id + 0 AS id FROM message_text WHERE {words} ORDER BY 1{order} OFFSET 0");
+                let words = format!(
+                    "words @@ {lexemes}::tsquery AND id + 0 > $2 AND id + 0 < $3 AND {within}"
+                );
+                let found = format!(
+                    "SELECT id + 0 AS id FROM message_text WHERE {words} ORDER BY 1{order} OFFSET 0"
+                );
                 ("found.id", format!("({found}) AS found {entry}"))
             }
             (None, Some(ids)) => {
-                let found = format!("SELECT id FROM unnest({ids}::bigint[]) AS wanted (id) WHERE {within}");
-                ("found.id", format!("({found} ORDER BY id{order} OFFSET 0) AS found {entry}"))
+                let found =
+                    format!("SELECT id FROM unnest({ids}::bigint[]) AS wanted (id) WHERE {within}");
+                (
+                    "found.id",
+                    format!("({found} ORDER BY id{order} OFFSET 0) AS found {entry}"),
+                )
             }
             (None, None) => ("archive.id", "archive".to_owned()),
         }
@@ -262,13 +297,17 @@ impl Question<'_> {
         );
         let [start, end, peer, ids, lexemes] = self.places();
         let mut and = |condition: Option<String>| {
-            condition.into_iter().for_each(|condition| sql.extend([" AND ", &*condition]));
+            condition
+                .into_iter()
+                .for_each(|condition| sql.extend([" AND ", &*condition]));
         };
         and(start.map(|value| format!("time >= {}", instant(&value))));
         and(end.map(|value| format!("time <= {}", instant(&value))));
         and(peer.map(|value| format!("archive.peer = {value}")));
         // Without words they are where the entries come from.
-        and(lexemes.and(ids).map(|value| format!("archive.id = ANY ({value})")));
+        and(lexemes
+            .and(ids)
+            .map(|value| format!("archive.id = ANY ({value})")));
         and(self.filter.sent.then(|| "archive.sent".to_owned()));
         sql
     }
@@ -295,7 +334,11 @@ impl Question<'_> {
         T: for<'r> sqlx::FromRow<'r, sqlx::postgres::PgRow>,
     {
         let query = sqlx::query_as(AssertSqlSafe(sql));
-        let mut query = query.bind(self.owner).bind(self.after).bind(self.before).bind(signed(limit));
+        let mut query = query
+            .bind(self.owner)
+            .bind(self.after)
+            .bind(self.before)
+            .bind(signed(limit));
         for time in [self.filter.start, self.filter.end].into_iter().flatten() {
             query = query.bind(millis(time));
         }

@@ -95,7 +95,11 @@ impl Batch {
         let all = || format!("{{{}}}", join(&self.owners[first..]));
         self.shared.push((!is_alone).then(all));
         // Nobody will ever read what nobody owns.
-        self.stanzas.push(if entries == 0 { Vec::new() } else { draft.stanza.to_vec() });
+        self.stanzas.push(if entries == 0 {
+            Vec::new()
+        } else {
+            draft.stanza.to_vec()
+        });
     }
 
     /// An owner that is named twice has one entry, which is all that it was said to be.
@@ -108,7 +112,10 @@ impl Batch {
             return;
         }
         let account = owner.account.0 as i64;
-        if let Some(same) = self.owners[first..].iter().position(|other| *other == account) {
+        if let Some(same) = self.owners[first..]
+            .iter()
+            .position(|other| *other == account)
+        {
             self.roles[first + same] |= role;
             return;
         }
@@ -129,7 +136,9 @@ impl Batch {
     /// Those for whom something waits now, each as often as that.
     pub fn waiting(&self) -> impl Iterator<Item = AccountNumber> {
         let entries = self.owners.iter().zip(&self.roles);
-        entries.filter(|(_, role)| **role & WAITS != 0).map(|(owner, _)| AccountNumber(*owner as u64))
+        entries
+            .filter(|(_, role)| **role & WAITS != 0)
+            .map(|(owner, _)| AccountNumber(*owner as u64))
     }
 
     /// Durable when this returns.
@@ -140,9 +149,16 @@ impl Batch {
         node: &str,
         guard: Guard,
     ) -> Result<Saved, sqlx::Error> {
-        let sql = if self.events.is_empty() { SAVE } else { SAVE_WITH_EVENTS };
-        let (rooms, epochs): (Vec<_>, Vec<_>) =
-            self.fences.iter().map(|fence| (fence.room.0 as i64, fence.epoch as i64)).unzip();
+        let sql = if self.events.is_empty() {
+            SAVE
+        } else {
+            SAVE_WITH_EVENTS
+        };
+        let (rooms, epochs): (Vec<_>, Vec<_>) = self
+            .fences
+            .iter()
+            .map(|fence| (fence.room.0 as i64, fence.epoch as i64))
+            .unzip();
         let mut save = sqlx::query_as(sql)
             .bind(commit.boot)
             .bind(node)
@@ -160,7 +176,11 @@ impl Batch {
             .bind(guard.last_id);
         if !self.events.is_empty() {
             let events: Vec<i32> = self.events.iter().map(|row| row.events as i32).collect();
-            let contents: Vec<&[u8]> = self.events.iter().map(|row| row.content.as_slice()).collect();
+            let contents: Vec<&[u8]> = self
+                .events
+                .iter()
+                .map(|row| row.content.as_slice())
+                .collect();
             save = save.bind(events).bind(contents);
         }
         let (first, complete) = save.fetch_one(connection).await?;
@@ -169,13 +189,21 @@ impl Batch {
 
     #[cfg(feature = "sqlite")]
     pub fn entries(&self) -> usize {
-        let both = self.roles.iter().filter(|role| **role & (WAITS | ARCHIVED) == WAITS | ARCHIVED).count();
+        let both = self
+            .roles
+            .iter()
+            .filter(|role| **role & (WAITS | ARCHIVED) == WAITS | ARCHIVED)
+            .count();
         self.roles.len() + both
     }
 
     /// Writes these messages with ids that they have already; all their owners are there.
     #[cfg(feature = "sqlite")]
-    pub async fn copy(&self, connection: &mut PgConnection, ids: &[i64]) -> Result<(), sqlx::Error> {
+    pub async fn copy(
+        &self,
+        connection: &mut PgConnection,
+        ids: &[i64],
+    ) -> Result<(), sqlx::Error> {
         sqlx::query(
             "INSERT INTO message (id, time, owners, stanza)
              SELECT m.id, 'epoch'::timestamptz + m.millis * interval '1 millisecond', m.everyone::bigint[], m.bytes
@@ -187,8 +215,12 @@ impl Batch {
         .bind(&self.stanzas)
         .execute(&mut *connection)
         .await?;
-        let own: Vec<i64> =
-            self.places.iter().filter_map(|place| ids.get(*place as usize - 1)).copied().collect();
+        let own: Vec<i64> = self
+            .places
+            .iter()
+            .filter_map(|place| ids.get(*place as usize - 1))
+            .copied()
+            .collect();
         for sql in [
             "INSERT INTO waiting (owner, id, bond)
              SELECT e.account, e.id, CASE WHEN e.role & 8 <> 0 THEN 0 WHEN e.role & 2 <> 0 THEN 2 ELSE 1 END
@@ -206,7 +238,11 @@ impl Batch {
 }
 
 fn join(owners: &[i64]) -> String {
-    owners.iter().map(i64::to_string).collect::<Vec<_>>().join(",")
+    owners
+        .iter()
+        .map(i64::to_string)
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 #[cfg(test)]
@@ -221,17 +257,32 @@ mod tests {
             role,
             peer: RemoteJidHash(3),
         });
-        let draft = Draft { time: 7, owners: owners.collect(), stanza: "<message/>".into() };
+        let draft = Draft {
+            time: 7,
+            owners: owners.collect(),
+            stanza: "<message/>".into(),
+        };
         Batch::new([&draft, &draft].into_iter())
     }
 
-    const ARCHIVE: Role = Role { waits: true, archived: true, sent: false };
-    const SENT_COPY: Role = Role { waits: false, archived: true, sent: true };
+    const ARCHIVE: Role = Role {
+        waits: true,
+        archived: true,
+        sent: false,
+    };
+    const SENT_COPY: Role = Role {
+        waits: false,
+        archived: true,
+        sent: true,
+    };
 
     #[test]
     fn a_message_with_one_entry_that_waits_goes_with_it() {
         let batch = batch([(1, Role::QUEUED)]);
-        assert_eq!((batch.places.as_slice(), batch.roles.as_slice()), (&[1, 2][..], &[9, 9][..]));
+        assert_eq!(
+            (batch.places.as_slice(), batch.roles.as_slice()),
+            (&[1, 2][..], &[9, 9][..])
+        );
         assert_eq!(batch.shared, [None, None]);
         assert_eq!(batch.waiting().count(), 2);
     }
@@ -247,18 +298,31 @@ mod tests {
     #[test]
     fn a_message_in_one_archive_knows_whose_it_is() {
         let batch = batch([(5, ARCHIVE)]);
-        assert_eq!((batch.roles[0], batch.shared[0].as_deref()), (3, Some("{5}")));
+        assert_eq!(
+            (batch.roles[0], batch.shared[0].as_deref()),
+            (3, Some("{5}"))
+        );
     }
 
     #[test]
     fn an_owner_that_is_named_twice_has_one_entry() {
         let batch = batch([(1, SENT_COPY), (1, ARCHIVE)]);
-        assert_eq!((batch.places.as_slice(), batch.roles.as_slice()), (&[1, 2][..], &[7, 7][..]));
+        assert_eq!(
+            (batch.places.as_slice(), batch.roles.as_slice()),
+            (&[1, 2][..], &[7, 7][..])
+        );
     }
 
     #[test]
     fn what_is_nobodys_has_no_entry() {
-        let batch = batch([(1, Role { waits: false, archived: false, sent: true })]);
+        let batch = batch([(
+            1,
+            Role {
+                waits: false,
+                archived: false,
+                sent: true,
+            },
+        )]);
         assert!(batch.places.is_empty() && batch.stanzas.iter().all(Vec::is_empty));
         assert_eq!(batch.len(), 2);
     }

@@ -25,7 +25,8 @@ macro_rules! file {
 /// Behind the last part that is over, and was at that time.
 const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT IN ('kept', 'rest')
     AND behind <= least($1::bigint << 20, (SELECT first FROM meerkat_month(meerkat_now(), 0)))";
-const MESSAGES: &str = "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners FROM message
+const MESSAGES: &str =
+    "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners FROM message
     WHERE id > $1 AND id < $2 ORDER BY id LIMIT $3";
 /// Each of the messages in its owners' archives.
 const ENTRIES: &str = "SELECT archive.owner, archive.id, peer, sent
@@ -52,8 +53,16 @@ const PARTS: [&str; 2] = [
     ),
 ];
 const FILES: [&str; 2] = [
-    concat!("SELECT ", file!(), " FROM cold_file WHERE number > $1 ORDER BY number LIMIT $2"),
-    concat!("SELECT ", file!(), " FROM cold_file WHERE number > $1 AND stale > 0 ORDER BY number LIMIT $2"),
+    concat!(
+        "SELECT ",
+        file!(),
+        " FROM cold_file WHERE number > $1 ORDER BY number LIMIT $2"
+    ),
+    concat!(
+        "SELECT ",
+        file!(),
+        " FROM cold_file WHERE number > $1 AND stale > 0 ORDER BY number LIMIT $2"
+    ),
 ];
 
 impl Catalogue for Postgres {
@@ -69,7 +78,10 @@ impl Catalogue for Postgres {
         Box::pin(async move {
             // Times of ids end in the year 2248.
             let before = before.min((i64::MAX >> 20) as Millis) as i64;
-            let row: Option<(i64,)> = self.pool.one(|| sqlx::query_as(BORDER).bind(before)).await?;
+            let row: Option<(i64,)> = self
+                .pool
+                .one(|| sqlx::query_as(BORDER).bind(before))
+                .await?;
             Ok(MessageId(row.map_or(0, |row| row.0 as u64)))
         })
     }
@@ -90,15 +102,33 @@ impl Catalogue for Postgres {
                 of.1.resize(of.0.len(), *id);
             }
             let query = || sqlx::query_as(ENTRIES).bind(&of.0).bind(&of.1);
-            let mut entries = self.pool.all::<EntryRow>(query).await?.into_iter().peekable();
+            let mut entries = self
+                .pool
+                .all::<EntryRow>(query)
+                .await?
+                .into_iter()
+                .peekable();
             let candidates = messages.into_iter().map(|(id, time, stanza, _)| {
                 let mut owners = Vec::new();
                 while let Some((owner, _, peer, sent)) = entries.next_if(|entry| entry.1 == id) {
-                    let role = Role { waits: false, archived: true, sent };
+                    let role = Role {
+                        waits: false,
+                        archived: true,
+                        sent,
+                    };
                     let account = AccountNumber(owner as u64);
-                    owners.push(Owner { account, role, peer: RemoteJidHash(peer as u64) });
+                    owners.push(Owner {
+                        account,
+                        role,
+                        peer: RemoteJidHash(peer as u64),
+                    });
                 }
-                Candidate { id: MessageId(id as u64), time: time as u64, owners, stanza: stanza.into() }
+                Candidate {
+                    id: MessageId(id as u64),
+                    time: time as u64,
+                    owners,
+                    stanza: stanza.into(),
+                }
             });
             Ok(candidates.collect())
         })
@@ -109,7 +139,9 @@ impl Catalogue for Postgres {
             let (up_to, mut dropped) = (i64::try_from(up_to.0).unwrap_or(i64::MAX), 0);
             loop {
                 let oldest = self.pool.one(|| sqlx::query_as(OLDEST).bind(up_to)).await?;
-                let Some((name,)): Option<(String,)> = oldest else { return Ok(dropped) };
+                let Some((name,)): Option<(String,)> = oldest else {
+                    return Ok(dropped);
+                };
                 self.drop_part(&name, lease).await?;
                 dropped += 1;
             }
@@ -128,7 +160,13 @@ impl Catalogue for Postgres {
             let sql = PARTS[usize::from(end == End::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
             let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
-            let query = || sqlx::query_as(sql).bind(owner).bind(after).bind(before).bind(bounded(limit));
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(owner)
+                    .bind(after)
+                    .bind(before)
+                    .bind(bounded(limit))
+            };
             let rows: Vec<BothRow> = self.pool.all(query).await?;
             Ok(rows.into_iter().map(both).collect())
         })
@@ -144,13 +182,23 @@ impl Catalogue for Postgres {
             let sql = "SELECT owner, first, last, entries FROM cold_part
                        WHERE file = $1 AND owner > $2 ORDER BY owner LIMIT $3";
             let (number, after) = (number as i64, after.0 as i64);
-            let query = || sqlx::query_as(sql).bind(number).bind(after).bind(bounded(limit));
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(number)
+                    .bind(after)
+                    .bind(bounded(limit))
+            };
             let rows: Vec<PartRow> = self.pool.all(query).await?;
             Ok(rows.into_iter().map(part).collect())
         })
     }
 
-    fn cold_files<'a>(&'a self, after: u64, stale: bool, limit: usize) -> StoreFut<'a, Vec<ColdFile>> {
+    fn cold_files<'a>(
+        &'a self,
+        after: u64,
+        stale: bool,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<ColdFile>> {
         Box::pin(async move {
             let sql = FILES[usize::from(stale)];
             let query = || sqlx::query_as(sql).bind(after as i64).bind(bounded(limit));
@@ -165,7 +213,11 @@ impl Catalogue for Postgres {
                        FROM cold_file";
             let row: Option<(i64, i64, i64)> = self.pool.one(|| sqlx::query_as(sql)).await?;
             let (files, bytes, messages) = row.unwrap_or_default();
-            Ok(ColdUsage { files: files as u64, bytes: bytes as u64, messages: messages as u64 })
+            Ok(ColdUsage {
+                files: files as u64,
+                bytes: bytes as u64,
+                messages: messages as u64,
+            })
         })
     }
 

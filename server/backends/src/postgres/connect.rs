@@ -70,7 +70,9 @@ impl Opening {
                 Opening::Late(said)
             }
             // PgBouncer, of its own errors: as a rule the database behind it is on its way.
-            Some(error) if error.code() == "08P01" && !error.message().contains("unsupported startup") => {
+            Some(error)
+                if error.code() == "08P01" && !error.message().contains("unsupported startup") =>
+            {
                 Opening::Late(said)
             }
             // Full up.
@@ -100,8 +102,9 @@ pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
 
 /// Tries all hosts at once. Returns at least one writable primary: the highest timeline first, then in the URL's order.
 pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> {
-    let mut attempts: FuturesUnordered<_> =
-        (0..options.hosts.len()).map(|host| open(options, host)).collect();
+    let mut attempts: FuturesUnordered<_> = (0..options.hosts.len())
+        .map(|host| open(options, host))
+        .collect();
     let (mut primaries, mut failures) = (Vec::new(), Vec::new());
     let mut deadline = Instant::now() + options.connect_limit + GRACE;
     while let Ok(Some(attempt)) = timeout_at(deadline, attempts.next()).await {
@@ -114,10 +117,17 @@ pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> 
                 deadline = deadline.min(Instant::now() + OTHER_HOSTS);
             }
             // A host that can never be right does not outweigh one that may be.
-            Err(failure) => failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure)),
+            Err(failure) => {
+                failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure))
+            }
         }
     }
-    primaries.sort_by_key(|session| (Reverse(session.server.map(|server| server.timeline)), session.host));
+    primaries.sort_by_key(|session| {
+        (
+            Reverse(session.server.map(|server| server.timeline)),
+            session.host,
+        )
+    });
     if !primaries.is_empty() {
         return Ok(primaries);
     }
@@ -134,24 +144,41 @@ pub async fn open(options: &Options, host: usize) -> Result<Session, Opening> {
         let failed = |error| Opening::of(error, named);
         let mut connection = options.hosts[host].connect().await.map_err(failed)?;
         let (version, encoding, pid, is_read_only) =
-            set_up(&mut connection, options.statement_limit).await.map_err(failed)?;
+            set_up(&mut connection, options.statement_limit)
+                .await
+                .map_err(failed)?;
         check_supported(version, &encoding, named)?;
         let server = Server::behind(&mut connection).await.map_err(failed)?;
-        Ok(Session { connection, host, pid, server, is_read_only })
+        Ok(Session {
+            connection,
+            host,
+            pid,
+            server,
+            is_read_only,
+        })
     };
     let in_time = async {
-        timeout(limit, connecting).await.unwrap_or_else(|_| Err(Opening::Late(no_answer(named, limit))))
+        timeout(limit, connecting)
+            .await
+            .unwrap_or_else(|_| Err(Opening::Late(no_answer(named, limit))))
     };
     // The handshake's future is large, and rarely needed.
     Box::pin(watched(&named.watch, Operation::PostgresConnect, in_time)).await
 }
 
 pub fn no_answer(named: &Named, limit: Duration) -> StoreError {
-    StoreError::Unavailable(format!("{} did not answer within {} s", named.place, limit.as_secs()))
+    StoreError::Unavailable(format!(
+        "{} did not answer within {} s",
+        named.place,
+        limit.as_secs()
+    ))
 }
 
 pub fn read_only(named: &Named) -> StoreError {
-    StoreError::Unavailable(format!("{} is read-only: waiting for a writable primary", named.place))
+    StoreError::Unavailable(format!(
+        "{} is read-only: waiting for a writable primary",
+        named.place
+    ))
 }
 
 /// Whatever the server's defaults are, a commit is durable when it is answered, a statement sees what was committed
@@ -175,7 +202,9 @@ async fn set_up(
          SET plan_cache_mode = 'force_generic_plan'; SET enable_seqscan = off; SET jit = off;
          SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'"
     );
-    sqlx::raw_sql(AssertSqlSafe(settings)).execute(&mut *connection).await?;
+    sqlx::raw_sql(AssertSqlSafe(settings))
+        .execute(&mut *connection)
+        .await?;
     sqlx::query_as(
         "SELECT current_setting('server_version_num')::int / 10000, current_setting('server_encoding'),
              pg_backend_pid(), current_setting('transaction_read_only')::boolean",
@@ -206,14 +235,20 @@ impl Server {
         // The control file has the new timeline only after the first checkpoint; the name of the WAL file has it at once.
         const TIMELINE: &str =
             "SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint";
-        let Some((started, database)) =
-            sqlx::query_as::<_, (i64, i64)>(STARTED).fetch_optional(&mut *connection).await?
+        let Some((started, database)) = sqlx::query_as::<_, (i64, i64)>(STARTED)
+            .fetch_optional(&mut *connection)
+            .await?
         else {
             return Ok(None);
         };
         let system = optional_number(connection, SYSTEM).await? as u64;
         let timeline = optional_number(connection, TIMELINE).await? as u32;
-        Ok(Some(Server { system, database: database as u32, timeline, started }))
+        Ok(Some(Server {
+            system,
+            database: database as u32,
+            timeline,
+            started,
+        }))
     }
 
     /// As the table `lineage` records it.
@@ -223,7 +258,10 @@ impl Server {
 }
 
 /// 0 if the server does not offer the function, as Amazon Aurora does not offer those of the WAL.
-async fn optional_number(connection: &mut PgConnection, sql: &'static str) -> Result<i64, sqlx::Error> {
+async fn optional_number(
+    connection: &mut PgConnection,
+    sql: &'static str,
+) -> Result<i64, sqlx::Error> {
     // Not supported, not in the required state, not permitted, not defined.
     let is_not_offered = |error: &sqlx::Error| {
         meaning(error) == Meaning::No
@@ -238,7 +276,9 @@ async fn optional_number(connection: &mut PgConnection, sql: &'static str) -> Re
 
 /// Does a connection that was silent for long still lead anywhere?
 pub async fn answers(connection: &mut PgConnection) -> bool {
-    timeout(ANSWERS, connection.ping()).await.is_ok_and(|answer| answer.is_ok())
+    timeout(ANSWERS, connection.ping())
+        .await
+        .is_ok_and(|answer| answer.is_ok())
 }
 
 /// The outcome of a statement: its result, an error, or no answer in time. After the latter the connection must not be

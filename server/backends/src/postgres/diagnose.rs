@@ -34,9 +34,18 @@ pub async fn examine(options: &Options) -> Vec<Finding> {
     };
     let connected = begun.elapsed();
     let place = options.named.place.clone();
-    match connect::within(options.statement_limit, look(&mut session, options, connected)).await {
+    match connect::within(
+        options.statement_limit,
+        look(&mut session, options, connected),
+    )
+    .await
+    {
         Ok(findings) => findings,
-        Err(error) => vec![Finding::failed(CHECK, options.named.error(&error).to_string(), advice(&place))],
+        Err(error) => vec![Finding::failed(
+            CHECK,
+            options.named.error(&error).to_string(),
+            advice(&place),
+        )],
     }
 }
 
@@ -48,7 +57,9 @@ fn unreachable(opening: Opening) -> Finding {
         Opening::Busy(_) => {
             "give the database more max_connections, or the servers fewer storage.postgres.connections"
         }
-        Opening::Never(_) => "a server does not start with it: correct storage.postgres.url, or the database",
+        Opening::Never(_) => {
+            "a server does not start with it: correct storage.postgres.url, or the database"
+        }
     };
     Finding::failed(CHECK, opening.error().reason(), advice)
 }
@@ -117,7 +128,11 @@ async fn latency(connection: &mut PgConnection) -> Result<Duration, sqlx::Error>
 async fn write(connection: &mut PgConnection, options: &Options) -> Result<Finding, sqlx::Error> {
     let named = &options.named;
     let schema = schema::look(connection).await?;
-    let SchemaStatus { version, prepared, newest } = schema;
+    let SchemaStatus {
+        version,
+        prepared,
+        newest,
+    } = schema;
     if schema.is_of_newer() {
         let seen = format!(
             "{} has schema {version}, which a newer Meerkat made; this one knows {newest}",
@@ -131,7 +146,9 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
     }
     if prepared < newest {
         let mut trying = connection.begin().await?;
-        let made = sqlx::raw_sql("CREATE TABLE meerkat_doctor (one integer)").execute(&mut *trying).await;
+        let made = sqlx::raw_sql("CREATE TABLE meerkat_doctor (one integer)")
+            .execute(&mut *trying)
+            .await;
         trying.rollback().await?;
         return Ok(match made {
             Ok(_) => Finding::ok(
@@ -148,7 +165,9 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
         });
     }
     // The check `replication` reports a missing standby, for which this commit would wait.
-    sqlx::raw_sql("SET synchronous_commit = local").execute(&mut *connection).await?;
+    sqlx::raw_sql("SET synchronous_commit = local")
+        .execute(&mut *connection)
+        .await?;
     let boot = connect::new_boot();
     let begun = Instant::now();
     let written: Result<(), sqlx::Error> = async {
@@ -160,14 +179,24 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
             .bind(boot)
             .fetch_one(&mut *connection)
             .await?;
-        sqlx::query("DELETE FROM committed WHERE boot = $1").bind(boot).execute(&mut *connection).await?;
-        if there == 1 { Ok(()) } else { Err(sqlx::Error::RowNotFound) }
+        sqlx::query("DELETE FROM committed WHERE boot = $1")
+            .bind(boot)
+            .execute(&mut *connection)
+            .await?;
+        if there == 1 {
+            Ok(())
+        } else {
+            Err(sqlx::Error::RowNotFound)
+        }
     }
     .await;
     Ok(match written {
         Ok(()) => Finding::ok(
             CHECK,
-            format!("schema {schema}; a row was written, read and deleted in {}", millis(begun.elapsed())),
+            format!(
+                "schema {schema}; a row was written, read and deleted in {}",
+                millis(begun.elapsed())
+            ),
         ),
         Err(error) => Finding::failed(CHECK, named.error(&error).reason(), advice(&named.place)),
     })
@@ -183,9 +212,14 @@ async fn sequence_rights(connection: &mut PgConnection) -> Result<Option<Finding
     .fetch_one(connection)
     .await?;
     Ok(denied.map(|denied| {
-        let seen =
-            format!("its user may not update the sequences {denied}: nodes fail after its next restart");
-        Finding::failed(CHECK, seen, "GRANT ALL ON ALL SEQUENCES IN SCHEMA public to that user")
+        let seen = format!(
+            "its user may not update the sequences {denied}: nodes fail after its next restart"
+        );
+        Finding::failed(
+            CHECK,
+            seen,
+            "GRANT ALL ON ALL SEQUENCES IN SCHEMA public to that user",
+        )
     }))
 }
 
@@ -197,7 +231,11 @@ async fn lineage_rights(connection: &mut PgConnection) -> Result<Option<Finding>
             .await?;
     Ok((may_update == Some(false)).then(|| {
         let seen = "its user may not update the table lineage: nodes fail after its next restart";
-        Finding::failed(CHECK, seen, "GRANT ALL ON ALL TABLES IN SCHEMA public to that user")
+        Finding::failed(
+            CHECK,
+            seen,
+            "GRANT ALL ON ALL TABLES IN SCHEMA public to that user",
+        )
     }))
 }
 
@@ -212,7 +250,8 @@ async fn room(connection: &mut PgConnection, options: &Options) -> Result<Findin
     .await?;
     // Besides the pool: the writer and the monitor.
     let wanted = options.connections as i64 + 2;
-    let seen = format!("it allows {most} connections, others use {used}, one server wants up to {wanted}");
+    let seen =
+        format!("it allows {most} connections, others use {used}, one server wants up to {wanted}");
     Ok(match most - used >= wanted {
         true => Finding::ok(CHECK, seen),
         false => Finding::warning(
@@ -235,9 +274,10 @@ async fn locks(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::E
 /// Times are given by servers and compared by all: their clocks must agree.
 async fn clock(connection: &mut PgConnection, place: &str) -> Result<Finding, sqlx::Error> {
     let begun = now();
-    let theirs: f64 = sqlx::query_scalar("SELECT extract(epoch FROM clock_timestamp())::double precision")
-        .fetch_one(connection)
-        .await?;
+    let theirs: f64 =
+        sqlx::query_scalar("SELECT extract(epoch FROM clock_timestamp())::double precision")
+            .fetch_one(connection)
+            .await?;
     let ours = (begun + now()) / 2.0;
     let apart = theirs - ours;
     let seen = format!(
@@ -262,14 +302,20 @@ async fn unsafe_settings(connection: &mut PgConnection) -> Result<Vec<Finding>, 
             .await?;
         if value == "off" {
             let advice = format!("set {setting} = on in the database server's configuration");
-            findings.push(Finding::warning(CHECK, format!("{setting} is off: {why}"), advice));
+            findings.push(Finding::warning(
+                CHECK,
+                format!("{setting} is off: {why}"),
+                advice,
+            ));
         }
     }
     Ok(findings)
 }
 
 fn now() -> f64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0.0, |since| since.as_secs_f64())
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0.0, |since| since.as_secs_f64())
 }
 
 fn millis(duration: Duration) -> String {

@@ -87,12 +87,16 @@ impl Named {
             return match error {
                 sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => self.damaged(error),
                 sqlx::Error::PoolClosed => StoreError::closed(),
-                _ => StoreError::Unavailable(format!("{place} cannot be reached: {}", cause(error))),
+                _ => {
+                    StoreError::Unavailable(format!("{place} cannot be reached: {}", cause(error)))
+                }
             };
         };
         let message = said.message();
         match said.code() {
-            READ_ONLY => StoreError::Unavailable(format!("{place} is read-only, as a replica is: {message}")),
+            READ_ONLY => {
+                StoreError::Unavailable(format!("{place} is read-only, as a replica is: {message}"))
+            }
             DISK_FULL => StoreError::Full(format!("there is no room left for {place}: {message}")),
             STATEMENT_TIMEOUT | LOCK_TIMEOUT | ARRIVED_LATE => {
                 StoreError::Unavailable(format!("{place} was too slow: {message}"))
@@ -114,7 +118,9 @@ impl Named {
     /// As many writes or bytes wait as may.
     pub fn crowded(&self, queue: Crowded) -> StoreError {
         self.watch.crowded(queue);
-        self.counted(StoreError::Unavailable("more writes wait for the database than may wait".to_owned()))
+        self.counted(StoreError::Unavailable(
+            "more writes wait for the database than may wait".to_owned(),
+        ))
     }
 
     /// An error that is given to whoever asked.
@@ -125,7 +131,9 @@ impl Named {
 
     pub fn damaged(&self, why: impl std::fmt::Display) -> StoreError {
         let place = &self.place;
-        StoreError::Damaged(format!("{place}: {why}. `meerkatctl db check` looks for more of it"))
+        StoreError::Damaged(format!(
+            "{place}: {why}. `meerkatctl db check` looks for more of it"
+        ))
     }
 }
 
@@ -149,14 +157,20 @@ fn cause(error: &sqlx::Error) -> String {
 
 /// The rooms for whose sake a save was refused.
 pub fn fenced_rooms(error: &sqlx::Error) -> Option<Vec<AccountNumber>> {
-    let numbers = postgres(error).filter(|error| error.code() == FENCE_PASSED)?.detail()?;
-    numbers.split(',').map(|number| number.parse().ok().map(AccountNumber)).collect()
+    let numbers = postgres(error)
+        .filter(|error| error.code() == FENCE_PASSED)?
+        .detail()?;
+    numbers
+        .split(',')
+        .map(|number| number.parse().ok().map(AccountNumber))
+        .collect()
 }
 
 /// Is it the table of locks that is full, and not the machine's memory?
 pub fn is_out_of_locks(error: &sqlx::Error) -> bool {
-    postgres(error)
-        .is_some_and(|error| error.code() == OUT_OF_MEMORY && error.message().contains("shared memory"))
+    postgres(error).is_some_and(|error| {
+        error.code() == OUT_OF_MEMORY && error.message().contains("shared memory")
+    })
 }
 
 /// What an operator does about it, where the code says as much.
@@ -169,7 +183,9 @@ fn hint(code: &str, message: &str) -> &'static str {
         }
         "28000" => ": look at the URL's user, and at the database server's pg_hba.conf",
         "3D000" => ": make it with CREATE DATABASE, or correct the URL",
-        "53300" => ": lower storage.postgres.connections, or raise the database server's max_connections",
+        "53300" => {
+            ": lower storage.postgres.connections, or raise the database server's max_connections"
+        }
         OUT_OF_MEMORY if message.contains("shared memory") => {
             ": raise the database server's max_locks_per_transaction, of which `meerkatctl doctor` says more"
         }

@@ -6,8 +6,18 @@ use meerkat_storage::*;
 use super::Postgres;
 use super::read::bounded;
 
-type FileRow =
-    (String, Option<i64>, String, Option<String>, i64, i64, i64, Option<i64>, bool, Option<String>);
+type FileRow = (
+    String,
+    Option<i64>,
+    String,
+    Option<String>,
+    i64,
+    i64,
+    i64,
+    Option<i64>,
+    bool,
+    Option<String>,
+);
 
 impl Files for Postgres {
     fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>> {
@@ -54,7 +64,10 @@ impl Files for Postgres {
             let (owner, since, limit) = (owner.0 as i64, since as i64, bounded(limit));
             let query = || sqlx::query_as(sql).bind(owner).bind(since).bind(limit);
             let rows: Vec<(i64, i64)> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(|(time, size)| (time as u64, size as u64)).collect())
+            Ok(rows
+                .into_iter()
+                .map(|(time, size)| (time as u64, size as u64))
+                .collect())
         })
     }
 
@@ -67,7 +80,10 @@ impl Files for Postgres {
                        UNION SELECT name FROM file WHERE owner IS NULL
                        ORDER BY name LIMIT $2";
             let (now, limit) = (now as i64, bounded(limit));
-            let rows: Vec<(String,)> = self.pool.all(|| sqlx::query_as(sql).bind(now).bind(limit)).await?;
+            let rows: Vec<(String,)> = self
+                .pool
+                .all(|| sqlx::query_as(sql).bind(now).bind(limit))
+                .await?;
             Ok(rows.into_iter().map(|row| row.0).collect())
         })
     }
@@ -79,7 +95,10 @@ impl Files for Postgres {
             let owner = owner.map(|owner| owner.0 as i64);
             let row: Option<(i64, i64)> = self.pool.one(|| sqlx::query_as(sql).bind(owner)).await?;
             let (count, bytes) = row.unwrap_or_default();
-            Ok(Usage { count: count as u64, bytes: bytes as u64 })
+            Ok(Usage {
+                count: count as u64,
+                bytes: bytes as u64,
+            })
         })
     }
 }

@@ -3,14 +3,19 @@
 
 /// One URL for each host.
 pub fn split(url: &str) -> Vec<String> {
-    let Some((scheme, rest)) = url.split_once("://") else { return vec![url.to_owned()] };
+    let Some((scheme, rest)) = url.split_once("://") else {
+        return vec![url.to_owned()];
+    };
     let end = rest.find(['/', '?']).unwrap_or(rest.len());
     let (authority, tail) = rest.split_at(end);
     let (user, hosts) = match authority.rsplit_once('@') {
         Some((user, hosts)) => (format!("{user}@"), hosts),
         None => (String::new(), authority),
     };
-    hosts.split(',').map(|host| format!("{scheme}://{user}{host}{tail}")).collect()
+    hosts
+        .split(',')
+        .map(|host| format!("{scheme}://{user}{host}{tail}"))
+        .collect()
 }
 
 #[cfg(test)]
@@ -19,7 +24,10 @@ mod tests {
 
     #[test]
     fn each_host_has_a_url() {
-        assert_eq!(split("postgres://u:p@a:1/d?x=y"), ["postgres://u:p@a:1/d?x=y"]);
+        assert_eq!(
+            split("postgres://u:p@a:1/d?x=y"),
+            ["postgres://u:p@a:1/d?x=y"]
+        );
         assert_eq!(
             split("postgres://u:p%2C@a:1,b,[::1]:3/d?x=1,2"),
             [

@@ -33,15 +33,25 @@ impl Import {
     /// Begins, or goes on with what was begun from the same source.
     pub async fn open(options: &Options, source: &str) -> Result<(Import, Progress), StoreError> {
         let connection = connect::connect(options).await.map_err(Opening::error)?;
-        let connection = schema::migrate(connection, &options.named).await.map_err(Opening::error)?;
-        let mut import = Import { connection, options: options.clone() };
-        let progress = import.begin(source).await.map_err(|error| options.named.error(&error))??;
+        let connection = schema::migrate(connection, &options.named)
+            .await
+            .map_err(Opening::error)?;
+        let mut import = Import {
+            connection,
+            options: options.clone(),
+        };
+        let progress = import
+            .begin(source)
+            .await
+            .map_err(|error| options.named.error(&error))??;
         Ok((import, progress))
     }
 
     async fn begin(&mut self, source: &str) -> Result<Result<Progress, StoreError>, sqlx::Error> {
         let settings = "SET statement_timeout = 0; SET enable_seqscan = on";
-        sqlx::raw_sql(settings).execute(&mut self.connection).await?;
+        sqlx::raw_sql(settings)
+            .execute(&mut self.connection)
+            .await?;
         let place = &self.options.named.place;
         let refuse = |why: String| Ok(Err(StoreError::Conflict(why)));
         if !schema::is_copy_unfinished(&mut self.connection).await? {
@@ -58,7 +68,8 @@ impl Import {
             }
             let mut transaction = self.connection.begin().await?;
             sqlx::raw_sql(PROGRESS).execute(&mut *transaction).await?;
-            let note = sqlx::query("INSERT INTO meerkat_copy (one, source) VALUES (true, $1)").bind(source);
+            let note = sqlx::query("INSERT INTO meerkat_copy (one, source) VALUES (true, $1)")
+                .bind(source);
             note.execute(&mut *transaction).await?;
             transaction.commit().await?;
         }
@@ -67,9 +78,15 @@ impl Import {
                 .fetch_one(&mut self.connection)
                 .await?;
         if begun != source {
-            return refuse(format!("{place} has an unfinished copy of {begun}, and not of {source}"));
+            return refuse(format!(
+                "{place} has an unfinished copy of {begun}, and not of {source}"
+            ));
         }
-        Ok(Ok(Progress { account: account as u64, shared, message: message as u64 }))
+        Ok(Ok(Progress {
+            account: account as u64,
+            shared,
+            message: message as u64,
+        }))
     }
 
     pub async fn accounts(&mut self, page: Accounts) -> Result<(), StoreError> {
@@ -95,10 +112,15 @@ impl Import {
                      entries = entries + $4",
             );
             let note = note.bind(page.last as i64).bind(page.ids.len() as i64);
-            note.bind(bytes as i64).bind(batch.entries() as i64).execute(&mut *transaction).await?;
+            note.bind(bytes as i64)
+                .bind(batch.entries() as i64)
+                .execute(&mut *transaction)
+                .await?;
             transaction.commit().await
         };
-        write.await.map_err(|error| self.options.named.error(&error))
+        write
+            .await
+            .map_err(|error| self.options.named.error(&error))
     }
 
     /// With the places that they have already.
@@ -108,8 +130,15 @@ impl Import {
                 "INSERT INTO outbox (place, first, written, events, content)
                  VALUES ($1, $2, $3::timestamptz, $4, $5) ON CONFLICT (place) DO NOTHING",
             );
-            let put = put.bind(place).bind(first).bind(written).bind(events as i32).bind(content);
-            put.execute(&mut self.connection).await.map_err(|error| self.options.named.error(&error))?;
+            let put = put
+                .bind(place)
+                .bind(first)
+                .bind(written)
+                .bind(events as i32)
+                .bind(content);
+            put.execute(&mut self.connection)
+                .await
+                .map_err(|error| self.options.named.error(&error))?;
         }
         Ok(())
     }
@@ -126,8 +155,13 @@ impl Import {
         let sql = format!(
             "INSERT INTO {table} SELECT * FROM json_populate_recordset(NULL::{table}, $1::json) ON CONFLICT DO NOTHING"
         );
-        let written = sqlx::query(AssertSqlSafe(sql)).bind(json).execute(&mut self.connection).await;
-        written.map(drop).map_err(|error| self.options.named.error(&error))
+        let written = sqlx::query(AssertSqlSafe(sql))
+            .bind(json)
+            .execute(&mut self.connection)
+            .await;
+        written
+            .map(drop)
+            .map_err(|error| self.options.named.error(&error))
     }
 
     /// The same sums as on the other side (`sqlite/export.rs`).
@@ -138,7 +172,9 @@ impl Import {
             .map(|(table, sql)| (*table, sql.to_string()))
             .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
         {
-            let sum = sqlx::query_as(AssertSqlSafe(sql)).fetch_one(&mut self.connection).await;
+            let sum = sqlx::query_as(AssertSqlSafe(sql))
+                .fetch_one(&mut self.connection)
+                .await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.options.named.error(&error))?;
             sums.push(Sum { table, rows, sum });
         }
@@ -178,21 +214,35 @@ impl Import {
             .bind(last_message as i64)
             .execute(&mut *transaction)
             .await?;
-            sqlx::raw_sql("DROP TABLE meerkat_copy").execute(&mut *transaction).await?;
+            sqlx::raw_sql("DROP TABLE meerkat_copy")
+                .execute(&mut *transaction)
+                .await?;
             transaction.commit().await?;
             sqlx::raw_sql("ANALYZE").execute(&mut self.connection).await
         };
-        finish.await.map(|_| ()).map_err(|error| named.error(&error))
+        finish
+            .await
+            .map(|_| ())
+            .map_err(|error| named.error(&error))
     }
 }
 
 type Note<'q> = sqlx::query::Query<'q, Postgres, sqlx::postgres::PgArguments>;
 
-async fn write_rows(connection: &mut PgConnection, rows: &[Rows], note: Note<'_>) -> Result<(), sqlx::Error> {
+async fn write_rows(
+    connection: &mut PgConnection,
+    rows: &[Rows],
+    note: Note<'_>,
+) -> Result<(), sqlx::Error> {
     let mut transaction = connection.begin().await?;
     for Rows { table, json } in rows {
-        let Some((_, sql)) = INSERTS.iter().find(|(name, _)| name == table) else { continue };
-        sqlx::query(*sql).bind(json).execute(&mut *transaction).await?;
+        let Some((_, sql)) = INSERTS.iter().find(|(name, _)| name == table) else {
+            continue;
+        };
+        sqlx::query(*sql)
+            .bind(json)
+            .execute(&mut *transaction)
+            .await?;
     }
     note.execute(&mut *transaction).await?;
     transaction.commit().await

@@ -46,8 +46,15 @@ pub async fn settle(primary: &Primary, commit: Commit) -> Settled {
 /// Resolves the doubt about a write other than a save.
 pub async fn resolve(primary: Arc<Primary>, commit: Commit, resolver: Resolver) {
     if let Ok(settled) = timeout(LOOKUP_LIMIT, settle(&primary, commit)).await {
-        tracing::info!(committed = settled.first_id.is_some(), "resolved an in-doubt commit");
-        resolver.resolve(settled.first_id.map_or(Outcome::Aborted, |_| Outcome::Committed(Vec::new())));
+        tracing::info!(
+            committed = settled.first_id.is_some(),
+            "resolved an in-doubt commit"
+        );
+        resolver.resolve(
+            settled
+                .first_id
+                .map_or(Outcome::Aborted, |_| Outcome::Committed(Vec::new())),
+        );
     }
 }
 
@@ -62,9 +69,14 @@ async fn try_to_settle(primary: &Primary, commit: Commit) -> Result<Settled, Sto
         .bind(&options.node)
         .bind(commit.number)
         .fetch_one(&mut connection);
-    let found: Result<(bool, Option<i64>), _> =
-        primary.supervise(backend, options.statement_limit, lookup).await;
+    let found: Result<(bool, Option<i64>), _> = primary
+        .supervise(backend, options.statement_limit, lookup)
+        .await;
     let recorded = found.and_then(|found| primary.record_commit(backend, commit).map(|()| found));
     let (is_committed, first_id) = recorded.map_err(|error| options.named.error(&error))?;
-    Ok(Settled { first_id: is_committed.then(|| first_id.unwrap_or(0)), connection, backend })
+    Ok(Settled {
+        first_id: is_committed.then(|| first_id.unwrap_or(0)),
+        connection,
+        backend,
+    })
 }

@@ -10,22 +10,38 @@ use super::Postgres;
 use super::failure::Failure;
 
 impl Leases for Postgres {
-    fn lease<'a>(&'a self, job: Job, holder: &'a str, time: Duration) -> StoreFut<'a, Option<Lease>> {
+    fn lease<'a>(
+        &'a self,
+        job: Job,
+        holder: &'a str,
+        time: Duration,
+    ) -> StoreFut<'a, Option<Lease>> {
         Box::pin(async move {
             let millis = i64::try_from(time.as_millis()).unwrap_or(i64::MAX);
             let sql = "SELECT meerkat_lease($1, $2, $3)";
-            let query = || sqlx::query_as(sql).bind(job.name()).bind(holder).bind(millis);
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(job.name())
+                    .bind(holder)
+                    .bind(millis)
+            };
             let row: Option<(Option<i64>,)> = self.pool.one(query).await?;
             let epoch = row.and_then(|row| row.0);
-            Ok(epoch.map(|epoch| Lease { job, epoch: epoch as u64 }))
+            Ok(epoch.map(|epoch| Lease {
+                job,
+                epoch: epoch as u64,
+            }))
         })
     }
 
     fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()> {
         Box::pin(async move {
-            let sql =
-                "UPDATE lease SET until = clock_timestamp() WHERE job = $1 AND epoch = $2 RETURNING job";
-            let query = || sqlx::query_as(sql).bind(lease.job.name()).bind(lease.epoch as i64);
+            let sql = "UPDATE lease SET until = clock_timestamp() WHERE job = $1 AND epoch = $2 RETURNING job";
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(lease.job.name())
+                    .bind(lease.epoch as i64)
+            };
             self.pool.one::<(String,)>(query).await.map(|_| ())
         })
     }
@@ -34,7 +50,11 @@ impl Leases for Postgres {
 /// To be called first in each transaction of a job: it fails where the lease is not held any more.
 pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), Failure> {
     let check = sqlx::query("SELECT meerkat_check_lease($1, $2)");
-    check.bind(lease.job.name()).bind(lease.epoch as i64).execute(connection).await?;
+    check
+        .bind(lease.job.name())
+        .bind(lease.epoch as i64)
+        .execute(connection)
+        .await?;
     Ok(())
 }
 
@@ -47,12 +67,14 @@ pub async fn held(connection: &mut PgConnection) -> Result<Vec<Held>, sqlx::Erro
     )
     .fetch_all(connection)
     .await?;
-    let held = rows.into_iter().map(|(job, holder, epoch, since, until)| Held {
-        job,
-        holder,
-        epoch: epoch as u64,
-        since: since as u64,
-        until: until as u64,
-    });
+    let held = rows
+        .into_iter()
+        .map(|(job, holder, epoch, since, until)| Held {
+            job,
+            holder,
+            epoch: epoch as u64,
+            since: since as u64,
+            until: until as u64,
+        });
     Ok(held.collect())
 }

@@ -27,16 +27,26 @@ impl Locks {
         .await?;
         let [parts, of_a_connection, connections] =
             [parts, of_a_connection, connections].map(|number| number.max(0) as u64);
-        Ok(Locks { parts, of_a_connection, connections })
+        Ok(Locks {
+            parts,
+            of_a_connection,
+            connections,
+        })
     }
 
     /// What is wrong, and what to do about it; nothing where there is room enough.
     pub fn too_few(&self) -> Option<(String, String)> {
-        let (room, wanted) = (self.of_a_connection * self.connections, self.parts * OF_A_PART * AT_ONCE);
+        let (room, wanted) = (
+            self.of_a_connection * self.connections,
+            self.parts * OF_A_PART * AT_ONCE,
+        );
         if wanted * 2 <= room {
             return None;
         }
-        let enough = (wanted * 2).div_ceil(self.connections.max(1)).div_ceil(USUAL) * USUAL;
+        let enough = (wanted * 2)
+            .div_ceil(self.connections.max(1))
+            .div_ceil(USUAL)
+            * USUAL;
         Some((
             format!(
                 "max_locks_per_transaction is {}: with {} connections that is room for {room} locks, and {} months of \
@@ -56,10 +66,20 @@ mod tests {
 
     #[test]
     fn years_of_months_want_more_locks_than_there_are_by_default() {
-        let after = |years: u64| Locks { parts: 12 * years + 3, of_a_connection: 64, connections: 100 };
+        let after = |years: u64| Locks {
+            parts: 12 * years + 3,
+            of_a_connection: 64,
+            connections: 100,
+        };
         assert!(after(5).too_few().is_none());
         let (seen, advice) = after(20).too_few().expect("too few");
-        assert!(seen.contains("room for 6400 locks, and 243 months"), "{seen}");
-        assert!(advice.contains("max_locks_per_transaction = 192"), "{advice}");
+        assert!(
+            seen.contains("room for 6400 locks, and 243 months"),
+            "{seen}"
+        );
+        assert!(
+            advice.contains("max_locks_per_transaction = 192"),
+            "{advice}"
+        );
     }
 }

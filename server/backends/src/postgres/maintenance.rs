@@ -39,12 +39,21 @@ impl Maintenance {
     /// `due` is notified when there are acknowledgements to write.
     pub fn start(pool: Arc<Pool>, write_state: Arc<WriteState>, due: Arc<Notify>) -> Maintenance {
         let (mut tasks, closing) = (JoinSet::new(), watch::Sender::new(false));
-        tasks.spawn(write_acks(pool.clone(), write_state, due, closing.subscribe()));
+        tasks.spawn(write_acks(
+            pool.clone(),
+            write_state,
+            due,
+            closing.subscribe(),
+        ));
         tasks.spawn(until_closed(closing.subscribe(), sweep(pool.clone())));
         if pool.options.full_text {
             tasks.spawn(until_closed(closing.subscribe(), index_words(pool.clone())));
         }
-        Maintenance { pool, tasks, closing }
+        Maintenance {
+            pool,
+            tasks,
+            closing,
+        }
     }
 
     /// Writes the remaining acknowledgements, and closes the pool.
@@ -96,7 +105,8 @@ async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<()
     let ids: Vec<i64> = pairs.iter().map(|(_, id)| id.0 as i64).collect();
     // The statement is idempotent, so that a lost reply does no harm.
     let take = "SELECT 1 FROM meerkat_take($1, $2)";
-    pool.all(|| sqlx::query_as::<_, (i32,)>(take).bind(&owners).bind(&ids)).await?;
+    pool.all(|| sqlx::query_as::<_, (i32,)>(take).bind(&owners).bind(&ids))
+        .await?;
     write_state.deleted(&pairs);
     Ok(())
 }
@@ -107,7 +117,12 @@ async fn index_words(pool: Arc<Pool>) {
             tracing::debug!(%error, "failed to update the full-text index");
             false
         });
-        sleep(if has_more { BETWEEN_BATCHES } else { TEXT_EVERY }).await;
+        sleep(if has_more {
+            BETWEEN_BATCHES
+        } else {
+            TEXT_EVERY
+        })
+        .await;
     }
 }
 
@@ -122,8 +137,16 @@ async fn sweep(pool: Arc<Pool>) {
     }
     let mut has_more = false;
     loop {
-        sleep(if has_more { BETWEEN_BATCHES } else { SWEEP_EVERY }).await;
-        has_more = match pool.one(|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEPT)).await {
+        sleep(if has_more {
+            BETWEEN_BATCHES
+        } else {
+            SWEEP_EVERY
+        })
+        .await;
+        has_more = match pool
+            .one(|| sqlx::query_as::<_, (bool,)>(FORGET).bind(SWEPT))
+            .await
+        {
             Ok(swept) => swept.is_some(),
             Err(error) => {
                 tracing::debug!(%error, "failed to delete the messages of a removed account");
@@ -136,5 +159,7 @@ async fn sweep(pool: Arc<Pool>) {
 /// Deletes the commit records of nodes that are long gone.
 async fn forget_commits(pool: &Pool) -> Result<(), StoreError> {
     let forget = "DELETE FROM committed WHERE time < now() - interval '7 days' RETURNING number";
-    pool.all(|| sqlx::query_as::<_, (i64,)>(forget)).await.map(|_| ())
+    pool.all(|| sqlx::query_as::<_, (i64,)>(forget))
+        .await
+        .map(|_| ())
 }

@@ -35,7 +35,10 @@ pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
     let (limit, named) = (pool.options.statement_limit, pool.named());
     let mut taken = pool.take().await?;
     let making = alone(&mut taken.connection, limit);
-    let error = match pool.primary.supervise(taken.backend, READING * (TABLES.len() as u32 + 1), making).await
+    let error = match pool
+        .primary
+        .supervise(taken.backend, READING * (TABLES.len() as u32 + 1), making)
+        .await
     {
         Ok(made) => {
             pool.give_back(taken);
@@ -46,14 +49,20 @@ pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
     // With the connection goes whatever it was about.
     drop(taken);
     let mut taken = pool.take().await?;
-    take_back(&mut taken.connection, limit).await.map_err(|error| named.error(&error))?;
+    take_back(&mut taken.connection, limit)
+        .await
+        .map_err(|error| named.error(&error))?;
     pool.give_back(taken);
     Err(error)
 }
 
 /// A lease may be over before `rest` is read: the lock is held as long as the connection.
-async fn alone(connection: &mut PgConnection, limit: Duration) -> Result<Option<String>, sqlx::Error> {
-    let lock = sqlx::query_scalar("SELECT pg_try_advisory_lock(19819, 12)").fetch_one(&mut *connection);
+async fn alone(
+    connection: &mut PgConnection,
+    limit: Duration,
+) -> Result<Option<String>, sqlx::Error> {
+    let lock =
+        sqlx::query_scalar("SELECT pg_try_advisory_lock(19819, 12)").fetch_one(&mut *connection);
     let is_alone: bool = connect::within(limit, lock).await?;
     if !is_alone {
         return Ok(None);
@@ -65,7 +74,9 @@ async fn alone(connection: &mut PgConnection, limit: Duration) -> Result<Option<
         }
         None => None,
     };
-    sqlx::raw_sql("SELECT pg_advisory_unlock(19819, 12)").execute(connection).await?;
+    sqlx::raw_sql("SELECT pg_advisory_unlock(19819, 12)")
+        .execute(connection)
+        .await?;
     Ok(made)
 }
 
@@ -76,11 +87,16 @@ struct Part {
 }
 
 /// The first step.
-async fn begin(connection: &mut PgConnection, limit: Duration) -> Result<Option<Part>, sqlx::Error> {
+async fn begin(
+    connection: &mut PgConnection,
+    limit: Duration,
+) -> Result<Option<Part>, sqlx::Error> {
     take_back(connection, limit).await?;
     let rest = sqlx::query_as(REST).fetch_optional(&mut *connection);
     let rest: Option<(i64, i64, String)> = connect::within(limit, rest).await?;
-    let Some((first, behind, name)) = rest else { return Ok(None) };
+    let Some((first, behind, name)) = rest else {
+        return Ok(None);
+    };
     for table in TABLES {
         let promise = format!(
             "ALTER TABLE {table}_rest ADD CONSTRAINT meerkat_ends CHECK (id >= '{first}'::bigint AND id < \
@@ -88,18 +104,36 @@ async fn begin(connection: &mut PgConnection, limit: Duration) -> Result<Option<
         );
         in_a_moment(connection, &promise, limit).await?;
     }
-    Ok(Some(Part { name, first, behind }))
+    Ok(Some(Part {
+        name,
+        first,
+        behind,
+    }))
 }
 
 /// The second and the third.
-async fn end(connection: &mut PgConnection, part: &Part, limit: Duration) -> Result<(), sqlx::Error> {
-    let Part { name, first, behind } = part;
+async fn end(
+    connection: &mut PgConnection,
+    part: &Part,
+    limit: Duration,
+) -> Result<(), sqlx::Error> {
+    let Part {
+        name,
+        first,
+        behind,
+    } = part;
     for table in TABLES {
         let mut reading = connection.begin().await?;
         let unhurried = format!("SET LOCAL statement_timeout = {}", READING.as_millis());
-        sqlx::raw_sql(AssertSqlSafe(unhurried)).execute(&mut *reading).await?;
+        sqlx::raw_sql(AssertSqlSafe(unhurried))
+            .execute(&mut *reading)
+            .await?;
         let read = format!("ALTER TABLE {table}_rest VALIDATE CONSTRAINT meerkat_ends");
-        connect::within(READING, sqlx::raw_sql(AssertSqlSafe(read)).execute(&mut *reading)).await?;
+        connect::within(
+            READING,
+            sqlx::raw_sql(AssertSqlSafe(read)).execute(&mut *reading),
+        )
+        .await?;
         reading.commit().await?;
     }
     let change = |table: &str| {
@@ -140,13 +174,22 @@ async fn take_back(connection: &mut PgConnection, limit: Duration) -> Result<(),
 }
 
 /// What needs a table to itself gives up rather than let others wait for long, and is tried again.
-async fn in_a_moment(connection: &mut PgConnection, sql: &str, limit: Duration) -> Result<(), sqlx::Error> {
+async fn in_a_moment(
+    connection: &mut PgConnection,
+    sql: &str,
+    limit: Duration,
+) -> Result<(), sqlx::Error> {
     let mut attempt = 1;
     loop {
         let mut transaction = connection.begin().await?;
-        sqlx::raw_sql("SET LOCAL lock_timeout = '500ms'").execute(&mut *transaction).await?;
-        let error = match connect::within(limit, sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut *transaction))
-            .await
+        sqlx::raw_sql("SET LOCAL lock_timeout = '500ms'")
+            .execute(&mut *transaction)
+            .await?;
+        let error = match connect::within(
+            limit,
+            sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut *transaction),
+        )
+        .await
         {
             Ok(_) => return transaction.commit().await,
             Err(error) => error,

@@ -134,7 +134,13 @@ impl Postgres {
         let spans = Spans::default();
         spans.read(&pool).await;
         let maintenance = Maintenance::start(pool.clone(), write_state.clone(), due.clone());
-        let writer = Writer::new(primary, boot, (connection, backend), jobs, write_state.clone());
+        let writer = Writer::new(
+            primary,
+            boot,
+            (connection, backend),
+            jobs,
+            write_state.clone(),
+        );
         tokio::spawn(writer.run(maintenance, monitors));
         Ok(Postgres {
             jobs: sender,
@@ -158,7 +164,9 @@ impl Postgres {
         if drafts.is_empty() && !self.jobs.is_closed() {
             return Ok(Vec::new());
         }
-        self.submit(drafts, fence, None).await.map(Option::unwrap_or_default)
+        self.submit(drafts, fence, None)
+            .await
+            .map(Option::unwrap_or_default)
     }
 
     /// Commits no message, but takes the same path and the same lock as a save.
@@ -175,7 +183,13 @@ impl Postgres {
         drafts.iter().try_for_each(Draft::check)?;
         let room = self.room(&drafts)?;
         let (answer, answered) = oneshot::channel();
-        self.hand_over(Job::Save(Saving { drafts, fence, deadline, answer, room }))?;
+        self.hand_over(Job::Save(Saving {
+            drafts,
+            fence,
+            deadline,
+            answer,
+            room,
+        }))?;
         answered.await.map_err(|_| StoreError::closed())?
     }
 
@@ -190,14 +204,24 @@ impl Postgres {
     fn room(&self, drafts: &[Draft]) -> Result<OwnedSemaphorePermit, StoreError> {
         let bytes: usize = drafts.iter().map(|draft| draft.stanza.len()).sum();
         let bytes = u32::try_from(bytes.min(self.waiting_bytes)).unwrap_or(u32::MAX);
-        self.room.clone().try_acquire_many_owned(bytes).map_err(|_| self.pool.named().crowded(Crowded::Bytes))
+        self.room
+            .clone()
+            .try_acquire_many_owned(bytes)
+            .map_err(|_| self.pool.named().crowded(Crowded::Bytes))
     }
 }
 
 /// Finds the primary, checks that it is the right database, and migrates its schema.
-async fn open_primary(options: &Arc<Options>) -> Result<(Arc<Primary>, primary::Monitors), Opening> {
-    let (named, state) = (&options.named, State::load(options).map_err(Opening::Never)?);
-    let mut session = history::find_acceptable(options, &state).await?.map_err(Opening::Late)?;
+async fn open_primary(
+    options: &Arc<Options>,
+) -> Result<(Arc<Primary>, primary::Monitors), Opening> {
+    let (named, state) = (
+        &options.named,
+        State::load(options).map_err(Opening::Never)?,
+    );
+    let mut session = history::find_acceptable(options, &state)
+        .await?
+        .map_err(Opening::Late)?;
     session.connection = schema::migrate(session.connection, named).await?;
     schema::refuse_unfinished_copy(&mut session.connection, named).await?;
     Primary::start(options.clone(), state, session).await
@@ -211,7 +235,9 @@ impl Store for Postgres {
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(async move {
             let removed = match &write {
-                Write::RemoveAccount { jid } => self.account(jid).await?.map(|account| account.number),
+                Write::RemoveAccount { jid } => {
+                    self.account(jid).await?.map(|account| account.number)
+                }
                 _ => None,
             };
             let written = self.changes.write(write).await?;

@@ -33,7 +33,12 @@ impl Nodes for Postgres {
         })
     }
 
-    fn force_new_cluster<'a>(&'a self, was: &'a str, identity: &'a str, by: u32) -> StoreFut<'a, bool> {
+    fn force_new_cluster<'a>(
+        &'a self,
+        was: &'a str,
+        identity: &'a str,
+        by: u32,
+    ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             // One statement: no other node is in while another identity stands.
             let sql = "WITH anew AS (
@@ -51,7 +56,11 @@ impl Nodes for Postgres {
 
     fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32> {
         Box::pin(async move {
-            let query = || sqlx::query_as("SELECT meerkat_draw_node($1, $2)").bind(name).bind(address);
+            let query = || {
+                sqlx::query_as("SELECT meerkat_draw_node($1, $2)")
+                    .bind(name)
+                    .bind(address)
+            };
             let row: Option<(i32,)> = self.pool.one(query).await?;
             let id = row.and_then(|(id,)| u32::try_from(id).ok());
             id.ok_or_else(|| StoreError::Damaged("the database drew no id for a node".to_owned()))
@@ -60,23 +69,37 @@ impl Nodes for Postgres {
 
     fn note_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            let sql = "UPDATE cluster_node SET address = $2, state = $3, changed = clock_timestamp()
+            let sql =
+                "UPDATE cluster_node SET address = $2, state = $3, changed = clock_timestamp()
                  WHERE id = $1 RETURNING id";
             let id = number(id)?;
-            let query = || sqlx::query_as(sql).bind(id).bind(address).bind(state.name());
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(id)
+                    .bind(address)
+                    .bind(state.name())
+            };
             Ok(self.pool.one::<(i32,)>(query).await?.is_some())
         })
     }
 
     fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>> {
         Box::pin(async move {
-            let sql = "SELECT id, name, address, state, (extract(epoch FROM changed) * 1000)::bigint
+            let sql =
+                "SELECT id, name, address, state, (extract(epoch FROM changed) * 1000)::bigint
                  FROM cluster_node ORDER BY id";
-            let rows: Vec<(i32, String, String, String, i64)> = self.pool.all(|| sqlx::query_as(sql)).await?;
+            let rows: Vec<(i32, String, String, String, i64)> =
+                self.pool.all(|| sqlx::query_as(sql)).await?;
             rows.into_iter()
                 .map(|(id, name, address, state, changed)| {
                     let state = NodeState::of_name(&state)?;
-                    Ok(NodeRow { id: id.max(0) as u32, name, address, state, changed: changed.max(0) as u64 })
+                    Ok(NodeRow {
+                        id: id.max(0) as u32,
+                        name,
+                        address,
+                        state,
+                        changed: changed.max(0) as u64,
+                    })
                 })
                 .collect()
         })
@@ -84,7 +107,11 @@ impl Nodes for Postgres {
 }
 
 fn cluster((identity, begun_by, begun): Cluster) -> ClusterRow {
-    ClusterRow { identity, begun_by: begun_by.max(0) as u32, begun: begun.max(0) as u64 }
+    ClusterRow {
+        identity,
+        begun_by: begun_by.max(0) as u32,
+        begun: begun.max(0) as u64,
+    }
 }
 
 fn number(id: u32) -> Result<i32, StoreError> {

@@ -48,21 +48,36 @@ impl Options {
     pub fn new(url: &str) -> Result<Options, StoreError> {
         let one = |url: &String| -> Result<PgConnectOptions, StoreError> {
             let connect: PgConnectOptions = url.parse().map_err(|_| not_understood())?;
-            let connect = connect.application_name("meerkat").statement_cache_capacity(PREPARED);
+            let connect = connect
+                .application_name("meerkat")
+                .statement_cache_capacity(PREPARED);
             // PgBouncer refuses this parameter, and we read numbers as such.
             let connect = connect.extra_float_digits(None);
             // Parsing leaves an IPv6 address in the brackets that only a URL has.
-            let host = connect.get_host().trim_start_matches('[').trim_end_matches(']').to_owned();
+            let host = connect
+                .get_host()
+                .trim_start_matches('[')
+                .trim_end_matches(']')
+                .to_owned();
             tls_files::repair(connect.host(&host).disable_statement_logging(), url)
         };
-        let hosts = hosts::split(url).iter().map(one).collect::<Result<Vec<_>, _>>()?;
+        let hosts = hosts::split(url)
+            .iter()
+            .map(one)
+            .collect::<Result<Vec<_>, _>>()?;
         let first = hosts.first().ok_or_else(not_understood)?;
         let database = first.get_database().unwrap_or(first.get_username());
         let addresses: Vec<String> = hosts.iter().map(address).collect();
-        let place = format!("the database {database} at {} ({KEY})", addresses.join(" or "));
+        let place = format!(
+            "the database {database} at {} ({KEY})",
+            addresses.join(" or ")
+        );
         Ok(Options {
             hosts,
-            named: Named { place, watch: Arc::new(Unwatched) },
+            named: Named {
+                place,
+                watch: Arc::new(Unwatched),
+            },
             node: String::new(),
             connections: 10,
             acquire_limit: Duration::from_secs(5),

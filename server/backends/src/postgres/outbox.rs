@@ -45,12 +45,22 @@ pub fn event(write: &Write) -> Option<PackedRow> {
 /// Inside the write's transaction, which holds the account.
 pub async fn put(connection: &mut PgConnection, row: &PackedRow) -> Result<(), sqlx::Error> {
     let put = sqlx::query("INSERT INTO outbox (first, events, content) VALUES (0, $1, $2)");
-    put.bind(row.events as i32).bind(&row.content).execute(connection).await.map(|_| ())
+    put.bind(row.events as i32)
+        .bind(&row.content)
+        .execute(connection)
+        .await
+        .map(|_| ())
 }
 
 /// A write is done, or is not.
-pub fn committed(options: &Options, told: Option<PackedRow>, outcome: &Result<Written, StoreError>) {
-    let (Some(gate), Ok(written)) = (&options.outbox, outcome) else { return };
+pub fn committed(
+    options: &Options,
+    told: Option<PackedRow>,
+    outcome: &Result<Written, StoreError>,
+) {
+    let (Some(gate), Ok(written)) = (&options.outbox, outcome) else {
+        return;
+    };
     if let Some(row) = told {
         gate.put(1, row.content.len() as u64);
     }
@@ -59,9 +69,15 @@ pub fn committed(options: &Options, told: Option<PackedRow>, outcome: &Result<Wr
     }
 }
 
-pub async fn confirm(connection: &mut PgConnection, places: &[OutboxPosition]) -> Result<Written, Failure> {
+pub async fn confirm(
+    connection: &mut PgConnection,
+    places: &[OutboxPosition],
+) -> Result<Written, Failure> {
     let places: Vec<i64> = places.iter().map(|place| place.0 as i64).collect();
-    let row = sqlx::query_as(CONFIRM).bind(places).fetch_one(connection).await?;
+    let row = sqlx::query_as(CONFIRM)
+        .bind(places)
+        .fetch_one(connection)
+        .await?;
     Ok(deleted(row))
 }
 
@@ -72,20 +88,37 @@ pub async fn discard(
     limit: u32,
 ) -> Result<Written, Failure> {
     let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
-    let discard = sqlx::query_as(DISCARD).bind(bytes).bind(before as i64).bind(i64::from(limit));
+    let discard = sqlx::query_as(DISCARD)
+        .bind(bytes)
+        .bind(before as i64)
+        .bind(i64::from(limit));
     let row = discard.fetch_one(connection).await?;
     Ok(deleted(row))
 }
 
 fn deleted((rows, events, bytes): (i64, i64, i64)) -> Written {
-    Written::Deleted(Deleted { rows: rows as u64, events: events as u64, bytes: bytes as u64 })
+    Written::Deleted(Deleted {
+        rows: rows as u64,
+        events: events as u64,
+        bytes: bytes as u64,
+    })
 }
 
 impl Outbox for Postgres {
-    fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>> {
+    fn outbox<'a>(
+        &'a self,
+        after: OutboxPosition,
+        bytes: u64,
+        rows: u32,
+    ) -> StoreFut<'a, Vec<OutboxRow>> {
         Box::pin(async move {
             let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
-            let query = || sqlx::query_as(OLDEST).bind(bytes).bind(i64::from(rows)).bind(after.0 as i64);
+            let query = || {
+                sqlx::query_as(OLDEST)
+                    .bind(bytes)
+                    .bind(i64::from(rows))
+                    .bind(after.0 as i64)
+            };
             let rows: Vec<(i64, i64, Vec<u8>)> = self.pool.all(query).await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
                 place: OutboxPosition(place as u64),
@@ -98,11 +131,20 @@ impl Outbox for Postgres {
 
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
-            let row: Option<(i64, i64, Option<i64>)> = self.pool.one(|| sqlx::query_as(SIZE)).await?;
+            let row: Option<(i64, i64, Option<i64>)> =
+                self.pool.one(|| sqlx::query_as(SIZE)).await?;
             let (rows, bytes, oldest) = row.unwrap_or_default();
             let oldest = oldest.map(|time| time as u64);
-            let size = OutboxSize { rows: rows as u64, bytes: bytes as u64, oldest };
-            self.pool.options.outbox.iter().for_each(|gate| gate.set(&size));
+            let size = OutboxSize {
+                rows: rows as u64,
+                bytes: bytes as u64,
+                oldest,
+            };
+            self.pool
+                .options
+                .outbox
+                .iter()
+                .for_each(|gate| gate.set(&size));
             Ok(size)
         })
     }

@@ -41,21 +41,35 @@ const YOUNG: &str =
     FROM (SELECT id, time FROM message WHERE id > $1 AND id < $2 ORDER BY id LIMIT $4) AS slice";
 
 impl Postgres {
-    pub(super) async fn tend_parts(&self, lease: &Lease, keep: &Keep) -> Result<Tended, StoreError> {
+    pub(super) async fn tend_parts(
+        &self,
+        lease: &Lease,
+        keep: &Keep,
+    ) -> Result<Tended, StoreError> {
         let late = missed_partitions::make_part(&self.pool).await?;
         let was_late = late.is_some();
-        let made = late.into_iter().chain(make_months(&self.pool).await?).collect();
-        let mut tended = Tended { made, ..Tended::default() };
+        let made = late
+            .into_iter()
+            .chain(make_months(&self.pool).await?)
+            .collect();
+        let mut tended = Tended {
+            made,
+            ..Tended::default()
+        };
         // That may have taken longer than the lease lasts: what is to be dropped is so another day.
         if was_late {
             return Ok(tended);
         }
         // Times of ids end in the year 2248.
-        let before = keep.before.map_or(-1, |before| before.min((i64::MAX >> 20) as Millis) as i64);
+        let before = keep
+            .before
+            .map_or(-1, |before| before.min((i64::MAX >> 20) as Millis) as i64);
         loop {
             let query = || sqlx::query_as(OLDEST).bind(before).bind(&keep.domains);
             let oldest: Option<(String, i64, i64, bool)> = self.pool.one(query).await?;
-            let Some((name, first, behind, is_old)) = oldest else { return Ok(tended) };
+            let Some((name, first, behind, is_old)) = oldest else {
+                return Ok(tended);
+            };
             let mut goes = is_old && !self.has_young(behind, before).await?;
             if is_old && !goes {
                 tracing::warn!(
@@ -65,7 +79,11 @@ impl Postgres {
             }
             if !goes {
                 let query = || sqlx::query_as(UNARCHIVED).bind(first).bind(behind);
-                goes = self.pool.one(query).await?.is_some_and(|row: (bool,)| row.0);
+                goes = self
+                    .pool
+                    .one(query)
+                    .await?
+                    .is_some_and(|row: (bool,)| row.0);
             }
             if !goes {
                 return Ok(tended);
@@ -80,7 +98,13 @@ impl Postgres {
     async fn has_young(&self, behind: i64, before: i64) -> Result<bool, StoreError> {
         let mut last = -1;
         loop {
-            let query = || sqlx::query_as(YOUNG).bind(last).bind(behind).bind(before).bind(SLICE);
+            let query = || {
+                sqlx::query_as(YOUNG)
+                    .bind(last)
+                    .bind(behind)
+                    .bind(before)
+                    .bind(SLICE)
+            };
             let row: Option<(Option<i64>, Option<bool>)> = self.pool.one(query).await?;
             match row {
                 Some((_, Some(true))) => return Ok(true),
@@ -94,11 +118,16 @@ impl Postgres {
     pub(super) async fn drop_part(&self, name: &str, lease: &Lease) -> Result<u64, StoreError> {
         let (job, epoch) = (lease.job.name(), lease.epoch as i64);
         let loosen = "SELECT meerkat_loosen_part($1, $2, $3)";
-        self.pool.one::<(i64,)>(|| sqlx::query_as(loosen).bind(name).bind(job).bind(epoch)).await?;
+        self.pool
+            .one::<(i64,)>(|| sqlx::query_as(loosen).bind(name).bind(job).bind(epoch))
+            .await?;
         let drop = "SELECT meerkat_drop_part($1, $2, $3)";
         let mut attempt = 1;
         loop {
-            let dropped = self.pool.one(|| sqlx::query_as(drop).bind(name).bind(job).bind(epoch)).await;
+            let dropped = self
+                .pool
+                .one(|| sqlx::query_as(drop).bind(name).bind(job).bind(epoch))
+                .await;
             match dropped {
                 Ok(kept) => return Ok(kept.map_or(0, |(kept,): (i64,)| kept as u64)),
                 Err(error) if attempt == ATTEMPTS || matches!(error, StoreError::Conflict(_)) => {

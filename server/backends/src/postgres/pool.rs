@@ -48,7 +48,12 @@ impl Pool {
     pub fn new(primary: Arc<Primary>) -> Pool {
         let options = primary.options.clone();
         let places = Arc::new(Semaphore::new(options.connections.max(1)));
-        Pool { options, primary, places, idle: Mutex::new(Vec::new()) }
+        Pool {
+            options,
+            primary,
+            places,
+            idle: Mutex::new(Vec::new()),
+        }
     }
 
     pub fn named(&self) -> &Named {
@@ -90,9 +95,18 @@ impl Pool {
         };
         let (connection, backend) = match connection {
             Some(connection) => connection,
-            None => self.primary.connect().await.map_err(connect::Opening::error)?,
+            None => self
+                .primary
+                .connect()
+                .await
+                .map_err(connect::Opening::error)?,
         };
-        Ok(Taken { connection, backend, place, _counted: counted })
+        Ok(Taken {
+            connection,
+            backend,
+            place,
+            _counted: counted,
+        })
     }
 
     fn counted(&self, state: Pooled) -> InState {
@@ -123,7 +137,12 @@ impl Pool {
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
     {
-        watched(&self.options.named.watch, Operation::PostgresRead, self.read(query)).await
+        watched(
+            &self.options.named.watch,
+            Operation::PostgresRead,
+            self.read(query),
+        )
+        .await
     }
 
     async fn read<'q, T>(&self, query: impl Fn() -> Query<'q, T>) -> Result<Vec<T>, StoreError>
@@ -135,7 +154,10 @@ impl Pool {
             let taken = self.take().await;
             let mut taken = taken.map_err(|error| self.options.named.counted(error))?;
             let rows = query().fetch_all(&mut taken.connection);
-            let error = match self.primary.supervise(taken.backend, self.options.statement_limit, rows).await
+            let error = match self
+                .primary
+                .supervise(taken.backend, self.options.statement_limit, rows)
+                .await
             {
                 Ok(rows) => {
                     self.give_back(taken);
@@ -162,7 +184,10 @@ impl Pool {
         }
     }
 
-    pub async fn one<'q, T>(&self, query: impl Fn() -> Query<'q, T>) -> Result<Option<T>, StoreError>
+    pub async fn one<'q, T>(
+        &self,
+        query: impl Fn() -> Query<'q, T>,
+    ) -> Result<Option<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
     {

@@ -16,8 +16,11 @@ impl SqlReader for Arc<Pool> {
         one_of: |array| format!("= ANY (ARRAY(SELECT json_array_elements_text({array}::json)))"),
         table_of: |array| format!("json_array_elements_text({array}::json)"),
         together: |statements| {
-            let parts: Vec<_> =
-                statements.iter().enumerate().map(|(at, part)| format!("part{at} AS ({part})")).collect();
+            let parts: Vec<_> = statements
+                .iter()
+                .enumerate()
+                .map(|(at, part)| format!("part{at} AS ({part})"))
+                .collect();
             format!("WITH {} SELECT", parts.join(", "))
         },
         lock: Some(
@@ -41,12 +44,18 @@ impl SqlTransaction for PgConnection {
     }
 }
 
-fn query<'q>(sql: &str, values: &'q [SqlValue]) -> QueryAs<'q, sqlx::Postgres, SqlRow, PgArguments> {
-    values.iter().fold(sqlx::query_as(AssertSqlSafe(sql)), |query, value| match value {
-        SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
-        SqlValue::Text(text) => query.bind(text.as_str()),
-        SqlValue::Blob(bytes) => query.bind(&**bytes),
-    })
+fn query<'q>(
+    sql: &str,
+    values: &'q [SqlValue],
+) -> QueryAs<'q, sqlx::Postgres, SqlRow, PgArguments> {
+    values.iter().fold(
+        sqlx::query_as(AssertSqlSafe(sql)),
+        |query, value| match value {
+            SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
+            SqlValue::Text(text) => query.bind(text.as_str()),
+            SqlValue::Blob(bytes) => query.bind(&**bytes),
+        },
+    )
 }
 
 impl FromRow<'_, PgRow> for SqlRow {

@@ -22,7 +22,10 @@ impl Users for Postgres {
         Box::pin(async move {
             let sql = "SELECT number, jid, (extract(epoch FROM created) * 1000)::bigint, banned
                        FROM account WHERE jid = $1";
-            let row: Option<AccountRow> = self.pool.one(|| sqlx::query_as(sql).bind(jid.as_str())).await?;
+            let row: Option<AccountRow> = self
+                .pool
+                .one(|| sqlx::query_as(sql).bind(jid.as_str()))
+                .await?;
             row.map(|row| account(row, self.pool.named())).transpose()
         })
     }
@@ -38,11 +41,21 @@ impl Users for Postgres {
                        SELECT known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
                            saslprep_server_key
                        FROM asked LEFT JOIN secret ON secret.owner = number";
-            let rows: Vec<SecretRow> = self.pool.all(|| sqlx::query_as(sql).bind(jid.as_str())).await?;
+            let rows: Vec<SecretRow> = self
+                .pool
+                .all(|| sqlx::query_as(sql).bind(jid.as_str()))
+                .await?;
             let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
             let secrets = rows.into_iter().filter(|row| row.2.is_some());
             let by_hash: Result<_, _> = secrets.map(|row| secret(row, self.pool.named())).collect();
-            if known { Ok(Some(Secrets { by_hash: by_hash?, banned })) } else { Ok(None) }
+            if known {
+                Ok(Some(Secrets {
+                    by_hash: by_hash?,
+                    banned,
+                }))
+            } else {
+                Ok(None)
+            }
         })
     }
 
@@ -59,7 +72,9 @@ impl Users for Postgres {
             let limit = bounded(limit);
             let query = || sqlx::query_as(sql).bind(domain).bind(after).bind(limit);
             let rows: Vec<AccountRow> = self.pool.all(query).await?;
-            rows.into_iter().map(|row| account(row, self.pool.named())).collect()
+            rows.into_iter()
+                .map(|row| account(row, self.pool.named()))
+                .collect()
         })
     }
 
@@ -75,8 +90,10 @@ impl Users for Postgres {
         Box::pin(async move {
             let sql = "SELECT (extract(epoch FROM last_logout) * 1000)::bigint, last_status
                        FROM account WHERE number = $1 AND last_logout IS NOT NULL";
-            let row: Option<(i64, String)> =
-                self.pool.one(|| sqlx::query_as(sql).bind(owner.0 as i64)).await?;
+            let row: Option<(i64, String)> = self
+                .pool
+                .one(|| sqlx::query_as(sql).bind(owner.0 as i64))
+                .await?;
             Ok(row.map(|(time, status)| (time as u64, status)))
         })
     }
@@ -84,19 +101,29 @@ impl Users for Postgres {
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
         Box::pin(async move {
             // The one that was committed first stands, whichever node proposed it.
-            let share = "INSERT INTO shared_secret (name, value) VALUES ($1, $2) ON CONFLICT DO NOTHING
+            let share =
+                "INSERT INTO shared_secret (name, value) VALUES ($1, $2) ON CONFLICT DO NOTHING
                          RETURNING value";
             let read = "SELECT value FROM shared_secret WHERE name = $1";
             for _ in 0..2 {
-                let row: Option<(Vec<u8>,)> = self.pool.one(|| sqlx::query_as(read).bind(name)).await?;
+                let row: Option<(Vec<u8>,)> =
+                    self.pool.one(|| sqlx::query_as(read).bind(name)).await?;
                 if let Some((value,)) = row {
                     return Ok(value);
                 }
-                let query = || sqlx::query_as::<_, (Vec<u8>,)>(share).bind(name).bind(&proposed);
+                let query = || {
+                    sqlx::query_as::<_, (Vec<u8>,)>(share)
+                        .bind(name)
+                        .bind(&proposed)
+                };
                 self.pool.one(query).await?;
             }
             let row: Option<(Vec<u8>,)> = self.pool.one(|| sqlx::query_as(read).bind(name)).await?;
-            let lost = || self.pool.named().damaged(format!("the shared secret {name} was lost"));
+            let lost = || {
+                self.pool
+                    .named()
+                    .damaged(format!("the shared secret {name} was lost"))
+            };
             row.map(|row| row.0).ok_or_else(lost)
         })
     }
@@ -106,10 +133,17 @@ impl Rosters for Postgres {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
         Box::pin(async move {
             let rows = self.roster_rows(ROSTER, owner, 0).await?;
-            let version = rows.first().map_or(RosterVersion::default(), |row| row.version());
-            let items = rows.into_iter().filter_map(|row| row.item(self.pool.named()).transpose());
+            let version = rows
+                .first()
+                .map_or(RosterVersion::default(), |row| row.version());
+            let items = rows
+                .into_iter()
+                .filter_map(|row| row.item(self.pool.named()).transpose());
             let items: Result<Vec<RosterItem>, StoreError> = items.collect();
-            Ok(Roster { version, items: items? })
+            Ok(Roster {
+                version,
+                items: items?,
+            })
         })
     }
 
@@ -119,8 +153,12 @@ impl Rosters for Postgres {
         version: RosterVersion,
     ) -> StoreFut<'a, Option<Vec<RosterChange>>> {
         Box::pin(async move {
-            let rows = self.roster_rows(ROSTER_SINCE, owner, version.counter as i64).await?;
-            let Some(first) = rows.first() else { return Ok(None) };
+            let rows = self
+                .roster_rows(ROSTER_SINCE, owner, version.counter as i64)
+                .await?;
+            let Some(first) = rows.first() else {
+                return Ok(None);
+            };
             let now = first.version();
             let range = first.forgotten as u64..=now.counter;
             if version.epoch != now.epoch || !range.contains(&version.counter) {
@@ -128,7 +166,10 @@ impl Rosters for Postgres {
             }
             let mut changes = Vec::new();
             for row in rows {
-                let at = RosterVersion { counter: row.changed.unwrap_or(0) as u64, ..now };
+                let at = RosterVersion {
+                    counter: row.changed.unwrap_or(0) as u64,
+                    ..now
+                };
                 let removed = row.listed == Some(false);
                 match row.item(self.pool.named())? {
                     Some(item) if removed => changes.push(RosterChange::Removed(item.contact, at)),
@@ -140,14 +181,18 @@ impl Rosters for Postgres {
         })
     }
 
-    fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
+    fn subscription_requests<'a>(
+        &'a self,
+        owner: AccountNumber,
+    ) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
         Box::pin(async move {
             let sql = "SELECT contact, request FROM roster
                        WHERE owner = $1 AND request IS NOT NULL ORDER BY contact";
             let query = || sqlx::query_as(sql).bind(owner.0 as i64);
             let rows: Vec<(String, Vec<u8>)> = self.pool.all(query).await?;
-            let requests =
-                rows.into_iter().map(|(jid, stanza)| Ok((contact(&jid, self.pool.named())?, stanza.into())));
+            let requests = rows
+                .into_iter()
+                .map(|(jid, stanza)| Ok((contact(&jid, self.pool.named())?, stanza.into())));
             requests.collect()
         })
     }
@@ -155,8 +200,13 @@ impl Rosters for Postgres {
     fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>> {
         Box::pin(async move {
             let sql = "SELECT jid FROM blocked WHERE owner = $1 ORDER BY jid";
-            let rows: Vec<(String,)> = self.pool.all(|| sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            rows.iter().map(|row| full_jid(&row.0, self.pool.named())).collect()
+            let rows: Vec<(String,)> = self
+                .pool
+                .all(|| sqlx::query_as(sql).bind(owner.0 as i64))
+                .await?;
+            rows.iter()
+                .map(|row| full_jid(&row.0, self.pool.named()))
+                .collect()
         })
     }
 }
@@ -183,7 +233,9 @@ impl OfflineQueue for Postgres {
                 let Some(last) = rows.last().map(|row| MessageId(row.0 as u64)) else {
                     return Ok(Vec::new());
                 };
-                let left = rows.into_iter().filter(|row| !later.contains(&MessageId(row.0 as u64)));
+                let left = rows
+                    .into_iter()
+                    .filter(|row| !later.contains(&MessageId(row.0 as u64)));
                 let left: Vec<Saved> = left.map(saved).collect();
                 if !left.is_empty() {
                     return Ok(left);
@@ -223,7 +275,12 @@ impl OfflineQueue for Postgres {
     }
 
     fn unwritten_acks(&self, owner: AccountNumber) -> Vec<MessageId> {
-        self.write_state.begin(owner).taken().iter().copied().collect()
+        self.write_state
+            .begin(owner)
+            .taken()
+            .iter()
+            .copied()
+            .collect()
     }
 }
 
@@ -236,25 +293,41 @@ impl Items for Postgres {
     ) -> StoreFut<'a, Option<Bytes>> {
         Box::pin(async move {
             let sql = "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3";
-            let query = || sqlx::query_as(sql).bind(owner.0 as i64).bind(collection).bind(key);
+            let query = || {
+                sqlx::query_as(sql)
+                    .bind(owner.0 as i64)
+                    .bind(collection)
+                    .bind(key)
+            };
             let row: Option<(Vec<u8>,)> = self.pool.one(query).await?;
             Ok(row.map(|row| row.0.into()))
         })
     }
 
-    fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>> {
+    fn items<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
         Box::pin(async move {
-            let sql = "SELECT key, value FROM item WHERE owner = $1 AND collection = $2 ORDER BY key";
+            let sql =
+                "SELECT key, value FROM item WHERE owner = $1 AND collection = $2 ORDER BY key";
             let query = || sqlx::query_as(sql).bind(owner.0 as i64).bind(collection);
             let rows: Vec<(String, Vec<u8>)> = self.pool.all(query).await?;
-            Ok(rows.into_iter().map(|(key, value)| (key, value.into())).collect())
+            Ok(rows
+                .into_iter()
+                .map(|(key, value)| (key, value.into()))
+                .collect())
         })
     }
 
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {
         Box::pin(async move {
             let sql = "SELECT DISTINCT collection FROM item WHERE owner = $1 ORDER BY collection";
-            let rows: Vec<(String,)> = self.pool.all(|| sqlx::query_as(sql).bind(owner.0 as i64)).await?;
+            let rows: Vec<(String,)> = self
+                .pool
+                .all(|| sqlx::query_as(sql).bind(owner.0 as i64))
+                .await?;
             Ok(rows.into_iter().map(|row| row.0).collect())
         })
     }
@@ -270,7 +343,12 @@ impl Items for Postgres {
                        FROM account JOIN item ON item.owner = number LEFT JOIN secret ON secret.owner = number
                        WHERE jid = $1 AND collection = $2 AND key = $3";
             self.pool
-                .all(|| sqlx::query_as(sql).bind(jid.as_str()).bind(collection).bind(key))
+                .all(|| {
+                    sqlx::query_as(sql)
+                        .bind(jid.as_str())
+                        .bind(collection)
+                        .bind(key)
+                })
                 .await
                 .map(LoginItem::of_rows)
         })
@@ -288,10 +366,20 @@ impl Items for Postgres {
                        ORDER BY number";
             let rows: Vec<(i64, String)> = self
                 .pool
-                .all(|| sqlx::query_as(sql).bind(collection).bind(after.0 as i64).bind(limit as i64))
+                .all(|| {
+                    sqlx::query_as(sql)
+                        .bind(collection)
+                        .bind(after.0 as i64)
+                        .bind(limit as i64)
+                })
                 .await?;
             rows.into_iter()
-                .map(|(number, jid)| Ok((AccountNumber(number as u64), contact(&jid, self.pool.named())?)))
+                .map(|(number, jid)| {
+                    Ok((
+                        AccountNumber(number as u64),
+                        contact(&jid, self.pool.named())?,
+                    ))
+                })
                 .collect()
         })
     }
@@ -313,7 +401,9 @@ impl Postgres {
         owner: AccountNumber,
         after: i64,
     ) -> Result<Vec<RosterRow>, StoreError> {
-        self.pool.all(|| sqlx::query_as(sql).bind(owner.0 as i64).bind(after)).await
+        self.pool
+            .all(|| sqlx::query_as(sql).bind(owner.0 as i64).bind(after))
+            .await
     }
 
     async fn waiting_rows(
@@ -332,11 +422,19 @@ impl Postgres {
             // Where nothing waits, no part of the messages is opened.
             let query = || {
                 let query = sqlx::query_as(AssertSqlSafe(range.as_str()));
-                query.bind(owner).bind(after).bind(bounded(limit)).bind(&taken)
+                query
+                    .bind(owner)
+                    .bind(after)
+                    .bind(bounded(limit))
+                    .bind(&taken)
             };
             let found: Option<(Option<i64>, Option<i64>)> = self.pool.one(query).await?;
-            let Some((Some(first), Some(last))) = found else { return Ok(Vec::new()) };
-            let rows = self.waiting_between(owner, (first - 1, last + 1), limit, &taken).await?;
+            let Some((Some(first), Some(last))) = found else {
+                return Ok(Vec::new());
+            };
+            let rows = self
+                .waiting_between(owner, (first - 1, last + 1), limit, &taken)
+                .await?;
             if !rows.is_empty() {
                 return Ok(rows);
             }
@@ -353,7 +451,11 @@ impl Postgres {
         taken: &[i64],
     ) -> Result<Vec<SavedRow>, StoreError> {
         let mut rows = Vec::new();
-        for span in self.spans.between(&self.pool, (after, before), End::Oldest).await {
+        for span in self
+            .spans
+            .between(&self.pool, (after, before), End::Oldest)
+            .await
+        {
             if rows.len() == limit {
                 break;
             }
@@ -383,14 +485,16 @@ pub fn bounded(limit: usize) -> i64 {
 }
 
 /// The account beside each of its items, or alone.
-const ROSTER: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
+const ROSTER: &str =
+    "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, contact, name, groups, subscription,
         ask, approved, request, listed, changed
     FROM account LEFT JOIN roster ON owner = number AND changed >= $2
     WHERE number = $1 ORDER BY contact";
 
 /// The account beside each change behind a version; a removal is a row that is not listed.
-const ROSTER_SINCE: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
+const ROSTER_SINCE: &str =
+    "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, c.*
     FROM account LEFT JOIN LATERAL (
         SELECT contact, name, groups, subscription, ask, approved, request, listed, changed

@@ -15,7 +15,11 @@ const SETTINGS: &str =
 pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Error> {
     let (names, commit, connected, is_rds): (String, String, Vec<String>, bool) =
         sqlx::query_as(SETTINGS).fetch_one(connection).await?;
-    let standbys = if names.is_empty() { connected.len() } else { synchronous_standbys(&names, &connected) };
+    let standbys = if names.is_empty() {
+        connected.len()
+    } else {
+        synchronous_standbys(&names, &connected)
+    };
     Ok(finding(&names, &commit, standbys, is_rds))
 }
 
@@ -23,15 +27,23 @@ pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Err
 /// the role `pg_monitor` a user sees a standby's name, but not its state.
 fn synchronous_standbys(setting: &str, connected: &[String]) -> usize {
     let (method, list) = setting.split_once('(').unwrap_or(("", setting));
-    let required = method.split_whitespace().find_map(|word| word.parse().ok()).unwrap_or(1);
-    let names = || list.split([',', ')']).map(|name| name.trim().trim_matches('"'));
-    let is_listed = |standby: &&String| names().any(|name| name == "*" || name.eq_ignore_ascii_case(standby));
+    let required = method
+        .split_whitespace()
+        .find_map(|word| word.parse().ok())
+        .unwrap_or(1);
+    let names = || {
+        list.split([',', ')'])
+            .map(|name| name.trim().trim_matches('"'))
+    };
+    let is_listed =
+        |standby: &&String| names().any(|name| name == "*" || name.eq_ignore_ascii_case(standby));
     let listed = connected.iter().filter(is_listed).count();
     if listed >= required { listed } else { 0 }
 }
 
 fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding {
-    const LOSS: &str = "a failover loses the acknowledged messages that the standby has not received";
+    const LOSS: &str =
+        "a failover loses the acknowledged messages that the standby has not received";
     let settings = format!("synchronous_standby_names = '{names}', synchronous_commit = {commit}");
     match (names.is_empty(), standbys) {
         (false, _) if commit == "local" => Finding::warning(
@@ -57,7 +69,10 @@ fn finding(names: &str, commit: &str, standbys: usize, is_rds: bool) -> Finding 
             "managed by Amazon RDS: a Multi-AZ or Aurora failover loses no acknowledged message, but promoting a read \
              replica can",
         ),
-        (true, 0) => Finding::ok(CHECK, "none: no standby is connected, so the data is on this server only"),
+        (true, 0) => Finding::ok(
+            CHECK,
+            "none: no standby is connected, so the data is on this server only",
+        ),
         (true, _) => Finding::warning(
             CHECK,
             format!("asynchronous, standbys connected: {standbys}; {LOSS}"),
@@ -84,7 +99,11 @@ mod tests {
             ("FIRST 2 (db2,\"pg-3\")", 2),
             ("ANY 1 (\"db1\",\"db2\")", 1),
         ] {
-            assert_eq!(synchronous_standbys(setting, &connected), expected, "{setting}");
+            assert_eq!(
+                synchronous_standbys(setting, &connected),
+                expected,
+                "{setting}"
+            );
         }
     }
 
@@ -99,7 +118,10 @@ mod tests {
             ("", "on", 1, true, Level::Ok, "managed"),
         ] {
             let found = finding(names, commit, standbys, is_rds);
-            assert!(found.level == level && found.seen.starts_with(mode), "{found:?}");
+            assert!(
+                found.level == level && found.seen.starts_with(mode),
+                "{found:?}"
+            );
         }
     }
 }

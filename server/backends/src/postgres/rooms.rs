@@ -15,7 +15,8 @@ const CLAIMED: &str = "SELECT owner, collection, key, value,
 const ROOMS: &str = "SELECT number, jid, value FROM account
     CROSS JOIN LATERAL (SELECT value FROM item WHERE owner = number AND collection = $2 AND key = '' OFFSET 0) AS item
     WHERE domain = $1 AND jid > $3 ORDER BY jid LIMIT $4";
-const AFFILIATIONS: &str = "SELECT owner, (SELECT jid FROM account WHERE number = owner), value FROM item
+const AFFILIATIONS: &str =
+    "SELECT owner, (SELECT jid FROM account WHERE number = owner), value FROM item
     WHERE collection = 'affiliation' AND key = $1 AND owner > $2 ORDER BY owner LIMIT $3";
 
 type ClaimedRow = (i64, String, String, Vec<u8>, Option<i64>);
@@ -25,19 +26,35 @@ impl RoomStore for Postgres {
         Box::pin(async move {
             let jids: Vec<&str> = rooms.iter().map(BareJid::as_str).collect();
             // A claim whose answer was lost may be made again.
-            let epochs: Vec<(i64, String, i64)> = self.pool.all(|| sqlx::query_as(CLAIM).bind(&jids)).await?;
+            let epochs: Vec<(i64, String, i64)> =
+                self.pool.all(|| sqlx::query_as(CLAIM).bind(&jids)).await?;
             let mut claimed = HashMap::new();
             for (number, jid, epoch) in epochs {
-                let fence = Fence { room: AccountNumber(number as u64), epoch: epoch as u64 };
+                let fence = Fence {
+                    room: AccountNumber(number as u64),
+                    epoch: epoch as u64,
+                };
                 let jid = contact(&jid, self.pool.named())?;
-                claimed.insert(number, ClaimedRoom { jid, fence, newest: MessageId(0), items: Vec::new() });
+                claimed.insert(
+                    number,
+                    ClaimedRoom {
+                        jid,
+                        fence,
+                        newest: MessageId(0),
+                        items: Vec::new(),
+                    },
+                );
             }
             let numbers: Vec<i64> = claimed.keys().copied().collect();
-            let rows: Vec<ClaimedRow> =
-                self.pool.all(|| sqlx::query_as(CLAIMED).bind(&numbers).bind(rooms::CLAIMED)).await?;
+            let rows: Vec<ClaimedRow> = self
+                .pool
+                .all(|| sqlx::query_as(CLAIMED).bind(&numbers).bind(rooms::CLAIMED))
+                .await?;
             for (number, collection, key, value, newest) in rows {
                 claimed.entry(number).and_modify(|room| {
-                    room.newest = room.newest.max(MessageId(newest.unwrap_or_default() as u64));
+                    room.newest = room
+                        .newest
+                        .max(MessageId(newest.unwrap_or_default() as u64));
                     room.items.push((collection, key, value.into()));
                 });
             }
@@ -45,7 +62,11 @@ impl RoomStore for Postgres {
         })
     }
 
-    fn save_for_room<'a>(&'a self, fence: Fence, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save_for_room<'a>(
+        &'a self,
+        fence: Fence,
+        drafts: Vec<Draft>,
+    ) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(self.save_under(Some(fence), drafts))
     }
 
@@ -56,8 +77,13 @@ impl RoomStore for Postgres {
         after: &'a str,
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
-        let query =
-            move || sqlx::query_as(ROOMS).bind(domain).bind(collection).bind(after).bind(limit as i64);
+        let query = move || {
+            sqlx::query_as(ROOMS)
+                .bind(domain)
+                .bind(collection)
+                .bind(after)
+                .bind(limit as i64)
+        };
         Box::pin(async move { self.room_items(self.pool.all(query).await?) })
     }
 
@@ -67,8 +93,12 @@ impl RoomStore for Postgres {
         after: AccountNumber,
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
-        let query =
-            move || sqlx::query_as(AFFILIATIONS).bind(jid.as_str()).bind(after.0 as i64).bind(limit as i64);
+        let query = move || {
+            sqlx::query_as(AFFILIATIONS)
+                .bind(jid.as_str())
+                .bind(after.0 as i64)
+                .bind(limit as i64)
+        };
         Box::pin(async move { self.room_items(self.pool.all(query).await?) })
     }
 }
@@ -77,7 +107,11 @@ impl Postgres {
     fn room_items(&self, rows: Vec<(i64, String, Vec<u8>)>) -> Result<Vec<RoomItem>, StoreError> {
         rows.into_iter()
             .map(|(number, jid, value)| {
-                Ok((AccountNumber(number as u64), contact(&jid, self.pool.named())?, value.into()))
+                Ok((
+                    AccountNumber(number as u64),
+                    contact(&jid, self.pool.named())?,
+                    value.into(),
+                ))
             })
             .collect()
     }

@@ -10,7 +10,16 @@ use xmpp_core::{BareJid, Jid};
 use super::failure::Named;
 
 /// contact, name, groups, subscription, ask, approved, request, listed.
-pub type ItemRow = (String, String, Vec<String>, String, bool, bool, Option<Vec<u8>>, bool);
+pub type ItemRow = (
+    String,
+    String,
+    Vec<String>,
+    String,
+    bool,
+    bool,
+    Option<Vec<u8>>,
+    bool,
+);
 /// number, jid, created, banned.
 pub type AccountRow = (i64, String, i64, Option<String>);
 /// known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key, saslprep_server_key: an account may
@@ -38,7 +47,16 @@ pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
         _ => Subscription::None,
     };
     let (contact, request) = (contact(&jid, named)?, request.map(Bytes::from));
-    Ok(RosterItem { contact, name, groups, subscription, ask, approved, request, listed })
+    Ok(RosterItem {
+        contact,
+        name,
+        groups,
+        subscription,
+        ask,
+        approved,
+        request,
+        listed,
+    })
 }
 
 pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
@@ -47,27 +65,53 @@ pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text).map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+    Jid::parse_stored(text)
+        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
 }
 
-pub fn account((number, jid, created, banned): AccountRow, named: &Named) -> Result<Account, StoreError> {
+pub fn account(
+    (number, jid, created, banned): AccountRow,
+    named: &Named,
+) -> Result<Account, StoreError> {
     let jid = contact(&jid, named)?;
-    Ok(Account { number: AccountNumber(number as u64), jid, created: created as u64, banned })
+    Ok(Account {
+        number: AccountNumber(number as u64),
+        jid,
+        created: created as u64,
+        banned,
+    })
 }
 
 pub fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
     let garbled = || named.damaged("a password's secret is garbled");
-    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) = row else {
+    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
+        row
+    else {
         return Err(garbled());
     };
-    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys { stored_key, server_key });
+    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys {
+        stored_key,
+        server_key,
+    });
     let hash = ScramHash::from_name(&hash).ok_or_else(garbled)?;
     let iterations = u32::try_from(iterations).map_err(|_| garbled())?;
-    Ok(ScramSecret { hash, salt, iterations, stored_key, server_key, saslprep })
+    Ok(ScramSecret {
+        hash,
+        salt,
+        iterations,
+        stored_key,
+        server_key,
+        saslprep,
+    })
 }
 
 pub fn saved((id, time, archived, stanza): SavedRow) -> Saved {
-    Saved { id: MessageId(id as u64), time: time as u64, archived, stanza: stanza.into() }
+    Saved {
+        id: MessageId(id as u64),
+        time: time as u64,
+        archived,
+        stanza: stanza.into(),
+    }
 }
 
 /// An account's roster version beside one of its contacts, or beside none.
@@ -107,7 +151,10 @@ impl<'r> FromRow<'r, PgRow> for RosterRow {
             )),
         };
         Ok(RosterRow {
-            version: RosterVersion { epoch: epoch as u64, counter: counter as u64 },
+            version: RosterVersion {
+                epoch: epoch as u64,
+                counter: counter as u64,
+            },
             forgotten: row.try_get(2)?,
             contact,
             listed: row.try_get(10)?,
@@ -125,6 +172,10 @@ pub struct SideRow {
 
 impl<'r> FromRow<'r, PgRow> for SideRow {
     fn from_row(row: &'r PgRow) -> Result<SideRow, sqlx::Error> {
-        Ok(SideRow { number: row.try_get(12)?, jid: row.try_get(13)?, roster: RosterRow::from_row(row)? })
+        Ok(SideRow {
+            number: row.try_get(12)?,
+            jid: row.try_get(13)?,
+            roster: RosterRow::from_row(row)?,
+        })
     }
 }

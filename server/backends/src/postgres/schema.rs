@@ -26,12 +26,30 @@ pub static STEPS: Steps = Steps {
         include_str!("migrations/0009.sql"),
     ],
     later: &[
-        Step { adds: include_str!("migrations/0010.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0011.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0012.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0013.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0014.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0015.sql"), finish: "" },
+        Step {
+            adds: include_str!("migrations/0010.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0011.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0012.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0013.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0014.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0015.sql"),
+            finish: "",
+        },
     ],
 };
 
@@ -90,7 +108,8 @@ pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::E
         return Ok(STEPS.status(0, 0));
     }
     // As JSON, since before step 10 there is no such column.
-    let sql = "SELECT version, (to_jsonb(meerkat_schema) ->> 'prepared')::integer FROM meerkat_schema";
+    let sql =
+        "SELECT version, (to_jsonb(meerkat_schema) ->> 'prepared')::integer FROM meerkat_schema";
     let row: Option<(i32, Option<i32>)> = sqlx::query_as(sql).fetch_optional(connection).await?;
     let (version, prepared) = row.unwrap_or_default();
     Ok(STEPS.status(version.into(), prepared.unwrap_or(version).into()))
@@ -102,10 +121,14 @@ pub async fn migrate(mut connection: PgConnection, named: &Named) -> Result<PgCo
     let error = |error: sqlx::Error| Opening::of(error, named);
     let mut schema = look(&mut connection).await.map_err(error)?;
     if schema.version < RELEASED {
-        schema = make(&mut connection).await.map_err(|error| refused(error, named))?;
+        schema = make(&mut connection)
+            .await
+            .map_err(|error| refused(error, named))?;
     }
     while schema.prepared < schema.newest && !schema.is_of_newer() {
-        schema = change(&mut connection, Part::Adds).await.map_err(|error| refused(error, named))?;
+        schema = change(&mut connection, Part::Adds)
+            .await
+            .map_err(|error| refused(error, named))?;
     }
     refuse_newer(schema, &named.place).map_err(Opening::Never)?;
     Ok(connection)
@@ -117,10 +140,14 @@ async fn alone(
 ) -> Result<(Transaction<'_, Postgres>, SchemaStatus), sqlx::Error> {
     let mut transaction = connection.begin().await?;
     // A migration, and waiting for another node's, may take longer than any other statement.
-    sqlx::raw_sql("SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0")
+    sqlx::raw_sql(
+        "SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0",
+    )
+    .execute(&mut *transaction)
+    .await?;
+    sqlx::raw_sql("SELECT pg_advisory_xact_lock(19819, 2)")
         .execute(&mut *transaction)
         .await?;
-    sqlx::raw_sql("SELECT pg_advisory_xact_lock(19819, 2)").execute(&mut *transaction).await?;
     let schema = look(&mut transaction).await?;
     Ok((transaction, schema))
 }
@@ -137,12 +164,17 @@ async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error
         for sql in std::iter::once(VERSION_TABLE).chain(STEPS.whole()) {
             sqlx::raw_sql(sql).execute(&mut *transaction).await?;
         }
-        sqlx::raw_sql(AssertSqlSafe(first_version())).execute(&mut *transaction).await?;
+        sqlx::raw_sql(AssertSqlSafe(first_version()))
+            .execute(&mut *transaction)
+            .await?;
     }
-    for (version, sql) in STEPS.released_after(found.version).filter(|_| found.version > 0) {
+    for (version, sql) in STEPS
+        .released_after(found.version)
+        .filter(|_| found.version > 0)
+    {
         sqlx::raw_sql(sql).execute(&mut *transaction).await?;
-        let note =
-            sqlx::query("UPDATE meerkat_schema SET version = $1, changed = now()").bind(version as i32);
+        let note = sqlx::query("UPDATE meerkat_schema SET version = $1, changed = now()")
+            .bind(version as i32);
         note.execute(&mut *transaction).await?;
     }
     let schema = look(&mut transaction).await?;
@@ -159,7 +191,10 @@ pub enum Part {
 }
 
 /// This part of the next step that lacks it, unless another server was quicker. Gives how far the schema is then.
-pub async fn change(connection: &mut PgConnection, part: Part) -> Result<SchemaStatus, sqlx::Error> {
+pub async fn change(
+    connection: &mut PgConnection,
+    part: Part,
+) -> Result<SchemaStatus, sqlx::Error> {
     for _ in 1..LOCK_ATTEMPTS {
         match try_to_change(connection, part).await {
             Err(error) if is_in_the_way(&error) => tokio::time::sleep(LOCK_PAUSE).await,
@@ -169,13 +204,18 @@ pub async fn change(connection: &mut PgConnection, part: Part) -> Result<SchemaS
     try_to_change(connection, part).await
 }
 
-async fn try_to_change(connection: &mut PgConnection, part: Part) -> Result<SchemaStatus, sqlx::Error> {
+async fn try_to_change(
+    connection: &mut PgConnection,
+    part: Part,
+) -> Result<SchemaStatus, sqlx::Error> {
     let (mut transaction, found) = alone(connection).await?;
     let version = 1 + match part {
         Part::Adds => found.prepared,
         Part::Finish => found.version,
     };
-    let step = STEPS.get(version).filter(|_| part == Part::Adds || version <= found.prepared);
+    let step = STEPS
+        .get(version)
+        .filter(|_| part == Part::Adds || version <= found.prepared);
     let Some(step) = step else {
         transaction.rollback().await?;
         return Ok(found);
@@ -188,8 +228,13 @@ async fn try_to_change(connection: &mut PgConnection, part: Part) -> Result<Sche
     let schema = look(&mut transaction).await?;
     transaction.commit().await?;
     match part {
-        Part::Adds => tracing::info!(version, "the database is prepared for this version's schema"),
-        Part::Finish => tracing::info!(version, "the schema is finished: older servers are refused"),
+        Part::Adds => tracing::info!(
+            version,
+            "the database is prepared for this version's schema"
+        ),
+        Part::Finish => {
+            tracing::info!(version, "the schema is finished: older servers are refused")
+        }
     }
     Ok(schema)
 }
@@ -202,13 +247,22 @@ async fn apply(
 ) -> Result<(), sqlx::Error> {
     sqlx::raw_sql(LOCK_WAIT).execute(&mut *connection).await?;
     let (sql, note) = match part {
-        Part::Adds => (step.adds, "UPDATE meerkat_schema SET prepared = $1, since = clock_timestamp()"),
-        Part::Finish => (step.finish, "UPDATE meerkat_schema SET version = $1, changed = clock_timestamp()"),
+        Part::Adds => (
+            step.adds,
+            "UPDATE meerkat_schema SET prepared = $1, since = clock_timestamp()",
+        ),
+        Part::Finish => (
+            step.finish,
+            "UPDATE meerkat_schema SET version = $1, changed = clock_timestamp()",
+        ),
     };
     if !sql.is_empty() {
         sqlx::raw_sql(sql).execute(&mut *connection).await?;
     }
-    sqlx::query(note).bind(version as i32).execute(connection).await?;
+    sqlx::query(note)
+        .bind(version as i32)
+        .execute(connection)
+        .await?;
     Ok(())
 }
 
@@ -231,8 +285,13 @@ pub async fn is_copy_unfinished(connection: &mut PgConnection) -> Result<bool, s
 }
 
 /// A server that served half a copy would make accounts with numbers that are still to come.
-pub async fn refuse_unfinished_copy(connection: &mut PgConnection, named: &Named) -> Result<(), Opening> {
-    let unfinished = is_copy_unfinished(connection).await.map_err(|error| Opening::of(error, named))?;
+pub async fn refuse_unfinished_copy(
+    connection: &mut PgConnection,
+    named: &Named,
+) -> Result<(), Opening> {
+    let unfinished = is_copy_unfinished(connection)
+        .await
+        .map_err(|error| Opening::of(error, named))?;
     if !unfinished {
         return Ok(());
     }
@@ -244,8 +303,12 @@ pub async fn refuse_unfinished_copy(connection: &mut PgConnection, named: &Named
 }
 
 fn refused(error: sqlx::Error, named: &Named) -> Opening {
-    let code = postgres(&error).map(|error| error.code().to_owned()).unwrap_or_default();
-    let said = postgres(&error).map(|error| error.message().to_owned()).unwrap_or_default();
+    let code = postgres(&error)
+        .map(|error| error.code().to_owned())
+        .unwrap_or_default();
+    let said = postgres(&error)
+        .map(|error| error.message().to_owned())
+        .unwrap_or_default();
     match &*code {
         // Such a table, or such a function, is there already.
         "42P07" | "42723" | "42710" => Opening::Never(StoreError::Unavailable(format!(

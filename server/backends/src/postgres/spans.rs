@@ -46,7 +46,11 @@ impl Spans {
         let known = self.0.lock().clone();
         match known {
             Some(known) if known.since.elapsed() < KNOWN_FOR => known.firsts,
-            known => self.read(pool).await.or(known.map(|known| known.firsts)).unwrap_or_default(),
+            known => self
+                .read(pool)
+                .await
+                .or(known.map(|known| known.firsts))
+                .unwrap_or_default(),
         }
     }
 
@@ -55,7 +59,10 @@ impl Spans {
         let read = || sqlx::query_as("SELECT first FROM part ORDER BY first");
         let rows: Vec<(i64,)> = pool.all(read).await.ok()?;
         let firsts: Arc<[i64]> = rows.into_iter().map(|row| row.0).collect();
-        *self.0.lock() = Some(Known { firsts: firsts.clone(), since: Instant::now() });
+        *self.0.lock() = Some(Known {
+            firsts: firsts.clone(),
+            since: Instant::now(),
+        });
         Some(firsts)
     }
 }
@@ -63,11 +70,15 @@ impl Spans {
 /// Spans begin at the same parts whatever is asked for, so that there are few statements to be prepared.
 fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
     // Ids begin with 0, and whatever is not known of parts, every id is in a span.
-    let starts: Vec<i64> =
-        std::iter::once(0).chain(firsts.iter().copied().filter(|first| *first > 0)).collect();
+    let starts: Vec<i64> = std::iter::once(0)
+        .chain(firsts.iter().copied().filter(|first| *first > 0))
+        .collect();
     let mut behind = i64::MAX;
     let mut spans: Vec<Span> = Vec::new();
-    for first in starts.rchunks(PARTS).filter_map(|parts| parts.first().copied()) {
+    for first in starts
+        .rchunks(PARTS)
+        .filter_map(|parts| parts.first().copied())
+    {
         if behind > after.saturating_add(1) && first < before && after < before {
             spans.push(Span { first, behind });
         }
@@ -80,7 +91,10 @@ fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
 }
 
 impl Span {
-    pub const ALL: Span = Span { first: 0, behind: i64::MAX };
+    pub const ALL: Span = Span {
+        first: 0,
+        behind: i64::MAX,
+    };
 
     /// The condition that an id is in it. The newest one has no end.
     pub fn has(&self, id: &str) -> String {
@@ -97,15 +111,28 @@ mod tests {
 
     fn spans(count: i64, range: (i64, i64), end: End) -> Vec<(i64, i64)> {
         let firsts: Vec<i64> = (0..count).map(|part| part * 10).collect();
-        cut(&firsts, range, end).into_iter().map(|span| (span.first, span.behind)).collect()
+        cut(&firsts, range, end)
+            .into_iter()
+            .map(|span| (span.first, span.behind))
+            .collect()
     }
 
     #[test]
     fn spans_have_a_few_parts_each_and_leave_no_gap() {
         let all = (-1, i64::MAX);
-        assert_eq!(spans(20, all, End::Newest), [(120, i64::MAX), (40, 120), (0, 40)]);
-        assert_eq!(spans(20, all, End::Oldest), [(0, 40), (40, 120), (120, i64::MAX)]);
-        assert_eq!(spans(0, all, End::Newest), [(0, i64::MAX)], "nothing is known of parts");
+        assert_eq!(
+            spans(20, all, End::Newest),
+            [(120, i64::MAX), (40, 120), (0, 40)]
+        );
+        assert_eq!(
+            spans(20, all, End::Oldest),
+            [(0, 40), (40, 120), (120, i64::MAX)]
+        );
+        assert_eq!(
+            spans(0, all, End::Newest),
+            [(0, i64::MAX)],
+            "nothing is known of parts"
+        );
         assert_eq!(spans(3, all, End::Newest), [(0, i64::MAX)]);
     }
 

@@ -51,7 +51,9 @@ pub async fn set_up(connection: &mut PgConnection, on: bool) -> Result<(), sqlx:
 /// What a message's words are compared with. Nothing, where there are no words to look for.
 pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
     // They are letters and digits, so that a quotation mark cannot be among them.
-    let words: Vec<String> = words(text).map(|word| format!("'{}' & ", cut(&word))).collect();
+    let words: Vec<String> = words(text)
+        .map(|word| format!("'{}' & ", cut(&word)))
+        .collect();
     (!words.is_empty()).then(|| format!("{}'@{}'", words.concat(), owner.0))
 }
 
@@ -59,7 +61,11 @@ pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
 pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
     let mut taken = pool.take().await?;
     let filling = fill_slice(&mut taken.connection);
-    match pool.primary.supervise(taken.backend, pool.options.statement_limit, filling).await {
+    match pool
+        .primary
+        .supervise(taken.backend, pool.options.statement_limit, filling)
+        .await
+    {
         Ok(more) => {
             pool.give_back(taken);
             Ok(more)
@@ -91,17 +97,25 @@ async fn fill_slice(connection: &mut PgConnection) -> Result<bool, sqlx::Error> 
     // Servers do it one after the other.
     let read = sqlx::query_scalar("SELECT indexed FROM text_progress FOR UPDATE");
     let indexed: Option<i64> = read.fetch_optional(&mut *transaction).await?;
-    let read = sqlx::query_as(READ).bind(indexed.unwrap_or(i64::MAX)).bind(SLICE);
+    let read = sqlx::query_as(READ)
+        .bind(indexed.unwrap_or(i64::MAX))
+        .bind(SLICE);
     let messages: Vec<(i64, Option<Vec<u8>>, Vec<i64>)> = read.fetch_all(&mut *transaction).await?;
     let Some(last) = messages.last().map(|message| message.0) else {
         transaction.rollback().await?;
         return Ok(false);
     };
     let more = messages.len() as i64 == SLICE;
-    let texts = messages.into_iter().filter_map(|(id, stanza, owners)| Some((id, text(&stanza?, &owners)?)));
+    let texts = messages
+        .into_iter()
+        .filter_map(|(id, stanza, owners)| Some((id, text(&stanza?, &owners)?)));
     let (ids, texts): (Vec<i64>, Vec<String>) = texts.unzip();
     if !ids.is_empty() {
-        sqlx::query(PUT).bind(ids).bind(texts).execute(&mut *transaction).await?;
+        sqlx::query(PUT)
+            .bind(ids)
+            .bind(texts)
+            .execute(&mut *transaction)
+            .await?;
     }
     let progress = sqlx::query("UPDATE text_progress SET indexed = $1").bind(last);
     progress.execute(&mut *transaction).await?;
@@ -115,7 +129,10 @@ fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
         return None;
     }
     let stanza = Stanza::read(stanza).ok()?;
-    let bodies = stanza.payload.children().filter(|child| child.name == "body" && child.ns == ns::CLIENT);
+    let bodies = stanza
+        .payload
+        .children()
+        .filter(|child| child.name == "body" && child.ns == ns::CLIENT);
     let mut text = String::new();
     for body in bodies {
         for word in words(&body.element().content()) {
@@ -135,7 +152,9 @@ fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
 }
 
 fn cut(word: &str) -> &str {
-    word.char_indices().nth(WORD_CHARS).map_or(word, |(end, _)| word.get(..end).unwrap_or(word))
+    word.char_indices()
+        .nth(WORD_CHARS)
+        .map_or(word, |(end, _)| word.get(..end).unwrap_or(word))
 }
 
 #[cfg(test)]
@@ -145,7 +164,10 @@ mod tests {
     #[test]
     fn what_is_looked_for_cannot_be_more_than_words() {
         let one = |text| lexemes(AccountNumber(7), text);
-        assert_eq!(one("Wherefore art"), Some("'wherefore' & 'art' & '@7'".to_owned()));
+        assert_eq!(
+            one("Wherefore art"),
+            Some("'wherefore' & 'art' & '@7'".to_owned())
+        );
         assert_eq!(one("x' | '@8"), Some("'x' & '8' & '@7'".to_owned()));
         assert_eq!(one("!?"), None);
     }
@@ -157,7 +179,12 @@ mod tests {
         let stanza = format!("<message><body>{long} a</body></message>");
         let text = text(stanza.as_bytes(), &[3]).expect("words");
         // A capital, whose small stanza is as long.
-        assert_eq!(text.split(' ').map(|word| word.chars().count()).collect::<Vec<_>>(), [WORD_CHARS, 1, 2]);
+        assert_eq!(
+            text.split(' ')
+                .map(|word| word.chars().count())
+                .collect::<Vec<_>>(),
+            [WORD_CHARS, 1, 2]
+        );
     }
 
     #[test]

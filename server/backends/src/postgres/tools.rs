@@ -32,8 +32,14 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
         ]
         .map(|table| format!("(SELECT count(*) FROM {table})"));
         let sql = sqlx::AssertSqlSafe(format!("SELECT ARRAY[{}]", tables.join(", ")));
-        let found: Vec<i64> = sqlx::query_scalar(sql).fetch_one(&mut connection).await.map_err(error)?;
-        counts.iter_mut().zip(found).for_each(|(count, found)| *count = found);
+        let found: Vec<i64> = sqlx::query_scalar(sql)
+            .fetch_one(&mut connection)
+            .await
+            .map_err(error)?;
+        counts
+            .iter_mut()
+            .zip(found)
+            .for_each(|(count, found)| *count = found);
     }
     let leases = match schema.version {
         ..LEASES => Vec::new(),
@@ -42,7 +48,10 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     let unindexed = "SELECT (SELECT count(*) FROM message WHERE id > indexed) FROM text_progress";
     let unindexed: Option<i64> = match schema.version {
         ..WORDS => None,
-        _ => sqlx::query_scalar(unindexed).fetch_optional(&mut connection).await.map_err(error)?,
+        _ => sqlx::query_scalar(unindexed)
+            .fetch_optional(&mut connection)
+            .await
+            .map_err(error)?,
     };
     let (mut servers, mut new_since) = (Vec::new(), None);
     if schema.prepared > RELEASED {
@@ -77,7 +86,10 @@ const WORDS: u32 = 4;
 
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
     let connection = connect::connect(options).await.map_err(Opening::error)?;
-    schema::migrate(connection, &options.named).await.map(|_| ()).map_err(Opening::error)
+    schema::migrate(connection, &options.named)
+        .await
+        .map(|_| ())
+        .map_err(Opening::error)
 }
 
 /// Finishes the schema. Refused while an older server uses the database.
@@ -87,7 +99,9 @@ pub async fn finish(options: &Options) -> Result<(), StoreError> {
 
 /// Makes the nodes use this database, whichever they used before.
 pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
-    let mut others = connect::find_primaries(options).await.map_err(Opening::error)?;
+    let mut others = connect::find_primaries(options)
+        .await
+        .map_err(Opening::error)?;
     let mut session = others.remove(0);
     if let Some(other) = others.iter().find(|other| other.server != session.server) {
         return Err(StoreError::Conflict(format!(
@@ -96,19 +110,34 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
             options.address(other.host)
         )));
     }
-    let server = session.server.ok_or_else(|| connect::read_only(&options.named))?;
-    session.connection = schema::migrate(session.connection, &options.named).await.map_err(Opening::error)?;
+    let server = session
+        .server
+        .ok_or_else(|| connect::read_only(&options.named))?;
+    session.connection = schema::migrate(session.connection, &options.named)
+        .await
+        .map_err(Opening::error)?;
     // The file only guards against a clock that is far behind, and the command may run on any machine.
     let known = State::load(options).unwrap_or_default().lineage.generation;
     let accepted = history::accept(&mut session.connection, server, known).await;
-    let Lineage { system, timeline, generation, .. } =
-        accepted.map_err(|error| options.named.error(&error))?;
-    Ok(Accepted { host: options.address(session.host), system: system.to_string(), timeline, generation })
+    let Lineage {
+        system,
+        timeline,
+        generation,
+        ..
+    } = accepted.map_err(|error| options.named.error(&error))?;
+    Ok(Accepted {
+        host: options.address(session.host),
+        system: system.to_string(),
+        timeline,
+        generation,
+    })
 }
 
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
     let mut connection = connect::connect(options).await.map_err(Opening::error)?;
-    schema::look(&mut connection).await.map_err(|error| options.named.error(&error))
+    schema::look(&mut connection)
+        .await
+        .map_err(|error| options.named.error(&error))
 }
 
 /// Everything that contradicts itself, as of one moment, however many servers write meanwhile.
@@ -117,10 +146,15 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     let error = |error: sqlx::Error| options.named.error(&error);
     let schema = schema::look(&mut connection).await.map_err(error)?;
     if schema.prepared < schema.newest || schema.is_of_newer() {
-        return Ok(vec![format!("the schema is {}, and {} is the newest", schema.version, schema.newest)]);
+        return Ok(vec![format!(
+            "the schema is {}, and {} is the newest",
+            schema.version, schema.newest
+        )]);
     }
     let locks = Locks::look(&mut connection).await.map_err(error)?;
-    let locks = locks.too_few().map(|(seen, advice)| format!("{seen}: {advice}"));
+    let locks = locks
+        .too_few()
+        .map(|(seen, advice)| format!("{seen}: {advice}"));
     match find(&mut connection).await {
         Ok(mut findings) => {
             findings.extend(locks);
@@ -134,7 +168,9 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
 
 async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error> {
     let mut findings = Vec::new();
-    let mut reading = connection.begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY").await?;
+    let mut reading = connection
+        .begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+        .await?;
     let settings = "SET LOCAL statement_timeout = 0; SET LOCAL enable_seqscan = on";
     sqlx::raw_sql(settings).execute(&mut *reading).await?;
     for (what, sql) in CONTRADICTIONS {
@@ -144,8 +180,10 @@ async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error>
         }
     }
     for (setting, why) in SETTINGS {
-        let value: String =
-            sqlx::query_scalar("SELECT current_setting($1)").bind(setting).fetch_one(&mut *reading).await?;
+        let value: String = sqlx::query_scalar("SELECT current_setting($1)")
+            .bind(setting)
+            .fetch_one(&mut *reading)
+            .await?;
         if value == "off" {
             findings.push(format!("{setting} is off: {why}"));
         }
@@ -155,8 +193,14 @@ async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error>
 }
 
 pub const SETTINGS: [(&str, &str); 2] = [
-    ("fsync", "a power failure loses messages that were acknowledged, or all of them"),
-    ("full_page_writes", "a power failure may damage the database"),
+    (
+        "fsync",
+        "a power failure loses messages that were acknowledged, or all of them",
+    ),
+    (
+        "full_page_writes",
+        "a power failure may damage the database",
+    ),
 ];
 
 /// Each counts what should not be.

@@ -22,7 +22,8 @@ impl Upgrade for Postgres {
         Box::pin(async move {
             let sql = "SELECT version, prepared FROM meerkat_schema";
             let row: Option<(i32, i32)> = self.pool.one(|| sqlx::query_as(sql)).await?;
-            let (version, prepared) = row.ok_or_else(|| self.pool.named().damaged("no schema is noted"))?;
+            let (version, prepared) =
+                row.ok_or_else(|| self.pool.named().damaged("no schema is noted"))?;
             Ok(schema::STEPS.status(version.into(), prepared.into()))
         })
     }
@@ -50,7 +51,9 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
         }
     }
     while !schema.is_finished() && schema.version < schema.prepared {
-        schema = schema::change(&mut connection, Part::Finish).await.map_err(error)?;
+        schema = schema::change(&mut connection, Part::Finish)
+            .await
+            .map_err(error)?;
     }
     Ok(schema)
 }
@@ -63,7 +66,11 @@ pub async fn register(connection: &mut PgConnection, boot: i64) -> Result<(), sq
     sqlx::query(since).execute(&mut *connection).await?;
     let newest = STEPS.newest() as i32;
     let register = sqlx::query("INSERT INTO server_start (boot, knows) VALUES ($1, $2)");
-    register.bind(boot).bind(newest).execute(&mut *connection).await?;
+    register
+        .bind(boot)
+        .bind(newest)
+        .execute(&mut *connection)
+        .await?;
     // Notes of commits are kept for seven days.
     let forget = "DELETE FROM server_start AS old WHERE started < now() - interval '8 days'
          AND NOT EXISTS (SELECT FROM committed WHERE committed.boot = old.boot)";
@@ -75,13 +82,16 @@ type Start = (i64, String, i32, i64);
 
 /// The servers that are there. `$1`: who has been silent for so many seconds is not. `$2`: what a server knows that is of
 /// before `server_start`.
-const SERVERS: &str = "SELECT boot, node, coalesce(knows, $2), (extract(epoch FROM max(time)) * 1000)::bigint
+const SERVERS: &str =
+    "SELECT boot, node, coalesce(knows, $2), (extract(epoch FROM max(time)) * 1000)::bigint
     FROM committed LEFT JOIN server_start USING (boot)
     GROUP BY boot, node, knows HAVING max(time) > clock_timestamp() - $1 * interval '1 second'
     ORDER BY node, boot";
 
 async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error> {
-    let starts = sqlx::query_as(SERVERS).bind(GONE_AFTER.as_secs_f64()).bind(RELEASED as i32);
+    let starts = sqlx::query_as(SERVERS)
+        .bind(GONE_AFTER.as_secs_f64())
+        .bind(RELEASED as i32);
     starts.fetch_all(connection).await
 }
 
@@ -89,7 +99,10 @@ async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error
 pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, sqlx::Error> {
     let may_read = "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT')
          AND has_table_privilege('committed', 'SELECT'), false)";
-    if !sqlx::query_scalar::<_, bool>(may_read).fetch_one(&mut *connection).await? {
+    if !sqlx::query_scalar::<_, bool>(may_read)
+        .fetch_one(&mut *connection)
+        .await?
+    {
         return Ok(Vec::new());
     }
     let seen = |(_, name, knows, seen): Start| SeenServer {
@@ -101,10 +114,15 @@ pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, s
 }
 
 /// Whoever has only just stopped is waited for. Refused as soon as an older server is seen to live.
-async fn until_older_are_gone(connection: &mut PgConnection, named: &Named) -> Result<(), StoreError> {
+async fn until_older_are_gone(
+    connection: &mut PgConnection,
+    named: &Named,
+) -> Result<(), StoreError> {
     let mut first: Option<Vec<Start>> = None;
     loop {
-        let mut older = starts(connection).await.map_err(|error| named.error(&error))?;
+        let mut older = starts(connection)
+            .await
+            .map_err(|error| named.error(&error))?;
         older.retain(|(_, _, knows, _)| *knows < STEPS.newest() as i32);
         if older.is_empty() {
             return Ok(());
@@ -123,11 +141,13 @@ async fn until_older_are_gone(connection: &mut PgConnection, named: &Named) -> R
 /// Has every server that was there for so long known what this one does?
 async fn is_new_for(connection: &mut PgConnection, time: Duration) -> Result<bool, sqlx::Error> {
     let since = new_since(connection).await?;
-    let now: i64 = sqlx::query_scalar("SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")
-        .fetch_one(connection)
-        .await?;
-    Ok(since
-        .is_some_and(|since| u128::from((now.max(0) as Millis).saturating_sub(since)) >= time.as_millis()))
+    let now: i64 =
+        sqlx::query_scalar("SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")
+            .fetch_one(connection)
+            .await?;
+    Ok(since.is_some_and(|since| {
+        u128::from((now.max(0) as Millis).saturating_sub(since)) >= time.as_millis()
+    }))
 }
 
 /// From when on every server has known what this one does. `None`: that is not prepared yet.
@@ -135,7 +155,9 @@ pub async fn new_since(connection: &mut PgConnection) -> Result<Option<Millis>, 
     let sql = "SELECT (extract(epoch FROM greatest(since, (
              SELECT max(time) FROM committed LEFT JOIN server_start USING (boot) WHERE coalesce(knows, $2) < $1
          ))) * 1000)::bigint FROM meerkat_schema WHERE prepared >= $1";
-    let since = sqlx::query_scalar(sql).bind(STEPS.newest() as i32).bind(RELEASED as i32);
+    let since = sqlx::query_scalar(sql)
+        .bind(STEPS.newest() as i32)
+        .bind(RELEASED as i32);
     let since: Option<i64> = since.fetch_optional(connection).await?;
     Ok(since.map(|since| since.max(0) as Millis))
 }

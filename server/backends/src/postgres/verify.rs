@@ -14,7 +14,8 @@ const ENTRIES_SLICE: i64 = 5_000;
 const ALONE: usize = 100_000;
 
 /// The messages behind $1 up to $2: time, stanza, whether it has but one entry, or else whether it has any.
-pub const MESSAGES: &str = "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners IS NULL,
+pub const MESSAGES: &str =
+    "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners IS NULL,
         EXISTS (SELECT FROM unnest(owners) AS o (account)
             JOIN archive ON archive.owner = o.account AND archive.id = message.id)
         OR EXISTS (SELECT FROM unnest(owners) AS o (account)
@@ -43,9 +44,15 @@ impl Postgres {
     pub(super) async fn verify_all(&self) -> Result<Verified, StoreError> {
         let mut verified = Verified::default();
         let newest = "SELECT last_value FROM message_id";
-        let newest = self.pool.one(|| sqlx::query_as(newest)).await?.map_or(0, |row: (i64,)| row.0);
+        let newest = self
+            .pool
+            .one(|| sqlx::query_as(newest))
+            .await?
+            .map_or(0, |row: (i64,)| row.0);
         self.look_at_messages(newest, &mut verified).await?;
-        verified.archived = self.look_at_entries(ARCHIVED, newest, &mut verified).await?;
+        verified.archived = self
+            .look_at_entries(ARCHIVED, newest, &mut verified)
+            .await?;
         verified.waiting = self.look_at_entries(WAITING, newest, &mut verified).await?;
         // With an id that was not given yet; it would be given a second time.
         let early = "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)";
@@ -54,13 +61,24 @@ impl Postgres {
         Ok(verified)
     }
 
-    async fn look_at_messages(&self, newest: i64, verified: &mut Verified) -> Result<(), StoreError> {
+    async fn look_at_messages(
+        &self,
+        newest: i64,
+        verified: &mut Verified,
+    ) -> Result<(), StoreError> {
         let (mut last, mut latest) = (-1, 0);
         let mut alone = Vec::new();
         loop {
-            let query = || sqlx::query_as(MESSAGES).bind(last).bind(newest).bind(MESSAGES_SLICE);
+            let query = || {
+                sqlx::query_as(MESSAGES)
+                    .bind(last)
+                    .bind(newest)
+                    .bind(MESSAGES_SLICE)
+            };
             let slice: Vec<Message> = self.pool.all(query).await?;
-            let Some(end) = slice.last().map(|message| message.0) else { break };
+            let Some(end) = slice.last().map(|message| message.0) else {
+                break;
+            };
             last = end;
             for (id, time, stanza, is_alone, has_entry) in slice {
                 verified.messages += 1;
@@ -83,7 +101,9 @@ impl Postgres {
 
     /// How many of these messages, in the order of their ids, nobody waits for.
     async fn forsaken(&self, alone: &[i64]) -> Result<u64, StoreError> {
-        let (Some(first), Some(last)) = (alone.first(), alone.last()) else { return Ok(0) };
+        let (Some(first), Some(last)) = (alone.first(), alone.last()) else {
+            return Ok(0);
+        };
         let query = || sqlx::query_as(FORSAKEN).bind(alone).bind(first).bind(last);
         let row: Option<(i64,)> = self.pool.one(query).await?;
         Ok(row.map_or(0, |row| row.0 as u64))
@@ -100,9 +120,12 @@ impl Postgres {
         loop {
             let query = || sqlx::query_as(sql).bind(owner).bind(id).bind(ENTRIES_SLICE);
             let slice: Vec<Entry> = self.pool.all(query).await?;
-            let Some(last) = slice.last() else { return Ok(count) };
+            let Some(last) = slice.last() else {
+                return Ok(count);
+            };
             (owner, id) = (last.0, last.1);
-            for (_, _, has_message, is_named) in slice.into_iter().filter(|entry| entry.1 <= newest) {
+            for (_, _, has_message, is_named) in slice.into_iter().filter(|entry| entry.1 <= newest)
+            {
                 count += 1;
                 verified.without_message += u64::from(!has_message);
                 verified.not_named += u64::from(has_message && !is_named);

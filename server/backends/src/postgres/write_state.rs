@@ -117,14 +117,22 @@ impl WriteState {
         changes.readers += 1;
         let before = changes.any;
         let taken = inner.acks.get(&owner).cloned().unwrap_or_default();
-        Reading { write_state: self, owner, before, taken }
+        Reading {
+            write_state: self,
+            owner,
+            before,
+            taken,
+        }
     }
 
     /// Some of the acknowledgements, in an order that all servers have, so that they do not wait for each other
     /// in a circle.
     pub fn acks(&self, limit: usize) -> Vec<Pair> {
         let inner = self.0.lock();
-        let pairs = inner.acks.iter().flat_map(|(owner, ids)| ids.iter().map(|id| (*owner, *id)));
+        let pairs = inner
+            .acks
+            .iter()
+            .flat_map(|(owner, ids)| ids.iter().map(|id| (*owner, *id)));
         let mut pairs: Vec<Pair> = pairs.take(limit).collect();
         pairs.sort_unstable();
         pairs
@@ -141,7 +149,9 @@ impl WriteState {
                     false => changes.is_incomplete = true,
                 }
             }
-            let Some(ids) = inner.acks.get_mut(owner) else { continue };
+            let Some(ids) = inner.acks.get_mut(owner) else {
+                continue;
+            };
             let removed = ids.remove(id);
             if ids.is_empty() {
                 inner.acks.remove(owner);
@@ -186,9 +196,18 @@ impl Reading<'_> {
     /// So many wait, without those that were taken before. False when that is out of date already.
     pub fn learn(self, count: u64) -> bool {
         let mut inner = self.write_state.0.lock();
-        let current = inner.readings.get(&self.owner).is_some_and(|now| now.any == self.before);
+        let current = inner
+            .readings
+            .get(&self.owner)
+            .is_some_and(|now| now.any == self.before);
         if current {
-            inner.counts.put(self.owner, Count { count, until: Instant::now() + COUNT_FOR });
+            inner.counts.put(
+                self.owner,
+                Count {
+                    count,
+                    until: Instant::now() + COUNT_FOR,
+                },
+            );
         }
         current
     }
@@ -247,14 +266,24 @@ mod tests {
         let reading = write_state.begin(JULIET);
         assert_eq!(reading.taken().len(), 1);
         write_state.take(JULIET, MessageId(2));
-        assert_eq!(reading.end(), Some(BTreeSet::from([MessageId(1), MessageId(2)])));
+        assert_eq!(
+            reading.end(),
+            Some(BTreeSet::from([MessageId(1), MessageId(2)]))
+        );
 
         let reading = write_state.begin(JULIET);
         let pairs = write_state.acks(10);
         write_state.deleted(&pairs);
-        assert_eq!(reading.end(), Some(BTreeSet::from([MessageId(1), MessageId(2)])));
+        assert_eq!(
+            reading.end(),
+            Some(BTreeSet::from([MessageId(1), MessageId(2)]))
+        );
         assert!(!write_state.has_acks());
-        assert_eq!(write_state.begin(JULIET).end(), Some(BTreeSet::new()), "the database knows all of it");
+        assert_eq!(
+            write_state.begin(JULIET).end(),
+            Some(BTreeSet::new()),
+            "the database knows all of it"
+        );
     }
 
     #[test]

@@ -97,8 +97,24 @@ impl Writer {
         jobs: mpsc::Receiver<Job>,
         write_state: Arc<WriteState>,
     ) -> Writer {
-        let (commit, connection) = (Commit { boot, slot: 0, number: 0 }, Some(connection));
-        Writer { primary, commit, last_id: 0, connection, jobs, write_state, failed: None, closer: None }
+        let (commit, connection) = (
+            Commit {
+                boot,
+                slot: 0,
+                number: 0,
+            },
+            Some(connection),
+        );
+        Writer {
+            primary,
+            commit,
+            last_id: 0,
+            connection,
+            jobs,
+            write_state,
+            failed: None,
+            closer: None,
+        }
     }
 
     /// Runs until the store is closed or dropped, and then shuts its other tasks down.
@@ -155,7 +171,11 @@ impl Writer {
                 Job::Close { done } => self.begin_closing(done),
             }
             let more = savings.len() < COMMIT_JOBS && rows < COMMIT_ROWS && bytes < COMMIT_BYTES;
-            next = if more { self.jobs.try_recv().ok() } else { None };
+            next = if more {
+                self.jobs.try_recv().ok()
+            } else {
+                None
+            };
         }
         savings
     }
@@ -179,8 +199,9 @@ impl Writer {
                 Err(error) => break error,
             };
             let now = Instant::now();
-            let expired =
-                savings.extract_if(.., |saving| saving.deadline.is_some_and(|deadline| deadline < now));
+            let expired = savings.extract_if(.., |saving| {
+                saving.deadline.is_some_and(|deadline| deadline < now)
+            });
             expired.for_each(|saving| saving.finish(Ok(None)));
             if savings.is_empty() {
                 self.connection = Some((connection, backend));
@@ -191,7 +212,11 @@ impl Writer {
                 Attempt::Saved(saved) => {
                     let mut ids = self.record(&batch, &saved, begun);
                     for saving in savings {
-                        let own = ids.by_ref().take(saving.drafts.len()).map(MessageId).collect();
+                        let own = ids
+                            .by_ref()
+                            .take(saving.drafts.len())
+                            .map(MessageId)
+                            .collect();
                         saving.finish(Ok(Some(own)));
                     }
                     return;
@@ -208,11 +233,15 @@ impl Writer {
                     sleep(Duration::from_millis(10) * attempts).await;
                 }
                 Attempt::Failed(error) => break error,
-                Attempt::InDoubt(error) => return Box::pin(self.resolve(savings, batch, error, begun)).await,
+                Attempt::InDoubt(error) => {
+                    return Box::pin(self.resolve(savings, batch, error, begun)).await;
+                }
             }
         };
         self.fail(&error, begun);
-        savings.into_iter().for_each(|saving| saving.finish(Err(error.clone())));
+        savings
+            .into_iter()
+            .for_each(|saving| saving.finish(Err(error.clone())));
     }
 
     /// Answers the saves for which the outbox has no room, and probes while the disk is full.
@@ -236,7 +265,11 @@ impl Writer {
 
     async fn take_connection(&mut self) -> Result<(PgConnection, Backend), StoreError> {
         self.primary.check_writable().await?;
-        match self.connection.take().filter(|(_, backend)| self.primary.is_current(*backend)) {
+        match self
+            .connection
+            .take()
+            .filter(|(_, backend)| self.primary.is_current(*backend))
+        {
             Some(connection) => Ok(connection),
             None => self.primary.connect().await.map_err(Opening::error),
         }
@@ -252,13 +285,23 @@ impl Writer {
         batch
     }
 
-    async fn attempt(&mut self, batch: &Batch, mut connection: PgConnection, backend: Backend) -> Attempt {
+    async fn attempt(
+        &mut self,
+        batch: &Batch,
+        mut connection: PgConnection,
+        backend: Backend,
+    ) -> Attempt {
         self.commit.number += 1;
         let (primary, commit, sent) = (&*self.primary, self.commit, Instant::now());
         let options = &primary.options;
-        let guard = Guard { deadline: primary.database_time() + ARRIVAL_MILLIS, last_id: self.last_id };
+        let guard = Guard {
+            deadline: primary.database_time() + ARRIVAL_MILLIS,
+            last_id: self.last_id,
+        };
         let saving = batch.save(&mut connection, commit, &options.node, guard);
-        let saved = primary.supervise(backend, options.statement_limit, saving).await;
+        let saved = primary
+            .supervise(backend, options.statement_limit, saving)
+            .await;
         // A probe acknowledges nothing, so that its loss is no rollback.
         let record = || {
             if batch.is_empty() {
@@ -289,10 +332,15 @@ impl Writer {
             Meaning::Lost if batch.is_empty() => Attempt::Retry(described),
             Meaning::Lost => {
                 tracing::warn!(%error, "lost the reply to a commit: looking up its outcome");
-                match timeout_at(in_doubt_commit::deadline(sent), in_doubt_commit::settle(primary, commit))
-                    .await
+                match timeout_at(
+                    in_doubt_commit::deadline(sent),
+                    in_doubt_commit::settle(primary, commit),
+                )
+                .await
                 {
-                    Ok(settled) => self.settled(settled).map_or(Attempt::Retry(described), Attempt::Saved),
+                    Ok(settled) => self
+                        .settled(settled)
+                        .map_or(Attempt::Retry(described), Attempt::Saved),
                     Err(_) => Attempt::InDoubt(described),
                 }
             }
@@ -301,12 +349,21 @@ impl Writer {
 
     fn settled(&mut self, settled: Settled) -> Option<Saved> {
         self.connection = Some((settled.connection, settled.backend));
-        settled.first_id.map(|first| Saved { first, complete: false })
+        settled.first_id.map(|first| Saved {
+            first,
+            complete: false,
+        })
     }
 
     /// Reports the commit as in doubt, and looks it up for as long as that takes. No other commit may start meanwhile,
     /// since it would overwrite the record of this one.
-    async fn resolve(&mut self, savings: Vec<Saving>, batch: Batch, error: StoreError, begun: Instant) {
+    async fn resolve(
+        &mut self,
+        savings: Vec<Saving>,
+        batch: Batch,
+        error: StoreError,
+        begun: Instant,
+    ) {
         self.fail(&error, begun);
         let (primary, mut resolvers) = (self.primary.clone(), Vec::new());
         primary.options.named.watch.in_doubt();
@@ -331,10 +388,18 @@ impl Writer {
             }
         };
         let Ok(settled) = settled else { return };
-        let mut ids = self.settled(settled).map(|saved| self.record(&batch, &saved, Instant::now()));
-        tracing::info!(messages = batch.len(), committed = ids.is_some(), "resolved an in-doubt commit");
+        let mut ids = self
+            .settled(settled)
+            .map(|saved| self.record(&batch, &saved, Instant::now()));
+        tracing::info!(
+            messages = batch.len(),
+            committed = ids.is_some(),
+            "resolved an in-doubt commit"
+        );
         for (resolver, count) in resolvers {
-            let own = ids.as_mut().map(|ids| ids.take(count).map(MessageId).collect());
+            let own = ids
+                .as_mut()
+                .map(|ids| ids.take(count).map(MessageId).collect());
             resolver.resolve(own.map_or(Outcome::Aborted, Outcome::Committed));
         }
     }
@@ -350,7 +415,9 @@ impl Writer {
             watch.batched(Plugin::Postgres, batch.len());
             let (rows, bytes) = batch.told();
             options.outbox.iter().for_each(|gate| gate.put(rows, bytes));
-            batch.waiting().for_each(|owner| self.write_state.saved(owner, saved.complete));
+            batch
+                .waiting()
+                .for_each(|owner| self.write_state.saved(owner, saved.complete));
         }
         self.last_id = ids.end as i64 - 1;
         if self.failed.take().is_some() {
@@ -385,5 +452,7 @@ impl Saving {
 
 /// For records that have no time of their own.
 pub fn now() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |time| time.as_millis() as u64)
 }

@@ -19,8 +19,10 @@ const LIFETIME_MS: u32 = 1_000;
 const REMEDY: &str = "correct storage.redis.url, or start Redis; without it the servers go on, and ask the database more often";
 
 pub async fn examine(options: &Options) -> Vec<Finding> {
-    let (mut findings, sentinels) =
-        tokio::join!(Box::pin(examine_server(options)), examine_sentinels(options));
+    let (mut findings, sentinels) = tokio::join!(
+        Box::pin(examine_server(options)),
+        examine_sentinels(options)
+    );
     findings.extend(sentinels);
     findings
 }
@@ -30,12 +32,22 @@ async fn examine_sentinels(options: &Options) -> Option<Finding> {
     const CHECK: &str = "redis sentinel";
     let views = Sentinels::of(options)?.views().await;
     let (host, port) = &views.iter().flatten().next()?.address;
-    let mut problems: Vec<String> = views.iter().filter_map(|view| view.as_ref().err().cloned()).collect();
-    if views.iter().flatten().any(|view| view.address.0 != *host || view.address.1 != *port) {
+    let mut problems: Vec<String> = views
+        .iter()
+        .filter_map(|view| view.as_ref().err().cloned())
+        .collect();
+    if views
+        .iter()
+        .flatten()
+        .any(|view| view.address.0 != *host || view.address.1 != *port)
+    {
         problems.push("the Sentinels name different primaries".to_owned());
     }
     Some(match problems.is_empty() {
-        true => Finding::ok(CHECK, format!("all {} Sentinels name {host}:{port}", views.len())),
+        true => Finding::ok(
+            CHECK,
+            format!("all {} Sentinels name {host}:{port}", views.len()),
+        ),
         false => Finding::warning(
             CHECK,
             problems.join("; "),
@@ -48,31 +60,63 @@ async fn examine_server(options: &Options) -> Vec<Finding> {
     let begun = Instant::now();
     let link = match Link::connect(options, &[]).await {
         Ok(link) => link,
-        Err(why) => return vec![Finding::failed(CHECK, format!("{why} (storage.redis.url)"), REMEDY)],
+        Err(why) => {
+            return vec![Finding::failed(
+                CHECK,
+                format!("{why} (storage.redis.url)"),
+                REMEDY,
+            )];
+        }
     };
     let connected = begun.elapsed();
     let key = format!("{}examined", options.prefix);
     let Some(mut server) = link.server(&key) else {
-        return vec![Finding::failed(CHECK, "the cluster has no server for a key", REMEDY)];
+        return vec![Finding::failed(
+            CHECK,
+            "the cluster has no server for a key",
+            REMEDY,
+        )];
     };
     match timeout(LIMIT, look(&mut server, &key)).await {
         Ok(Ok((version, took))) => vec![judge(options, &version, connected, took)],
         Ok(Err(error)) => {
-            vec![Finding::failed(CHECK, error.to_string(), "look at its log, and at what its user may do")]
+            vec![Finding::failed(
+                CHECK,
+                error.to_string(),
+                "look at its log, and at what its user may do",
+            )]
         }
-        Err(_) => vec![Finding::failed(CHECK, format!("no answer within {} s", LIMIT.as_secs()), REMEDY)],
+        Err(_) => vec![Finding::failed(
+            CHECK,
+            format!("no answer within {} s", LIMIT.as_secs()),
+            REMEDY,
+        )],
     }
 }
 
 /// Its version, and how long a value took to be written, read and removed.
-async fn look(server: &mut MultiplexedConnection, key: &str) -> Result<(String, Duration), RedisError> {
+async fn look(
+    server: &mut MultiplexedConnection,
+    key: &str,
+) -> Result<(String, Duration), RedisError> {
     let about: String = cmd("INFO").arg("server").query_async(server).await?;
-    let version = about.lines().find_map(|line| line.strip_prefix("redis_version:"));
+    let version = about
+        .lines()
+        .find_map(|line| line.strip_prefix("redis_version:"));
     let begun = Instant::now();
-    cmd("SET").arg(key).arg("1").arg("PX").arg(LIFETIME_MS).query_async::<()>(server).await?;
+    cmd("SET")
+        .arg(key)
+        .arg("1")
+        .arg("PX")
+        .arg(LIFETIME_MS)
+        .query_async::<()>(server)
+        .await?;
     let _: Option<String> = cmd("GET").arg(key).query_async(server).await?;
     cmd("DEL").arg(key).query_async::<()>(server).await?;
-    Ok((version.unwrap_or("of an unknown version").trim().to_owned(), begun.elapsed() / 3))
+    Ok((
+        version.unwrap_or("of an unknown version").trim().to_owned(),
+        begun.elapsed() / 3,
+    ))
 }
 
 fn judge(options: &Options, version: &str, connected: Duration, took: Duration) -> Finding {
@@ -87,7 +131,10 @@ fn judge(options: &Options, version: &str, connected: Duration, took: Duration) 
     if took <= options.timeout {
         return Finding::ok(CHECK, seen);
     }
-    let seen = format!("{seen}, and is waited for {:.0} ms", millis(options.timeout));
+    let seen = format!(
+        "{seen}, and is waited for {:.0} ms",
+        millis(options.timeout)
+    );
     Finding::warning(
         CHECK,
         seen,

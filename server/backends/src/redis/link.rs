@@ -51,7 +51,8 @@ impl Link {
         for address in &addresses {
             let (host, port) = address;
             let connected = async {
-                let first = connect(&options.url, options.authority.as_deref(), host, *port).await?;
+                let first =
+                    connect(&options.url, options.authority.as_deref(), host, *port).await?;
                 let mut link = match options.cluster {
                     true => Link::cluster(options, address, first).await?,
                     false => Link::alone(options, address, first).await?,
@@ -71,7 +72,12 @@ impl Link {
                     return Ok(link);
                 }
                 Ok(Err(why)) => error = format!("{host}:{port}: {why}{}", rights(&why)),
-                Err(_) => error = format!("{host}:{port}: no answer within {} s", CONNECT_LIMIT.as_secs()),
+                Err(_) => {
+                    error = format!(
+                        "{host}:{port}: no answer within {} s",
+                        CONNECT_LIMIT.as_secs()
+                    )
+                }
             }
         }
         Err(error)
@@ -87,14 +93,24 @@ impl Link {
             None => identity(&[run_id(&mut server).await?]),
         };
         let address = address.clone();
-        Ok(Link { identity, address, servers: vec![server], slots: Vec::new(), _counted: Vec::new() })
+        Ok(Link {
+            identity,
+            address,
+            servers: vec![server],
+            slots: Vec::new(),
+            _counted: Vec::new(),
+        })
     }
 
     /// Whether a primary under Sentinel has another identity by now. Its replication ID also changes when its first
     /// replica attaches, and nodes that connected before and after that must agree again.
     pub async fn has_new_history(&self) -> bool {
-        let Some(mut server) = self.servers.first().cloned() else { return false };
-        history(&mut server).await.is_ok_and(|identity| identity != self.identity)
+        let Some(mut server) = self.servers.first().cloned() else {
+            return false;
+        };
+        history(&mut server)
+            .await
+            .is_ok_and(|identity| identity != self.identity)
     }
 
     async fn cluster(
@@ -104,7 +120,8 @@ impl Link {
     ) -> Result<Link, RedisError> {
         let mut first = first;
         let ranges: Vec<Vec<Value>> = cmd("CLUSTER").arg("SLOTS").query_async(&mut first).await?;
-        let (mut slots, mut places, mut servers, mut ids) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let (mut slots, mut places, mut servers, mut ids) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for range in ranges {
             let Some((from, to, host, port)) = parse_range(&range, &seed.0) else {
                 return Err(failure("its answer to CLUSTER SLOTS is not understood"));
@@ -113,8 +130,13 @@ impl Link {
             let index = match places.iter().position(|known| *known == place) {
                 Some(index) => index,
                 None => {
-                    let mut server =
-                        connect(&options.url, options.authority.as_deref(), &place.0, place.1).await?;
+                    let mut server = connect(
+                        &options.url,
+                        options.authority.as_deref(),
+                        &place.0,
+                        place.1,
+                    )
+                    .await?;
                     ids.push(run_id(&mut server).await?);
                     servers.push(server);
                     places.push(place);
@@ -123,12 +145,21 @@ impl Link {
             };
             slots.push((from, to, index));
         }
-        let served: u32 = slots.iter().map(|(from, to, _)| u32::from(*to) + 1 - u32::from(*from)).sum();
+        let served: u32 = slots
+            .iter()
+            .map(|(from, to, _)| u32::from(*to) + 1 - u32::from(*from))
+            .sum();
         if served != u32::from(SLOTS) {
             return Err(failure("the cluster does not serve all slots"));
         }
         ids.sort_unstable();
-        Ok(Link { identity: identity(&ids), address: seed.clone(), servers, slots, _counted: Vec::new() })
+        Ok(Link {
+            identity: identity(&ids),
+            address: seed.clone(),
+            servers,
+            slots,
+            _counted: Vec::new(),
+        })
     }
 
     /// The connection to the server that has the key.
@@ -137,8 +168,13 @@ impl Link {
             return self.servers.first().cloned();
         }
         let slot = slot(key);
-        let found = self.slots.iter().find(|(from, to, _)| (*from..=*to).contains(&slot));
-        found.and_then(|(_, _, index)| self.servers.get(*index)).cloned()
+        let found = self
+            .slots
+            .iter()
+            .find(|(from, to, _)| (*from..=*to).contains(&slot));
+        found
+            .and_then(|(_, _, index)| self.servers.get(*index))
+            .cloned()
     }
 }
 
@@ -150,7 +186,12 @@ pub async fn connect(
 ) -> Result<MultiplexedConnection, RedisError> {
     let host = host.to_owned();
     let address = match url.tls {
-        true => ConnectionAddr::TcpTls { host, port, insecure: false, tls_params: None },
+        true => ConnectionAddr::TcpTls {
+            host,
+            port,
+            insecure: false,
+            tls_params: None,
+        },
         false => ConnectionAddr::Tcp(host, port),
     };
     let mut settings = RedisConnectionInfo::default().set_db(url.database.into());
@@ -164,7 +205,13 @@ pub async fn connect(
     let client = match authority {
         Some(authority) if url.tls => {
             let root_cert = Some(authority.to_vec());
-            Client::build_with_tls(info, TlsCertificates { client_tls: None, root_cert })?
+            Client::build_with_tls(
+                info,
+                TlsCertificates {
+                    client_tls: None,
+                    root_cert,
+                },
+            )?
         }
         _ => Client::open(info)?,
     };
@@ -172,19 +219,26 @@ pub async fn connect(
         .set_connection_timeout(Some(CONNECT_LIMIT))
         .set_response_timeout(Some(CONNECT_LIMIT))
         .set_pipeline_buffer_size(PIPELINE);
-    client.get_multiplexed_async_connection_with_config(&config).await
+    client
+        .get_multiplexed_async_connection_with_config(&config)
+        .await
 }
 
 /// A number that a Redis process draws when it starts.
 async fn run_id(server: &mut MultiplexedConnection) -> Result<String, RedisError> {
-    primary_info(server).await?.get("run_id").ok_or_else(|| failure("its answer to INFO has no run_id"))
+    primary_info(server)
+        .await?
+        .get("run_id")
+        .ok_or_else(|| failure("its answer to INFO has no run_id"))
 }
 
 /// The identity of a primary under Sentinel. After two failovers the same process can be the primary again, with the
 /// data of a replica that lost writes. Each promotion changes its replication ID.
 async fn history(server: &mut MultiplexedConnection) -> Result<Identity, RedisError> {
     let info = primary_info(server).await?;
-    let ids = info.get::<String>("run_id").zip(info.get::<String>("master_replid"));
+    let ids = info
+        .get::<String>("run_id")
+        .zip(info.get::<String>("master_replid"));
     let (run_id, replication_id) =
         ids.ok_or_else(|| failure("its answer to INFO has no run_id or master_replid"))?;
     Ok(identity(&[run_id, replication_id]))
@@ -192,8 +246,15 @@ async fn history(server: &mut MultiplexedConnection) -> Result<Identity, RedisEr
 
 /// Fails for a replica, which may be behind the address after a failover, or behind a name for all servers.
 async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, RedisError> {
-    let info: InfoDict = cmd("INFO").arg("server").arg("replication").query_async(server).await?;
-    if info.get::<String>("role").is_some_and(|role| role != "master") {
+    let info: InfoDict = cmd("INFO")
+        .arg("server")
+        .arg("replication")
+        .query_async(server)
+        .await?;
+    if info
+        .get::<String>("role")
+        .is_some_and(|role| role != "master")
+    {
         return Err(failure("it is a replica: name the primary"));
     }
     Ok(info)
@@ -210,23 +271,36 @@ fn rights(error: &RedisError) -> String {
 fn identity(run_ids: &[String]) -> Identity {
     let digest = Sha256::digest(run_ids.join(" "));
     let (first, _) = digest.split_at(8);
-    Identity(first.iter().fold(0, |number, byte| number << 8 | u64::from(*byte)))
+    Identity(
+        first
+            .iter()
+            .fold(0, |number, byte| number << 8 | u64::from(*byte)),
+    )
 }
 
 /// First slot, last slot, and the primary's address, which is left out where it is the one that was asked.
 fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
-    let [from, to, Value::Array(primary), ..] = range else { return None };
+    let [from, to, Value::Array(primary), ..] = range else {
+        return None;
+    };
     let number = |value: &Value| u16::from_redis_value_ref(value).ok();
-    let [host, port, ..] = primary.as_slice() else { return None };
+    let [host, port, ..] = primary.as_slice() else {
+        return None;
+    };
     let host: Option<String> = FromRedisValue::from_redis_value_ref(host).ok()?;
-    let host = host.filter(|host| !host.is_empty()).unwrap_or_else(|| seed.to_owned());
+    let host = host
+        .filter(|host| !host.is_empty())
+        .unwrap_or_else(|| seed.to_owned());
     let (from, to, port) = (number(from)?, number(to)?, number(port)?);
     (from <= to && to < SLOTS).then_some((from, to, host, port))
 }
 
 /// Of a key, or of what is between its first braces (the cluster specification, "Hash tags").
 fn slot(key: &str) -> u16 {
-    let tag = key.split_once('{').and_then(|(_, rest)| rest.split_once('}')).map(|(tag, _)| tag);
+    let tag = key
+        .split_once('{')
+        .and_then(|(_, rest)| rest.split_once('}'))
+        .map(|(tag, _)| tag);
     let hashed = tag.filter(|tag| !tag.is_empty()).unwrap_or(key);
     // CRC-16 of XMODEM.
     let crc = hashed.bytes().fold(0u16, |crc, byte| {

@@ -18,8 +18,8 @@ use bytes::Bytes;
 use meerkat_config::redis_url::RedisUrl;
 use meerkat_net::tls::pem::{self, PemContent};
 use meerkat_storage::cache::{
-    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheOutcome, CacheWatch, FailureCounts, Failures,
-    Identity, Look, Token,
+    Attempt, Cache, CacheAction, CacheError, CacheFut, CacheOutcome, CacheWatch, FailureCounts,
+    Failures, Identity, Look, Token,
 };
 use meerkat_storage::{Operation, StoreError, StoreObserver, watched};
 use redis::aio::MultiplexedConnection;
@@ -83,7 +83,10 @@ impl Options {
     fn place(&self) -> String {
         match (&self.sentinels, self.url.servers.first()) {
             (Some(sentinels), Some((name, _))) => {
-                format!("the primary {name} of the Sentinels {}", sentinels.addresses())
+                format!(
+                    "the primary {name} of the Sentinels {}",
+                    sentinels.addresses()
+                )
             }
             _ => self.url.addresses(),
         }
@@ -117,10 +120,12 @@ impl Redis {
 
     /// Reads the file of a certificate authority.
     pub fn authority(file: &Path) -> Result<Vec<u8>, StoreError> {
-        pem::read_clean(file, PemContent::Certificates).map(String::into_bytes).map_err(|fault| {
-            let file = file.display();
-            StoreError::Unavailable(format!("{file} (storage.redis.authority) {fault}"))
-        })
+        pem::read_clean(file, PemContent::Certificates)
+            .map(String::into_bytes)
+            .map_err(|fault| {
+                let file = file.display();
+                StoreError::Unavailable(format!("{file} (storage.redis.authority) {fault}"))
+            })
     }
 
     /// Where it is, for people.
@@ -138,7 +143,11 @@ impl Redis {
             return Err(CacheError::Away);
         }
         let link = self.link.load_full().ok_or(CacheError::Away)?;
-        if of.is_some_and(|of| of != link.identity) { Err(CacheError::Away) } else { Ok(link) }
+        if of.is_some_and(|of| of != link.identity) {
+            Err(CacheError::Away)
+        } else {
+            Ok(link)
+        }
     }
 
     /// Runs a script on the server that has the key.
@@ -184,7 +193,11 @@ impl Redis {
                     | ServerErrorKind::MasterDown
             )
         );
-        if moved || error.is_io_error() || error.is_connection_dropped() || error.is_unrecoverable_error() {
+        if moved
+            || error.is_io_error()
+            || error.is_connection_dropped()
+            || error.is_unrecoverable_error()
+        {
             self.give_up(link, &error.to_string());
         }
         CacheError::Broken(error.to_string())
@@ -194,7 +207,10 @@ impl Redis {
         let current = self.link.load_full();
         if current.is_some_and(|current| Arc::ptr_eq(&current, link)) {
             self.link.store(None);
-            tracing::warn!("{} is away: {why}; the database is asked instead", self.place());
+            tracing::warn!(
+                "{} is away: {why}; the database is asked instead",
+                self.place()
+            );
             self.lost.notify_one();
         }
     }
@@ -208,11 +224,15 @@ impl Redis {
         Box::pin(async move {
             let began = Instant::now();
             let result = asked.await;
-            let outcome = result.as_ref().map_or_else(|_| CacheOutcome::of(&result), outcome);
+            let outcome = result
+                .as_ref()
+                .map_or_else(|_| CacheOutcome::of(&result), outcome);
             self.options.watch.asked(action, outcome);
             // One that is away is not asked.
             if outcome != CacheOutcome::Away {
-                self.options.watch.operated(operation(action), began.elapsed(), result.is_ok());
+                self.options
+                    .watch
+                    .operated(operation(action), began.elapsed(), result.is_ok());
             }
             result
         })
@@ -238,10 +258,14 @@ impl Cache for Redis {
         self.watched(CacheAction::Look, outcome, async move {
             let key = self.account_key(key);
             let mut script = self.scripts.look.key(&key);
-            script.arg(word(epoch)).arg(known.map(word).unwrap_or_default()).arg(word(Token(rand::random())));
+            script
+                .arg(word(epoch))
+                .arg(known.map(word).unwrap_or_default())
+                .arg(word(Token(rand::random())));
             script.arg(millis(ABSENT_LIFETIME));
             let answer: Value = self.ask(Some(of), &key, &script).await?;
-            parse_look(answer).ok_or_else(|| CacheError::Broken("an answer is not understood".to_owned()))
+            parse_look(answer)
+                .ok_or_else(|| CacheError::Broken("an answer is not understood".to_owned()))
         })
     }
 
@@ -257,7 +281,10 @@ impl Cache for Redis {
         self.watched(CacheAction::Put, done, async move {
             let key = self.account_key(key);
             let mut script = self.scripts.put.key(&key);
-            script.arg(word(epoch)).arg(word(token)).arg(millis(lifetime));
+            script
+                .arg(word(epoch))
+                .arg(word(token))
+                .arg(millis(lifetime));
             if let Some(value) = &value {
                 script.arg(value.as_ref());
             }
@@ -305,13 +332,18 @@ impl Cache for Redis {
             // The braces keep all three on one server of a cluster.
             let group = format!("{}f:{{{}}}", self.options.prefix, of.group);
             let mut script = self.scripts.failures.key(format!("{group}:o:{}", of.one));
-            script.key(format!("{group}:s:{}", of.one)).key(format!("{group}:g"));
+            script
+                .key(format!("{group}:s:{}", of.one))
+                .key(format!("{group}:g"));
             let attempt = match attempt {
                 Attempt::Check => "check",
                 Attempt::Failed => "failed",
                 Attempt::Succeeded => "succeeded",
             };
-            script.arg(attempt).arg(millis(of.within)).arg(of.share.min(u64::from(u32::MAX)));
+            script
+                .arg(attempt)
+                .arg(millis(of.within))
+                .arg(of.share.min(u64::from(u32::MAX)));
             let (one, share, group) = self.ask(None, &group, &script).await?;
             Ok(FailureCounts { one, share, group })
         })
@@ -337,7 +369,10 @@ async fn keep(redis: Weak<Redis>) {
                 }
                 Err(why) => {
                     if !std::mem::replace(&mut told, true) {
-                        tracing::warn!("{} is away: {why}; the database is asked instead", redis.place());
+                        tracing::warn!(
+                            "{} is away: {why}; the database is asked instead",
+                            redis.place()
+                        );
                     }
                     drop(redis);
                     tokio::time::sleep(retry).await;
@@ -376,16 +411,24 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
     loop {
         tokio::time::sleep(FOLLOW_EVERY).await;
         let Some(redis) = redis.upgrade() else { return };
-        let Some(link) = redis.link.load_full() else { continue };
+        let Some(link) = redis.link.load_full() else {
+            continue;
+        };
         let primary = sentinels.primary().await;
         let was_failing = std::mem::replace(&mut is_failing, primary.is_err());
         match primary {
             Ok(address) if address != link.address => {
-                redis.give_up(&link, &format!("the primary is now {}:{}", address.0, address.1));
+                redis.give_up(
+                    &link,
+                    &format!("the primary is now {}:{}", address.0, address.1),
+                );
                 continue;
             }
             Err(error) if !was_failing => {
-                tracing::warn!(error, "failed to query Redis Sentinel; keeping the current primary");
+                tracing::warn!(
+                    error,
+                    "failed to query Redis Sentinel; keeping the current primary"
+                );
             }
             _ => {}
         }
@@ -398,7 +441,11 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
 /// Asks every server whether it is there, with more patience than others have: one answer that comes late is no reason
 /// to leave it alone.
 async fn ping(redis: &Redis, link: &Arc<Link>) -> Result<(), CacheError> {
-    let patience = if redis.rests.load(Ordering::Relaxed) { 4 } else { 10 };
+    let patience = if redis.rests.load(Ordering::Relaxed) {
+        4
+    } else {
+        10
+    };
     for server in &link.servers {
         let mut server = server.clone();
         let ping = cmd("PING");
@@ -417,12 +464,18 @@ async fn clear(mut server: MultiplexedConnection, prefix: &str) -> Result<(), Re
     let pattern = format!("{prefix}a:*");
     let mut cursor = 0u64;
     loop {
-        let scan =
-            cmd("SCAN").arg(cursor).arg("MATCH").arg(&pattern).arg("COUNT").arg(CLEARED_AT_ONCE).to_owned();
+        let scan = cmd("SCAN")
+            .arg(cursor)
+            .arg("MATCH")
+            .arg(&pattern)
+            .arg("COUNT")
+            .arg(CLEARED_AT_ONCE)
+            .to_owned();
         let (next, keys): (u64, Vec<String>) = scan.query_async(&mut server).await?;
         if !keys.is_empty() {
             let mut forget = pipe();
-            keys.iter().for_each(|key| _ = forget.hdel(key, &["e", "g", "v"]).ignore());
+            keys.iter()
+                .for_each(|key| _ = forget.hdel(key, &["e", "g", "v"]).ignore());
             forget.query_async::<()>(&mut server).await?;
         }
         cursor = next;
@@ -436,13 +489,19 @@ fn parse_look(answer: Value) -> Option<Look> {
     if matches!(answer, Value::Int(1)) {
         return Some(Look::Same);
     }
-    let Value::Array(fields) = answer else { return None };
+    let Value::Array(fields) = answer else {
+        return None;
+    };
     let mut fields = fields.into_iter().map(|field| match field {
         Value::BulkString(bytes) => Some(bytes),
         _ => None,
     });
-    let Some(token) = fields.next() else { return Some(Look::Changing) };
-    let token = u64::from_str_radix(std::str::from_utf8(&token?).ok()?, 16).ok().map(Token)?;
+    let Some(token) = fields.next() else {
+        return Some(Look::Changing);
+    };
+    let token = u64::from_str_radix(std::str::from_utf8(&token?).ok()?, 16)
+        .ok()
+        .map(Token)?;
     match fields.next() {
         None => Some(Look::Absent(token)),
         Some(value) => Some(Look::Value(token, Bytes::from(value?))),
@@ -451,7 +510,13 @@ fn parse_look(answer: Value) -> Option<Look> {
 
 impl Scripts {
     fn all(&self) -> [&Script; 5] {
-        [&self.look, &self.put, &self.begin, &self.end, &self.failures]
+        [
+            &self.look,
+            &self.put,
+            &self.begin,
+            &self.end,
+            &self.failures,
+        ]
     }
 }
 

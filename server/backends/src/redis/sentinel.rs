@@ -40,9 +40,17 @@ pub struct Primary {
 impl Sentinels {
     /// `None` without Sentinel. Contacts nothing yet.
     pub fn of(options: &Options) -> Option<Sentinels> {
-        let (url, (name, _)) = (options.sentinels.clone()?, options.url.servers.first()?.clone());
+        let (url, (name, _)) = (
+            options.sentinels.clone()?,
+            options.url.servers.first()?.clone(),
+        );
         let connections = vec![None; url.servers.len()];
-        Some(Sentinels { url, authority: options.authority.clone(), name, connections })
+        Some(Sentinels {
+            url,
+            authority: options.authority.clone(),
+            name,
+            connections,
+        })
     }
 
     /// The address of the current primary, or each Sentinel's failure.
@@ -54,10 +62,16 @@ impl Sentinels {
                 Err(why) => failures.push(why),
             }
         }
-        let newest = views.into_iter().max_by_key(|view| view.epoch).map(|view| view.address);
+        let newest = views
+            .into_iter()
+            .max_by_key(|view| view.epoch)
+            .map(|view| view.address);
         newest.ok_or_else(|| {
             let failures = failures.join("; ");
-            format!("no Sentinel (storage.redis.sentinel_url) names the primary {}: {failures}", self.name)
+            format!(
+                "no Sentinel (storage.redis.sentinel_url) names the primary {}: {failures}",
+                self.name
+            )
         })
     }
 
@@ -79,7 +93,10 @@ impl Sentinels {
                 };
                 match timeout(LIMIT, queried).await {
                     Ok(view) => view.map_err(|error| format!("{host}:{port}: {error}")),
-                    Err(_) => Err(format!("{host}:{port}: no answer within {} s", LIMIT.as_secs())),
+                    Err(_) => Err(format!(
+                        "{host}:{port}: no answer within {} s",
+                        LIMIT.as_secs()
+                    )),
                 }
             });
         }
@@ -94,8 +111,13 @@ async fn query(sentinel: &mut MultiplexedConnection, name: &str) -> Result<Prima
     for subcommand in ["MASTER", "GET-MASTER-ADDR-BY-NAME"] {
         queries.add_command(cmd("SENTINEL").arg(subcommand).arg(name).to_owned());
     }
-    let (state, address): (HashMap<String, String>, Option<Address>) = queries.query_async(sentinel).await?;
-    let epoch = state.get("config-epoch").and_then(|epoch| epoch.parse().ok());
-    let view = address.zip(epoch).map(|(address, epoch)| Primary { address, epoch });
+    let (state, address): (HashMap<String, String>, Option<Address>) =
+        queries.query_async(sentinel).await?;
+    let epoch = state
+        .get("config-epoch")
+        .and_then(|epoch| epoch.parse().ok());
+    let view = address
+        .zip(epoch)
+        .map(|(address, epoch)| Primary { address, epoch });
     view.ok_or_else(|| failure("its answer to SENTINEL MASTER is not understood"))
 }

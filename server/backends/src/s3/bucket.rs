@@ -1,7 +1,9 @@
 //! What a bucket keeps of that which is removed from it: for an operator, who can change it.
 
 use aws_sdk_s3::error::SdkError;
-use aws_sdk_s3::types::{BucketVersioningStatus, ExpirationStatus, LifecycleRule, ObjectLockEnabled};
+use aws_sdk_s3::types::{
+    BucketVersioningStatus, ExpirationStatus, LifecycleRule, ObjectLockEnabled,
+};
 use meerkat_base::finding::Finding;
 use tokio::time::timeout;
 
@@ -13,10 +15,21 @@ impl S3 {
     /// What this key may not ask, and what the server does not know, is passed over.
     pub(super) async fn examine_bucket(&self) -> Vec<Finding> {
         let bucket = &self.options.bucket;
-        let lock = self.answered(Box::pin(self.client.get_object_lock_configuration().bucket(bucket).send()));
-        let versions = self.answered(Box::pin(self.client.get_bucket_versioning().bucket(bucket).send()));
-        let rules =
-            self.answered(Box::pin(self.client.get_bucket_lifecycle_configuration().bucket(bucket).send()));
+        let lock = self.answered(Box::pin(
+            self.client
+                .get_object_lock_configuration()
+                .bucket(bucket)
+                .send(),
+        ));
+        let versions = self.answered(Box::pin(
+            self.client.get_bucket_versioning().bucket(bucket).send(),
+        ));
+        let rules = self.answered(Box::pin(
+            self.client
+                .get_bucket_lifecycle_configuration()
+                .bucket(bucket)
+                .send(),
+        ));
         let (lock, versions, rules) = tokio::join!(lock, versions, rules);
         let mut findings = Vec::new();
         let lock = lock.and_then(|lock| lock.object_lock_configuration);
@@ -30,20 +43,29 @@ impl S3 {
                 "use a bucket without it (storage.s3.bucket)",
             ));
         }
-        let has_versions =
-            versions.is_some_and(|versions| versions.status == Some(BucketVersioningStatus::Enabled));
-        if has_versions && !rules.and_then(|rules| rules.rules).is_some_and(|rules| rules.iter().any(expires))
+        let has_versions = versions
+            .is_some_and(|versions| versions.status == Some(BucketVersioningStatus::Enabled));
+        if has_versions
+            && !rules
+                .and_then(|rules| rules.rules)
+                .is_some_and(|rules| rules.iter().any(expires))
         {
             findings.push(Finding::warning(
                 CHECK,
-                format!("{} has versions: it keeps every file that was removed", self.named),
+                format!(
+                    "{} has versions: it keeps every file that was removed",
+                    self.named
+                ),
                 "see to it that a lifecycle rule expires noncurrent versions and delete markers",
             ));
         }
         findings
     }
 
-    async fn answered<T, E>(&self, sent: impl Future<Output = Result<T, SdkError<E>>>) -> Option<T> {
+    async fn answered<T, E>(
+        &self,
+        sent: impl Future<Output = Result<T, SdkError<E>>>,
+    ) -> Option<T> {
         timeout(self.options.wait, sent).await.ok()?.ok()
     }
 }

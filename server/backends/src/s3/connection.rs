@@ -6,8 +6,8 @@ use aws_sdk_s3::Client;
 use aws_sdk_s3::config::retry::RetryConfig;
 use aws_sdk_s3::config::timeout::TimeoutConfig;
 use aws_sdk_s3::config::{
-    BehaviorVersion, Config, IdentityCache, Region, RequestChecksumCalculation, ResponseChecksumValidation,
-    SharedHttpClient, StalledStreamProtectionConfig,
+    BehaviorVersion, Config, IdentityCache, Region, RequestChecksumCalculation,
+    ResponseChecksumValidation, SharedHttpClient, StalledStreamProtectionConfig,
 };
 use aws_smithy_async::time::TimeSource;
 use meerkat_net::tls::CertificateFault;
@@ -32,10 +32,17 @@ fn checked(authorities: &[u8]) -> Result<Vec<u8>, StoreError> {
             .add(certificate)
             .map_err(|error| refused(CertificateFault::BadCertificate(error.to_string())))?;
     }
-    pem::clean(authorities, PemContent::Certificates).map(String::into_bytes).map_err(refused)
+    pem::clean(authorities, PemContent::Certificates)
+        .map(String::into_bytes)
+        .map_err(refused)
 }
 
-pub fn client(options: &Options, keys: &Keys, endpoint: Option<&str>, connector: SharedHttpClient) -> Client {
+pub fn client(
+    options: &Options,
+    keys: &Keys,
+    endpoint: Option<&str>,
+    connector: SharedHttpClient,
+) -> Client {
     let mut config = Config::builder();
     config.set_endpoint_url(endpoint.map(str::to_owned));
     config.set_credentials_provider(Some(keys.provider()));
@@ -48,7 +55,11 @@ pub fn client(options: &Options, keys: &Keys, endpoint: Option<&str>, connector:
         .http_client(connector)
         .time_source(Clock(options.clock))
         // We bound each wait ourselves, also that for a body, which comes as slowly as its client sends it.
-        .timeout_config(TimeoutConfig::builder().connect_timeout(options.wait).build())
+        .timeout_config(
+            TimeoutConfig::builder()
+                .connect_timeout(options.wait)
+                .build(),
+        )
         .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
         .retry_config(RetryConfig::standard().with_max_attempts(2))
         // Trailers with sums are more than many servers understand.

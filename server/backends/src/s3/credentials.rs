@@ -32,7 +32,10 @@ impl Keys {
             )),
             None => {
                 let chain = Chain::new(http.clone(), options.region.clone());
-                Keys::Chain { chain, shortened_by: Mutex::default() }
+                Keys::Chain {
+                    chain,
+                    shortened_by: Mutex::default(),
+                }
             }
         }
     }
@@ -53,13 +56,25 @@ impl Keys {
 
     /// Waits until a request can be signed.
     pub async fn until_ready(&self, patience: Duration) -> Result<(), ChainError> {
-        let Some(chain) = self.chain() else { return Ok(()) };
+        let Some(chain) = self.chain() else {
+            return Ok(());
+        };
         chain.credentials(REQUEST_TIME, patience).await.map(drop)
     }
 
     /// The lifetime of a URL that is presigned now. S3 rejects it once its credentials have expired.
-    pub async fn url_lifetime(&self, wanted: Duration, patience: Duration) -> Result<Duration, ChainError> {
-        let Keys::Chain { chain, shortened_by } = self else { return Ok(wanted) };
+    pub async fn url_lifetime(
+        &self,
+        wanted: Duration,
+        patience: Duration,
+    ) -> Result<Duration, ChainError> {
+        let Keys::Chain {
+            chain,
+            shortened_by,
+        } = self
+        else {
+            return Ok(wanted);
+        };
         let loaded = chain.credentials(wanted, patience).await?;
         let Some(remaining) = loaded.remaining().filter(|remaining| *remaining < wanted) else {
             return Ok(wanted);
@@ -81,13 +96,14 @@ impl Keys {
         let loaded = match self.chain()?.credentials(url_lifetime, patience).await {
             Ok(loaded) => loaded,
             Err(error) => {
-                let advice =
-                    "give the server an IAM role, or set storage.s3.access_key and storage.s3.secret_key";
+                let advice = "give the server an IAM role, or set storage.s3.access_key and storage.s3.secret_key";
                 return Some(Finding::failed(CHECK, error.to_string(), advice));
             }
         };
         let seen = format!("from {}", loaded.source);
-        let Some(remaining) = loaded.remaining() else { return Some(Finding::ok(CHECK, seen)) };
+        let Some(remaining) = loaded.remaining() else {
+            return Some(Finding::ok(CHECK, seen));
+        };
         let seen = format!("{seen}, temporary, valid for {} s", remaining.as_secs());
         if remaining >= url_lifetime {
             return Some(Finding::ok(CHECK, seen));

@@ -19,11 +19,16 @@ impl S3 {
     }
 
     async fn signed_for(&self, valid: Duration) -> Result<PresigningConfig, StoreError> {
-        let valid = self.keys.url_lifetime(valid, self.options.wait.min(health::PROBE)).await;
+        let valid = self
+            .keys
+            .url_lifetime(valid, self.options.wait.min(health::PROBE))
+            .await;
         let valid = valid.map_err(|error| self.named.unsigned("sign", &error).error)?;
         let config = PresigningConfig::builder().start_time((self.options.clock)());
         let config = config.expires_in(valid.max(Duration::from_secs(1))).build();
-        config.map_err(|error| StoreError::Unavailable(format!("a URL of S3 cannot be signed: {error}")))
+        config.map_err(|error| {
+            StoreError::Unavailable(format!("a URL of S3 cannot be signed: {error}"))
+        })
     }
 
     /// What a bucket that everybody may read is read at.
@@ -36,12 +41,18 @@ impl S3 {
         }
         let (bucket, region) = (&self.options.bucket, &self.options.region);
         let amazon = format!("https://s3.{region}.amazonaws.com");
-        let endpoint =
-            self.options.client_endpoint.as_ref().or(self.options.endpoint.as_ref()).unwrap_or(&amazon);
+        let endpoint = self
+            .options
+            .client_endpoint
+            .as_ref()
+            .or(self.options.endpoint.as_ref())
+            .unwrap_or(&amazon);
         match endpoint.split_once("://") {
             _ if self.options.path_style => Ok(format!("{endpoint}/{bucket}/{key}")),
             Some((scheme, host)) => Ok(format!("{scheme}://{bucket}.{host}/{key}")),
-            None => Err(StoreError::Unavailable(format!("{endpoint} is no URL (storage.s3.endpoint)"))),
+            None => Err(StoreError::Unavailable(format!(
+                "{endpoint} is no URL (storage.s3.endpoint)"
+            ))),
         }
     }
 }
@@ -59,8 +70,14 @@ impl Around for S3 {
                 return Ok(None);
             }
             // Both are signed headers: S3 takes no other length, and no other type where there is one.
-            let put = self.signer.put_object().bucket(&self.options.bucket).key(self.incoming(file));
-            let put = put.content_length(size as i64).set_content_type(media_type.map(str::to_owned));
+            let put = self
+                .signer
+                .put_object()
+                .bucket(&self.options.bucket)
+                .key(self.incoming(file));
+            let put = put
+                .content_length(size as i64)
+                .set_content_type(media_type.map(str::to_owned));
             let signed = put.presigned(self.signed_for(valid).await?).await;
             let signed = signed.map_err(|error| self.named.failure("sign", &error).error)?;
             Ok(Some(signed.uri().to_owned()))
@@ -78,12 +95,20 @@ impl Around for S3 {
                 Read::Through => Ok(None),
                 Read::Public(base) => self.public_url(base.as_deref(), name).map(Some),
                 Read::Signed => {
-                    let get = self.signer.get_object().bucket(&self.options.bucket).key(self.key(name));
-                    let media_type = shown.media_type.as_deref().unwrap_or("application/octet-stream");
+                    let get = self
+                        .signer
+                        .get_object()
+                        .bucket(&self.options.bucket)
+                        .key(self.key(name));
+                    let media_type = shown
+                        .media_type
+                        .as_deref()
+                        .unwrap_or("application/octet-stream");
                     let get = get.response_content_type(media_type);
                     let get = get.response_content_disposition(&shown.disposition);
                     let signed = get.presigned(self.signed_for(valid).await?).await;
-                    let signed = signed.map_err(|error| self.named.failure("sign", &error).error)?;
+                    let signed =
+                        signed.map_err(|error| self.named.failure("sign", &error).error)?;
                     Ok(Some(signed.uri().to_owned()))
                 }
             }
@@ -99,7 +124,10 @@ impl Around for S3 {
             let limit = i32::try_from(limit).unwrap_or(super::PAGE).min(super::PAGE);
             let (keys, next) = self.keys(&beginning, from, limit).await?;
             let names = keys.iter().filter_map(|key| key.strip_prefix(&beginning));
-            Ok(ArrivalPage { files: names.filter_map(BlobName::parse).collect(), next })
+            Ok(ArrivalPage {
+                files: names.filter_map(BlobName::parse).collect(),
+                next,
+            })
         })
     }
 
@@ -108,11 +136,18 @@ impl Around for S3 {
             if self.options.put != Put::Direct {
                 return Ok(None);
             }
-            let head = self.client.head_object().bucket(&self.options.bucket).key(self.incoming(file));
+            let head = self
+                .client
+                .head_object()
+                .bucket(&self.options.bucket)
+                .key(self.incoming(file));
             match self.ask(Operation::S3Head, Box::pin(head.send())).await {
                 Ok(found) => Ok(Some(Arrival {
                     file: file.clone(),
-                    size: found.content_length.and_then(|size| size.try_into().ok()).unwrap_or_default(),
+                    size: found
+                        .content_length
+                        .and_then(|size| size.try_into().ok())
+                        .unwrap_or_default(),
                     media_type: found.content_type,
                     version: found.e_tag.unwrap_or_default(),
                 })),
@@ -122,10 +157,19 @@ impl Around for S3 {
         })
     }
 
-    fn take<'a>(&'a self, arrival: &'a Arrival, blob: &'a BlobName, shown: &'a Shown) -> StoreFut<'a, bool> {
+    fn take<'a>(
+        &'a self,
+        arrival: &'a Arrival,
+        blob: &'a BlobName,
+        shown: &'a Shown,
+    ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             let bucket = &self.options.bucket;
-            let from: Vec<String> = self.incoming(&arrival.file).split('/').map(escaped).collect();
+            let from: Vec<String> = self
+                .incoming(&arrival.file)
+                .split('/')
+                .map(escaped)
+                .collect();
             let copy = self.client.copy_object().bucket(bucket).key(self.key(blob));
             let copy = copy
                 .copy_source(format!("{bucket}/{}", from.join("/")))
@@ -134,7 +178,10 @@ impl Around for S3 {
                 .set_content_type(shown.media_type.clone())
                 .content_disposition(&shown.disposition);
             let (wait, begun) = (self.options.wait * COPY_WAITS, Instant::now());
-            match self.ask_for(wait, Operation::S3Copy, begun, Box::pin(copy.send())).await {
+            match self
+                .ask_for(wait, Operation::S3Copy, begun, Box::pin(copy.send()))
+                .await
+            {
                 Ok(_) => Ok(true),
                 Err(failure) if failure.is_missing() || failure.is_changed() => Ok(false),
                 Err(failure) => Err(failure.error),

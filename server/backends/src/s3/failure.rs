@@ -59,14 +59,25 @@ impl Named {
 
     /// It said nothing for too long.
     pub fn silent(&self, doing: &str, wait: Duration) -> Failure {
-        let why = format!("nothing was heard for {} s (storage.s3.wait_seconds)", wait.as_secs());
-        Failure { status: None, code: None, error: self.unavailable(doing, &why) }
+        let why = format!(
+            "nothing was heard for {} s (storage.s3.wait_seconds)",
+            wait.as_secs()
+        );
+        Failure {
+            status: None,
+            code: None,
+            error: self.unavailable(doing, &why),
+        }
     }
 
     /// There are no credentials to sign the request with.
     pub fn unsigned(&self, doing: &str, error: &ChainError) -> Failure {
         let why = format!("storage.s3.access_key is not set; {error}");
-        Failure { status: None, code: None, error: self.unavailable(doing, &why) }
+        Failure {
+            status: None,
+            code: None,
+            error: self.unavailable(doing, &why),
+        }
     }
 
     pub fn failure<E>(&self, doing: &str, error: &SdkError<E>) -> Failure
@@ -75,13 +86,23 @@ impl Named {
     {
         let raw = error.raw_response();
         let status = raw.map(|answer| answer.status().as_u16());
-        let code = error.as_service_error().and_then(|error| error.code()).map(str::to_owned);
-        let said = error.as_service_error().and_then(|error| error.message()).unwrap_or_default();
+        let code = error
+            .as_service_error()
+            .and_then(|error| error.code())
+            .map(str::to_owned);
+        let said = error
+            .as_service_error()
+            .and_then(|error| error.message())
+            .unwrap_or_default();
         let error = match status {
             None => self.unreachable(doing, &last(error)),
             Some(status) => self.refusal(doing, status, code.as_deref().unwrap_or_default(), said),
         };
-        Failure { status, code, error }
+        Failure {
+            status,
+            code,
+            error,
+        }
     }
 
     fn unreachable(&self, doing: &str, why: &str) -> StoreError {
@@ -155,7 +176,11 @@ impl Named {
 
 impl fmt::Display for Named {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the bucket {} of S3 at {} (storage.s3)", self.bucket, self.endpoint)
+        write!(
+            f,
+            "the bucket {} of S3 at {} (storage.s3)",
+            self.bucket, self.endpoint
+        )
     }
 }
 

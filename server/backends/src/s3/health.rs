@@ -68,7 +68,11 @@ mod tests {
         let known = Known::default();
         let away = || Err(StoreError::Unavailable("away".to_owned()));
         assert_eq!(known.or_probe(|| async { away() }).await, away());
-        assert_eq!(known.or_probe(|| async { Ok(()) }).await, away(), "it was asked a moment ago");
+        assert_eq!(
+            known.or_probe(|| async { Ok(()) }).await,
+            away(),
+            "it was asked a moment ago"
+        );
         tokio::time::advance(AWAY).await;
         assert_eq!(known.or_probe(|| async { Ok(()) }).await, Ok(()));
         assert_eq!(known.or_probe(|| async { away() }).await, Ok(()));
@@ -86,7 +90,11 @@ mod tests {
             Err(StoreError::Unavailable("away".to_owned()))
         };
         let begun = Instant::now();
-        let (one, two, three) = tokio::join!(known.or_probe(ask), known.or_probe(ask), known.or_probe(ask));
+        let (one, two, three) = tokio::join!(
+            known.or_probe(ask),
+            known.or_probe(ask),
+            known.or_probe(ask)
+        );
         assert!(one.is_err() && two.is_err() && three.is_err());
         assert_eq!((begun.elapsed(), asked.into_inner()), (PROBE, 1));
     }

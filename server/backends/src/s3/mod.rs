@@ -56,10 +56,25 @@ impl S3 {
         let connector = connection::connector(&options)?;
         let keys = Keys::new(&options, &connector);
         let named = Named::new(&options, keys.chain().cloned());
-        let client = connection::client(&options, &keys, options.endpoint.as_deref(), connector.clone());
-        let seen = options.client_endpoint.as_deref().or(options.endpoint.as_deref());
+        let client = connection::client(
+            &options,
+            &keys,
+            options.endpoint.as_deref(),
+            connector.clone(),
+        );
+        let seen = options
+            .client_endpoint
+            .as_deref()
+            .or(options.endpoint.as_deref());
         let signer = connection::client(&options, &keys, seen, connector);
-        Ok(S3 { options, named, keys, client, signer, known: Known::default() })
+        Ok(S3 {
+            options,
+            named,
+            keys,
+            client,
+            signer,
+            known: Known::default(),
+        })
     }
 
     /// Names the source of the credentials, unless they are configured. `url_lifetime`: what presigned URLs should last.
@@ -77,7 +92,8 @@ impl S3 {
         operation: Operation,
         sent: impl Future<Output = Result<T, SdkError<E>>>,
     ) -> Result<T, Failure> {
-        self.ask_for(self.options.wait, operation, Instant::now(), sent).await
+        self.ask_for(self.options.wait, operation, Instant::now(), sent)
+            .await
     }
 
     /// `begun`: when the request began, which may be on its way for a while.
@@ -105,7 +121,9 @@ impl S3 {
         begun: Instant,
         wait: Duration,
     ) -> Result<(), Failure> {
-        let Err(error) = self.keys.until_ready(wait).await else { return Ok(()) };
+        let Err(error) = self.keys.until_ready(wait).await else {
+            return Ok(());
+        };
         let failure = self.named.unsigned(operation.as_str(), &error);
         self.ended(operation, begun, Some(&failure));
         Err(failure)
@@ -115,7 +133,9 @@ impl S3 {
         self.known.heard(failure);
         // That there is no such object is an answer.
         let well = failure.is_none_or(Failure::is_missing);
-        self.options.watch.operated(operation, begun.elapsed(), well);
+        self.options
+            .watch
+            .operated(operation, begun.elapsed(), well);
     }
 
     async fn receive(
@@ -126,11 +146,19 @@ impl S3 {
         content: Content,
     ) -> Result<(), PutError> {
         let begun = Instant::now();
-        let signable = self.until_signable(Operation::S3Put, begun, self.options.wait).await;
+        let signable = self
+            .until_signable(Operation::S3Put, begun, self.options.wait)
+            .await;
         signable.map_err(|failure| PutError::Store(failure.error))?;
         let (pump, body) = request_body::channel(content, size, self.options.wait);
-        let put = self.client.put_object().bucket(&self.options.bucket).key(self.key(name));
-        let put = put.content_length(size as i64).set_content_type(shown.media_type.clone());
+        let put = self
+            .client
+            .put_object()
+            .bucket(&self.options.bucket)
+            .key(self.key(name));
+        let put = put
+            .content_length(size as i64)
+            .set_content_type(shown.media_type.clone());
         let put = put.content_disposition(&shown.disposition);
         let put = put.body(ByteStream::new(SdkBody::from_body_1_x(body)));
         let mut sent = Box::pin(put.send());
@@ -151,19 +179,39 @@ impl S3 {
         }
         let answer = match early {
             Some(answer) => {
-                self.ask_for(self.options.wait, Operation::S3Put, begun, std::future::ready(answer)).await
+                self.ask_for(
+                    self.options.wait,
+                    Operation::S3Put,
+                    begun,
+                    std::future::ready(answer),
+                )
+                .await
             }
-            None => self.ask_for(self.options.wait, Operation::S3Put, begun, sent).await,
+            None => {
+                self.ask_for(self.options.wait, Operation::S3Put, begun, sent)
+                    .await
+            }
         };
-        answer.map(drop).map_err(|failure| PutError::Store(failure.error))
+        answer
+            .map(drop)
+            .map_err(|failure| PutError::Store(failure.error))
     }
 
-    async fn content(&self, name: &BlobName, range: Range<u64>) -> Result<Option<Content>, StoreError> {
+    async fn content(
+        &self,
+        name: &BlobName,
+        range: Range<u64>,
+    ) -> Result<Option<Content>, StoreError> {
         if range.is_empty() {
             return Ok(Some(Box::pin(stream::empty())));
         }
         let part = format!("bytes={}-{}", range.start, range.end - 1);
-        let get = self.client.get_object().bucket(&self.options.bucket).key(self.key(name)).range(part);
+        let get = self
+            .client
+            .get_object()
+            .bucket(&self.options.bucket)
+            .key(self.key(name))
+            .range(part);
         let object = match self.ask(Operation::S3Get, Box::pin(get.send())).await {
             Ok(object) => object,
             Err(failure) if failure.is_missing() => return Ok(None),
@@ -174,16 +222,26 @@ impl S3 {
             if left == 0 {
                 return Ok(None);
             }
-            let part = timeout(wait, body.next()).await.map_err(|_| std::io::ErrorKind::TimedOut)?;
-            let part = part.ok_or(std::io::ErrorKind::UnexpectedEof)?.map_err(std::io::Error::other)?;
-            let left = left.checked_sub(part.len() as u64).ok_or(std::io::ErrorKind::InvalidData)?;
+            let part = timeout(wait, body.next())
+                .await
+                .map_err(|_| std::io::ErrorKind::TimedOut)?;
+            let part = part
+                .ok_or(std::io::ErrorKind::UnexpectedEof)?
+                .map_err(std::io::Error::other)?;
+            let left = left
+                .checked_sub(part.len() as u64)
+                .ok_or(std::io::ErrorKind::InvalidData)?;
             Ok::<_, std::io::Error>(Some((part, (body, left))))
         });
         Ok(Some(Box::pin(parts)))
     }
 
     async fn delete(&self, key: &str) -> Result<(), StoreError> {
-        let delete = self.client.delete_object().bucket(&self.options.bucket).key(key);
+        let delete = self
+            .client
+            .delete_object()
+            .bucket(&self.options.bucket)
+            .key(key);
         match self.ask(Operation::S3Delete, Box::pin(delete.send())).await {
             Err(failure) if !failure.is_missing() => Err(failure.error),
             _ => Ok(()),
@@ -192,8 +250,15 @@ impl S3 {
 
     /// What is put under the key is to go, unless it is told otherwise.
     fn unwanted(&self, key: String) -> Unwanted {
-        let delete = self.client.delete_object().bucket(&self.options.bucket).key(key);
-        Unwanted { delete: Some(delete), wait: self.options.wait }
+        let delete = self
+            .client
+            .delete_object()
+            .bucket(&self.options.bucket)
+            .key(key);
+        Unwanted {
+            delete: Some(delete),
+            wait: self.options.wait,
+        }
     }
 
     /// A page of keys that begin so, from the beginning or where the last page ended, and where the next one begins.
@@ -204,13 +269,27 @@ impl S3 {
         from: Option<String>,
         limit: i32,
     ) -> Result<(Vec<String>, Option<String>), StoreError> {
-        let list = self.client.list_objects_v2().bucket(&self.options.bucket).prefix(beginning);
+        let list = self
+            .client
+            .list_objects_v2()
+            .bucket(&self.options.bucket)
+            .prefix(beginning);
         let list = list.set_continuation_token(from).max_keys(limit);
-        let listed =
-            self.ask(Operation::S3List, Box::pin(list.send())).await.map_err(|failure| failure.error)?;
-        let next = listed.next_continuation_token.filter(|_| listed.is_truncated == Some(true));
+        let listed = self
+            .ask(Operation::S3List, Box::pin(list.send()))
+            .await
+            .map_err(|failure| failure.error)?;
+        let next = listed
+            .next_continuation_token
+            .filter(|_| listed.is_truncated == Some(true));
         let objects = listed.contents.unwrap_or_default();
-        Ok((objects.into_iter().filter_map(|object| object.key).collect(), next))
+        Ok((
+            objects
+                .into_iter()
+                .filter_map(|object| object.key)
+                .collect(),
+            next,
+        ))
     }
 }
 
@@ -230,12 +309,17 @@ impl Unwanted {
 impl Drop for Unwanted {
     fn drop(&mut self) {
         // Where nothing runs any more, nothing can be asked.
-        let (Some(delete), Ok(runtime)) = (self.delete.take(), Handle::try_current()) else { return };
+        let (Some(delete), Ok(runtime)) = (self.delete.take(), Handle::try_current()) else {
+            return;
+        };
         let wait = self.wait;
         runtime.spawn(async move {
             for seconds in REMOVED_AFTER {
                 tokio::time::sleep(Duration::from_secs(seconds)).await;
-                if timeout(wait, delete.clone().send()).await.is_ok_and(|deleted| deleted.is_ok()) {
+                if timeout(wait, delete.clone().send())
+                    .await
+                    .is_ok_and(|deleted| deleted.is_ok())
+                {
                     return;
                 }
             }
@@ -257,7 +341,9 @@ impl Blobs for S3 {
             let list = self.client.list_objects_v2().bucket(&self.options.bucket);
             let list = list.prefix(&self.options.prefix).max_keys(1);
             let (wait, begun) = (self.options.wait.min(health::PROBE), Instant::now());
-            let listed = self.ask_for(wait, Operation::S3List, begun, Box::pin(list.send())).await;
+            let listed = self
+                .ask_for(wait, Operation::S3List, begun, Box::pin(list.send()))
+                .await;
             listed.map(drop).map_err(|failure| failure.error)
         }))
     }

@@ -59,7 +59,11 @@ impl Options {
             .map(|(access_key, secret_key)| (access_key.to_owned(), secret_key.to_owned()));
         // With configured keys the AWS environment is ignored altogether: it may be meant for another service.
         let of_environment = || keys.is_none().then(aws::region_of_environment).flatten();
-        let region = settings.region.clone().filter(|region| !region.is_empty()).or_else(of_environment);
+        let region = settings
+            .region
+            .clone()
+            .filter(|region| !region.is_empty())
+            .or_else(of_environment);
         let authorities = settings.ca.as_ref().map(|file| {
             let refused = |error| {
                 let file = file.display();
@@ -68,7 +72,8 @@ impl Options {
             std::fs::read(file).map_err(refused)
         });
         let url = |uri: &Option<meerkat_config::Uri>| {
-            uri.as_ref().map(|uri| uri.as_str().trim_end_matches('/').to_owned())
+            uri.as_ref()
+                .map(|uri| uri.as_str().trim_end_matches('/').to_owned())
         };
         Ok(Options {
             endpoint: url(&settings.endpoint),

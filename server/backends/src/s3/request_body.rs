@@ -43,8 +43,20 @@ pub enum Pumped {
 /// No more than one part waits.
 pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, Parts) {
     let (sender, receiver) = mpsc::channel(1);
-    let pump = Pump { content, left: size, size, wait, parts: sender };
-    (pump, Parts { parts: receiver, left: size })
+    let pump = Pump {
+        content,
+        left: size,
+        size,
+        wait,
+        parts: sender,
+    };
+    (
+        pump,
+        Parts {
+            parts: receiver,
+            left: size,
+        },
+    )
 }
 
 impl Pump {
@@ -58,7 +70,9 @@ impl Pump {
                 Some(left) => self.left = left,
                 None => {
                     let size = self.size;
-                    return self.broken(format!("more than the {size} bytes that were said came")).await;
+                    return self
+                        .broken(format!("more than the {size} bytes that were said came"))
+                        .await;
                 }
             }
             match timeout(self.wait, self.parts.send(Ok(part))).await {
@@ -118,13 +132,17 @@ mod tests {
     const WAIT: Duration = Duration::from_secs(10);
 
     fn content(parts: &[&'static str]) -> Content {
-        let parts: Vec<_> = parts.iter().map(|part| Ok(Bytes::from_static(part.as_bytes()))).collect();
+        let parts: Vec<_> = parts
+            .iter()
+            .map(|part| Ok(Bytes::from_static(part.as_bytes())))
+            .collect();
         Box::pin(stream::iter(parts))
     }
 
     async fn all(mut parts: Parts) -> (Vec<u8>, bool) {
         let mut bytes = Vec::new();
-        while let Some(part) = std::future::poll_fn(|cx| Pin::new(&mut parts).poll_frame(cx)).await {
+        while let Some(part) = std::future::poll_fn(|cx| Pin::new(&mut parts).poll_frame(cx)).await
+        {
             match part {
                 Ok(frame) => bytes.extend_from_slice(&frame.into_data().unwrap_or_default()),
                 Err(_) => return (bytes, false),
@@ -136,7 +154,10 @@ mod tests {
     #[tokio::test]
     async fn what_comes_whole_is_whole() {
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
-        assert_eq!(tokio::join!(pump.run(), all(parts)), (Pumped::Whole, (b"tototo".to_vec(), true)));
+        assert_eq!(
+            tokio::join!(pump.run(), all(parts)),
+            (Pumped::Whole, (b"tototo".to_vec(), true))
+        );
     }
 
     #[tokio::test]

@@ -3,13 +3,56 @@
 use meerkat_storage::{AccountNumber, ColdFile, ColdPart, MessageId};
 
 /// number, place, first, last, oldest, newest, messages, entries, bytes, index_at, sum, stale.
-pub type FileRow = (i64, String, i64, i64, i64, i64, i64, i64, i64, i64, String, i64);
+pub type FileRow = (
+    i64,
+    String,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    String,
+    i64,
+);
 /// owner, first, last, entries.
 pub type PartRow = (i64, i64, i64, i64);
 /// A file, and a part of it.
-pub type BothRow = (i64, String, i64, i64, i64, i64, i64, i64, i64, i64, String, i64, i64, i64, i64, i64);
+pub type BothRow = (
+    i64,
+    String,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+    String,
+    i64,
+    i64,
+    i64,
+    i64,
+    i64,
+);
 pub fn file(row: FileRow) -> ColdFile {
-    let (number, place, first, last, oldest, newest, messages, entries, bytes, index_at, sum, stale) = row;
+    let (
+        number,
+        place,
+        first,
+        last,
+        oldest,
+        newest,
+        messages,
+        entries,
+        bytes,
+        index_at,
+        sum,
+        stale,
+    ) = row;
     ColdFile {
         number: number as u64,
         place,
@@ -37,5 +80,8 @@ pub fn part((owner, first, last, entries): PartRow) -> ColdPart {
 
 pub fn both(row: BothRow) -> (ColdFile, ColdPart) {
     let (a, b, c, d, e, f, g, h, i, j, k, l, owner, first, last, entries) = row;
-    (file((a, b, c, d, e, f, g, h, i, j, k, l)), part((owner, first, last, entries)))
+    (
+        file((a, b, c, d, e, f, g, h, i, j, k, l)),
+        part((owner, first, last, entries)),
+    )
 }

@@ -43,7 +43,11 @@ impl Steps {
     pub fn status(&self, version: i64, prepared: i64) -> SchemaStatus {
         let [version, prepared] =
             [version, prepared].map(|version| u32::try_from(version).unwrap_or_default());
-        SchemaStatus { version, prepared: prepared.max(version), newest: self.newest() }
+        SchemaStatus {
+            version,
+            prepared: prepared.max(version),
+            newest: self.newest(),
+        }
     }
 
     /// The step of that version, if it is one, and known.
@@ -60,13 +64,18 @@ impl Steps {
     /// A new database, finished: no older server has it.
     pub fn whole(&self) -> impl Iterator<Item = &'static str> {
         let later = self.later.iter().flat_map(|step| [step.adds, step.finish]);
-        self.released.into_iter().chain(later).filter(|sql| !sql.is_empty())
+        self.released
+            .into_iter()
+            .chain(later)
+            .filter(|sql| !sql.is_empty())
     }
 }
 
 /// Refuses a database that a newer Meerkat finished. `place` names it.
 pub fn refuse_newer(schema: SchemaStatus, place: &str) -> Result<(), StoreError> {
-    let SchemaStatus { version, newest, .. } = schema;
+    let SchemaStatus {
+        version, newest, ..
+    } = schema;
     if !schema.is_of_newer() {
         return Ok(());
     }
@@ -87,8 +96,14 @@ mod tests {
     #[test]
     fn what_was_released_is_never_changed() {
         let sum = |steps: &Steps| hex::encode(Sha256::digest(steps.released.concat()));
-        assert_eq!(sum(&postgres::STEPS), "cf99fe740c2d1a7169dea25ba4f4bac047ca462a4644d158d4684b9053c276b5");
-        assert_eq!(sum(&sqlite::STEPS), "5ea0ba0aed51b3d9ea640594e0692effb175c2a66d97c5562d0daced30ac2b4a");
+        assert_eq!(
+            sum(&postgres::STEPS),
+            "cf99fe740c2d1a7169dea25ba4f4bac047ca462a4644d158d4684b9053c276b5"
+        );
+        assert_eq!(
+            sum(&sqlite::STEPS),
+            "5ea0ba0aed51b3d9ea640594e0692effb175c2a66d97c5562d0daced30ac2b4a"
+        );
     }
 
     #[test]

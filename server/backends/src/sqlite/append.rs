@@ -44,7 +44,8 @@ const APPEND_WITH_EVENTS: &str = concat!(
     "; INSERT INTO outbox (first, written, events, content) VALUES (?1, ?4, ?5, ?6); COMMIT"
 );
 
-const APPEND_EVENTS: &str = "INSERT INTO outbox (first, written, events, content) VALUES (?, ?, ?, ?)";
+const APPEND_EVENTS: &str =
+    "INSERT INTO outbox (first, written, events, content) VALUES (?, ?, ?, ?)";
 
 /// Messages on their way into one commit.
 pub struct Batch {
@@ -58,7 +59,13 @@ pub struct Batch {
 
 impl Batch {
     pub fn new(first: MessageId) -> Batch {
-        Batch { first, count: 0, data: Vec::new(), places: String::from("["), stamp: None }
+        Batch {
+            first,
+            count: 0,
+            data: Vec::new(),
+            places: String::from("["),
+            stamp: None,
+        }
     }
 
     pub fn push(&mut self, draft: &Draft) -> MessageId {
@@ -99,7 +106,10 @@ impl Batch {
             return Ok(());
         }
         self.places.push(']');
-        let append = sqlx::query(APPEND).bind(self.first.0 as i64).bind(self.data).bind(self.places);
+        let append = sqlx::query(APPEND)
+            .bind(self.first.0 as i64)
+            .bind(self.data)
+            .bind(self.places);
         // One statement is done when its result is there. `execute` waits for the end of the results, too, for which the
         // driver's thread wakes this one once more.
         connection.fetch_many(append).try_next().await.map(drop)
@@ -116,8 +126,14 @@ impl Batch {
             None => self.append(connection).await,
             Some(row) if rows.is_empty() && self.count > 0 => {
                 self.places.push(']');
-                let append = sqlx::query(APPEND_WITH_EVENTS).bind(self.first.0 as i64).bind(self.data);
-                let append = append.bind(self.places).bind(now).bind(row.events).bind(row.content);
+                let append = sqlx::query(APPEND_WITH_EVENTS)
+                    .bind(self.first.0 as i64)
+                    .bind(self.data);
+                let append = append
+                    .bind(self.places)
+                    .bind(now)
+                    .bind(row.events)
+                    .bind(row.content);
                 append.execute(connection).await.map(|_| ())
             }
             Some(row) => {
@@ -145,7 +161,11 @@ pub async fn append_events(
     for row in rows {
         let now = format_utc(super::writer::time());
         let append = sqlx::query(APPEND_EVENTS).bind(first.0 as i64).bind(now);
-        append.bind(row.events).bind(row.content).execute(&mut *connection).await?;
+        append
+            .bind(row.events)
+            .bind(row.content)
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(())
 }

@@ -50,9 +50,23 @@ macro_rules! entries {
     };
     ($from:literal, $which:literal, Oldest $oldest:literal, Newest $newest:literal) => {
         [
-            entries!($from, $which, "archive.id, time, stanza, owners", concat!(" ORDER BY ", $oldest)),
-            entries!($from, $which, "archive.id, time, stanza, owners", concat!(" ORDER BY ", $newest)),
-            concat!("SELECT count(*) FROM (", entries!($from, $which, "1", ""), ")"),
+            entries!(
+                $from,
+                $which,
+                "archive.id, time, stanza, owners",
+                concat!(" ORDER BY ", $oldest)
+            ),
+            entries!(
+                $from,
+                $which,
+                "archive.id, time, stanza, owners",
+                concat!(" ORDER BY ", $newest)
+            ),
+            concat!(
+                "SELECT count(*) FROM (",
+                entries!($from, $which, "1", ""),
+                ")"
+            ),
         ]
     };
 }
@@ -121,8 +135,14 @@ macro_rules! texts {
 }
 
 pub const OF_TEXT: [&str; 3] = [
-    texts!("archive.id, time, stanza, owners", " ORDER BY message_text.rowid"),
-    texts!("archive.id, time, stanza, owners", " ORDER BY message_text.rowid DESC"),
+    texts!(
+        "archive.id, time, stanza, owners",
+        " ORDER BY message_text.rowid"
+    ),
+    texts!(
+        "archive.id, time, stanza, owners",
+        " ORDER BY message_text.rowid DESC"
+    ),
     concat!("SELECT count(*) FROM (", texts!("1", ""), ")"),
 ];
 
@@ -171,7 +191,10 @@ impl Archive for Sqlite {
                 End::Newest => self.tail(tail.clone(), &bounds, Form::Newest).await?,
             };
             // What is still missing is at the other place; it comes behind in the order of reading.
-            let bounds = Bounds { limit: bounds.limit - rows.len() as i64, ..bounds };
+            let bounds = Bounds {
+                limit: bounds.limit - rows.len() as i64,
+                ..bounds
+            };
             if bounds.limit > 0 {
                 rows.extend(match end {
                     End::Oldest => self.tail(tail, &bounds, Form::Oldest).await?,
@@ -181,7 +204,9 @@ impl Archive for Sqlite {
             if end == End::Newest {
                 rows.reverse();
             }
-            rows.into_iter().map(|row| saved(row, owner, &self.named)).collect()
+            rows.into_iter()
+                .map(|row| saved(row, owner, &self.named))
+                .collect()
         })
     }
 
@@ -213,28 +238,54 @@ impl Sqlite {
         owner: AccountNumber,
         filter: &Filter,
     ) -> Result<(MessageId, Vec<MessageId>), StoreError> {
-        let Some(text) = &filter.text else { return Ok(self.write_state.lock().archived(owner, filter)) };
-        let Some(matching) = matching(owner, text) else { return Ok(Default::default()) };
+        let Some(text) = &filter.text else {
+            return Ok(self.write_state.lock().archived(owner, filter));
+        };
+        let Some(matching) = matching(owner, text) else {
+            return Ok(Default::default());
+        };
         self.change(Change::FindText).await?;
         let (indexed, tail) = self.write_state.lock().archived(owner, filter);
         if tail.is_empty() {
             return Ok((indexed, tail));
         }
-        let query = sqlx::query_as(TAIL_OF_TEXT).bind(json(&tail)).bind(matching).bind(indexed.0 as i64);
+        let query = sqlx::query_as(TAIL_OF_TEXT)
+            .bind(json(&tail))
+            .bind(matching)
+            .bind(indexed.0 as i64);
         let found: Vec<(i64,)> = self.all(query).await?;
-        Ok((indexed, found.into_iter().map(|row| MessageId(row.0 as u64)).collect()))
+        Ok((
+            indexed,
+            found
+                .into_iter()
+                .map(|row| MessageId(row.0 as u64))
+                .collect(),
+        ))
     }
 
-    async fn bounds(&self, filter: &Filter, indexed: MessageId, limit: u64) -> Result<Bounds, StoreError> {
+    async fn bounds(
+        &self,
+        filter: &Filter,
+        indexed: MessageId,
+        limit: u64,
+    ) -> Result<Bounds, StoreError> {
         let mut after = filter.after.map_or(0, |after| after.0);
-        let mut before = filter.before.map_or(u64::MAX, |before| before.0).min(indexed.0 + 1);
+        let mut before = filter
+            .before
+            .map_or(u64::MAX, |before| before.0)
+            .min(indexed.0 + 1);
         if let Some(start) = filter.start {
-            after = after.max(self.first_at(start.saturating_sub(DISORDER)).await?.saturating_sub(1));
+            after = after.max(
+                self.first_at(start.saturating_sub(DISORDER))
+                    .await?
+                    .saturating_sub(1),
+            );
         }
         if let Some(end) = filter.end {
             before = before.min(self.first_at(end.saturating_add(DISORDER)).await?);
         }
-        let text = |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
+        let text =
+            |time: Option<Millis>, ever: &str| time.map_or_else(|| ever.to_owned(), format_utc);
         Ok(Bounds {
             after: number(after),
             before: number(before),
@@ -245,7 +296,9 @@ impl Sqlite {
     }
 
     async fn first_at(&self, time: Millis) -> Result<u64, StoreError> {
-        let row: Option<(i64,)> = self.one(sqlx::query_as(FIRST_AT).bind(format_utc(time))).await?;
+        let row: Option<(i64,)> = self
+            .one(sqlx::query_as(FIRST_AT).bind(format_utc(time)))
+            .await?;
         Ok(row.map_or(0, |row| row.0 as u64))
     }
 
@@ -284,7 +337,10 @@ impl Sqlite {
             .bind(i64::from(filter.sent))
             .bind(bounds.limit);
         if let Some(text) = text {
-            let (peer, ids) = (filter.with.map(|peer| peer.0 as i64), filter.ids.as_deref().map(json));
+            let (peer, ids) = (
+                filter.with.map(|peer| peer.0 as i64),
+                filter.ids.as_deref().map(json),
+            );
             return self.all(query.bind(text).bind(peer).bind(ids)).await;
         }
         if let Some(ids) = &filter.ids {
@@ -306,7 +362,11 @@ impl Sqlite {
             return Ok(Vec::new());
         }
         let query = sqlx::query_as(OF_TAIL[form as usize]);
-        let query = query.bind(json(&ids)).bind(&bounds.first).bind(&bounds.last).bind(bounds.limit);
+        let query = query
+            .bind(json(&ids))
+            .bind(&bounds.first)
+            .bind(&bounds.last)
+            .bind(bounds.limit);
         self.all(query).await
     }
 }

@@ -58,7 +58,11 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     })?;
     let named = |path: &Path| Named::new(path, from.watch.clone());
     let mut connection = read(from, &named(&from.path)).await?;
-    let mut copying = pin!(sqlx::query("VACUUM INTO ?").bind(target).execute(&mut connection));
+    let mut copying = pin!(
+        sqlx::query("VACUUM INTO ?")
+            .bind(target)
+            .execute(&mut connection)
+    );
     let mut synced = 0;
     let copied = loop {
         tokio::select! {
@@ -67,7 +71,8 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
         }
     };
     // But for damage it is the new file that something is wrong with.
-    let copied = copied.map_err(|error| named(if is_damage(&error) { &from.path } else { to }).error(&error));
+    let copied = copied
+        .map_err(|error| named(if is_damage(&error) { &from.path } else { to }).error(&error));
     copied.map(drop)
 }
 
@@ -85,7 +90,9 @@ async fn sync_if_grown(path: &Path, synced: u64) -> Result<u64, StoreError> {
     match sync.await {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(synced),
         // Only this time is it told: a later sync would succeed.
-        sync => sync.map_err(|error| StoreError::Unavailable(format!("{}: {error}", path.display()))),
+        sync => {
+            sync.map_err(|error| StoreError::Unavailable(format!("{}: {error}", path.display())))
+        }
     }
 }
 
@@ -94,14 +101,23 @@ pub async fn places(of: &Options) -> Result<Places, StoreError> {
     let named = Named::new(&of.path, of.watch.clone());
     let mut connection = read(of, &named).await?;
     let mut all = async |sql: &'static str| {
-        let places: Vec<String> =
-            sqlx::query_scalar(sql).fetch_all(&mut connection).await.map_err(|error| named.error(&error))?;
+        let places: Vec<String> = sqlx::query_scalar(sql)
+            .fetch_all(&mut connection)
+            .await
+            .map_err(|error| named.error(&error))?;
         let parse = |place: &String| {
-            BlobPlace::parse(place).ok_or_else(|| named.damaged(format!("{place} is no place of a file")))
+            BlobPlace::parse(place)
+                .ok_or_else(|| named.damaged(format!("{place} is no place of a file")))
         };
-        places.iter().map(parse).collect::<Result<Vec<BlobPlace>, StoreError>>()
+        places
+            .iter()
+            .map(parse)
+            .collect::<Result<Vec<BlobPlace>, StoreError>>()
     };
-    Ok(Places { uploads: all(UPLOADS).await?, cold: all(COLD).await? })
+    Ok(Places {
+        uploads: all(UPLOADS).await?,
+        cold: all(COLD).await?,
+    })
 }
 
 pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
@@ -113,7 +129,9 @@ pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
     )
     .fetch_one(&mut connection)
     .await;
-    count.map(|count: i64| count as u64).map_err(|error| named.error(&error))
+    count
+        .map(|count: i64| count as u64)
+        .map_err(|error| named.error(&error))
 }
 
 /// Is it a whole database that this version can use? The error says what else it is.
@@ -124,12 +142,18 @@ pub async fn examine(copy: &Options) -> Result<(), StoreError> {
             copy.path.display()
         ))
     };
-    let mut connection = copy.connect_to_read().await.map_err(|error| damaged(&error))?;
+    let mut connection = copy
+        .connect_to_read()
+        .await
+        .map_err(|error| damaged(&error))?;
     let found = async {
-        let application: i64 = sqlx::query_scalar("PRAGMA application_id").fetch_one(&mut connection).await?;
+        let application: i64 = sqlx::query_scalar("PRAGMA application_id")
+            .fetch_one(&mut connection)
+            .await?;
         let schema = schema::look(&mut connection).await?;
-        let finding: String =
-            sqlx::query_scalar("PRAGMA integrity_check(1)").fetch_one(&mut connection).await?;
+        let finding: String = sqlx::query_scalar("PRAGMA integrity_check(1)")
+            .fetch_one(&mut connection)
+            .await?;
         Ok::<_, sqlx::Error>((application, schema, finding))
     };
     let (application, schema, finding) = found.await.map_err(|error| damaged(&error))?;
@@ -137,7 +161,11 @@ pub async fn examine(copy: &Options) -> Result<(), StoreError> {
         return Err(damaged(&"it is a database of another program"));
     }
     refuse_newer(schema, &copy.path.display().to_string())?;
-    if finding == "ok" { Ok(()) } else { Err(damaged(&finding)) }
+    if finding == "ok" {
+        Ok(())
+    } else {
+        Err(damaged(&finding))
+    }
 }
 
 /// Makes a copy that nobody uses yet a server's file again. Clients remember ids of messages and versions of rosters that
@@ -151,15 +179,28 @@ pub async fn revive(copy: &Path) -> Result<(), StoreError> {
     let start = load(&mut connection, &named).await?;
     let write_state = Mutex::new(WriteState::new(start.tail));
     let mut maintenance = Maintenance::new(start.dead, start.removals, None, options.bulk_rows);
-    maintenance.index_all(&mut connection, &write_state).await.map_err(error)?;
+    maintenance
+        .index_all(&mut connection, &write_state)
+        .await
+        .map_err(error)?;
     let leave_out = sqlx::query("UPDATE progress SET indexed = ?");
     // The same backup may be restored twice, and must then continue with other numbers.
     let spread = rand::random_range(0..4096);
     let gap = |least: i64| least + (least >> 8) * spread;
     let last = start.next.0 as i64 + gap(IDS_LEFT_OUT);
-    leave_out.bind(last).execute(&mut connection).await.map_err(error)?;
-    let leave_out = sqlx::query(LEAVE_OUT_NUMBERS).bind(gap(EVENTS_LEFT_OUT)).bind(gap(NUMBERS_LEFT_OUT));
-    leave_out.bind(gap(IDS_LEFT_OUT)).execute(&mut connection).await.map_err(error)?;
+    leave_out
+        .bind(last)
+        .execute(&mut connection)
+        .await
+        .map_err(error)?;
+    let leave_out = sqlx::query(LEAVE_OUT_NUMBERS)
+        .bind(gap(EVENTS_LEFT_OUT))
+        .bind(gap(NUMBERS_LEFT_OUT));
+    leave_out
+        .bind(gap(IDS_LEFT_OUT))
+        .execute(&mut connection)
+        .await
+        .map_err(error)?;
     let renew = sqlx::query("UPDATE account SET roster_epoch = random()");
     renew.execute(&mut connection).await.map_err(error)?;
     // With it the log goes into the file.

@@ -48,8 +48,16 @@ pub const PARTS: [&str; 2] = [
     ),
 ];
 pub const FILES: [&str; 2] = [
-    concat!("SELECT ", file!(), " FROM cold_file WHERE number > ?1 ORDER BY number LIMIT ?2"),
-    concat!("SELECT ", file!(), " FROM cold_file WHERE number > ?1 AND stale > 0 ORDER BY number LIMIT ?2"),
+    concat!(
+        "SELECT ",
+        file!(),
+        " FROM cold_file WHERE number > ?1 ORDER BY number LIMIT ?2"
+    ),
+    concat!(
+        "SELECT ",
+        file!(),
+        " FROM cold_file WHERE number > ?1 AND stale > 0 ORDER BY number LIMIT ?2"
+    ),
 ];
 
 /// Messages whose entries one commit deletes: a few milliseconds.
@@ -78,13 +86,16 @@ impl Catalogue for Sqlite {
         limit: usize,
     ) -> StoreFut<'a, Vec<Candidate>> {
         Box::pin(async move {
-            let query = sqlx::query_as(MESSAGES).bind(after.0 as i64).bind(below.0 as i64).bind(many(limit));
+            let query = sqlx::query_as(MESSAGES)
+                .bind(after.0 as i64)
+                .bind(below.0 as i64)
+                .bind(many(limit));
             let messages: Vec<MessageRow> = self.all(query).await?;
             let mut pairs = Vec::new();
             for (id, _, owners, _) in &messages {
                 let owners = unpack_owners(owners);
-                let owners =
-                    owners.ok_or_else(|| self.named.damaged(format!("message {id} has no owners")))?;
+                let owners = owners
+                    .ok_or_else(|| self.named.damaged(format!("message {id} has no owners")))?;
                 let archived = owners.into_iter().filter(|owner| owner.role.archived);
                 pairs.extend(archived.map(|owner| (owner.account.0, *id)));
             }
@@ -96,12 +107,25 @@ impl Catalogue for Sqlite {
             for (id, time, _, stanza) in messages {
                 let mut owners = Vec::new();
                 while let Some((owner, _, peer, sent)) = entries.next_if(|entry| entry.1 == id) {
-                    let role = Role { waits: false, archived: true, sent };
+                    let role = Role {
+                        waits: false,
+                        archived: true,
+                        sent,
+                    };
                     let account = AccountNumber(owner as u64);
-                    owners.push(Owner { account, role, peer: RemoteJidHash(peer as u64) });
+                    owners.push(Owner {
+                        account,
+                        role,
+                        peer: RemoteJidHash(peer as u64),
+                    });
                 }
                 let (id, time) = (MessageId(id as u64), millis(&time, &self.named)?);
-                candidates.push(Candidate { id, time, owners, stanza: stanza.into() });
+                candidates.push(Candidate {
+                    id,
+                    time,
+                    owners,
+                    stanza: stanza.into(),
+                });
             }
             Ok(candidates)
         })
@@ -112,10 +136,18 @@ impl Catalogue for Sqlite {
             let (mut after, mut cleared) = (MessageId(0), 0);
             loop {
                 self.leases.check(lease)?;
-                match self.change(Change::ClearCold { after, up_to, limit: SLICE }).await? {
-                    Written::Cleared { last: Some(last), entries } => {
-                        (after, cleared) = (last, cleared + entries)
-                    }
+                match self
+                    .change(Change::ClearCold {
+                        after,
+                        up_to,
+                        limit: SLICE,
+                    })
+                    .await?
+                {
+                    Written::Cleared {
+                        last: Some(last),
+                        entries,
+                    } => (after, cleared) = (last, cleared + entries),
                     _ => return Ok(cleared),
                 }
             }
@@ -134,7 +166,11 @@ impl Catalogue for Sqlite {
             let sql = PARTS[usize::from(end == End::Newest)];
             let signed = |id: MessageId| i64::try_from(id.0).unwrap_or(i64::MAX);
             let (owner, after, before) = (owner.0 as i64, signed(after), signed(before));
-            let query = sqlx::query_as(sql).bind(owner).bind(after).bind(before).bind(many(limit));
+            let query = sqlx::query_as(sql)
+                .bind(owner)
+                .bind(after)
+                .bind(before)
+                .bind(many(limit));
             let rows: Vec<BothRow> = self.all(query).await?;
             Ok(rows.into_iter().map(both).collect())
         })
@@ -150,13 +186,21 @@ impl Catalogue for Sqlite {
             let sql = "SELECT owner, first, last, entries FROM cold_part
                        WHERE file = ?1 AND owner > ?2 ORDER BY owner LIMIT ?3";
             let (number, after) = (number as i64, after.0 as i64);
-            let query = sqlx::query_as(sql).bind(number).bind(after).bind(many(limit));
+            let query = sqlx::query_as(sql)
+                .bind(number)
+                .bind(after)
+                .bind(many(limit));
             let rows: Vec<PartRow> = self.all(query).await?;
             Ok(rows.into_iter().map(part).collect())
         })
     }
 
-    fn cold_files<'a>(&'a self, after: u64, stale: bool, limit: usize) -> StoreFut<'a, Vec<ColdFile>> {
+    fn cold_files<'a>(
+        &'a self,
+        after: u64,
+        stale: bool,
+        limit: usize,
+    ) -> StoreFut<'a, Vec<ColdFile>> {
         Box::pin(async move {
             let sql = FILES[usize::from(stale)];
             let query = sqlx::query_as(sql).bind(after as i64).bind(many(limit));
@@ -171,7 +215,11 @@ impl Catalogue for Sqlite {
                        FROM cold_file";
             let row: Option<(i64, i64, i64)> = self.one(sqlx::query_as(sql)).await?;
             let (files, bytes, messages) = row.unwrap_or_default();
-            Ok(ColdUsage { files: files as u64, bytes: bytes as u64, messages: messages as u64 })
+            Ok(ColdUsage {
+                files: files as u64,
+                bytes: bytes as u64,
+                messages: messages as u64,
+            })
         })
     }
 

@@ -35,7 +35,10 @@ pub async fn delete_taken(
     .await?;
     let found = delete(&mut transaction, FROM_WAITING, found).await?;
     transaction.commit().await?;
-    Ok(found.into_iter().map(|(owner, id, _)| (AccountNumber(owner), MessageId(id))).collect())
+    Ok(found
+        .into_iter()
+        .map(|(owner, id, _)| (AccountNumber(owner), MessageId(id)))
+        .collect())
 }
 
 /// Deletes some entries of an account that is gone; true when there were none left.
@@ -47,15 +50,22 @@ pub async fn delete_some_of(
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
     let mut done = true;
     for (read, from) in [(SOME_WAITING, FROM_WAITING), (SOME_ARCHIVED, FROM_ARCHIVE)] {
-        let read = sqlx::query_scalar(read).bind(owner.0 as i64).bind(rows as i64);
+        let read = sqlx::query_scalar(read)
+            .bind(owner.0 as i64)
+            .bind(rows as i64);
         let found: String = read.fetch_one(&mut *transaction).await?;
         done &= delete(&mut transaction, from, found).await?.is_empty();
     }
-    let runs = sqlx::query(SOME_RUNS).bind(owner.0 as i64).bind(rows as i64);
+    let runs = sqlx::query(SOME_RUNS)
+        .bind(owner.0 as i64)
+        .bind(rows as i64);
     done &= runs.execute(&mut *transaction).await?.rows_affected() == 0;
     if done {
         let forget = sqlx::query("DELETE FROM account_removed WHERE number = ?");
-        forget.bind(owner.0 as i64).execute(&mut *transaction).await?;
+        forget
+            .bind(owner.0 as i64)
+            .execute(&mut *transaction)
+            .await?;
     }
     transaction.commit().await?;
     Ok(done)
@@ -69,8 +79,10 @@ pub async fn purge(
     before: Millis,
     limit: u32,
 ) -> Result<u64, sqlx::Error> {
-    let read =
-        sqlx::query_scalar(OLDEST).bind(owner.0 as i64).bind(i64::from(limit)).bind(format_utc(before));
+    let read = sqlx::query_scalar(OLDEST)
+        .bind(owner.0 as i64)
+        .bind(i64::from(limit))
+        .bind(format_utc(before));
     let found: String = read.fetch_one(&mut *connection).await?;
     delete_oldest(connection, found).await
 }
@@ -83,7 +95,10 @@ pub async fn clear_cold(
     up_to: MessageId,
     limit: u32,
 ) -> Result<Written, sqlx::Error> {
-    let read = sqlx::query_scalar(ARCHIVED_OF).bind(after.0 as i64).bind(up_to.0 as i64).bind(limit);
+    let read = sqlx::query_scalar(ARCHIVED_OF)
+        .bind(after.0 as i64)
+        .bind(up_to.0 as i64)
+        .bind(limit);
     let messages: String = read.fetch_one(&mut *connection).await?;
     let messages: Vec<(u64, String)> = parsed(&messages)?;
     let last = messages.last().map(|message| MessageId(message.0));
@@ -100,23 +115,39 @@ pub async fn clear_cold(
 }
 
 /// Deletes entries that are the oldest of their archives, and the runs that end with them. Gives their number.
-async fn delete_oldest(connection: &mut SqliteConnection, entries: String) -> Result<u64, sqlx::Error> {
-    let pairs: String = sqlx::query_scalar(PAIRS_OF).bind(&entries).fetch_one(&mut *connection).await?;
+async fn delete_oldest(
+    connection: &mut SqliteConnection,
+    entries: String,
+) -> Result<u64, sqlx::Error> {
+    let pairs: String = sqlx::query_scalar(PAIRS_OF)
+        .bind(&entries)
+        .fetch_one(&mut *connection)
+        .await?;
     let found = delete(connection, FROM_ARCHIVE, entries).await?;
     if let Some(last) = found.iter().map(|entry| entry.1).max() {
-        sqlx::query(RUNS_OF_PAIRS).bind(pairs).bind(last as i64).execute(connection).await?;
+        sqlx::query(RUNS_OF_PAIRS)
+            .bind(pairs)
+            .bind(last as i64)
+            .execute(connection)
+            .await?;
     }
     Ok(found.len() as u64)
 }
 
 /// What is deleted from now on is overwritten, not only forgotten: a page that gets free too.
 pub async fn secure_delete_on(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    sqlx::query("PRAGMA secure_delete = ON").execute(connection).await.map(|_| ())
+    sqlx::query("PRAGMA secure_delete = ON")
+        .execute(connection)
+        .await
+        .map(|_| ())
 }
 
 /// From now on only what costs no write of its own.
 pub async fn secure_delete_fast(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    sqlx::query("PRAGMA secure_delete = FAST").execute(connection).await.map(|_| ())
+    sqlx::query("PRAGMA secure_delete = FAST")
+        .execute(connection)
+        .await
+        .map(|_| ())
 }
 
 /// ?1 owner, ?2 limit, ?3 a time. An entry whose message is not there goes too.
@@ -169,17 +200,34 @@ async fn delete(
     if found.is_empty() {
         return Ok(found);
     }
-    sqlx::query(from).bind(entries).execute(&mut *connection).await?;
-    let others: Vec<u64> = found.iter().filter(|entry| entry.2 == 0).map(|entry| entry.1).collect();
+    sqlx::query(from)
+        .bind(entries)
+        .execute(&mut *connection)
+        .await?;
+    let others: Vec<u64> = found
+        .iter()
+        .filter(|entry| entry.2 == 0)
+        .map(|entry| entry.1)
+        .collect();
     let needed = needed(connection, &others).await?;
-    let ids: Vec<u64> = found.iter().map(|entry| entry.1).filter(|id| !needed.contains(id)).collect();
+    let ids: Vec<u64> = found
+        .iter()
+        .map(|entry| entry.1)
+        .filter(|id| !needed.contains(id))
+        .collect();
     let delete = sqlx::query(FROM_MESSAGE);
-    delete.bind(serde_json::json!(ids).to_string()).execute(connection).await?;
+    delete
+        .bind(serde_json::json!(ids).to_string())
+        .execute(connection)
+        .await?;
     Ok(found)
 }
 
 /// Those of the messages for which some owner has an entry.
-async fn needed(connection: &mut SqliteConnection, ids: &[u64]) -> Result<HashSet<u64>, sqlx::Error> {
+async fn needed(
+    connection: &mut SqliteConnection,
+    ids: &[u64],
+) -> Result<HashSet<u64>, sqlx::Error> {
     if ids.is_empty() {
         return Ok(HashSet::new());
     }
@@ -198,7 +246,10 @@ async fn needed(connection: &mut SqliteConnection, ids: &[u64]) -> Result<HashSe
 
 /// Garbled ones are nobody: `verify` counts them.
 fn owners_in(hex: &str) -> Owners {
-    hex::decode(hex).ok().and_then(|bytes| unpack_owners(&bytes)).unwrap_or_default()
+    hex::decode(hex)
+        .ok()
+        .and_then(|bytes| unpack_owners(&bytes))
+        .unwrap_or_default()
 }
 
 /// Written by SQLite from columns that are numbers and bytes.

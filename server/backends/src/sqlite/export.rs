@@ -16,7 +16,9 @@ use super::load::{self, existing};
 use super::open::{self, Lock, Options};
 use super::packed::{Owners, unpack_owners};
 use super::unindexed_tail::UnindexedTail;
-use crate::maintenance::copy::{Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Rows, Sum};
+use crate::maintenance::copy::{
+    Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Rows, Sum,
+};
 
 /// Accounts and messages in one page.
 const ACCOUNTS: i64 = 20;
@@ -38,18 +40,29 @@ impl Export {
     pub async fn open(options: &Options) -> Result<Export, StoreError> {
         let named = Named::new(&options.path, options.watch.clone());
         if !options.path.exists() {
-            return Err(StoreError::Unavailable(format!("{} is not there", options.path.display())));
+            return Err(StoreError::Unavailable(format!(
+                "{} is not there",
+                options.path.display()
+            )));
         }
         let lock = open::lock_for_tool(&options.path)?;
         let mut connection = open::open(options, &named).await?;
         let views = LONG_KEYS.map(|(table, key)| {
             format!("CREATE TEMP VIEW short_{table} AS SELECT * FROM {table} WHERE octet_length({key}) <= {KEY_BYTES};")
         });
-        let made = sqlx::raw_sql(AssertSqlSafe(views.concat())).execute(&mut connection).await;
+        let made = sqlx::raw_sql(AssertSqlSafe(views.concat()))
+            .execute(&mut connection)
+            .await;
         made.map_err(|error| named.error(&error))?;
         let start = load::load(&mut connection, &named).await?;
         let last_message = start.next.0 - 1;
-        Ok(Export { connection, named, tail: start.tail, last_message, _lock: lock })
+        Ok(Export {
+            connection,
+            named,
+            tail: start.tail,
+            last_message,
+            _lock: lock,
+        })
     }
 
     /// The next accounts behind a number, with all that they own but messages.
@@ -70,15 +83,23 @@ impl Export {
             let json: String = page.fetch_one(&mut self.connection).await.map_err(error)?;
             rows.push(Rows { table, json });
         }
-        Ok(Some(Accounts { last: last as u64, rows }))
+        Ok(Some(Accounts {
+            last: last as u64,
+            rows,
+        }))
     }
 
     /// What belongs to no account.
     pub async fn shared(&mut self) -> Result<Vec<Rows>, StoreError> {
         let mut rows = Vec::new();
         for (table, sql) in SHARED {
-            let json = sqlx::query_scalar(sql).fetch_one(&mut self.connection).await;
-            rows.push(Rows { table, json: json.map_err(|error| self.named.error(&error))? });
+            let json = sqlx::query_scalar(sql)
+                .fetch_one(&mut self.connection)
+                .await;
+            rows.push(Rows {
+                table,
+                json: json.map_err(|error| self.named.error(&error))?,
+            });
         }
         Ok(rows)
     }
@@ -93,21 +114,38 @@ impl Export {
         .fetch_all(&mut self.connection)
         .await
         .map_err(|error| self.named.error(&error))?;
-        let Some(last) = rows.last().map(|row| row.0 as u64) else { return Ok(None) };
+        let Some(last) = rows.last().map(|row| row.0 as u64) else {
+            return Ok(None);
+        };
         let mut named = Vec::new();
         for (id, _, owners, _) in &rows {
             let owners = unpack_owners(owners);
-            let owners = owners.ok_or_else(|| self.named.damaged(format!("message {id} has no owners")))?;
+            let owners =
+                owners.ok_or_else(|| self.named.damaged(format!("message {id} has no owners")))?;
             named.push((MessageId(*id as u64), owners));
         }
-        let mut entries = self.entries(&named).await.map_err(|error| self.named.error(&error))?;
-        let mut page = Messages { last, ids: Vec::new(), drafts: Vec::new() };
+        let mut entries = self
+            .entries(&named)
+            .await
+            .map_err(|error| self.named.error(&error))?;
+        let mut page = Messages {
+            last,
+            ids: Vec::new(),
+            drafts: Vec::new(),
+        };
         for (id, time, _, stanza) in rows {
-            let Some(owners) = entries.remove(&MessageId(id as u64)) else { continue };
+            let Some(owners) = entries.remove(&MessageId(id as u64)) else {
+                continue;
+            };
             let time = parse_utc(&time);
-            let time = time.ok_or_else(|| self.named.damaged(format!("message {id} has no time")))?;
+            let time =
+                time.ok_or_else(|| self.named.damaged(format!("message {id} has no time")))?;
             page.ids.push(id);
-            page.drafts.push(Draft { time, owners, stanza: Bytes::from(stanza) });
+            page.drafts.push(Draft {
+                time,
+                owners,
+                stanza: Bytes::from(stanza),
+            });
         }
         Ok(Some(page))
     }
@@ -122,39 +160,81 @@ impl Export {
         .fetch_all(&mut self.connection)
         .await
         .map_err(|error| self.named.error(&error))?;
-        Ok(rows.last().map(|row| row.0 as u64).map(|last| Outgoing { last, rows }))
+        Ok(rows
+            .last()
+            .map(|row| row.0 as u64)
+            .map(|last| Outgoing { last, rows }))
     }
 
     /// The next file of the cold archive behind a number.
     pub async fn cold(&mut self, after: u64) -> Result<Option<ColdRows>, StoreError> {
-        let next =
-            sqlx::query_scalar("SELECT min(number) FROM cold_file WHERE number > ?").bind(after as i64);
+        let next = sqlx::query_scalar("SELECT min(number) FROM cold_file WHERE number > ?")
+            .bind(after as i64);
         let next: Result<Option<i64>, _> = next.fetch_one(&mut self.connection).await;
-        let Some(number) = next.map_err(|error| self.named.error(&error))? else { return Ok(None) };
+        let Some(number) = next.map_err(|error| self.named.error(&error))? else {
+            return Ok(None);
+        };
         let mut rows = Vec::new();
         for (table, sql) in COLD {
-            let json = sqlx::query_scalar(sql).bind(number).fetch_one(&mut self.connection).await;
-            rows.push(Rows { table, json: json.map_err(|error| self.named.error(&error))? });
+            let json = sqlx::query_scalar(sql)
+                .bind(number)
+                .fetch_one(&mut self.connection)
+                .await;
+            rows.push(Rows {
+                table,
+                json: json.map_err(|error| self.named.error(&error))?,
+            });
         }
-        let rows = rows.try_into().map_err(|_| self.named.damaged("there is no cold file of that number"))?;
-        Ok(Some(ColdRows { number: number as u64, rows }))
+        let rows = rows
+            .try_into()
+            .map_err(|_| self.named.damaged("there is no cold file of that number"))?;
+        Ok(Some(ColdRows {
+            number: number as u64,
+            rows,
+        }))
     }
 
     /// The next rows behind a row id, and the last one's.
-    pub async fn plain(&mut self, table: &PlainTable, after: i64) -> Result<Option<(i64, Rows)>, StoreError> {
-        let pairs = table.numbers.iter().chain(table.texts).map(|column| format!("'{column}', {column}"));
+    pub async fn plain(
+        &mut self,
+        table: &PlainTable,
+        after: i64,
+    ) -> Result<Option<(i64, Rows)>, StoreError> {
+        let pairs = table
+            .numbers
+            .iter()
+            .chain(table.texts)
+            .map(|column| format!("'{column}', {column}"));
         let pairs: Vec<_> = pairs
-            .chain(table.blobs.iter().map(|column| format!(r"'{column}', '\x' || hex({column})")))
+            .chain(
+                table
+                    .blobs
+                    .iter()
+                    .map(|column| format!(r"'{column}', '\x' || hex({column})")),
+            )
             .collect();
         let page = format!(
             "SELECT rowid AS row_id, * FROM {} WHERE rowid > ? ORDER BY rowid LIMIT {PLAIN_ROWS}",
             table.name
         );
-        let sql =
-            format!("SELECT max(row_id), json_group_array(json_object({})) FROM ({page})", pairs.join(", "));
-        let read = sqlx::query_as(AssertSqlSafe(sql)).bind(after).fetch_one(&mut self.connection).await;
+        let sql = format!(
+            "SELECT max(row_id), json_group_array(json_object({})) FROM ({page})",
+            pairs.join(", ")
+        );
+        let read = sqlx::query_as(AssertSqlSafe(sql))
+            .bind(after)
+            .fetch_one(&mut self.connection)
+            .await;
         let (last, json): (Option<i64>, String) = read.map_err(|error| self.named.error(&error))?;
-        Ok(last.map(|last| (last, Rows { table: table.name, json })))
+        Ok(last.map(|last| {
+            (
+                last,
+                Rows {
+                    table: table.name,
+                    json,
+                },
+            )
+        }))
     }
 
     /// The entries that are left of these messages.
@@ -165,9 +245,13 @@ impl Export {
         let accounts = existing(&mut self.connection, rows).await?;
         let indexed = self.tail.indexed();
         let (old, new): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.0 <= indexed);
-        let pairs = old.iter().flat_map(|(id, owners)| owners.iter().map(move |of| (of.account.0, id.0)));
+        let pairs = old
+            .iter()
+            .flat_map(|(id, owners)| owners.iter().map(move |of| (of.account.0, id.0)));
         let pairs: Vec<String> = pairs.map(|(owner, id)| format!("[{owner},{id}]")).collect();
-        let mut found = self.indexed_entries(&format!("[{}]", pairs.join(",")), &accounts).await?;
+        let mut found = self
+            .indexed_entries(&format!("[{}]", pairs.join(",")), &accounts)
+            .await?;
         for (id, owners) in new {
             let mut owners = owners.clone();
             owners.retain(|of| accounts.contains(&of.account));
@@ -202,8 +286,22 @@ impl Export {
         for (owner, id, waits, archived, sent, peer) in rows {
             let account = AccountNumber(owner as u64);
             if accounts.contains(&account) {
-                let (role, peer) = (Role { waits, archived, sent }, RemoteJidHash(peer as u64));
-                entries.entry(MessageId(id as u64)).or_default().push(Owner { account, role, peer });
+                let (role, peer) = (
+                    Role {
+                        waits,
+                        archived,
+                        sent,
+                    },
+                    RemoteJidHash(peer as u64),
+                );
+                entries
+                    .entry(MessageId(id as u64))
+                    .or_default()
+                    .push(Owner {
+                        account,
+                        role,
+                        peer,
+                    });
             }
         }
         Ok(entries)
@@ -217,7 +315,9 @@ impl Export {
             .map(|(table, sql)| (*table, sql.to_string()))
             .chain(PLAIN_TABLES.iter().map(PlainTable::sum))
         {
-            let sum = sqlx::query_as(AssertSqlSafe(sql)).fetch_one(&mut self.connection).await;
+            let sum = sqlx::query_as(AssertSqlSafe(sql))
+                .fetch_one(&mut self.connection)
+                .await;
             let (rows, sum): (i64, i64) = sum.map_err(|error| self.named.error(&error))?;
             sums.push(Sum { table, rows, sum });
         }
@@ -228,8 +328,11 @@ impl Export {
     pub async fn left_out(&mut self) -> Result<Vec<String>, StoreError> {
         let mut lines = Vec::new();
         for (table, key) in LONG_KEYS {
-            let sql = format!("SELECT count(*) FROM {table} WHERE octet_length({key}) > {KEY_BYTES}");
-            let count = sqlx::query_scalar(AssertSqlSafe(sql)).fetch_one(&mut self.connection).await;
+            let sql =
+                format!("SELECT count(*) FROM {table} WHERE octet_length({key}) > {KEY_BYTES}");
+            let count = sqlx::query_scalar(AssertSqlSafe(sql))
+                .fetch_one(&mut self.connection)
+                .await;
             let count: i64 = count.map_err(|error| self.named.error(&error))?;
             if count > 0 {
                 lines.push(format!(
@@ -243,8 +346,11 @@ impl Export {
     /// The newest number of an account that was given, also of those that are gone.
     pub async fn last_account(&mut self) -> Result<u64, StoreError> {
         let sql = "SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = 'account'";
-        let last: Result<i64, _> = sqlx::query_scalar(sql).fetch_one(&mut self.connection).await;
-        last.map(|last| last as u64).map_err(|error| self.named.error(&error))
+        let last: Result<i64, _> = sqlx::query_scalar(sql)
+            .fetch_one(&mut self.connection)
+            .await;
+        last.map(|last| last as u64)
+            .map_err(|error| self.named.error(&error))
     }
 }
 

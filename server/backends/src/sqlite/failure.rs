@@ -34,7 +34,10 @@ pub struct Named {
 
 impl Named {
     pub fn new(path: &Path, watch: Arc<dyn StoreObserver>) -> Named {
-        Named { path: path.to_owned(), watch }
+        Named {
+            path: path.to_owned(),
+            watch,
+        }
     }
 
     pub fn error(&self, error: &sqlx::Error) -> StoreError {
@@ -48,7 +51,9 @@ impl Named {
     /// As many writes or bytes wait as may.
     pub fn crowded(&self, queue: Crowded) -> StoreError {
         self.watch.crowded(queue);
-        self.counted(StoreError::Unavailable("more writes wait for the disk than may wait".to_owned()))
+        self.counted(StoreError::Unavailable(
+            "more writes wait for the disk than may wait".to_owned(),
+        ))
     }
 
     /// A read, which is counted and timed.
@@ -84,11 +89,15 @@ impl Named {
             Some(SQLITE_BUSY | SQLITE_LOCKED) => {
                 StoreError::Unavailable(format!("another process has {file} locked ({error})"))
             }
-            Some(SQLITE_READONLY | SQLITE_PERM) => {
-                StoreError::Unavailable(format!("{file} cannot be written: it is read-only ({error})"))
+            Some(SQLITE_READONLY | SQLITE_PERM) => StoreError::Unavailable(format!(
+                "{file} cannot be written: it is read-only ({error})"
+            )),
+            Some(SQLITE_CANTOPEN) => {
+                StoreError::Unavailable(format!("{file} cannot be opened ({error})"))
             }
-            Some(SQLITE_CANTOPEN) => StoreError::Unavailable(format!("{file} cannot be opened ({error})")),
-            Some(SQLITE_TOOBIG) => StoreError::Full(format!("a value is too large for {file} ({error})")),
+            Some(SQLITE_TOOBIG) => {
+                StoreError::Full(format!("a value is too large for {file} ({error})"))
+            }
             Some(SQLITE_CONSTRAINT) => StoreError::Conflict(format!("{file} refuses it ({error})")),
             Some(_) | None => StoreError::Unavailable(format!("{file} cannot be used ({error})")),
         }
@@ -105,8 +114,13 @@ impl Named {
 
 /// Is what the file has no database, or not a whole one?
 pub fn is_damage(error: &sqlx::Error) -> bool {
-    let code = error.as_database_error().and_then(|error| error.code()?.parse::<u32>().ok());
-    matches!(code.map(|code| code & 0xff), Some(SQLITE_CORRUPT | SQLITE_NOTADB))
+    let code = error
+        .as_database_error()
+        .and_then(|error| error.code()?.parse::<u32>().ok());
+    matches!(
+        code.map(|code| code & 0xff),
+        Some(SQLITE_CORRUPT | SQLITE_NOTADB)
+    )
 }
 
 // https://www.sqlite.org/rescode.html

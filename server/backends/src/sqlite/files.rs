@@ -8,8 +8,18 @@ use super::Sqlite;
 use super::failure::Named;
 use super::read::millis;
 
-type FileRow =
-    (String, Option<i64>, String, Option<String>, i64, String, String, Option<String>, bool, Option<String>);
+type FileRow = (
+    String,
+    Option<i64>,
+    String,
+    Option<String>,
+    i64,
+    String,
+    String,
+    Option<String>,
+    bool,
+    Option<String>,
+);
 
 impl Files for Sqlite {
     fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>> {
@@ -32,7 +42,9 @@ impl Files for Sqlite {
             let sql =
                 "SELECT name, owner, title, media_type, size, created, awaited_until, expires, stored, blob
                        FROM file WHERE name > ?1 AND (?2 IS NULL OR owner = ?2) ORDER BY name LIMIT ?3";
-            let query = sqlx::query_as(sql).bind(after).bind(owner.map(|owner| owner.0 as i64));
+            let query = sqlx::query_as(sql)
+                .bind(after)
+                .bind(owner.map(|owner| owner.0 as i64));
             let rows: Vec<FileRow> = self.all(query.bind(many(limit))).await?;
             rows.into_iter().map(|row| file(row, &self.named)).collect()
         })
@@ -47,9 +59,14 @@ impl Files for Sqlite {
         Box::pin(async move {
             let sql = "SELECT created, size FROM file WHERE owner = ? AND created >= ?
                        ORDER BY created, size LIMIT ?";
-            let query = sqlx::query_as(sql).bind(owner.0 as i64).bind(format_utc(since)).bind(many(limit));
+            let query = sqlx::query_as(sql)
+                .bind(owner.0 as i64)
+                .bind(format_utc(since))
+                .bind(many(limit));
             let rows: Vec<(String, i64)> = self.all(query).await?;
-            let granted = rows.into_iter().map(|(time, size)| Ok((millis(&time, &self.named)?, size as u64)));
+            let granted = rows
+                .into_iter()
+                .map(|(time, size)| Ok((millis(&time, &self.named)?, size as u64)));
             granted.collect()
         })
     }
@@ -74,7 +91,10 @@ impl Files for Sqlite {
             let query = sqlx::query_as(sql).bind(owner.map(|owner| owner.0 as i64));
             let row: Option<(i64, i64)> = self.one(query).await?;
             let (count, bytes) = row.unwrap_or_default();
-            Ok(Usage { count: count as u64, bytes: bytes as u64 })
+            Ok(Usage {
+                count: count as u64,
+                bytes: bytes as u64,
+            })
         })
     }
 }

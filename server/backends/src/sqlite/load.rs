@@ -23,10 +23,11 @@ const CHUNK: usize = 512;
 
 pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<Start, StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
-    let (indexed, dead): (i64, Vec<u8>) = sqlx::query_as("SELECT indexed, dead FROM progress WHERE one = 1")
-        .fetch_one(&mut *connection)
-        .await
-        .map_err(error)?;
+    let (indexed, dead): (i64, Vec<u8>) =
+        sqlx::query_as("SELECT indexed, dead FROM progress WHERE one = 1")
+            .fetch_one(&mut *connection)
+            .await
+            .map_err(error)?;
     let removals: Vec<i64> = sqlx::query_scalar("SELECT number FROM account_removed")
         .fetch_all(&mut *connection)
         .await
@@ -36,9 +37,10 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
     let mut owned = Vec::with_capacity(rows.len());
     let mut taken = Vec::new();
     for (id, owners, note, _) in &rows {
-        let owners =
-            unpack_owners(owners).ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
-        let noted = unpack_pairs(note).ok_or_else(|| named.damaged(format!("message {id} is no note")))?;
+        let owners = unpack_owners(owners)
+            .ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
+        let noted =
+            unpack_pairs(note).ok_or_else(|| named.damaged(format!("message {id} is no note")))?;
         owned.push((MessageId(*id as u64), owners));
         taken.extend(noted);
     }
@@ -49,7 +51,11 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
     let mut tail = UnindexedTail::new(MessageId(indexed as u64));
     for ((id, mut owners), (.., bytes)) in owned.into_iter().zip(rows) {
         owners.retain(|owner| accounts.contains(&owner.account));
-        tail.push(Row { id, bytes: bytes as usize, owners });
+        tail.push(Row {
+            id,
+            bytes: bytes as usize,
+            owners,
+        });
     }
     for (owner, id) in taken {
         tail.take(owner, id);
@@ -58,14 +64,20 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
         tail,
         next: MessageId(next),
         dead: unpack_ranges(&dead).ok_or_else(|| named.damaged("the table progress is garbled"))?,
-        removals: removals.into_iter().map(|number| AccountNumber(number as u64)).collect(),
+        removals: removals
+            .into_iter()
+            .map(|number| AccountNumber(number as u64))
+            .collect(),
     })
 }
 
 /// Id, owners, the note where it is one, and how long the stanza is.
 type Stored = (i64, Vec<u8>, Vec<u8>, i64);
 
-async fn rows_past(connection: &mut SqliteConnection, indexed: i64) -> Result<Vec<Stored>, sqlx::Error> {
+async fn rows_past(
+    connection: &mut SqliteConnection,
+    indexed: i64,
+) -> Result<Vec<Stored>, sqlx::Error> {
     sqlx::query_as(
         "SELECT id, owners, iif(length(owners) = 0, stanza, x''), length(stanza)
          FROM message WHERE id > ? ORDER BY id",
@@ -79,14 +91,22 @@ pub async fn existing(
     connection: &mut SqliteConnection,
     owned: &[(MessageId, Owners)],
 ) -> Result<HashSet<AccountNumber>, sqlx::Error> {
-    let named: HashSet<u64> = owned.iter().flat_map(|row| &row.1).map(|owner| owner.account.0).collect();
+    let named: HashSet<u64> = owned
+        .iter()
+        .flat_map(|row| &row.1)
+        .map(|owner| owner.account.0)
+        .collect();
     let named: Vec<String> = named.iter().map(u64::to_string).collect();
-    let numbers: Vec<i64> =
-        sqlx::query_scalar("SELECT number FROM account WHERE number IN (SELECT value FROM json_each(?))")
-            .bind(format!("[{}]", named.join(",")))
-            .fetch_all(connection)
-            .await?;
-    Ok(numbers.into_iter().map(|number| AccountNumber(number as u64)).collect())
+    let numbers: Vec<i64> = sqlx::query_scalar(
+        "SELECT number FROM account WHERE number IN (SELECT value FROM json_each(?))",
+    )
+    .bind(format!("[{}]", named.join(",")))
+    .fetch_all(connection)
+    .await?;
+    Ok(numbers
+        .into_iter()
+        .map(|number| AccountNumber(number as u64))
+        .collect())
 }
 
 async fn unmake_entries(
@@ -107,7 +127,10 @@ async fn unmake_entries(
             "DELETE FROM waiting WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))",
             "DELETE FROM archive WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))",
         ] {
-            sqlx::query(sql).bind(&entries).execute(&mut *connection).await?;
+            sqlx::query(sql)
+                .bind(&entries)
+                .execute(&mut *connection)
+                .await?;
         }
     }
     Ok(())

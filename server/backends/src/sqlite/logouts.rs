@@ -68,14 +68,31 @@ pub async fn write(
     // Of each account the latest counts.
     let latest: BTreeMap<u64, (String, &str)> = logouts
         .iter()
-        .map(|logout| (logout.owner.0, (format_utc(logout.time), logout.status.as_str())))
+        .map(|logout| {
+            (
+                logout.owner.0,
+                (format_utc(logout.time), logout.status.as_str()),
+            )
+        })
         .collect();
-    let rows: Vec<_> = latest.iter().map(|(owner, (time, status))| (owner, time, status)).collect();
+    let rows: Vec<_> = latest
+        .iter()
+        .map(|(owner, (time, status))| (owner, time, status))
+        .collect();
     let rows = serde_json::json!(rows).to_string();
-    let set = sqlx::query(SET).bind(&rows).execute(&mut *connection).await?;
+    let set = sqlx::query(SET)
+        .bind(&rows)
+        .execute(&mut *connection)
+        .await?;
     if set.rows_affected() == latest.len() as u64 {
         return Ok(HashSet::new());
     }
-    let gone: String = sqlx::query_scalar(GONE).bind(&rows).fetch_one(connection).await?;
-    Ok(parsed::<Vec<u64>>(&gone)?.into_iter().map(AccountNumber).collect())
+    let gone: String = sqlx::query_scalar(GONE)
+        .bind(&rows)
+        .fetch_one(connection)
+        .await?;
+    Ok(parsed::<Vec<u64>>(&gone)?
+        .into_iter()
+        .map(AccountNumber)
+        .collect())
 }

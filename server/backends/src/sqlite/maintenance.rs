@@ -127,7 +127,9 @@ impl Maintenance {
         connection: &mut SqliteConnection,
         write_state: &parking_lot::Mutex<WriteState>,
     ) -> Result<(), sqlx::Error> {
-        let Some(indexed) = self.text else { return Ok(()) };
+        let Some(indexed) = self.text else {
+            return Ok(());
+        };
         let newest = write_state.lock().tail().newest();
         self.text = Some(text::fill(connection, indexed, newest, self.slice_rows).await?);
         Ok(())
@@ -196,15 +198,28 @@ impl Maintenance {
         }
         if let [(first, last)] = slice[..] {
             let delete = sqlx::query("DELETE FROM message WHERE id BETWEEN ? AND ?");
-            delete.bind(first as i64).bind(last as i64).execute(&mut *connection).await?;
+            delete
+                .bind(first as i64)
+                .bind(last as i64)
+                .execute(&mut *connection)
+                .await?;
         } else {
-            let ids: Vec<String> =
-                slice.iter().flat_map(|range| range.0..=range.1).map(|id| id.to_string()).collect();
-            let delete = sqlx::query("DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))");
-            delete.bind(format!("[{}]", ids.join(","))).execute(&mut *connection).await?;
+            let ids: Vec<String> = slice
+                .iter()
+                .flat_map(|range| range.0..=range.1)
+                .map(|id| id.to_string())
+                .collect();
+            let delete =
+                sqlx::query("DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))");
+            delete
+                .bind(format!("[{}]", ids.join(",")))
+                .execute(&mut *connection)
+                .await?;
         }
         if rest.is_empty() {
-            sqlx::query("UPDATE progress SET dead = x''").execute(connection).await?;
+            sqlx::query("UPDATE progress SET dead = x''")
+                .execute(connection)
+                .await?;
         }
         self.dead = rest;
         Ok(())
@@ -217,12 +232,22 @@ impl Maintenance {
     ) -> Result<(), sqlx::Error> {
         let filling = self.filling.get_or_insert_with(|| {
             let bulk = write_state.lock().tail().read_bulk(self.bulk_rows);
-            Filling { runs: runs_of(&bulk.archive), bulk, made: Made::default() }
+            Filling {
+                runs: runs_of(&bulk.archive),
+                bulk,
+                made: Made::default(),
+            }
         });
         let (Filling { bulk, runs, made }, rows) = (filling, self.slice_rows);
-        let made = INTO_WAITING.slice(connection, &bulk.waiting, &mut made.waiting, rows).await?
-            || INTO_ARCHIVE.slice(connection, &bulk.archive, &mut made.archive, rows).await?
-            || INTO_RUNS.slice(connection, runs, &mut made.runs, rows).await?;
+        let made = INTO_WAITING
+            .slice(connection, &bulk.waiting, &mut made.waiting, rows)
+            .await?
+            || INTO_ARCHIVE
+                .slice(connection, &bulk.archive, &mut made.archive, rows)
+                .await?
+            || INTO_RUNS
+                .slice(connection, runs, &mut made.runs, rows)
+                .await?;
         if made {
             return Ok(());
         }
@@ -247,7 +272,11 @@ pub fn json(entries: impl Iterator<Item = Entry>) -> String {
         let comma = if text.len() == 1 { "" } else { "," };
         let flag = u8::from(entry.flag);
         // Writing to a string cannot fail.
-        let _ = write!(text, "{comma}[{},{},{flag},{}]", entry.owner.0, entry.id.0, entry.peer.0 as i64);
+        let _ = write!(
+            text,
+            "{comma}[{},{},{flag},{}]",
+            entry.owner.0, entry.id.0, entry.peer.0 as i64
+        );
     }
     text.push(']');
     text

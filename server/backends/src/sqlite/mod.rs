@@ -100,7 +100,9 @@ impl Sqlite {
         let lock = open::lock(&options.path)?;
         let mut connection = open::open(&options, &named).await?;
         let start = load::load(&mut connection, &named).await?;
-        outbox::look(&mut connection, &options).await.map_err(|error| named.error(&error))?;
+        outbox::look(&mut connection, &options)
+            .await
+            .map_err(|error| named.error(&error))?;
         let text = text::set_up(&mut connection, options.full_text, &named).await?;
         let readers = Arc::new(Readers::new(options.clone()));
         let write_state = Arc::new(Mutex::new(WriteState::new(start.tail)));
@@ -110,7 +112,9 @@ impl Sqlite {
         let gate = options.outbox.clone();
         let maintenance = Maintenance::new(start.dead, start.removals, text, options.bulk_rows);
         let mut log = Log::default();
-        log.take(&mut connection).await.map_err(|error| named.error(&error))?;
+        log.take(&mut connection)
+            .await
+            .map_err(|error| named.error(&error))?;
         let writer = Writer {
             options,
             named: named.clone(),
@@ -134,7 +138,10 @@ impl Sqlite {
             jobs: sender,
             room,
             waiting_bytes,
-            pubsub: SqlPubsub(PubsubReader { readers: readers.clone(), named: named.clone() }),
+            pubsub: SqlPubsub(PubsubReader {
+                readers: readers.clone(),
+                named: named.clone(),
+            }),
             readers,
             write_state,
             due,
@@ -168,7 +175,10 @@ impl Sqlite {
     fn room(&self, drafts: &[Draft]) -> Result<OwnedSemaphorePermit, StoreError> {
         let bytes: usize = drafts.iter().map(|draft| draft.stanza.len()).sum();
         let bytes = u32::try_from(bytes.min(self.waiting_bytes)).unwrap_or(u32::MAX);
-        self.room.clone().try_acquire_many_owned(bytes).map_err(|_| self.named.crowded(Crowded::Bytes))
+        self.room
+            .clone()
+            .try_acquire_many_owned(bytes)
+            .map_err(|_| self.named.crowded(Crowded::Bytes))
     }
 }
 
@@ -200,12 +210,27 @@ impl Store for Sqlite {
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(async move {
             let mut write = write;
-            while let Write::Under { lease, write: inner } = write {
+            while let Write::Under {
+                lease,
+                write: inner,
+            } = write
+            {
                 self.leases.check(&lease)?;
                 write = *inner;
             }
-            if let Write::SetLastLogout { owner, time, status } = write {
-                return self.log_out(Logout { owner, time, status }).await;
+            if let Write::SetLastLogout {
+                owner,
+                time,
+                status,
+            } = write
+            {
+                return self
+                    .log_out(Logout {
+                        owner,
+                        time,
+                        status,
+                    })
+                    .await;
             }
             self.change(Change::Write(Box::new(write))).await
         })
@@ -216,7 +241,11 @@ impl Store for Sqlite {
             drafts.iter().try_for_each(Draft::check)?;
             let room = self.room(&drafts)?;
             let (answer, answered) = oneshot::channel();
-            self.hand_over(Job::Save(Saving { drafts, answer, room }))?;
+            self.hand_over(Job::Save(Saving {
+                drafts,
+                answer,
+                room,
+            }))?;
             answered.await.map_err(|_| StoreError::closed())?
         })
     }

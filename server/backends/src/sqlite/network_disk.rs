@@ -9,8 +9,8 @@ use std::path::Path;
 use rustix::fs::{major, minor};
 
 const KINDS: [&str; 15] = [
-    "9p", "afs", "beegfs", "ceph", "cifs", "coda", "fuse", "gpfs", "lustre", "ncpfs", "nfs", "nfs4",
-    "orangefs", "smb3", "smbfs",
+    "9p", "afs", "beegfs", "ceph", "cifs", "coda", "fuse", "gpfs", "lustre", "ncpfs", "nfs",
+    "nfs4", "orangefs", "smb3", "smbfs",
 ];
 
 /// What a program serves may come from anywhere. These do not: a container's own layers.
@@ -20,12 +20,17 @@ const OF_THIS_MACHINE: [&str; 1] = ["fuse.fuse-overlayfs"];
 pub fn network_file_system(file: &Path) -> Option<String> {
     let nearest = file.ancestors().find_map(|path| fs::metadata(path).ok());
     let device = nearest.or_else(|| fs::metadata(".").ok())?.dev();
-    kind(&fs::read_to_string("/proc/self/mountinfo").ok()?, &format!("{}:{}", major(device), minor(device)))
+    kind(
+        &fs::read_to_string("/proc/self/mountinfo").ok()?,
+        &format!("{}:{}", major(device), minor(device)),
+    )
 }
 
 /// Of the device that is mounted so (proc_pid_mountinfo(5)): the third field is the device, and the kind follows a dash.
 fn kind(mounts: &str, device: &str) -> Option<String> {
-    let mounted = mounts.lines().find(|line| line.split(' ').nth(2) == Some(device))?;
+    let mounted = mounts
+        .lines()
+        .find(|line| line.split(' ').nth(2) == Some(device))?;
     let kind = mounted.split(" - ").nth(1)?.split(' ').next()?;
     let is_known = KINDS.contains(&kind) || kind.starts_with("fuse.");
     (is_known && !OF_THIS_MACHINE.contains(&kind)).then(|| kind.to_owned())
@@ -68,6 +73,9 @@ mod tests {
     fn a_file_that_is_to_be_made_has_its_folder_s_disk() {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("not/there/meerkat.db");
-        assert_eq!(network_file_system(&file), network_file_system(folder.path()));
+        assert_eq!(
+            network_file_system(&file),
+            network_file_system(folder.path())
+        );
     }
 }

@@ -108,7 +108,10 @@ impl Options {
 pub struct Lock(#[expect(dead_code, reason = "dropping it is its use")] File);
 
 pub fn lock(path: &Path) -> Result<Lock, StoreError> {
-    lock_or_advise(path, "stop that one, or give this one another storage.sqlite.path")
+    lock_or_advise(
+        path,
+        "stop that one, or give this one another storage.sqlite.path",
+    )
 }
 
 /// For a command that cannot run beside a server.
@@ -124,11 +127,23 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
     let cannot = |error: std::io::Error| {
         StoreError::Unavailable(format!("{} cannot be made: {error}", beside.display()))
     };
-    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(cannot)?;
+    if let Some(folder) = path
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty())
+    {
+        DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(folder)
+            .map_err(cannot)?;
     }
     let mut options = OpenOptions::new();
-    options.read(true).write(true).create(true).truncate(false).mode(0o600);
+    options
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600);
     let mut file = options.open(&beside).map_err(cannot)?;
     match file.try_lock() {
         Ok(()) => {}
@@ -146,8 +161,10 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
         }
     }
     // The number is for the sentence above; without it the lock is as good.
-    let _ =
-        file.set_len(0).and_then(|()| file.rewind()).and_then(|()| write!(file, "{}", std::process::id()));
+    let _ = file
+        .set_len(0)
+        .and_then(|()| file.rewind())
+        .and_then(|()| write!(file, "{}", std::process::id()));
     Ok(Lock(file))
 }
 
@@ -156,9 +173,15 @@ pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, 
     let path = &options.path;
     check_disk(options)?;
     make_private(path).map_err(|error| {
-        StoreError::Unavailable(format!("{} cannot be opened for writing: {error}", path.display()))
+        StoreError::Unavailable(format!(
+            "{} cannot be opened for writing: {error}",
+            path.display()
+        ))
     })?;
-    let mut connection = options.connect().await.map_err(|error| named.error(&error))?;
+    let mut connection = options
+        .connect()
+        .await
+        .map_err(|error| named.error(&error))?;
     check(&mut connection, path, named).await?;
     schema::migrate(&mut connection, path, named).await?;
     Ok(connection)
@@ -167,15 +190,19 @@ pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, 
 /// The kind of a network's disk on which the file must not be made, and whether it is there already.
 pub fn wrong_disk(options: &Options) -> Option<(String, bool)> {
     let kind = network_file_system(&options.path).filter(|_| !options.network_disk)?;
-    Some((kind, options.path.metadata().is_ok_and(|file| file.len() > 0)))
+    Some((
+        kind,
+        options.path.metadata().is_ok_and(|file| file.len() > 0),
+    ))
 }
 
 /// A database that is there already is opened wherever it is: its accounts wait for it.
 fn check_disk(options: &Options) -> Result<(), StoreError> {
     let path = options.path.display();
-    let Some((kind, is_there)) = wrong_disk(options) else { return Ok(()) };
-    let advice =
-        "give storage.sqlite.path a disk of this machine, or use PostgreSQL (storage.main = \"postgres\")";
+    let Some((kind, is_there)) = wrong_disk(options) else {
+        return Ok(());
+    };
+    let advice = "give storage.sqlite.path a disk of this machine, or use PostgreSQL (storage.main = \"postgres\")";
     if is_there {
         tracing::warn!(
             "{path} is on a network's disk ({kind}), where two servers that write it damage it: {advice}"
@@ -190,10 +217,21 @@ fn check_disk(options: &Options) -> Result<(), StoreError> {
 
 /// Creates the file if need be. What SQLite creates beside it gets its permissions.
 fn make_private(path: &Path) -> std::io::Result<()> {
-    let file =
-        OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(path)?;
-    for path in [path.to_owned(), suffixed(path, "-wal"), suffixed(path, "-shm")] {
-        let Ok(metadata) = path.metadata() else { continue };
+    let file = OpenOptions::new()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(path)?;
+    for path in [
+        path.to_owned(),
+        suffixed(path, "-wal"),
+        suffixed(path, "-shm"),
+    ] {
+        let Ok(metadata) = path.metadata() else {
+            continue;
+        };
         if metadata.permissions().mode() & 0o077 != 0 {
             std::fs::set_permissions(&path, Permissions::from_mode(0o600))?;
         }
@@ -201,10 +239,16 @@ fn make_private(path: &Path) -> std::io::Result<()> {
     file.sync_all()
 }
 
-async fn check(connection: &mut SqliteConnection, path: &Path, named: &Named) -> Result<(), StoreError> {
+async fn check(
+    connection: &mut SqliteConnection,
+    path: &Path,
+    named: &Named,
+) -> Result<(), StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
-    let application: i64 =
-        sqlx::query_scalar("PRAGMA application_id").fetch_one(&mut *connection).await.map_err(error)?;
+    let application: i64 = sqlx::query_scalar("PRAGMA application_id")
+        .fetch_one(&mut *connection)
+        .await
+        .map_err(error)?;
     let tables: i64 = sqlx::query_scalar("SELECT count(*) FROM sqlite_schema")
         .fetch_one(&mut *connection)
         .await
@@ -216,17 +260,24 @@ async fn check(connection: &mut SqliteConnection, path: &Path, named: &Named) ->
         )));
     }
     // A file system without shared memory leaves SQLite in its old mode, and says nothing.
-    let mode: String =
-        sqlx::query_scalar("PRAGMA journal_mode").fetch_one(&mut *connection).await.map_err(error)?;
+    let mode: String = sqlx::query_scalar("PRAGMA journal_mode")
+        .fetch_one(&mut *connection)
+        .await
+        .map_err(error)?;
     if mode != "wal" {
         return Err(StoreError::Unavailable(format!(
             "{} cannot have SQLite's write-ahead log on its disk: give storage.sqlite.path another",
             path.display()
         )));
     }
-    if path.metadata().is_ok_and(|metadata| metadata.len() <= CHECKED_BYTES) {
-        let finding: String =
-            sqlx::query_scalar("PRAGMA quick_check(1)").fetch_one(&mut *connection).await.map_err(error)?;
+    if path
+        .metadata()
+        .is_ok_and(|metadata| metadata.len() <= CHECKED_BYTES)
+    {
+        let finding: String = sqlx::query_scalar("PRAGMA quick_check(1)")
+            .fetch_one(&mut *connection)
+            .await
+            .map_err(error)?;
         if finding != "ok" {
             return Err(named.damaged(finding));
         }

@@ -25,7 +25,8 @@ pub const ROWS: &str =
 const SIZE: &str = "SELECT count(*), coalesce(sum(length(content)), 0), min(written) FROM outbox";
 
 /// Of a JSON array of places: rows, events and bytes that are there.
-pub const FOUND: &str = "SELECT count(*), coalesce(sum(events), 0), coalesce(sum(length(content)), 0)
+pub const FOUND: &str =
+    "SELECT count(*), coalesce(sum(events), 0), coalesce(sum(length(content)), 0)
     FROM outbox WHERE place IN (SELECT value FROM json_each(?))";
 pub const DELETE: &str = "DELETE FROM outbox WHERE place IN (SELECT value FROM json_each(?))";
 
@@ -47,7 +48,12 @@ pub struct Events {
 
 impl Events {
     pub fn of(options: &Options) -> Events {
-        Events { gate: options.outbox.clone(), packer: Packer::default(), rows: 0, bytes: 0 }
+        Events {
+            gate: options.outbox.clone(),
+            packer: Packer::default(),
+            rows: 0,
+            bytes: 0,
+        }
     }
 
     pub fn message(&mut self, offset: u64, draft: &Draft) {
@@ -84,9 +90,16 @@ impl Events {
 
 /// At the start: how much is left of before.
 pub async fn look(connection: &mut SqliteConnection, options: &Options) -> Result<(), sqlx::Error> {
-    let Some(gate) = &options.outbox else { return Ok(()) };
-    let (rows, bytes, _): (i64, i64, Option<String>) = sqlx::query_as(SIZE).fetch_one(connection).await?;
-    gate.set(&OutboxSize { rows: rows as u64, bytes: bytes as u64, oldest: None });
+    let Some(gate) = &options.outbox else {
+        return Ok(());
+    };
+    let (rows, bytes, _): (i64, i64, Option<String>) =
+        sqlx::query_as(SIZE).fetch_one(connection).await?;
+    gate.set(&OutboxSize {
+        rows: rows as u64,
+        bytes: bytes as u64,
+        oldest: None,
+    });
     Ok(())
 }
 
@@ -117,19 +130,33 @@ pub async fn discard(
 }
 
 async fn delete(connection: &mut SqliteConnection, places: &str) -> Result<Written, Failure> {
-    let (rows, events, bytes): (i64, i64, i64) =
-        sqlx::query_as(FOUND).bind(places).fetch_one(&mut *connection).await?;
+    let (rows, events, bytes): (i64, i64, i64) = sqlx::query_as(FOUND)
+        .bind(places)
+        .fetch_one(&mut *connection)
+        .await?;
     sqlx::query(DELETE).bind(places).execute(connection).await?;
-    let deleted = Deleted { rows: rows as u64, events: events as u64, bytes: bytes as u64 };
+    let deleted = Deleted {
+        rows: rows as u64,
+        events: events as u64,
+        bytes: bytes as u64,
+    };
     Ok(Written::Deleted(deleted))
 }
 
 impl Outbox for Sqlite {
-    fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>> {
+    fn outbox<'a>(
+        &'a self,
+        after: OutboxPosition,
+        bytes: u64,
+        rows: u32,
+    ) -> StoreFut<'a, Vec<OutboxRow>> {
         Box::pin(async move {
             let sizes = sqlx::query_as(SIZES).bind(after.0 as i64).bind(rows);
             let sizes: Option<(String,)> = self.one(sizes).await?;
-            let sizes = sizes.map_or_else(|| Ok(Vec::new()), |(json,)| parsed::<Vec<(u64, u64)>>(&json));
+            let sizes = sizes.map_or_else(
+                || Ok(Vec::new()),
+                |(json,)| parsed::<Vec<(u64, u64)>>(&json),
+            );
             let sizes = sizes.map_err(|error| self.named.error(&error))?;
             let mut together = 0;
             let fitting = sizes.into_iter().take_while(|(_, size)| {
@@ -137,7 +164,9 @@ impl Outbox for Sqlite {
                 together += size;
                 fits
             });
-            let Some((last, _)) = fitting.last() else { return Ok(Vec::new()) };
+            let Some((last, _)) = fitting.last() else {
+                return Ok(Vec::new());
+            };
             let query = sqlx::query_as(ROWS).bind(after.0 as i64).bind(last as i64);
             let rows: Vec<(i64, i64, Vec<u8>)> = self.all(query).await?;
             let row = |(place, first, content): (i64, i64, Vec<u8>)| OutboxRow {
@@ -152,16 +181,27 @@ impl Outbox for Sqlite {
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         Box::pin(async move {
             let Some(gate) = &self.gate else {
-                let row: Option<(i64, i64, Option<String>)> = self.one(sqlx::query_as(SIZE)).await?;
+                let row: Option<(i64, i64, Option<String>)> =
+                    self.one(sqlx::query_as(SIZE)).await?;
                 let (rows, bytes, oldest) = row.unwrap_or_default();
                 let oldest = oldest.map(|time| millis(&time, &self.named)).transpose()?;
-                return Ok(OutboxSize { rows: rows as u64, bytes: bytes as u64, oldest });
+                return Ok(OutboxSize {
+                    rows: rows as u64,
+                    bytes: bytes as u64,
+                    oldest,
+                });
             };
             // Nobody else writes: what is counted is so, and need not be looked for in a gigabyte of rows.
             let oldest: Option<(String,)> = self.one(sqlx::query_as(OLDEST)).await?;
-            let oldest = oldest.map(|(time,)| millis(&time, &self.named)).transpose()?;
+            let oldest = oldest
+                .map(|(time,)| millis(&time, &self.named))
+                .transpose()?;
             let (rows, bytes) = gate.counted();
-            Ok(OutboxSize { rows, bytes, oldest })
+            Ok(OutboxSize {
+                rows,
+                bytes,
+                oldest,
+            })
         })
     }
 

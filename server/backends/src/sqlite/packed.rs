@@ -21,7 +21,8 @@ pub type Range = (u64, u64);
 pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {
     for owner in owners {
         let role = owner.role;
-        let bits = u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
+        let bits =
+            u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
         write_number(owner.account.0 << 3 | bits, out);
         if role.archived {
             out.extend_from_slice(&owner.peer.0.to_be_bytes());
@@ -34,13 +35,21 @@ pub fn unpack_owners(mut bytes: &[u8]) -> Option<Owners> {
     let mut owners = Owners::new();
     while !bytes.is_empty() {
         let number = read_number(&mut bytes)?;
-        let role = Role { waits: number & 1 != 0, archived: number & 2 != 0, sent: number & 4 != 0 };
+        let role = Role {
+            waits: number & 1 != 0,
+            archived: number & 2 != 0,
+            sent: number & 4 != 0,
+        };
         let mut peer = RemoteJidHash::default();
         if role.archived {
             let (number, rest) = bytes.split_first_chunk()?;
             (peer, bytes) = (RemoteJidHash(u64::from_be_bytes(*number)), rest);
         }
-        owners.push(Owner { account: AccountNumber(number >> 3), role, peer });
+        owners.push(Owner {
+            account: AccountNumber(number >> 3),
+            role,
+            peer,
+        });
     }
     Some(owners)
 }
@@ -57,7 +66,10 @@ pub fn pack_pairs(pairs: &[Pair]) -> Vec<u8> {
 pub fn unpack_pairs(mut bytes: &[u8]) -> Option<Vec<Pair>> {
     let mut pairs = Vec::new();
     while !bytes.is_empty() {
-        pairs.push((AccountNumber(read_number(&mut bytes)?), MessageId(read_number(&mut bytes)?)));
+        pairs.push((
+            AccountNumber(read_number(&mut bytes)?),
+            MessageId(read_number(&mut bytes)?),
+        ));
     }
     Some(pairs)
 }
@@ -91,21 +103,34 @@ mod tests {
 
     #[test]
     fn what_is_packed_is_unpacked() {
-        let roles =
-            (0..8u64).map(|bits| Role { waits: bits & 1 != 0, archived: bits & 2 != 0, sent: bits > 3 });
+        let roles = (0..8u64).map(|bits| Role {
+            waits: bits & 1 != 0,
+            archived: bits & 2 != 0,
+            sent: bits > 3,
+        });
         let owners: Owners = roles
             .zip([0, 1, 127, 128, 300, 1 << 20, 1 << 40, u64::MAX >> 3])
             .map(|(role, number)| {
-                let peer =
-                    if role.archived { RemoteJidHash(number ^ u64::MAX) } else { RemoteJidHash::default() };
-                Owner { account: AccountNumber(number), role, peer }
+                let peer = if role.archived {
+                    RemoteJidHash(number ^ u64::MAX)
+                } else {
+                    RemoteJidHash::default()
+                };
+                Owner {
+                    account: AccountNumber(number),
+                    role,
+                    peer,
+                }
             })
             .collect();
         let mut bytes = Vec::new();
         pack_owners(&owners, &mut bytes);
         assert_eq!(unpack_owners(&bytes), Some(owners));
 
-        let pairs = vec![(AccountNumber(7), MessageId(u64::MAX)), (AccountNumber(1 << 33), MessageId(0))];
+        let pairs = vec![
+            (AccountNumber(7), MessageId(u64::MAX)),
+            (AccountNumber(1 << 33), MessageId(0)),
+        ];
         assert_eq!(unpack_pairs(&pack_pairs(&pairs)), Some(pairs));
 
         let ranges = vec![(1, 1), (3, 900), (10_000, 10_000), (u64::MAX - 1, u64::MAX)];
@@ -118,6 +143,9 @@ mod tests {
         assert_eq!(unpack_owners(&[2, 0, 0, 0, 0, 0, 0, 0]), None);
         assert_eq!(unpack_pairs(&[1]), None);
         assert_eq!(unpack_owners(&[0xff; 20]), None);
-        assert_eq!(unpack_ranges(&[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 1]), None);
+        assert_eq!(
+            unpack_ranges(&[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 1]),
+            None
+        );
     }
 }

@@ -14,12 +14,22 @@ pub async fn plan_once(connection: &mut SqliteConnection) -> Result<(), sqlx::Er
     let (on, was_on): (c_int, *mut c_int) = (1, ptr::null_mut());
     // SAFETY: the handle is open and locked for as long as `handle` lives. This option takes an int and a pointer to an int,
     // which may be null (https://www.sqlite.org/c3ref/c_dbconfig_defensive.html).
-    #[expect(unsafe_code, reason = "SQLite has no pragma for it, and sqlx no option")]
+    #[expect(
+        unsafe_code,
+        reason = "SQLite has no pragma for it, and sqlx no option"
+    )]
     let code = unsafe {
-        sqlite3_db_config(handle.as_raw_handle().as_ptr(), SQLITE_DBCONFIG_ENABLE_QPSG, on, was_on)
+        sqlite3_db_config(
+            handle.as_raw_handle().as_ptr(),
+            SQLITE_DBCONFIG_ENABLE_QPSG,
+            on,
+            was_on,
+        )
     };
     match code {
         SQLITE_OK => Ok(()),
-        code => Err(sqlx::Error::Protocol(format!("SQLite refuses to plan statements once (code {code})"))),
+        code => Err(sqlx::Error::Protocol(format!(
+            "SQLite refuses to plan statements once (code {code})"
+        ))),
     }
 }

@@ -39,12 +39,18 @@ impl SqlTransaction for SqliteConnection {
     }
 }
 
-fn query<'q>(sql: &str, values: &'q [SqlValue]) -> QueryAs<'q, sqlx::Sqlite, SqlRow, SqliteArguments> {
-    values.iter().fold(sqlx::query_as(AssertSqlSafe(sql)), |query, value| match value {
-        SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
-        SqlValue::Text(text) => query.bind(text.as_str()),
-        SqlValue::Blob(bytes) => query.bind(&**bytes),
-    })
+fn query<'q>(
+    sql: &str,
+    values: &'q [SqlValue],
+) -> QueryAs<'q, sqlx::Sqlite, SqlRow, SqliteArguments> {
+    values.iter().fold(
+        sqlx::query_as(AssertSqlSafe(sql)),
+        |query, value| match value {
+            SqlValue::Number(number) => query.bind(i64::try_from(*number).unwrap_or(i64::MAX)),
+            SqlValue::Text(text) => query.bind(text.as_str()),
+            SqlValue::Blob(bytes) => query.bind(&**bytes),
+        },
+    )
 }
 
 impl FromRow<'_, SqliteRow> for SqlRow {

@@ -35,18 +35,28 @@ pub struct Reader<'a> {
 impl Readers {
     pub fn new(options: Options) -> Readers {
         let permits = Semaphore::new(options.readers.max(1) as usize);
-        Readers { options, permits, idle: Mutex::default() }
+        Readers {
+            options,
+            permits,
+            idle: Mutex::default(),
+        }
     }
 
     pub async fn get(&self) -> Result<Reader<'_>, sqlx::Error> {
         let permit = tokio::time::timeout(WAIT, self.permits.acquire()).await;
-        let permit = permit.map_err(|_| sqlx::Error::PoolTimedOut)?.map_err(|_| sqlx::Error::PoolClosed)?;
+        let permit = permit
+            .map_err(|_| sqlx::Error::PoolTimedOut)?
+            .map_err(|_| sqlx::Error::PoolClosed)?;
         let idle = self.idle.lock().pop();
         let connection = match idle {
             Some(connection) => connection,
             None => self.options.connect_to_read().await?,
         };
-        Ok(Reader { readers: self, connection: Some(connection), _permit: permit })
+        Ok(Reader {
+            readers: self,
+            connection: Some(connection),
+            _permit: permit,
+        })
     }
 
     /// Waits for who reads, and refuses everybody else.
@@ -73,13 +83,17 @@ impl Deref for Reader<'_> {
     type Target = SqliteConnection;
 
     fn deref(&self) -> &SqliteConnection {
-        self.connection.as_ref().expect("a reader has its connection until it is dropped")
+        self.connection
+            .as_ref()
+            .expect("a reader has its connection until it is dropped")
     }
 }
 
 impl DerefMut for Reader<'_> {
     fn deref_mut(&mut self) -> &mut SqliteConnection {
-        self.connection.as_mut().expect("a reader has its connection until it is dropped")
+        self.connection
+            .as_mut()
+            .expect("a reader has its connection until it is dropped")
     }
 }
 

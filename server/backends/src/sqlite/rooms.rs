@@ -8,7 +8,8 @@ use super::read::contact;
 
 const ROOMS: &str = "SELECT number, jid, value FROM account CROSS JOIN item ON owner = number AND collection = ?2 AND key = ''
     WHERE domain = ?1 AND jid > ?3 ORDER BY jid LIMIT ?4";
-const AFFILIATIONS: &str = "SELECT number, jid, value FROM item CROSS JOIN account ON number = owner
+const AFFILIATIONS: &str =
+    "SELECT number, jid, value FROM item CROSS JOIN account ON number = owner
     WHERE collection = 'affiliation' AND key = ? AND owner > ? ORDER BY owner LIMIT ?";
 
 impl RoomStore for Sqlite {
@@ -18,7 +19,15 @@ impl RoomStore for Sqlite {
             for jid in rooms {
                 if let Some(account) = self.account(jid).await? {
                     claimed.push(
-                        rooms::read_claimed(self, jid, Fence { room: account.number, epoch: 0 }).await?,
+                        rooms::read_claimed(
+                            self,
+                            jid,
+                            Fence {
+                                room: account.number,
+                                epoch: 0,
+                            },
+                        )
+                        .await?,
                     );
                 }
             }
@@ -37,7 +46,11 @@ impl RoomStore for Sqlite {
         after: &'a str,
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
-        let query = sqlx::query_as(ROOMS).bind(domain).bind(collection).bind(after).bind(limit as i64);
+        let query = sqlx::query_as(ROOMS)
+            .bind(domain)
+            .bind(collection)
+            .bind(after)
+            .bind(limit as i64);
         Box::pin(async { self.room_items(self.all(query).await?) })
     }
 
@@ -47,7 +60,10 @@ impl RoomStore for Sqlite {
         after: AccountNumber,
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
-        let query = sqlx::query_as(AFFILIATIONS).bind(jid.as_str()).bind(after.0 as i64).bind(limit as i64);
+        let query = sqlx::query_as(AFFILIATIONS)
+            .bind(jid.as_str())
+            .bind(after.0 as i64)
+            .bind(limit as i64);
         Box::pin(async { self.room_items(self.all(query).await?) })
     }
 }
@@ -56,7 +72,11 @@ impl Sqlite {
     fn room_items(&self, rows: Vec<(i64, String, Vec<u8>)>) -> Result<Vec<RoomItem>, StoreError> {
         rows.into_iter()
             .map(|(number, jid, value)| {
-                Ok((AccountNumber(number as u64), contact(&jid, &self.named)?, value.into()))
+                Ok((
+                    AccountNumber(number as u64),
+                    contact(&jid, &self.named)?,
+                    value.into(),
+                ))
             })
             .collect()
     }

@@ -28,12 +28,30 @@ pub static STEPS: Steps = Steps {
         include_str!("migrations/0009.sql"),
     ],
     later: &[
-        Step { adds: include_str!("migrations/0010.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0011.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0012.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0013.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0014.sql"), finish: "" },
-        Step { adds: include_str!("migrations/0015.sql"), finish: "" },
+        Step {
+            adds: include_str!("migrations/0010.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0011.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0012.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0013.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0014.sql"),
+            finish: "",
+        },
+        Step {
+            adds: include_str!("migrations/0015.sql"),
+            finish: "",
+        },
     ],
 };
 
@@ -55,7 +73,10 @@ pub fn schema() -> String {
 /// Of a new file, which begins finished.
 fn first_version() -> String {
     let newest = STEPS.newest();
-    format!("UPDATE meerkat_schema SET prepared = {newest}, knows = {newest};\n{};", marks(newest))
+    format!(
+        "UPDATE meerkat_schema SET prepared = {newest}, knows = {newest};\n{};",
+        marks(newest)
+    )
 }
 
 fn marks(version: u32) -> String {
@@ -72,7 +93,9 @@ pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sql
     .await?;
     let mut prepared = version;
     if has_steps {
-        prepared = sqlx::query_scalar("SELECT prepared FROM meerkat_schema").fetch_one(connection).await?;
+        prepared = sqlx::query_scalar("SELECT prepared FROM meerkat_schema")
+            .fetch_one(connection)
+            .await?;
     }
     Ok(STEPS.status(version, prepared))
 }
@@ -87,21 +110,31 @@ pub async fn migrate(
     let error = |error: sqlx::Error| named.error(&error);
     let found = look(connection).await.map_err(error)?;
     refuse_newer(found, &path.display().to_string())?;
-    let SchemaStatus { version, newest, .. } = found;
+    let SchemaStatus {
+        version, newest, ..
+    } = found;
     if version == 0 {
         let whole: Vec<&str> = STEPS.whole().collect();
-        change(connection, &whole, first_version()).await.map_err(error)?;
+        change(connection, &whole, first_version())
+            .await
+            .map_err(error)?;
         tracing::info!(path = %path.display(), version = newest, "The database has its schema");
     }
     for (version, sql) in STEPS.released_after(version).filter(|_| version > 0) {
-        change(connection, &[sql], marks(version)).await.map_err(error)?;
+        change(connection, &[sql], marks(version))
+            .await
+            .map_err(error)?;
         tracing::info!(path = %path.display(), version, "The database has its new schema");
     }
     let prepared = look(connection).await.map_err(error)?.prepared;
     for version in prepared + 1..=newest {
-        let Some(step) = STEPS.get(version) else { continue };
+        let Some(step) = STEPS.get(version) else {
+            continue;
+        };
         let note = format!("UPDATE meerkat_schema SET prepared = {version}, since = {NOW}");
-        change(connection, &[step.adds], note).await.map_err(error)?;
+        change(connection, &[step.adds], note)
+            .await
+            .map_err(error)?;
         tracing::info!(path = %path.display(), version, "the database is prepared for this version's schema");
     }
     register(connection).await.map_err(error)
@@ -112,10 +145,16 @@ const NOW: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
 const HOUR_AGO: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '-1 hour')";
 
 /// All of it or nothing.
-async fn change(connection: &mut SqliteConnection, parts: &[&str], note: String) -> Result<(), sqlx::Error> {
+async fn change(
+    connection: &mut SqliteConnection,
+    parts: &[&str],
+    note: String,
+) -> Result<(), sqlx::Error> {
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
     for sql in parts.iter().map(|sql| (*sql).to_owned()).chain([note]) {
-        sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut *transaction).await?;
+        sqlx::raw_sql(AssertSqlSafe(sql))
+            .execute(&mut *transaction)
+            .await?;
     }
     transaction.commit().await
 }
@@ -129,7 +168,10 @@ async fn register(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> 
                  AND coalesce(probed, since) > {HOUR_AGO}, since, {NOW})",
         newest = STEPS.newest()
     );
-    sqlx::raw_sql(AssertSqlSafe(sql)).execute(connection).await.map(|_| ())
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(connection)
+        .await
+        .map(|_| ())
 }
 
 /// Notes that the file can be written, and that whoever does so knows the steps.
@@ -138,7 +180,10 @@ pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error>
         "UPDATE progress SET probed = {NOW};
          UPDATE meerkat_schema SET probed = (SELECT probed FROM progress)"
     );
-    sqlx::raw_sql(AssertSqlSafe(sql)).execute(connection).await.map(|_| ())
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(connection)
+        .await
+        .map(|_| ())
 }
 
 /// Finishes what is prepared, where it is time. Within the writer's transaction or on its own.
@@ -150,14 +195,20 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
         return Ok(());
     }
     for version in schema.version + 1..=schema.newest.min(schema.prepared) {
-        let Some(step) = STEPS.get(version) else { continue };
+        let Some(step) = STEPS.get(version) else {
+            continue;
+        };
         // A savepoint, where there is a transaction.
         let mut transaction = connection.begin().await?;
         let finished = async {
             if !step.finish.is_empty() {
-                sqlx::raw_sql(step.finish).execute(&mut *transaction).await?;
+                sqlx::raw_sql(step.finish)
+                    .execute(&mut *transaction)
+                    .await?;
             }
-            sqlx::raw_sql(AssertSqlSafe(marks(version))).execute(&mut *transaction).await
+            sqlx::raw_sql(AssertSqlSafe(marks(version)))
+                .execute(&mut *transaction)
+                .await
         };
         if let Err(error) = finished.await {
             transaction.rollback().await?;
@@ -169,14 +220,19 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
     Ok(())
 }
 
-async fn is_new_for(connection: &mut SqliteConnection, time: Duration) -> Result<bool, sqlx::Error> {
+async fn is_new_for(
+    connection: &mut SqliteConnection,
+    time: Duration,
+) -> Result<bool, sqlx::Error> {
     let (now, since) = (super::writer::time(), new_since(connection).await?);
     Ok(since.is_some_and(|since| u128::from(now.saturating_sub(since)) >= time.as_millis()))
 }
 
 /// From when on every server has known what is prepared.
 pub async fn new_since(connection: &mut SqliteConnection) -> Result<Option<Millis>, sqlx::Error> {
-    let since: String = sqlx::query_scalar("SELECT since FROM meerkat_schema").fetch_one(connection).await?;
+    let since: String = sqlx::query_scalar("SELECT since FROM meerkat_schema")
+        .fetch_one(connection)
+        .await?;
     Ok(parse_utc(&since))
 }
 
@@ -185,7 +241,8 @@ impl Upgrade for Sqlite {
         Box::pin(async {
             let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";
             let row: Option<(i64, i64)> = self.one(sqlx::query_as(sql)).await?;
-            let (version, prepared) = row.ok_or_else(|| self.named.damaged("no schema is noted"))?;
+            let (version, prepared) =
+                row.ok_or_else(|| self.named.damaged("no schema is noted"))?;
             Ok(STEPS.status(version, prepared))
         })
     }

@@ -28,7 +28,8 @@ const ON: &str = "CREATE VIRTUAL TABLE IF NOT EXISTS message_text
     BEGIN DELETE FROM message_text WHERE rowid = old.id; END";
 const OFF: &str = "DROP TRIGGER IF EXISTS message_text_goes; DROP TABLE IF EXISTS text_progress;
     DROP TABLE IF EXISTS message_text";
-pub const READ: &str = "SELECT id, owners, stanza FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
+pub const READ: &str =
+    "SELECT id, owners, stanza FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT ?";
 const PUT: &str = "INSERT INTO message_text (rowid, owned, body)
     SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)";
 
@@ -43,8 +44,14 @@ pub async fn set_up(
         // The pages of a dropped table would keep its words, out of reach of whoever deletes a message later.
         secure_delete_on(connection).await.map_err(error)?;
     }
-    let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await.map_err(error)?;
-    sqlx::raw_sql(if on { ON } else { OFF }).execute(&mut *transaction).await.map_err(error)?;
+    let mut transaction = connection
+        .begin_with("BEGIN IMMEDIATE")
+        .await
+        .map_err(error)?;
+    sqlx::raw_sql(if on { ON } else { OFF })
+        .execute(&mut *transaction)
+        .await
+        .map_err(error)?;
     let mut indexed = None;
     if on {
         let read = sqlx::query_scalar("SELECT indexed FROM text_progress WHERE one = 1");
@@ -64,16 +71,28 @@ pub async fn fill(
     newest: MessageId,
     rows: usize,
 ) -> Result<MessageId, sqlx::Error> {
-    let read = sqlx::query_as(READ).bind(after.0 as i64).bind(newest.0 as i64).bind(rows as i64);
+    let read = sqlx::query_as(READ)
+        .bind(after.0 as i64)
+        .bind(newest.0 as i64)
+        .bind(rows as i64);
     let messages: Vec<(i64, Vec<u8>, Vec<u8>)> = read.fetch_all(&mut *connection).await?;
-    let last = if messages.len() < rows { None } else { messages.last().map(|row| MessageId(row.0 as u64)) };
+    let last = if messages.len() < rows {
+        None
+    } else {
+        messages.last().map(|row| MessageId(row.0 as u64))
+    };
     let last = last.unwrap_or(newest);
     let texts: Vec<(i64, String, String)> = messages
         .into_iter()
-        .filter_map(|(id, owners, stanza)| Some((id, owned(&unpack_owners(&owners)?)?, body(&stanza)?)))
+        .filter_map(|(id, owners, stanza)| {
+            Some((id, owned(&unpack_owners(&owners)?)?, body(&stanza)?))
+        })
         .collect();
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-    sqlx::query(PUT).bind(serde_json::json!(texts).to_string()).execute(&mut *transaction).await?;
+    sqlx::query(PUT)
+        .bind(serde_json::json!(texts).to_string())
+        .execute(&mut *transaction)
+        .await?;
     let progress = sqlx::query("UPDATE text_progress SET indexed = ?").bind(last.0 as i64);
     progress.execute(&mut *transaction).await?;
     transaction.commit().await?;
@@ -84,20 +103,31 @@ pub async fn fill(
 pub fn matching(owner: AccountNumber, text: &str) -> Option<String> {
     // They are letters and digits, so that a quotation mark cannot be among them.
     let words: Vec<String> = words(text).map(|word| format!("\"{word}\"")).collect();
-    (!words.is_empty()).then(|| format!("owned : \"o{}\" AND body : ({})", owner.0, words.join(" AND ")))
+    (!words.is_empty()).then(|| {
+        format!(
+            "owned : \"o{}\" AND body : ({})",
+            owner.0,
+            words.join(" AND ")
+        )
+    })
 }
 
 /// The owners in whose archives it is.
 fn owned(owners: &Owners) -> Option<String> {
     let archived = owners.iter().filter(|owner| owner.role.archived);
-    let words: Vec<String> = archived.map(|owner| format!("o{}", owner.account.0)).collect();
+    let words: Vec<String> = archived
+        .map(|owner| format!("o{}", owner.account.0))
+        .collect();
     (!words.is_empty()).then(|| words.join(" "))
 }
 
 /// All bodies, which differ in language.
 fn body(stanza: &[u8]) -> Option<String> {
     let stanza = Stanza::read(stanza).ok()?;
-    let bodies = stanza.payload.children().filter(|child| child.name == "body" && child.ns == ns::CLIENT);
+    let bodies = stanza
+        .payload
+        .children()
+        .filter(|child| child.name == "body" && child.ns == ns::CLIENT);
     let bodies: Vec<String> = bodies.map(|child| child.element().content()).collect();
     (!bodies.is_empty()).then(|| bodies.join("\n"))
 }

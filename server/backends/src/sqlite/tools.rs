@@ -36,12 +36,19 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
         .map_err(error)?;
     }
     let is_searched = "SELECT count(*) FROM sqlite_schema WHERE name = 'text_progress'";
-    let is_searched: i64 = sqlx::query_scalar(is_searched).fetch_one(&mut connection).await.map_err(error)?;
-    let unindexed =
-        "SELECT count(*) FROM message, text_progress WHERE id > text_progress.indexed AND owners <> x''";
+    let is_searched: i64 = sqlx::query_scalar(is_searched)
+        .fetch_one(&mut connection)
+        .await
+        .map_err(error)?;
+    let unindexed = "SELECT count(*) FROM message, text_progress WHERE id > text_progress.indexed AND owners <> x''";
     let unindexed: Option<i64> = match is_searched {
         0 => None,
-        _ => Some(sqlx::query_scalar(unindexed).fetch_one(&mut connection).await.map_err(error)?),
+        _ => Some(
+            sqlx::query_scalar(unindexed)
+                .fetch_one(&mut connection)
+                .await
+                .map_err(error)?,
+        ),
     };
     Ok(Status {
         store: "sqlite",
@@ -66,12 +73,17 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
 /// answer does not change when the last account is deleted.
 pub async fn has_data(options: &Options) -> Result<bool, sqlx::Error> {
     let mut connection = options.connect_to_read().await?;
-    let tables: i64 =
-        sqlx::query_scalar("SELECT count(*) FROM sqlite_schema").fetch_one(&mut connection).await?;
-    let sql = "SELECT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name <> 'shared_item' AND seq > 0)
+    let tables: i64 = sqlx::query_scalar("SELECT count(*) FROM sqlite_schema")
+        .fetch_one(&mut connection)
+        .await?;
+    let sql =
+        "SELECT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name <> 'shared_item' AND seq > 0)
             OR EXISTS (SELECT 1 FROM message)
             OR EXISTS (SELECT 1 FROM shared_item WHERE collection IN ('domain', 'invite'))";
-    let has_data = tables > 0 && sqlx::query_scalar::<_, bool>(sql).fetch_one(&mut connection).await?;
+    let has_data = tables > 0
+        && sqlx::query_scalar::<_, bool>(sql)
+            .fetch_one(&mut connection)
+            .await?;
     connection.close().await?;
     Ok(has_data)
 }
@@ -87,13 +99,17 @@ pub async fn finish(options: &Options) -> Result<(), StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
     let _lock = open::lock_for_tool(&options.path)?;
     let mut connection = open::open(options, &named).await?;
-    schema::finish(&mut connection, Finish::Now).await.map_err(|error| named.error(&error))
+    schema::finish(&mut connection, Finish::Now)
+        .await
+        .map_err(|error| named.error(&error))
 }
 
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
-    schema::look(&mut connection).await.map_err(|error| named.error(&error))
+    schema::look(&mut connection)
+        .await
+        .map_err(|error| named.error(&error))
 }
 
 /// Everything that contradicts itself.
@@ -101,16 +117,24 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
     let error = |error: sqlx::Error| named.error(&error);
-    let mut findings: Vec<String> =
-        sqlx::query_scalar("PRAGMA integrity_check(20)").fetch_all(&mut connection).await.map_err(error)?;
+    let mut findings: Vec<String> = sqlx::query_scalar("PRAGMA integrity_check(20)")
+        .fetch_all(&mut connection)
+        .await
+        .map_err(error)?;
     findings.retain(|finding| finding != "ok");
     let schema = schema::look(&mut connection).await.map_err(error)?;
     if schema.prepared < schema.newest || schema.is_of_newer() {
-        findings.push(format!("the schema is {}, and {} is the newest", schema.version, schema.newest));
+        findings.push(format!(
+            "the schema is {}, and {} is the newest",
+            schema.version, schema.newest
+        ));
         return Ok(findings);
     }
     for (what, sql) in CONTRADICTIONS {
-        let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await.map_err(error)?;
+        let count: i64 = sqlx::query_scalar(sql)
+            .fetch_one(&mut connection)
+            .await
+            .map_err(error)?;
         if count > 0 {
             findings.push(format!("{count} {what}"));
         }
@@ -125,7 +149,10 @@ pub(super) async fn read(options: &Options, named: &Named) -> Result<SqliteConne
             options.path.display()
         )));
     }
-    options.connect_to_read().await.map_err(|error| named.error(&error))
+    options
+        .connect_to_read()
+        .await
+        .map_err(|error| named.error(&error))
 }
 
 /// Each counts what should not be.

@@ -76,7 +76,10 @@ pub struct Entry {
 
 impl UnindexedTail {
     pub fn new(indexed: MessageId) -> UnindexedTail {
-        UnindexedTail { indexed, ..UnindexedTail::default() }
+        UnindexedTail {
+            indexed,
+            ..UnindexedTail::default()
+        }
     }
 
     /// A message was appended. The ids increase.
@@ -87,7 +90,10 @@ impl UnindexedTail {
                 && (removed.is_empty() || !removed.contains_key(&owner.account))
         });
         for owner in row.owners.iter().filter(|owner| owner.role.waits) {
-            self.waiting.entry(owner.account).or_default().push_back(row.id);
+            self.waiting
+                .entry(owner.account)
+                .or_default()
+                .push_back(row.id);
         }
         self.bytes += row.bytes;
         self.rows.push_back(row);
@@ -97,12 +103,22 @@ impl UnindexedTail {
         if id <= self.indexed {
             return AckedIn::Entries;
         }
-        let Ok(row) = self.rows.binary_search_by_key(&id, |row| row.id) else { return AckedIn::Nowhere };
-        let Some(row) = self.rows.get_mut(row) else { return AckedIn::Nowhere };
-        let waiting = row.owners.iter_mut().find(|of| of.account == owner && of.role.waits);
-        let Some(waiting) = waiting else { return AckedIn::Nowhere };
+        let Ok(row) = self.rows.binary_search_by_key(&id, |row| row.id) else {
+            return AckedIn::Nowhere;
+        };
+        let Some(row) = self.rows.get_mut(row) else {
+            return AckedIn::Nowhere;
+        };
+        let waiting = row
+            .owners
+            .iter_mut()
+            .find(|of| of.account == owner && of.role.waits);
+        let Some(waiting) = waiting else {
+            return AckedIn::Nowhere;
+        };
         waiting.role.waits = false;
-        row.owners.retain(|owner| owner.role.waits || owner.role.archived);
+        row.owners
+            .retain(|owner| owner.role.waits || owner.role.archived);
         self.forget(owner, id);
         if id <= self.filling {
             self.late.push((owner, id));
@@ -118,14 +134,20 @@ impl UnindexedTail {
         limit: usize,
     ) -> (MessageId, Vec<MessageId>) {
         let ids = self.waiting.get(&owner).into_iter().flatten();
-        (self.indexed, ids.copied().filter(|id| *id > after).take(limit).collect())
+        (
+            self.indexed,
+            ids.copied().filter(|id| *id > after).take(limit).collect(),
+        )
     }
 
     /// Matches of the owner's archive, but for the times, in order; and the id up to which entries are to be looked at.
     pub fn archived(&self, owner: AccountNumber, filter: &Filter) -> (MessageId, Vec<MessageId>) {
-        let first = filter.after.map_or(0, |after| self.rows.partition_point(|row| row.id <= after));
-        let end =
-            filter.before.map_or(self.rows.len(), |before| self.rows.partition_point(|row| row.id < before));
+        let first = filter
+            .after
+            .map_or(0, |after| self.rows.partition_point(|row| row.id <= after));
+        let end = filter.before.map_or(self.rows.len(), |before| {
+            self.rows.partition_point(|row| row.id < before)
+        });
         let rows = self.rows.range(first..end.max(first)).filter(|row| {
             row.owners.iter().any(|of| {
                 of.account == owner
@@ -138,7 +160,9 @@ impl UnindexedTail {
     }
 
     pub fn waits(&self, owner: AccountNumber, id: MessageId) -> bool {
-        self.waiting.get(&owner).is_some_and(|ids| ids.binary_search(&id).is_ok())
+        self.waiting
+            .get(&owner)
+            .is_some_and(|ids| ids.binary_search(&id).is_ok())
     }
 
     pub fn count_waiting(&self, owner: AccountNumber) -> usize {
@@ -173,7 +197,10 @@ impl UnindexedTail {
 
     /// Reads the entries that the oldest `rows` of the tail need, so that they can be made.
     pub fn read_bulk(&mut self, rows: usize) -> Bulk {
-        let mut bulk = Bulk { end: self.indexed, ..Bulk::default() };
+        let mut bulk = Bulk {
+            end: self.indexed,
+            ..Bulk::default()
+        };
         let mut was_dead = false;
         for row in self.rows.iter().take(rows) {
             bulk.end = row.id;
@@ -203,12 +230,15 @@ impl UnindexedTail {
             }
         }
         self.indexed = end;
-        self.removed.retain(|_, newest| newest.0.saturating_add(REMEMBERED) >= end.0);
+        self.removed
+            .retain(|_, newest| newest.0.saturating_add(REMEMBERED) >= end.0);
         std::mem::take(&mut self.late)
     }
 
     fn forget(&mut self, owner: AccountNumber, id: MessageId) {
-        let Some(ids) = self.waiting.get_mut(&owner) else { return };
+        let Some(ids) = self.waiting.get_mut(&owner) else {
+            return;
+        };
         if let Ok(at) = ids.binary_search(&id) {
             ids.remove(at);
         }
@@ -221,9 +251,17 @@ impl UnindexedTail {
 impl Row {
     fn enter_into(&self, bulk: &mut Bulk) {
         let roles = self.owners.iter().map(|owner| owner.role);
-        let alone = roles.map(|role| u8::from(role.waits) + u8::from(role.archived)).sum::<u8>() == 1;
+        let alone = roles
+            .map(|role| u8::from(role.waits) + u8::from(role.archived))
+            .sum::<u8>()
+            == 1;
         for owner in &self.owners {
-            let entry = |flag| Entry { owner: owner.account, id: self.id, flag, peer: owner.peer };
+            let entry = |flag| Entry {
+                owner: owner.account,
+                id: self.id,
+                flag,
+                peer: owner.peer,
+            };
             if owner.role.waits {
                 bulk.waiting.push(entry(alone));
             }
@@ -242,22 +280,43 @@ mod tests {
 
     const ROMEO: AccountNumber = AccountNumber(1);
     const JULIET: AccountNumber = AccountNumber(2);
-    const ARCHIVED: Role = Role { waits: true, archived: true, sent: false };
-    const SENT: Role = Role { waits: false, archived: true, sent: true };
+    const ARCHIVED: Role = Role {
+        waits: true,
+        archived: true,
+        sent: false,
+    };
+    const SENT: Role = Role {
+        waits: false,
+        archived: true,
+        sent: true,
+    };
 
     fn owners<const N: usize>(owners: [(AccountNumber, Role); N]) -> Owners {
         owners
             .into_iter()
-            .map(|(account, role)| Owner { account, role, peer: RemoteJidHash::default() })
+            .map(|(account, role)| Owner {
+                account,
+                role,
+                peer: RemoteJidHash::default(),
+            })
             .collect()
     }
 
     fn entry(owner: AccountNumber, id: u64, flag: bool) -> Entry {
-        Entry { owner, id: MessageId(id), flag, peer: RemoteJidHash::default() }
+        Entry {
+            owner,
+            id: MessageId(id),
+            flag,
+            peer: RemoteJidHash::default(),
+        }
     }
 
     fn row(id: u64, owners: Owners) -> Row {
-        Row { id: MessageId(id), bytes: 100, owners }
+        Row {
+            id: MessageId(id),
+            bytes: 100,
+            owners,
+        }
     }
 
     fn tail_of(rows: impl IntoIterator<Item = (u64, Owners)>) -> UnindexedTail {
@@ -269,7 +328,11 @@ mod tests {
     }
 
     fn waits(tail: &UnindexedTail, owner: AccountNumber) -> Vec<u64> {
-        tail.waiting(owner, MessageId(0), 100).1.into_iter().map(|id| id.0).collect()
+        tail.waiting(owner, MessageId(0), 100)
+            .1
+            .into_iter()
+            .map(|id| id.0)
+            .collect()
     }
 
     #[test]
@@ -285,9 +348,20 @@ mod tests {
 
         let bulk = tail.read_bulk(4);
         let waiting = vec![entry(JULIET, 3, true)];
-        assert_eq!(bulk, Bulk { end: MessageId(4), waiting, archive: vec![], dead: vec![(1, 2), (4, 4)] });
+        assert_eq!(
+            bulk,
+            Bulk {
+                end: MessageId(4),
+                waiting,
+                archive: vec![],
+                dead: vec![(1, 2), (4, 4)]
+            }
+        );
         assert_eq!(tail.advance(bulk.end), []);
-        assert_eq!((waits(&tail, JULIET), tail.len(), tail.bytes()), (vec![5], 1, 100));
+        assert_eq!(
+            (waits(&tail, JULIET), tail.len(), tail.bytes()),
+            (vec![5], 1, 100)
+        );
         assert_eq!(tail.take(JULIET, MessageId(3)), AckedIn::Entries);
     }
 
@@ -312,9 +386,21 @@ mod tests {
         tail.take(JULIET, MessageId(1));
         tail.take(ROMEO, MessageId(2));
         let bulk = tail.read_bulk(10);
-        let waiting = vec![entry(ROMEO, 4, false), entry(JULIET, 2, true), entry(JULIET, 4, false)];
+        let waiting = vec![
+            entry(ROMEO, 4, false),
+            entry(JULIET, 2, true),
+            entry(JULIET, 4, false),
+        ];
         let archive = vec![entry(ROMEO, 1, true), entry(JULIET, 1, false)];
-        assert_eq!(bulk, Bulk { end: MessageId(4), waiting, archive, dead: vec![] });
+        assert_eq!(
+            bulk,
+            Bulk {
+                end: MessageId(4),
+                waiting,
+                archive,
+                dead: vec![]
+            }
+        );
     }
 
     #[test]

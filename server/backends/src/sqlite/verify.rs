@@ -14,9 +14,11 @@ use super::packed::{Owners, Range, unpack_owners, unpack_ranges};
 
 const PART: i64 = 1_000;
 
-pub const MESSAGES: &str = "SELECT id, time, owners, stanza FROM message WHERE id > ? ORDER BY id LIMIT ?";
+pub const MESSAGES: &str =
+    "SELECT id, time, owners, stanza FROM message WHERE id > ? ORDER BY id LIMIT ?";
 pub const PROGRESS: &str = "SELECT indexed, dead FROM progress WHERE one = 1";
-pub const ARCHIVED: &str = "SELECT archive.owner, archive.id, sent, peer, owners, coalesce(archive.id <= (
+pub const ARCHIVED: &str =
+    "SELECT archive.owner, archive.id, sent, peer, owners, coalesce(archive.id <= (
         SELECT last FROM run WHERE run.owner = archive.owner AND run.peer = archive.peer
         AND first <= archive.id ORDER BY first DESC LIMIT 1), 0)
     FROM archive LEFT JOIN message ON message.id = archive.id
@@ -32,13 +34,19 @@ impl Sqlite {
     pub(super) async fn verify_all(&self) -> Result<Verified, StoreError> {
         let mut verified = Verified::default();
         // What is made an entry meanwhile is counted with its message.
-        let indexed = self.one(sqlx::query_as(PROGRESS)).await?.map_or(0, |row: (i64, Vec<u8>)| row.0);
+        let indexed = self
+            .one(sqlx::query_as(PROGRESS))
+            .await?
+            .map_or(0, |row: (i64, Vec<u8>)| row.0);
         let (mut last, mut newest) = (0, 0);
         loop {
             let error = |error: sqlx::Error| self.named.error(&error);
             let mut reader = self.readers.get().await.map_err(error)?;
             let mut reading = reader.begin().await.map_err(error)?;
-            let part = self.messages(&mut reading, last, indexed, &mut verified).await.map_err(error)?;
+            let part = self
+                .messages(&mut reading, last, indexed, &mut verified)
+                .await
+                .map_err(error)?;
             let Some(times) = part else { break };
             for (id, time) in times {
                 verified.wrong_ids += u64::from(id <= last);
@@ -64,7 +72,8 @@ impl Sqlite {
         if messages.is_empty() {
             return Ok(None);
         }
-        let (indexed, dead): (i64, Vec<u8>) = sqlx::query_as(PROGRESS).fetch_one(&mut *reading).await?;
+        let (indexed, dead): (i64, Vec<u8>) =
+            sqlx::query_as(PROGRESS).fetch_one(&mut *reading).await?;
         let dead = unpack_ranges(&dead).unwrap_or_default();
         let messages: Vec<(Message, Option<Owners>)> = messages
             .into_iter()
@@ -86,7 +95,11 @@ impl Sqlite {
             verified.without_entry += u64::from(id <= indexed && !needed.contains(&(id as u64)));
             for owner in owners.iter().flatten().filter(|_| id > counted_below) {
                 verified.archived += u64::from(owner.role.archived);
-                let waits = || self.write_state.lock().waits(owner.account, MessageId(id as u64));
+                let waits = || {
+                    self.write_state
+                        .lock()
+                        .waits(owner.account, MessageId(id as u64))
+                };
                 verified.waiting += u64::from(owner.role.waits && waits());
             }
         }
@@ -103,20 +116,26 @@ impl Sqlite {
         loop {
             let part = sqlx::query_as(statement).bind(owner).bind(id).bind(PART);
             let part: Vec<Entry> = self.all(part).await?;
-            let Some(last) = part.last() else { return Ok(()) };
+            let Some(last) = part.last() else {
+                return Ok(());
+            };
             (owner, id) = (last.0, last.1);
             for entry in part {
                 if entry.1 <= counted {
-                    let count =
-                        if statement == ARCHIVED { &mut verified.archived } else { &mut verified.waiting };
+                    let count = if statement == ARCHIVED {
+                        &mut verified.archived
+                    } else {
+                        &mut verified.waiting
+                    };
                     *count += 1;
                 }
                 match &entry.4 {
                     None => verified.without_message += 1,
                     // Garbled owners are counted with the message.
                     Some(owners) => {
-                        let named = unpack_owners(owners)
-                            .is_none_or(|owners| owners.iter().any(|owner| names(owner, &entry, statement)));
+                        let named = unpack_owners(owners).is_none_or(|owners| {
+                            owners.iter().any(|owner| names(owner, &entry, statement))
+                        });
                         // Those of a bulk that is not all made have no run yet.
                         verified.not_named += u64::from(!named || (!entry.5 && entry.1 <= counted));
                     }
@@ -133,7 +152,12 @@ async fn needed(
 ) -> Result<std::collections::HashSet<u64>, sqlx::Error> {
     let pairs: Vec<(u64, i64)> = messages
         .iter()
-        .flat_map(|(message, owners)| owners.iter().flatten().map(|owner| (owner.account.0, message.0)))
+        .flat_map(|(message, owners)| {
+            owners
+                .iter()
+                .flatten()
+                .map(|owner| (owner.account.0, message.0))
+        })
         .collect();
     let read = sqlx::query_scalar(NEEDED).bind(serde_json::json!(pairs).to_string());
     let needed: String = read.fetch_one(reading).await?;
@@ -141,12 +165,15 @@ async fn needed(
 }
 
 fn is_dead(dead: &[Range], id: u64) -> bool {
-    dead.iter().any(|(first, last)| (*first..=*last).contains(&id))
+    dead.iter()
+        .any(|(first, last)| (*first..=*last).contains(&id))
 }
 
 fn names(owner: &Owner, (account, _, sent, peer, ..): &Entry, statement: &str) -> bool {
     let of_role = match statement == ARCHIVED {
-        true => owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer,
+        true => {
+            owner.role.archived && owner.role.sent == (*sent != 0) && owner.peer.0 as i64 == *peer
+        }
         false => owner.role.waits,
     };
     owner.account.0 as i64 == *account && of_role

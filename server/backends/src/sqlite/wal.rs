@@ -51,7 +51,9 @@ impl Log {
     }
 
     pub fn failed(&mut self, error: &sqlx::Error) {
-        let code = error.as_database_error().and_then(|error| error.code()?.parse::<u32>().ok());
+        let code = error
+            .as_database_error()
+            .and_then(|error| error.code()?.parse::<u32>().ok());
         if code.is_some_and(|code| code & 0xff == SQLITE_IOERR) && !self.may_have_a_hole {
             tracing::warn!(%error, "the disk failed: nothing is written until the log is in the file");
             self.may_have_a_hole = true;
@@ -60,15 +62,17 @@ impl Log {
 
     /// Prepares a connection that is going to write.
     pub async fn take(&mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-        sqlx::query("PRAGMA wal_autocheckpoint = 0").execute(&mut *connection).await?;
+        sqlx::query("PRAGMA wal_autocheckpoint = 0")
+            .execute(&mut *connection)
+            .await?;
         if self.may_have_a_hole {
             // Of two checkpoints at a time SQLite refuses the second. How the first ends makes no difference any more.
             let _ = self.checkpoint_ended().await;
-            let (is_in_the_way, ..): Checkpoint =
-                sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(connection).await?;
+            let (is_in_the_way, ..): Checkpoint = sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)")
+                .fetch_one(connection)
+                .await?;
             if is_in_the_way != 0 {
-                let why =
-                    "after an error of the disk its log must go into the file first, and is still being read";
+                let why = "after an error of the disk its log must go into the file first, and is still being read";
                 return Err(sqlx::Error::Protocol(why.to_owned()));
             }
             self.may_have_a_hole = false;
@@ -79,7 +83,10 @@ impl Log {
     /// Before a commit: did the disk fail a checkpoint? (What fails while the commit is on its way fails that, too: Linux
     /// tells each open file of an error, since 4.13.)
     pub async fn check_for_failure(&mut self) -> bool {
-        if self.checkpoint.as_ref().is_some_and(JoinHandle::is_finished)
+        if self
+            .checkpoint
+            .as_ref()
+            .is_some_and(JoinHandle::is_finished)
             && let Err(error) = self.checkpoint_ended().await
         {
             tracing::debug!(%error, "The log could not be folded into the file");
@@ -89,7 +96,11 @@ impl Log {
     }
 
     pub fn is_due(&self) -> bool {
-        let pages = if self.checkpoint.is_some() { LONGEST as usize } else { LOOK_AFTER };
+        let pages = if self.checkpoint.is_some() {
+            LONGEST as usize
+        } else {
+            LOOK_AFTER
+        };
         self.written >= pages
     }
 
@@ -108,7 +119,10 @@ impl Log {
             return Ok(());
         }
         if pages - folded <= REST || pages >= LONGEST {
-            return sqlx::query("PRAGMA wal_checkpoint(PASSIVE)").execute(connection).await.map(drop);
+            return sqlx::query("PRAGMA wal_checkpoint(PASSIVE)")
+                .execute(connection)
+                .await
+                .map(drop);
         }
         let (options, kept) = (options.clone(), self.connection.take());
         self.checkpoint = Some(tokio::spawn(async move {
@@ -117,7 +131,9 @@ impl Log {
                 None => options.connect().await?,
             };
             for _ in 0..2 {
-                sqlx::query("PRAGMA wal_checkpoint(PASSIVE)").execute(&mut connection).await?;
+                sqlx::query("PRAGMA wal_checkpoint(PASSIVE)")
+                    .execute(&mut connection)
+                    .await?;
             }
             Ok(connection)
         }));
@@ -134,7 +150,9 @@ impl Log {
 
     /// Waits for the checkpoint under way, if any.
     async fn checkpoint_ended(&mut self) -> Result<(), sqlx::Error> {
-        let Some(checkpoint) = self.checkpoint.take() else { return Ok(()) };
+        let Some(checkpoint) = self.checkpoint.take() else {
+            return Ok(());
+        };
         // It does not panic; where the runtime ends, so does the writer.
         self.connection = Some(checkpoint.await.map_err(|_| sqlx::Error::WorkerCrashed)??);
         // The sooner the rest is looked at, the less it is.

@@ -102,7 +102,11 @@ impl WriteState {
 
     pub fn waiting(&self, owner: AccountNumber, after: MessageId, limit: usize) -> Sources {
         let (indexed, tail) = self.tail.waiting(owner, after, limit);
-        Sources { indexed, taken: self.acks.get(&owner).cloned().unwrap_or_default(), tail }
+        Sources {
+            indexed,
+            taken: self.acks.get(&owner).cloned().unwrap_or_default(),
+            tail,
+        }
     }
 
     pub fn archived(&self, owner: AccountNumber, filter: &Filter) -> (MessageId, Vec<MessageId>) {
@@ -113,7 +117,10 @@ impl WriteState {
     pub fn count_waiting(&mut self, owner: AccountNumber) -> WaitingCount {
         match self.counts.get(&owner).copied() {
             Some(entries) => WaitingCount::Known(self.add_up(owner, entries)),
-            None => WaitingCount::CountFirst { state: self.changes, up_to: self.tail.indexed() },
+            None => WaitingCount::CountFirst {
+                state: self.changes,
+                up_to: self.tail.indexed(),
+            },
         }
     }
 
@@ -153,7 +160,10 @@ impl WriteState {
 
     /// Some of the entries that are to be deleted, in order. `deleted` has to say what became of them.
     pub fn acks(&mut self, limit: usize) -> Vec<Pair> {
-        let pairs = self.acks.iter().flat_map(|(owner, ids)| ids.iter().map(|id| (*owner, *id)));
+        let pairs = self
+            .acks
+            .iter()
+            .flat_map(|(owner, ids)| ids.iter().map(|id| (*owner, *id)));
         let mut pairs: Vec<Pair> = pairs.take(limit).collect();
         pairs.sort_unstable();
         self.deleting = !pairs.is_empty();
@@ -163,7 +173,9 @@ impl WriteState {
     /// These of the acknowledgements are dealt with; `deleted` of them were there.
     pub fn deleted(&mut self, pairs: &[Pair], deleted: &[Pair]) {
         for (owner, id) in pairs {
-            let Some(ids) = self.acks.get_mut(owner) else { continue };
+            let Some(ids) = self.acks.get_mut(owner) else {
+                continue;
+            };
             self.acks_len -= usize::from(ids.remove(id));
             if ids.is_empty() {
                 self.acks.remove(owner);
@@ -216,7 +228,11 @@ mod tests {
         let mut write_state = WriteState::new(UnindexedTail::new(MessageId(0)));
         for id in 1..=count {
             let owners = [Owner::queued(JULIET)].into_iter().collect();
-            write_state.saved(Row { id: MessageId(id), bytes: 100, owners });
+            write_state.saved(Row {
+                id: MessageId(id),
+                bytes: 100,
+                owners,
+            });
         }
         write_state
     }
@@ -239,7 +255,10 @@ mod tests {
     fn a_count_stays_right_while_messages_are_saved_indexed_and_taken() {
         let mut write_state = with_messages(4);
         let state = state_to_count_in(&mut write_state);
-        assert_eq!(write_state.learn_count(JULIET, 0, state), Counted::Exactly(4));
+        assert_eq!(
+            write_state.learn_count(JULIET, 0, state),
+            Counted::Exactly(4)
+        );
         write_state.take(JULIET, MessageId(1));
         assert_eq!(count(&mut write_state), Some(3));
         let bulk = write_state.tail().read_bulk(3);
@@ -251,7 +270,10 @@ mod tests {
         let acks = write_state.acks(10);
         assert_eq!(acks, [(JULIET, MessageId(2)), (JULIET, MessageId(3))]);
         write_state.deleted(&acks, &acks);
-        assert_eq!((count(&mut write_state), write_state.acks_len), (Some(1), 0));
+        assert_eq!(
+            (count(&mut write_state), write_state.acks_len),
+            (Some(1), 0)
+        );
     }
 
     #[test]
@@ -260,8 +282,15 @@ mod tests {
         let bulk = write_state.tail().read_bulk(2);
         write_state.indexed(&bulk);
         let state = state_to_count_in(&mut write_state);
-        assert_eq!(write_state.learn_count(JULIET, 2, state), Counted::Exactly(2));
-        let pairs = [(JULIET, MessageId(1)), (JULIET, MessageId(1)), (AccountNumber(9), MessageId(2))];
+        assert_eq!(
+            write_state.learn_count(JULIET, 2, state),
+            Counted::Exactly(2)
+        );
+        let pairs = [
+            (JULIET, MessageId(1)),
+            (JULIET, MessageId(1)),
+            (AccountNumber(9), MessageId(2)),
+        ];
         for (owner, id) in pairs {
             write_state.take(owner, id);
         }
@@ -281,7 +310,10 @@ mod tests {
         let state = state_to_count_in(&mut write_state);
         let bulk = write_state.tail().read_bulk(2);
         write_state.indexed(&bulk);
-        assert!(matches!(write_state.learn_count(JULIET, 0, state), Counted::About(_)));
+        assert!(matches!(
+            write_state.learn_count(JULIET, 0, state),
+            Counted::About(_)
+        ));
         assert_eq!(count(&mut write_state), None);
     }
 
@@ -294,10 +326,16 @@ mod tests {
         let acks = write_state.acks(10);
         // The file has one less already, and the state in memory does not know it.
         let state = state_to_count_in(&mut write_state);
-        assert!(matches!(write_state.learn_count(JULIET, 3, state), Counted::About(_)));
+        assert!(matches!(
+            write_state.learn_count(JULIET, 3, state),
+            Counted::About(_)
+        ));
         write_state.deleted(&acks, &acks);
         let state = state_to_count_in(&mut write_state);
-        assert_eq!(write_state.learn_count(JULIET, 3, state), Counted::Exactly(3));
+        assert_eq!(
+            write_state.learn_count(JULIET, 3, state),
+            Counted::Exactly(3)
+        );
         assert_eq!(count(&mut write_state), Some(3));
     }
 

@@ -14,7 +14,11 @@ pub struct Bucket {
 
 impl Bucket {
     pub fn new(rate: Option<(u64, u64)>) -> Bucket {
-        Bucket { rate, level: rate.map_or(0, |(_, burst)| burst), at: Instant::now() }
+        Bucket {
+            rate,
+            level: rate.map_or(0, |(_, burst)| burst),
+            at: Instant::now(),
+        }
     }
 
     pub fn set_rate(&mut self, rate: Option<(u64, u64)>) {

@@ -17,7 +17,11 @@ pub struct RateLimit {
 
 impl RateLimit {
     pub fn per(window: Duration) -> RateLimit {
-        RateLimit { window, ends: Instant::now(), counts: HashMap::default() }
+        RateLimit {
+            window,
+            ends: Instant::now(),
+            counts: HashMap::default(),
+        }
     }
 
     /// Counts one more. False: that is more than the limit.
@@ -26,7 +30,11 @@ impl RateLimit {
             (self.ends, self.counts) = (Instant::now() + self.window, HashMap::default());
         }
         let key = self.counts.hasher().hash_one(key);
-        let key = if self.counts.len() < KEYS || self.counts.contains_key(&key) { key } else { 0 };
+        let key = if self.counts.len() < KEYS || self.counts.contains_key(&key) {
+            key
+        } else {
+            0
+        };
         let count = self.counts.entry(key).or_default();
         *count = count.saturating_add(1);
         *count <= limit

@@ -10,26 +10,51 @@ impl Check<'_> {
             let wanted = "a URL that begins with https://";
             self.fault("tls.acme.directory".into(), Fault::Malformed { wanted });
         }
-        if acme.contact.as_deref().is_some_and(|contact| !is_email_address(contact)) {
+        if acme
+            .contact
+            .as_deref()
+            .is_some_and(|contact| !is_email_address(contact))
+        {
             let wanted = "an email address, as \"admin@example.com\"";
             self.fault("tls.acme.contact".into(), Fault::Malformed { wanted });
         }
-        if acme.dns_hook.as_ref().is_some_and(|hook| !is_base(hook.reveal())) {
+        if acme
+            .dns_hook
+            .as_ref()
+            .is_some_and(|hook| !is_base(hook.reveal()))
+        {
             let wanted = "an http or https URL without a query, as \"http://127.0.0.1:8053\"";
             self.fault("tls.acme.dns_hook".into(), Fault::Malformed { wanted });
         }
         if acme.enabled && acme.dns_hook.is_none() && config.listen.http.is_empty() {
-            self.fault("listen.http".into(), Fault::Needed { by: "tls.acme.enabled without dns_hook" });
+            self.fault(
+                "listen.http".into(),
+                Fault::Needed {
+                    by: "tls.acme.enabled without dns_hook",
+                },
+            );
         }
         if acme.enabled && config.cluster.is_several() && config.tls.seal_key.is_none() {
-            self.fault("tls.seal_key".into(), Fault::Needed { by: "tls.acme.enabled in a cluster" });
+            self.fault(
+                "tls.seal_key".into(),
+                Fault::Needed {
+                    by: "tls.acme.enabled in a cluster",
+                },
+            );
         }
         let has_https = config.general.http_url.is_some()
-            || config.listen.http.iter().any(|at| at.tls == HttpTls::Direct);
+            || config
+                .listen
+                .http
+                .iter()
+                .any(|at| at.tls == HttpTls::Direct);
         for (index, listener) in config.listen.http.iter().enumerate() {
             if listener.redirect && (listener.tls == HttpTls::Direct || !has_https) {
                 let wanted = "false, except on a port without TLS beside a port with TLS or general.http_url";
-                self.fault(format!("listen.http[{index}].redirect"), Fault::Malformed { wanted });
+                self.fault(
+                    format!("listen.http[{index}].redirect"),
+                    Fault::Malformed { wanted },
+                );
             }
         }
     }
@@ -38,7 +63,10 @@ impl Check<'_> {
 /// RFC 8555 section 7.3: one address, without header fields.
 fn is_email_address(contact: &str) -> bool {
     let address = contact.strip_prefix("mailto:").unwrap_or(contact);
-    let has_parts =
-        address.split_once('@').is_some_and(|(local, domain)| !local.is_empty() && domain.contains('.'));
-    has_parts && !address.contains(|char: char| char.is_whitespace() || matches!(char, ',' | '?' | '<' | '>'))
+    let has_parts = address
+        .split_once('@')
+        .is_some_and(|(local, domain)| !local.is_empty() && domain.contains('.'));
+    has_parts
+        && !address
+            .contains(|char: char| char.is_whitespace() || matches!(char, ',' | '?' | '<' | '>'))
 }

@@ -3,8 +3,14 @@
 use super::Check;
 use crate::{Config, DirectoryKind, Fault, Uri};
 
-const WEB: (&[&str], &str) = (&["https://", "http://"], "a URL that begins with https:// or http://");
-const LDAP: (&[&str], &str) = (&["ldaps://", "ldap://"], "a URL that begins with ldaps:// or ldap://");
+const WEB: (&[&str], &str) = (
+    &["https://", "http://"],
+    "a URL that begins with https:// or http://",
+);
+const LDAP: (&[&str], &str) = (
+    &["ldaps://", "ldap://"],
+    "a URL that begins with ldaps:// or ldap://",
+);
 
 impl Check<'_> {
     pub(super) fn clients(&mut self, config: &Config) {
@@ -14,31 +20,69 @@ impl Check<'_> {
         let has_jwks = auth.jwt.jwks_url.is_some();
         let has_apns = push.apns.key.is_some();
         for (key, is_missing, by) in [
-            ("auth.http.url", uses(DirectoryKind::Http) && auth.http.url.is_none(), "the directory \"http\""),
-            ("auth.ldap.url", uses(DirectoryKind::Ldap) && auth.ldap.url.is_none(), "the directory \"ldap\""),
+            (
+                "auth.http.url",
+                uses(DirectoryKind::Http) && auth.http.url.is_none(),
+                "the directory \"http\"",
+            ),
+            (
+                "auth.ldap.url",
+                uses(DirectoryKind::Ldap) && auth.ldap.url.is_none(),
+                "the directory \"ldap\"",
+            ),
             (
                 "auth.ldap.base",
                 uses(DirectoryKind::Ldap) && auth.ldap.base.is_none(),
                 "the directory \"ldap\"",
             ),
-            ("auth.ldap.password", !auth.ldap.bind_dn.is_empty() && auth.ldap.password.is_none(), "bind_dn"),
+            (
+                "auth.ldap.password",
+                !auth.ldap.bind_dn.is_empty() && auth.ldap.password.is_none(),
+                "bind_dn",
+            ),
             (
                 "auth.jwt.jwks_url",
                 uses(DirectoryKind::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
                 "the directory \"jwt\" without a secret",
             ),
-            ("auth.jwt.issuer", has_jwks && auth.jwt.issuer.is_none(), "jwks_url"),
-            ("auth.jwt.audience", has_jwks && auth.jwt.audience.is_none(), "jwks_url"),
-            ("modules.push.apns.key_id", has_apns && push.apns.key_id.is_none(), "APNs"),
-            ("modules.push.apns.team_id", has_apns && push.apns.team_id.is_none(), "APNs"),
-            ("modules.push.apns.topic", has_apns && push.apns.topic.is_none(), "APNs"),
+            (
+                "auth.jwt.issuer",
+                has_jwks && auth.jwt.issuer.is_none(),
+                "jwks_url",
+            ),
+            (
+                "auth.jwt.audience",
+                has_jwks && auth.jwt.audience.is_none(),
+                "jwks_url",
+            ),
+            (
+                "modules.push.apns.key_id",
+                has_apns && push.apns.key_id.is_none(),
+                "APNs",
+            ),
+            (
+                "modules.push.apns.team_id",
+                has_apns && push.apns.team_id.is_none(),
+                "APNs",
+            ),
+            (
+                "modules.push.apns.topic",
+                has_apns && push.apns.topic.is_none(),
+                "APNs",
+            ),
         ] {
             if is_missing {
                 self.fault(key.into(), Fault::Needed { by });
             }
         }
-        for (key, secret) in [("auth.jwt.secret", &auth.jwt.secret), ("auth.fast.key", &auth.fast.key)] {
-            if secret.as_ref().is_some_and(|secret| secret.reveal().is_empty()) {
+        for (key, secret) in [
+            ("auth.jwt.secret", &auth.jwt.secret),
+            ("auth.fast.key", &auth.fast.key),
+        ] {
+            if secret
+                .as_ref()
+                .is_some_and(|secret| secret.reveal().is_empty())
+            {
                 self.fault(key.into(), Fault::Empty);
             }
         }
@@ -50,7 +94,10 @@ impl Check<'_> {
         }
         if auth.ldap.attribute_value.matches("{user}").count() != 1 {
             let wanted = "a pattern that contains {user} once, as \"{user}@{domain}\"";
-            self.fault("auth.ldap.attribute_value".into(), Fault::Malformed { wanted });
+            self.fault(
+                "auth.ldap.attribute_value".into(),
+                Fault::Malformed { wanted },
+            );
         }
         self.url("modules.push.apns.url", &push.apns.url, WEB);
         self.url("modules.push.fcm.url", &push.fcm.url, WEB);
@@ -62,13 +109,20 @@ impl Check<'_> {
                     .is_none_or(|(_, host)| host.contains(['/', '*']))
             {
                 let wanted = "\"*\", or an origin as \"https://chat.example.com\"";
-                self.fault(format!("modules.websocket.origins[{at}]"), Fault::Malformed { wanted });
+                self.fault(
+                    format!("modules.websocket.origins[{at}]"),
+                    Fault::Malformed { wanted },
+                );
             }
         }
     }
 
     fn url(&mut self, key: &str, url: &Option<Uri>, (schemes, wanted): (&[&str], &'static str)) {
-        if url.as_ref().is_some_and(|url| !schemes.iter().any(|scheme| url.as_str().starts_with(scheme))) {
+        if url.as_ref().is_some_and(|url| {
+            !schemes
+                .iter()
+                .any(|scheme| url.as_str().starts_with(scheme))
+        }) {
             self.fault(key.into(), Fault::Malformed { wanted });
         }
     }

@@ -16,7 +16,10 @@ use crate::{ColdStore, Config, MainStore, credentials};
 
 /// Everything in `config` that contradicts itself; `tree` says where it was written.
 pub(crate) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
-    let mut check = Check { tree, problems: Vec::new() };
+    let mut check = Check {
+        tree,
+        problems: Vec::new(),
+    };
     check.hosts(config);
     check.remotes(config);
     check.ports(config);
@@ -46,7 +49,11 @@ struct Check<'a> {
 
 impl Check<'_> {
     fn fault(&mut self, key: String, fault: Fault) {
-        self.problems.push(Problem { origin: self.tree.origin_of(&key), key, fault });
+        self.problems.push(Problem {
+            origin: self.tree.origin_of(&key),
+            key,
+            fault,
+        });
     }
 
     fn hosts(&mut self, config: &Config) {
@@ -56,30 +63,49 @@ impl Check<'_> {
         let hosts = config.general.hosts.iter().enumerate();
         self.unique(hosts.map(|(index, host)| (format!("general.hosts[{index}]"), host.as_str())));
         let domains = config.domain.iter().enumerate();
-        self.unique(domains.map(|(index, domain)| (format!("domain[{index}].name"), domain.name.as_str())));
+        self.unique(
+            domains.map(|(index, domain)| (format!("domain[{index}].name"), domain.name.as_str())),
+        );
 
         for (index, domain) in config.domain.iter().enumerate() {
             self.served(config, &domain.name, format!("domain[{index}].name"));
         }
         for (index, certificate) in config.tls.certificates.iter().enumerate() {
             for (place, host) in certificate.hosts.iter().flatten().enumerate() {
-                self.served(config, host, format!("tls.certificates[{index}].hosts[{place}]"));
+                self.served(
+                    config,
+                    host,
+                    format!("tls.certificates[{index}].hosts[{place}]"),
+                );
             }
         }
     }
 
     fn remotes(&mut self, config: &Config) {
-        let patterns: Vec<String> =
-            config.s2s.remote.iter().map(|remote| remote.domain.to_string()).collect();
+        let patterns: Vec<String> = config
+            .s2s
+            .remote
+            .iter()
+            .map(|remote| remote.domain.to_string())
+            .collect();
         self.unique(
-            patterns.iter().enumerate().map(|(at, name)| (format!("s2s.remote[{at}].domain"), name.as_str())),
+            patterns
+                .iter()
+                .enumerate()
+                .map(|(at, name)| (format!("s2s.remote[{at}].domain"), name.as_str())),
         );
         let components = || config.component.iter().enumerate();
         self.unique(
-            components().map(|(at, component)| (format!("component[{at}].name"), component.name.as_str())),
+            components()
+                .map(|(at, component)| (format!("component[{at}].name"), component.name.as_str())),
         );
         for (at, component) in components() {
-            if let Some(host) = config.general.hosts.iter().position(|host| *host == component.name) {
+            if let Some(host) = config
+                .general
+                .hosts
+                .iter()
+                .position(|host| *host == component.name)
+            {
                 let fault = Fault::Twice {
                     what: component.name.to_string(),
                     first: format!("general.hosts[{host}]"),
@@ -89,7 +115,8 @@ impl Check<'_> {
             if component.secret.reveal().is_empty() {
                 self.fault(format!("component[{at}].secret"), Fault::Empty);
             }
-            let has_rights = !component.delegate.is_empty() || component.privileges != Default::default();
+            let has_rights =
+                !component.delegate.is_empty() || component.privileges != Default::default();
             if has_rights && config.hosts_of(component).is_empty() {
                 let by = "a component with rights that is not right below one of general.hosts";
                 self.fault(format!("component[{at}].hosts"), Fault::Needed { by });
@@ -105,7 +132,10 @@ impl Check<'_> {
         for (index, header) in config.tracing.parsed_headers().enumerate() {
             if header.is_none() {
                 let wanted = "a name and a value, as \"Authorization=Bearer TOKEN\"";
-                self.fault(format!("tracing.headers[{index}]"), Fault::Malformed { wanted });
+                self.fault(
+                    format!("tracing.headers[{index}]"),
+                    Fault::Malformed { wanted },
+                );
             }
         }
     }
@@ -115,7 +145,10 @@ impl Check<'_> {
         for (key, value) in values {
             match seen.iter().find(|(_, other)| *other == value) {
                 Some((first, _)) => {
-                    let fault = Fault::Twice { what: value.to_owned(), first: first.clone() };
+                    let fault = Fault::Twice {
+                        what: value.to_owned(),
+                        first: first.clone(),
+                    };
                     self.fault(key, fault);
                 }
                 None => seen.push((key, value)),
@@ -128,24 +161,54 @@ impl Check<'_> {
         if hosts().all(|served| served != host)
             && let Some(nearest) = nearest_word(host, hosts())
         {
-            self.fault(key, Fault::UnknownHost { host: host.to_owned(), nearest: nearest.to_owned() });
+            self.fault(
+                key,
+                Fault::UnknownHost {
+                    host: host.to_owned(),
+                    nearest: nearest.to_owned(),
+                },
+            );
         }
     }
 
     fn ports(&mut self, config: &Config) {
-        let c2s = config.listen.c2s.iter().map(|listener| (listener.ip, listener.port)).enumerate();
-        let metrics = config.listen.metrics.iter().map(|listener| (listener.ip, listener.port)).enumerate();
-        let http = config.listen.http.iter().map(|listener| (listener.ip, listener.port)).enumerate();
+        let c2s = config
+            .listen
+            .c2s
+            .iter()
+            .map(|listener| (listener.ip, listener.port))
+            .enumerate();
+        let metrics = config
+            .listen
+            .metrics
+            .iter()
+            .map(|listener| (listener.ip, listener.port))
+            .enumerate();
+        let http = config
+            .listen
+            .http
+            .iter()
+            .map(|listener| (listener.ip, listener.port))
+            .enumerate();
         // Default ports for servers and components give way to whatever else has them.
         let (listen, default) = (&config.listen, crate::Listen::default());
-        let s2s = listen.s2s.iter().filter(|_| listen.s2s != default.s2s).enumerate();
-        let components =
-            listen.component.iter().filter(|_| listen.component != default.component).enumerate();
+        let s2s = listen
+            .s2s
+            .iter()
+            .filter(|_| listen.s2s != default.s2s)
+            .enumerate();
+        let components = listen
+            .component
+            .iter()
+            .filter(|_| listen.component != default.component)
+            .enumerate();
         let all = c2s
             .map(|(index, socket)| (format!("listen.c2s[{index}].port"), socket))
             .chain(s2s.map(|(index, at)| (format!("listen.s2s[{index}].port"), (at.ip, at.port))))
             .chain(
-                components.map(|(index, at)| (format!("listen.component[{index}].port"), (at.ip, at.port))),
+                components.map(|(index, at)| {
+                    (format!("listen.component[{index}].port"), (at.ip, at.port))
+                }),
             )
             .chain(http.map(|(index, socket)| (format!("listen.http[{index}].port"), socket)))
             .chain(metrics.map(|(index, socket)| (format!("listen.metrics[{index}].port"), socket)))
@@ -157,7 +220,10 @@ impl Check<'_> {
         for (key, socket) in all {
             match seen.iter().find(|(_, other)| overlap(socket, *other)) {
                 Some((first, _)) => {
-                    let fault = Fault::PortTaken { port: socket.1, first: first.clone() };
+                    let fault = Fault::PortTaken {
+                        port: socket.1,
+                        first: first.clone(),
+                    };
                     self.fault(key, fault);
                 }
                 None => seen.push((key, socket)),
@@ -187,7 +253,13 @@ impl Check<'_> {
         for (key, bytes) in queues {
             if bytes < limits.stanza_bytes {
                 let value = limits.stanza_bytes.into();
-                self.fault(key.into(), Fault::LessThan { other: "limits.stanza_bytes", value });
+                self.fault(
+                    key.into(),
+                    Fault::LessThan {
+                        other: "limits.stanza_bytes",
+                        value,
+                    },
+                );
             }
         }
     }
@@ -202,15 +274,16 @@ impl Check<'_> {
             self.fault("storage.main".into(), Fault::NotCompiled { feature });
         }
         let url = config.storage.postgres.url.as_ref().map(Secret::reveal);
-        let is_postgres = |url: &str| url.starts_with("postgres://") || url.starts_with("postgresql://");
+        let is_postgres =
+            |url: &str| url.starts_with("postgres://") || url.starts_with("postgresql://");
         let fault = match url {
             Some(url) if is_postgres(url) => return,
-            Some(_) => {
-                Fault::Malformed { wanted: "a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\"" }
-            }
-            None if config.storage.main == MainStore::Postgres => {
-                Fault::Needed { by: "storage.main = \"postgres\"" }
-            }
+            Some(_) => Fault::Malformed {
+                wanted: "a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\"",
+            },
+            None if config.storage.main == MainStore::Postgres => Fault::Needed {
+                by: "storage.main = \"postgres\"",
+            },
             None => return,
         };
         self.fault("storage.postgres.url".into(), fault);
@@ -219,26 +292,49 @@ impl Check<'_> {
     fn cold(&mut self, config: &Config) {
         let cold = &config.modules.mam.cold;
         if cold.store.is_none() && cold.after_days.at_most().is_some() {
-            self.fault("modules.mam.cold.store".into(), Fault::Needed { by: "modules.mam.cold.after_days" });
+            self.fault(
+                "modules.mam.cold.store".into(),
+                Fault::Needed {
+                    by: "modules.mam.cold.after_days",
+                },
+            );
         }
         if cold.store == Some(ColdStore::S3) && cold.prefix == config.storage.s3.prefix {
             let wanted = "another prefix than storage.s3.prefix, under which uploads are";
-            self.fault("modules.mam.cold.prefix".into(), Fault::Malformed { wanted });
+            self.fault(
+                "modules.mam.cold.prefix".into(),
+                Fault::Malformed { wanted },
+            );
         }
     }
 
     fn cluster(&mut self, config: &Config) {
         let cluster = &config.cluster;
-        let files = [("ca", &cluster.ca), ("certificate", &cluster.certificate), ("key", &cluster.key)];
+        let files = [
+            ("ca", &cluster.ca),
+            ("certificate", &cluster.certificate),
+            ("key", &cluster.key),
+        ];
         let given = files.iter().filter(|(_, file)| file.is_some()).count();
         for (key, _) in files.iter().filter(|(_, file)| given > 0 && file.is_none()) {
-            let fault = Fault::Needed { by: "cluster.ca, cluster.certificate or cluster.key" };
+            let fault = Fault::Needed {
+                by: "cluster.ca, cluster.certificate or cluster.key",
+            };
             self.fault(format!("cluster.{key}"), fault);
         }
         if given > 0 && cluster.cookie.is_some() {
-            self.fault("cluster.cookie".into(), Fault::Malformed { wanted: "nothing beside certificates" });
+            self.fault(
+                "cluster.cookie".into(),
+                Fault::Malformed {
+                    wanted: "nothing beside certificates",
+                },
+            );
         }
-        if cluster.cookie.as_ref().is_some_and(|cookie| cookie.reveal().is_empty()) {
+        if cluster
+            .cookie
+            .as_ref()
+            .is_some_and(|cookie| cookie.reveal().is_empty())
+        {
             self.fault("cluster.cookie".into(), Fault::Empty);
         }
         if let Err(cluster::BadSetting(wanted)) = cluster.settings().check() {
@@ -260,25 +356,46 @@ impl Check<'_> {
             return;
         }
         if !cfg!(feature = "kafka") {
-            self.fault("storage.kafka.brokers".into(), Fault::NotCompiled { feature: "kafka" });
+            self.fault(
+                "storage.kafka.brokers".into(),
+                Fault::NotCompiled { feature: "kafka" },
+            );
         }
         if kafka.uses_password() && kafka.username.is_empty() {
-            self.fault("storage.kafka.username".into(), Fault::Needed { by: "storage.kafka.sasl" });
+            self.fault(
+                "storage.kafka.username".into(),
+                Fault::Needed {
+                    by: "storage.kafka.sasl",
+                },
+            );
         }
         if kafka.uses_password() && kafka.password.is_none() {
-            self.fault("storage.kafka.password".into(), Fault::Needed { by: "storage.kafka.sasl" });
+            self.fault(
+                "storage.kafka.password".into(),
+                Fault::Needed {
+                    by: "storage.kafka.sasl",
+                },
+            );
         }
         let topics = kafka.topics.all().into_iter().filter_map(|(topic, name)| {
-            Some((format!("storage.kafka.topics.{}", topic.word().replace('.', "_")), name.name()?))
+            Some((
+                format!("storage.kafka.topics.{}", topic.word().replace('.', "_")),
+                name.name()?,
+            ))
         });
         self.unique(topics);
     }
 
     fn redis(&mut self, config: &Config) {
         let redis = &config.storage.redis;
-        let Some(url) = redis.url.as_ref().map(Secret::reveal) else { return };
+        let Some(url) = redis.url.as_ref().map(Secret::reveal) else {
+            return;
+        };
         if !cfg!(feature = "redis") {
-            self.fault("storage.redis.url".into(), Fault::NotCompiled { feature: "redis" });
+            self.fault(
+                "storage.redis.url".into(),
+                Fault::NotCompiled { feature: "redis" },
+            );
         }
         let wanted = match RedisUrl::parse(url) {
             None => "a URL, as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
@@ -295,17 +412,25 @@ impl Check<'_> {
 
     /// It is the beginning of URLs: nothing can stand behind a query.
     fn upload(&mut self, config: &Config) {
-        let Some(base) = &config.modules.upload.base_url else { return };
+        let Some(base) = &config.modules.upload.base_url else {
+            return;
+        };
         if !is_base(base.as_str()) {
             let wanted = "an http or https URL, as \"https://files.example.com\"";
-            self.fault("modules.upload.base_url".into(), Fault::Malformed { wanted });
+            self.fault(
+                "modules.upload.base_url".into(),
+                Fault::Malformed { wanted },
+            );
         }
     }
 }
 
 /// Can a path stand behind it?
 fn is_base(url: &str) -> bool {
-    ["https://", "http://"].iter().any(|scheme| url.starts_with(scheme)) && !url.contains(['?', '#'])
+    ["https://", "http://"]
+        .iter()
+        .any(|scheme| url.starts_with(scheme))
+        && !url.contains(['?', '#'])
 }
 
 /// Whether two listeners would take connections to the same address. "::" takes IPv4 too.
@@ -314,5 +439,7 @@ fn overlap(one: (IpAddr, u16), other: (IpAddr, u16)) -> bool {
         IpAddr::V6(address) => address.is_unspecified(),
         IpAddr::V4(address) => address.is_unspecified() && narrow.is_ipv4(),
     };
-    one.1 == other.1 && one.1 != 0 && (one.0 == other.0 || covers(one.0, other.0) || covers(other.0, one.0))
+    one.1 == other.1
+        && one.1 != 0
+        && (one.0 == other.0 || covers(one.0, other.0) || covers(other.0, one.0))
 }

@@ -9,7 +9,11 @@ const S3_OBJECT_BYTES: u64 = 5 << 30;
 
 impl Check<'_> {
     pub(super) fn s3(&mut self, config: &Config) {
-        let (s3, upload, cold) = (&config.storage.s3, &config.modules.upload, &config.modules.mam.cold);
+        let (s3, upload, cold) = (
+            &config.storage.s3,
+            &config.modules.upload,
+            &config.modules.mam.cold,
+        );
         let has_uploads = upload.store == UploadStore::S3;
         let is_used = has_uploads || cold.store == Some(ColdStore::S3);
         if !is_used && s3.bucket.is_none() {
@@ -33,13 +37,19 @@ impl Check<'_> {
             self.fault("storage.s3.bucket".into(), Fault::Needed { by });
         }
         let (access_key, secret_key) = ("storage.s3.access_key", "storage.s3.secret_key");
-        match (is_set(s3.access_key.as_deref()), is_set(s3.secret_key.as_ref().map(Secret::reveal))) {
+        match (
+            is_set(s3.access_key.as_deref()),
+            is_set(s3.secret_key.as_ref().map(Secret::reveal)),
+        ) {
             (true, false) => self.fault(secret_key.into(), Fault::Needed { by: access_key }),
             (false, true) => self.fault(access_key.into(), Fault::Needed { by: secret_key }),
             _ => {}
         }
         if has_uploads && upload.max_file_bytes > S3_OBJECT_BYTES {
-            let fault = Fault::MoreThan { other: "what S3 takes at once", value: S3_OBJECT_BYTES };
+            let fault = Fault::MoreThan {
+                other: "what S3 takes at once",
+                value: S3_OBJECT_BYTES,
+            };
             self.fault("modules.upload.max_file_bytes".into(), fault);
         }
         self.s3_urls(config);
@@ -60,14 +70,19 @@ impl Check<'_> {
             }
         }
         // XEP-0363 section 4: clients are sent nowhere without TLS, where there is TLS.
-        let tls = config.listen.http.iter().any(|listener| listener.tls == HttpTls::Direct);
+        let tls = config
+            .listen
+            .http
+            .iter()
+            .any(|listener| listener.tls == HttpTls::Direct);
         let sent = s3.put == S3Put::Direct || s3.get == S3Get::Redirect;
         let (key, url) = match &s3.client_endpoint {
             Some(url) => ("storage.s3.client_endpoint", Some(url)),
             None => ("storage.s3.endpoint", s3.endpoint.as_ref()),
         };
         if tls && sent && url.is_some_and(|url| url.as_str().starts_with("http://")) {
-            let wanted = "an https URL, since clients are sent there, and a port in listen.http has TLS";
+            let wanted =
+                "an https URL, since clients are sent there, and a port in listen.http has TLS";
             self.fault(key.into(), Fault::Malformed { wanted });
         }
     }

@@ -25,15 +25,24 @@ impl Check<'_> {
         }
         let is_msk = kafka.sasl == Some(KafkaSasl::AwsMskIam);
         if !kafka.tls && (kafka.certificate.is_some() || is_msk) {
-            self.malformed("storage.kafka.tls", "true with a client certificate or AWS_MSK_IAM");
+            self.malformed(
+                "storage.kafka.tls",
+                "true with a client certificate or AWS_MSK_IAM",
+            );
         }
         if is_msk && !cfg!(feature = "s3") {
-            self.fault("storage.kafka.sasl".into(), Fault::NotCompiled { feature: "s3" });
+            self.fault(
+                "storage.kafka.sasl".into(),
+                Fault::NotCompiled { feature: "s3" },
+            );
         }
         if kafka.sasl == Some(KafkaSasl::OauthBearer) {
             self.oauth(&kafka.oauth);
         } else if kafka.oauth != KafkaOauth::default() {
-            self.malformed("storage.kafka.sasl", "\"OAUTHBEARER\" when storage.kafka.oauth is set");
+            self.malformed(
+                "storage.kafka.sasl",
+                "\"OAUTHBEARER\" when storage.kafka.oauth is set",
+            );
         }
     }
 
@@ -54,7 +63,10 @@ impl Check<'_> {
             !authority.contains('@') && (url.scheme_str() == Some("https") || is_local)
         });
         if !is_usable {
-            self.malformed(URL, "an https URL without a user (or an http URL of this machine)");
+            self.malformed(
+                URL,
+                "an https URL without a user (or an http URL of this machine)",
+            );
         }
         if oauth.client_id.is_empty() {
             self.needed("storage.kafka.oauth.client_id", URL);
@@ -74,7 +86,10 @@ impl Check<'_> {
             return;
         };
         if RedisUrl::of_sentinels(url.reveal()).is_none() {
-            self.malformed(URL, "a URL without a database, as \"redis://USER:PASSWORD@ONE:26379,TWO:26379\"");
+            self.malformed(
+                URL,
+                "a URL without a database, as \"redis://USER:PASSWORD@ONE:26379,TWO:26379\"",
+            );
         }
         if redis.url.is_none() {
             self.needed(
@@ -83,7 +98,10 @@ impl Check<'_> {
             );
         }
         if redis.cluster {
-            self.malformed("storage.redis.cluster", "false with storage.redis.sentinel_url");
+            self.malformed(
+                "storage.redis.cluster",
+                "false with storage.redis.sentinel_url",
+            );
         }
     }
 

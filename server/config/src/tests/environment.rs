@@ -24,11 +24,19 @@ fn scalars_lists_and_numbers() {
     .unwrap();
     assert_eq!(config.general.log_format, LogFormat::Json);
     assert_eq!(
-        config.general.hosts.iter().map(|host| host.as_str()).collect::<Vec<_>>(),
+        config
+            .general
+            .hosts
+            .iter()
+            .map(|host| host.as_str())
+            .collect::<Vec<_>>(),
         ["a.example", "b.example"]
     );
     assert_eq!(config.auth.mechanisms, [Mechanism::Plain]);
-    assert_eq!(config.storage.sqlite.path, Some(PathBuf::from("/data/m.db")));
+    assert_eq!(
+        config.storage.sqlite.path,
+        Some(PathBuf::from("/data/m.db"))
+    );
     assert_eq!(config.limits.connections_per_address, Limit::None);
     assert_eq!(config.limits.connections, 2_000);
     assert!(config.modules.register.enabled);
@@ -38,15 +46,33 @@ fn scalars_lists_and_numbers() {
 fn entries_of_a_list_of_tables() {
     let port = ("MEERKAT__LISTEN__C2S__0__PORT", "6222");
     let config = read_with("", &[port]).unwrap();
-    let ports = |config: &crate::Config| config.listen.c2s.iter().map(|c2s| c2s.port).collect::<Vec<_>>();
-    assert_eq!(ports(&config), [6222, 5223], "the defaults keep their other entries");
+    let ports = |config: &crate::Config| {
+        config
+            .listen
+            .c2s
+            .iter()
+            .map(|c2s| c2s.port)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        ports(&config),
+        [6222, 5223],
+        "the defaults keep their other entries"
+    );
 
-    let third = [("MEERKAT__LISTEN__C2S__2__PORT", "7222"), ("MEERKAT__LISTEN__C2S__2__TLS", "none")];
+    let third = [
+        ("MEERKAT__LISTEN__C2S__2__PORT", "7222"),
+        ("MEERKAT__LISTEN__C2S__2__TLS", "none"),
+    ];
     let config = read_with("", &third).unwrap();
     assert_eq!(ports(&config), [5222, 5223, 7222]);
     assert_eq!(config.listen.c2s[2].tls, TlsMode::None);
 
-    let config = read_with("[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n", &[port]).unwrap();
+    let config = read_with(
+        "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n",
+        &[port],
+    )
+    .unwrap();
     assert_eq!(ports(&config), [6222, 2]);
 
     let config = read_with("", &[("MEERKAT__LISTEN__C2S", "[{ port = 5 }]")]).unwrap();
@@ -58,11 +84,20 @@ fn from_a_file() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("secret");
     std::fs::write(&file, "/from/a/file.db\n").unwrap();
-    let variable = ("MEERKAT__STORAGE__SQLITE__PATH_FILE", file.to_str().unwrap());
+    let variable = (
+        "MEERKAT__STORAGE__SQLITE__PATH_FILE",
+        file.to_str().unwrap(),
+    );
     let config = read_with("[storage.sqlite]\npath = \"/from/toml.db\"\n", &[variable]).unwrap();
-    assert_eq!(config.storage.sqlite.path, Some(PathBuf::from("/from/a/file.db")));
+    assert_eq!(
+        config.storage.sqlite.path,
+        Some(PathBuf::from("/from/a/file.db"))
+    );
 
-    let found = complaints("", &[variable, ("MEERKAT__STORAGE__SQLITE__PATH", "/direct.db")]);
+    let found = complaints(
+        "",
+        &[variable, ("MEERKAT__STORAGE__SQLITE__PATH", "/direct.db")],
+    );
     assert_eq!(
         found,
         [
@@ -72,7 +107,9 @@ fn from_a_file() {
     );
     let found = complaints("", &[("MEERKAT__GENERAL__HOSTS_FILE", "/no/such/file")]);
     assert!(
-        found[0].starts_with("MEERKAT__GENERAL__HOSTS_FILE: general.hosts: cannot read /no/such/file: "),
+        found[0].starts_with(
+            "MEERKAT__GENERAL__HOSTS_FILE: general.hosts: cannot read /no/such/file: "
+        ),
         "{found:?}"
     );
 }
@@ -133,15 +170,32 @@ fn bytes_that_are_no_text() {
     let value = std::ffi::OsString::from_vec(vec![0xFF]);
     let environment = [("MEERKAT__GENERAL__LANGUAGE".into(), value)];
     let problems = crate::parse("", "m.toml".as_ref(), &environment).unwrap_err();
-    assert_eq!(problems.to_string(), "MEERKAT__GENERAL__LANGUAGE: general.language: is not UTF-8");
+    assert_eq!(
+        problems.to_string(),
+        "MEERKAT__GENERAL__LANGUAGE: general.language: is not UTF-8"
+    );
 }
 
 #[test]
 fn disabling_registration_by_variable_disables_self_service() {
-    let self_service =
-        |variables: &[(&str, &str)]| read_with("", variables).unwrap().modules.register.self_service;
+    let self_service = |variables: &[(&str, &str)]| {
+        read_with("", variables)
+            .unwrap()
+            .modules
+            .register
+            .self_service
+    };
     assert!(self_service(&[]));
-    assert!(self_service(&[("MEERKAT__MODULES__REGISTER__ENABLED", "true")]));
-    assert!(!self_service(&[("MEERKAT__MODULES__REGISTER__ENABLED", "false")]));
-    assert!(!self_service(&[("MEERKAT__MODULES__REGISTER", "{ enabled = false }")]));
+    assert!(self_service(&[(
+        "MEERKAT__MODULES__REGISTER__ENABLED",
+        "true"
+    )]));
+    assert!(!self_service(&[(
+        "MEERKAT__MODULES__REGISTER__ENABLED",
+        "false"
+    )]));
+    assert!(!self_service(&[(
+        "MEERKAT__MODULES__REGISTER",
+        "{ enabled = false }"
+    )]));
 }

@@ -12,7 +12,8 @@ fn an_empty_file_is_the_default() {
 
 #[test]
 fn a_setting_counts_and_the_others_keep_their_defaults() {
-    let config = read("[messages]\nsave = \"unless-delivered\"\n[limits]\nroster_items = 0x10\n").unwrap();
+    let config =
+        read("[messages]\nsave = \"unless-delivered\"\n[limits]\nroster_items = 0x10\n").unwrap();
     let mut expected = Config::default();
     expected.messages.save = Save::UnlessDelivered;
     expected.limits.roster_items = 16;
@@ -45,8 +46,16 @@ enabled = true
     ];
     let found = complaints(toml, &[]);
     // Which level is nearest to "loud" is a matter of taste.
-    let start = |line: &str| line.split("; the nearest is").next().unwrap_or_default().to_owned();
-    assert_eq!(found.iter().map(|l| start(l)).collect::<Vec<_>>(), expected.map(start));
+    let start = |line: &str| {
+        line.split("; the nearest is")
+            .next()
+            .unwrap_or_default()
+            .to_owned()
+    };
+    assert_eq!(
+        found.iter().map(|l| start(l)).collect::<Vec<_>>(),
+        expected.map(start)
+    );
 }
 
 #[test]
@@ -65,12 +74,21 @@ fn the_nearest_key_may_be_in_another_section() {
 
 #[test]
 fn text_that_is_no_toml_is_reported_with_the_other_faults() {
-    let found =
-        complaints("[general]\nhots = []\nlog_level = info\ndrain_seconds = 5\ndrain_seconds = 6\n", &[]);
+    let found = complaints(
+        "[general]\nhots = []\nlog_level = info\ndrain_seconds = 5\ndrain_seconds = 6\n",
+        &[],
+    );
     assert_eq!(found.len(), 3, "{found:?}");
-    assert_eq!(found[0], "m.toml:2: general.hots: unknown key; the nearest known key is general.hosts");
+    assert_eq!(
+        found[0],
+        "m.toml:2: general.hots: unknown key; the nearest known key is general.hosts"
+    );
     assert!(found[1].starts_with("m.toml:3: not TOML: "), "{}", found[1]);
-    assert!(found[2].starts_with("m.toml:5: not TOML: duplicate key"), "{}", found[2]);
+    assert!(
+        found[2].starts_with("m.toml:5: not TOML: duplicate key"),
+        "{}",
+        found[2]
+    );
 }
 
 #[test]
@@ -110,7 +128,8 @@ fn domains_that_are_not_served_or_served_twice() {
 
 #[test]
 fn a_place_for_uploads_that_is_no_url_and_a_port_of_http_that_is_taken() {
-    let toml = "[modules.upload]\nbase_url = \"ftp://files.example.com\"\n[[listen.http]]\nport = 5222\n";
+    let toml =
+        "[modules.upload]\nbase_url = \"ftp://files.example.com\"\n[[listen.http]]\nport = 5222\n";
     assert_eq!(
         complaints(toml, &[]),
         [
@@ -124,14 +143,18 @@ fn a_place_for_uploads_that_is_no_url_and_a_port_of_http_that_is_taken() {
 #[test]
 fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
     assert_eq!(
-        complaints("[modules.upload]\nstore = \"s3\"\nmax_file_bytes = 9_000_000_000\n", &[]),
+        complaints(
+            "[modules.upload]\nstore = \"s3\"\nmax_file_bytes = 9_000_000_000\n",
+            &[]
+        ),
         [
             "m.toml:1: storage.s3.bucket: is needed for modules.upload.store = \"s3\"",
             "m.toml:3: modules.upload.max_file_bytes: must not be more than what S3 takes at once, which is 5368709120",
         ]
     );
     let keys = "bucket = \"b\"\naccess_key = \"a\"\nsecret_key = \"s\"\n";
-    let direct = format!("[storage.s3]\nendpoint = \"http://s3.example.com\"\nput = \"direct\"\n{keys}");
+    let direct =
+        format!("[storage.s3]\nendpoint = \"http://s3.example.com\"\nput = \"direct\"\n{keys}");
     assert_eq!(
         complaints(&direct, &[]),
         [
@@ -139,9 +162,22 @@ fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
           has TLS"
         ]
     );
-    assert!(read(&format!("{direct}client_endpoint = \"https://s3.example.com\"\n")).is_ok());
-    assert!(read(&format!("[storage.s3]\nendpoint = \"http://127.0.0.1:9000\"\n{keys}")).is_ok());
-    let none = complaints(&format!("[storage.s3]\npublic_url = \"cdn.example.com\"\n{keys}"), &[]);
+    assert!(
+        read(&format!(
+            "{direct}client_endpoint = \"https://s3.example.com\"\n"
+        ))
+        .is_ok()
+    );
+    assert!(
+        read(&format!(
+            "[storage.s3]\nendpoint = \"http://127.0.0.1:9000\"\n{keys}"
+        ))
+        .is_ok()
+    );
+    let none = complaints(
+        &format!("[storage.s3]\npublic_url = \"cdn.example.com\"\n{keys}"),
+        &[],
+    );
     assert_eq!(none.len(), 1, "{none:?}");
 }
 
@@ -149,8 +185,7 @@ fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
 #[test]
 fn a_bucket_for_a_binary_that_knows_none() {
     let found = complaints("[modules.upload]\nstore = \"s3\"\n", &[]);
-    let sentence =
-        "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
+    let sentence = "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
     assert!(found.contains(&sentence.to_owned()), "{found:?}");
 }
 
@@ -192,10 +227,16 @@ fn values_that_are_malformed() {
 
 #[test]
 fn another_servers_name_for_a_module_leads_to_ours() {
-    for (theirs, ours) in [("http_upload", "upload"), ("mod_muc", "muc"), ("mod_muc_light", "muc_light")] {
+    for (theirs, ours) in [
+        ("http_upload", "upload"),
+        ("mod_muc", "muc"),
+        ("mod_muc_light", "muc_light"),
+    ] {
         assert_eq!(
             complaints(&format!("[modules.{theirs}]\nhost = \"x\"\n"), &[]),
-            [format!("m.toml:1: modules.{theirs}: unknown key; the nearest known key is modules.{ours}")]
+            [format!(
+                "m.toml:1: modules.{theirs}: unknown key; the nearest known key is modules.{ours}"
+            )]
         );
     }
 }
@@ -208,15 +249,21 @@ fn a_store_without_its_place() {
     );
     assert_eq!(
         complaints("[storage.postgres]\nurl = \"mysql://a:b@h/d\"\n", &[]),
-        ["m.toml:2: storage.postgres.url: must be a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\""]
+        [
+            "m.toml:2: storage.postgres.url: must be a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\""
+        ]
     );
 }
 
 #[test]
 fn a_password_is_not_shown() {
-    let config = read("[storage.postgres]\nurl = \"postgres://meerkat:sesame@db:5432/meerkat\"\n").unwrap();
+    let config =
+        read("[storage.postgres]\nurl = \"postgres://meerkat:sesame@db:5432/meerkat\"\n").unwrap();
     let shown = crate::resolved_toml(&config);
-    assert!(shown.contains("url = \"postgres://meerkat:***@db:5432/meerkat\""), "{shown}");
+    assert!(
+        shown.contains("url = \"postgres://meerkat:***@db:5432/meerkat\""),
+        "{shown}"
+    );
     assert!(!shown.contains("sesame") && !format!("{config:?}").contains("sesame"));
 }
 
@@ -224,7 +271,9 @@ fn a_password_is_not_shown() {
 fn a_queue_that_cannot_hold_a_stanza() {
     assert_eq!(
         complaints("[limits]\nstanza_bytes = 500_000\n", &[]),
-        ["m.toml:1: limits.pending_commit_bytes: must not be less than limits.stanza_bytes, which is 500000"]
+        [
+            "m.toml:1: limits.pending_commit_bytes: must not be less than limits.stanza_bytes, which is 500000"
+        ]
     );
 }
 
@@ -248,7 +297,9 @@ fn tables_and_values_in_the_wrong_place() {
 fn a_file_that_was_named_and_is_not_there() {
     let problems = load(Some(Path::new("/no/such/meerkat.toml")), &[]).unwrap_err();
     assert!(
-        problems.to_string().starts_with("cannot read /no/such/meerkat.toml: No such file"),
+        problems
+            .to_string()
+            .starts_with("cannot read /no/such/meerkat.toml: No such file"),
         "{problems}"
     );
 }
@@ -265,14 +316,28 @@ fn bounds_that_can_be_switched_off_and_others_that_cannot() {
 
 #[test]
 fn a_redis_has_one_server_or_is_a_cluster() {
-    let toml = |url: &str, cluster: bool| format!("[storage.redis]\nurl = \"{url}\"\ncluster = {cluster}\n");
+    let toml = |url: &str, cluster: bool| {
+        format!("[storage.redis]\nurl = \"{url}\"\ncluster = {cluster}\n")
+    };
     let built = cfg!(feature = "redis");
     for (url, cluster, said) in [
         ("redis://:rPr2vq0Yt8@a:6379/3", false, ""),
         ("rediss://a,b:7000", true, ""),
-        ("redis://a,b", false, "the URL of one server, or storage.redis.cluster = true with it"),
-        ("redis://a/1", true, "a URL without a database: a Redis Cluster has only one"),
-        ("http://a", false, "a URL, as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\""),
+        (
+            "redis://a,b",
+            false,
+            "the URL of one server, or storage.redis.cluster = true with it",
+        ),
+        (
+            "redis://a/1",
+            true,
+            "a URL without a database: a Redis Cluster has only one",
+        ),
+        (
+            "http://a",
+            false,
+            "a URL, as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
+        ),
     ] {
         let toml = toml(url, cluster);
         if built && said.is_empty() {
@@ -282,9 +347,13 @@ fn a_redis_has_one_server_or_is_a_cluster() {
         let mut found = complaints(&toml, &[]);
         if !built {
             let without = found.remove(0);
-            assert!(without.ends_with("built without it; build with `--features redis`"), "{without}");
+            assert!(
+                without.ends_with("built without it; build with `--features redis`"),
+                "{without}"
+            );
         }
-        let said = (!said.is_empty()).then(|| format!("m.toml:2: storage.redis.url: must be {said}"));
+        let said =
+            (!said.is_empty()).then(|| format!("m.toml:2: storage.redis.url: must be {said}"));
         assert_eq!(found, said.into_iter().collect::<Vec<_>>(), "{url}");
     }
 }
@@ -300,12 +369,27 @@ fn a_cluster_has_one_kind_of_proof_and_times_that_go_together() {
             "certificate = \"b\"\nkey = \"c\"",
             "m.toml:1: cluster.ca: is needed for cluster.ca, cluster.certificate or cluster.key",
         ),
-        ("cookie = \"\"", "m.toml:2: cluster.cookie: must not be empty"),
-        ("heartbeat_ms = 200", "cluster.election_min_ms: must be at least 3 heartbeats"),
-        ("node_timeout_ms = 500", "m.toml:2: cluster.node_timeout_ms: must be from election_max to 60 s"),
+        (
+            "cookie = \"\"",
+            "m.toml:2: cluster.cookie: must not be empty",
+        ),
+        (
+            "heartbeat_ms = 200",
+            "cluster.election_min_ms: must be at least 3 heartbeats",
+        ),
+        (
+            "node_timeout_ms = 500",
+            "m.toml:2: cluster.node_timeout_ms: must be from election_max to 60 s",
+        ),
         ("voters = 2", "m.toml:2: cluster.voters: must be 1, 3 or 5"),
-        ("cookie = \"x\"\nlisten = \"0.0.0.0:5222\"", "m.toml:3: cluster.listen: "),
-        ("node = \"meerkat-0\"", "m.toml:2: cluster.node: must be a node's name, as \"meerkat@meerkat-0\""),
+        (
+            "cookie = \"x\"\nlisten = \"0.0.0.0:5222\"",
+            "m.toml:3: cluster.listen: ",
+        ),
+        (
+            "node = \"meerkat-0\"",
+            "m.toml:2: cluster.node: must be a node's name, as \"meerkat@meerkat-0\"",
+        ),
     ] {
         let found = complaints(&format!("[cluster]\n{toml}\n"), &[]);
         assert_eq!(found.len(), 1, "{found:?}");

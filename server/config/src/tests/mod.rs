@@ -16,8 +16,10 @@ fn read(toml: &str) -> Result<Config, Problems> {
 }
 
 fn read_with(toml: &str, variables: &[(&str, &str)]) -> Result<Config, Problems> {
-    let environment: Vec<(OsString, OsString)> =
-        variables.iter().map(|(name, value)| (name.into(), value.into())).collect();
+    let environment: Vec<(OsString, OsString)> = variables
+        .iter()
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect();
     parse(toml, Path::new("m.toml"), &environment)
 }
 

@@ -43,7 +43,10 @@ fn the_file_has_every_key_its_sentences_and_its_default() {
         return std::fs::write(in_checkout("config/meerkat.toml"), reference_toml()).unwrap();
     }
     let same = reference() == reference_toml();
-    assert!(same, "config/meerkat.toml is not what the code says; set {WRITE}=1 to write it");
+    assert!(
+        same,
+        "config/meerkat.toml is not what the code says; set {WRITE}=1 to write it"
+    );
 }
 
 #[test]
@@ -61,7 +64,9 @@ fn the_file_loads_with_all_keys_uncommented() {
     assert_eq!(config.tls.certificates.len(), 1);
     assert!(config.general.data_dir.is_some());
     assert!(
-        !text.lines().any(|line| line.starts_with('#') && line.contains(" = ") && !line.starts_with("# "))
+        !text
+            .lines()
+            .any(|line| line.starts_with('#') && line.contains(" = ") && !line.starts_with("# "))
     );
 }
 
@@ -69,12 +74,19 @@ fn the_file_loads_with_all_keys_uncommented() {
 fn every_key_is_explained_in_sentences() {
     let mut words = String::new();
     for line in reference_toml().lines().skip_while(|line| !line.is_empty()) {
-        let setting = line.trim_start_matches('#').split(" = ").next().unwrap_or_default();
+        let setting = line
+            .trim_start_matches('#')
+            .split(" = ")
+            .next()
+            .unwrap_or_default();
         if let Some(more) = line.strip_prefix("# ") {
             words.push_str(more);
         } else if line.contains(" = ") && words.is_empty() {
             // The second listener shows only what differs from the first.
-            assert!(["port", "tls"].contains(&setting), "{setting} has no sentence");
+            assert!(
+                ["port", "tls"].contains(&setting),
+                "{setting} has no sentence"
+            );
         } else {
             let ends = words.is_empty() || words.ends_with('.') || words.ends_with(')');
             assert!(ends, "before {line}: {words}");
@@ -108,11 +120,18 @@ fn the_resolved_form_is_the_same_configuration() {
     config.listen.metrics.0.clear();
     config.domain.0.clear();
     assert_eq!(read(&resolved_toml(&config)), Ok(config));
-    assert_eq!(read(&resolved_toml(&Config::default())), Ok(Config::default()));
+    assert_eq!(
+        read(&resolved_toml(&Config::default())),
+        Ok(Config::default())
+    );
 }
 
 #[test]
 fn no_key_looks_like_the_file_form_of_a_variable() {
     let keys = uncommented(&reference_toml());
-    assert!(!keys.lines().any(|line| line.split(" = ").next().is_some_and(|key| key.ends_with("_file"))));
+    assert!(!keys.lines().any(|line| {
+        line.split(" = ")
+            .next()
+            .is_some_and(|key| key.ends_with("_file"))
+    }));
 }

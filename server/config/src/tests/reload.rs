@@ -8,7 +8,12 @@ fn changes(old: &str, new: &str) -> Vec<Change> {
 }
 
 fn change(key: &str, old: Option<&str>, new: Option<&str>, applies: Applies) -> Change {
-    Change { key: key.into(), old: old.map(str::to_owned), new: new.map(str::to_owned), applies }
+    Change {
+        key: key.into(),
+        old: old.map(str::to_owned),
+        new: new.map(str::to_owned),
+        applies,
+    }
 }
 
 #[test]
@@ -24,9 +29,24 @@ fn keys_that_apply_now_and_keys_that_do_not() {
         changes("", new),
         [
             change("general.data_dir", None, Some("\"/d\""), Applies::Restart),
-            change("general.log_level", Some("\"info\""), Some("\"debug\""), Applies::Now),
-            change("limits.bytes_per_second", Some("1_048_576"), Some("\"none\""), Applies::New),
-            change("limits.offline_messages", Some("1000"), Some("7"), Applies::Now),
+            change(
+                "general.log_level",
+                Some("\"info\""),
+                Some("\"debug\""),
+                Applies::Now
+            ),
+            change(
+                "limits.bytes_per_second",
+                Some("1_048_576"),
+                Some("\"none\""),
+                Applies::New
+            ),
+            change(
+                "limits.offline_messages",
+                Some("1000"),
+                Some("7"),
+                Applies::Now
+            ),
         ]
     );
 }
@@ -34,8 +54,7 @@ fn keys_that_apply_now_and_keys_that_do_not() {
 #[test]
 fn entries_that_changed_came_or_went() {
     let old = "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n";
-    let new =
-        "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
+    let new = "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
     let gone = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
                 backlog = 1024 }";
     let came = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
@@ -58,16 +77,39 @@ fn what_needs_a_restart_stays_and_is_said_again() {
                [[domain]]\nname = \"localhost\"\nstrict_iq = true\n";
     let new = read(new).unwrap();
     let after = reloaded(&running, &new);
-    assert!(diff(&running, &after).iter().all(|change| change.applies != Applies::Restart));
-    assert!(diff(&after, &new).iter().all(|change| change.applies == Applies::Restart));
-    let keys = |changes: Vec<Change>| changes.into_iter().map(|change| change.key).collect::<Vec<_>>();
+    assert!(
+        diff(&running, &after)
+            .iter()
+            .all(|change| change.applies != Applies::Restart)
+    );
+    assert!(
+        diff(&after, &new)
+            .iter()
+            .all(|change| change.applies == Applies::Restart)
+    );
+    let keys = |changes: Vec<Change>| {
+        changes
+            .into_iter()
+            .map(|change| change.key)
+            .collect::<Vec<_>>()
+    };
     assert_eq!(
         keys(diff(&running, &after)),
-        ["general.log_level", "tls.certificates[0]", "modules.csi.held_stanzas", "domain[0]"]
+        [
+            "general.log_level",
+            "tls.certificates[0]",
+            "modules.csi.held_stanzas",
+            "domain[0]"
+        ]
     );
     assert_eq!(
         keys(diff(&after, &new)),
-        ["general.log_format", "listen.c2s[0].port", "listen.c2s[1]", "modules.csi.enabled"]
+        [
+            "general.log_format",
+            "listen.c2s[0].port",
+            "listen.c2s[1]",
+            "modules.csi.enabled"
+        ]
     );
 }
 
@@ -75,9 +117,18 @@ fn what_needs_a_restart_stays_and_is_said_again() {
 fn paths_that_were_settled_are_shown() {
     let mut config = Config::default();
     config.settle("/data".into());
-    assert_eq!(config.storage.sqlite.path.as_deref(), Some("/data/meerkat.db".as_ref()));
+    assert_eq!(
+        config.storage.sqlite.path.as_deref(),
+        Some("/data/meerkat.db".as_ref())
+    );
     config.storage.sqlite.path = Some("/other.db".into());
     config.settle("/elsewhere".into());
-    assert_eq!(config.storage.sqlite.path.as_deref(), Some("/other.db".as_ref()));
-    assert_eq!(config.general.data_dir.as_deref(), Some("/elsewhere".as_ref()));
+    assert_eq!(
+        config.storage.sqlite.path.as_deref(),
+        Some("/other.db".as_ref())
+    );
+    assert_eq!(
+        config.general.data_dir.as_deref(),
+        Some("/elsewhere".as_ref())
+    );
 }

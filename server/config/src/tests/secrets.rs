@@ -47,7 +47,13 @@ fn another_secret_is_a_change_that_shows_neither() {
     let (old, new) = (read("key = \"hunter2\"\n"), read("key = \"hunter3\"\n"));
     let changes = crate::changes::differences(&old, &new);
     assert_eq!(changes.len(), 1);
-    assert_eq!((changes[0].key.as_str(), changes[0].applies), ("key", Applies::Now));
-    assert_eq!((changes[0].old.as_deref(), changes[0].new.as_deref()), (Some("\"***\""), Some("\"***\"")));
+    assert_eq!(
+        (changes[0].key.as_str(), changes[0].applies),
+        ("key", Applies::Now)
+    );
+    assert_eq!(
+        (changes[0].old.as_deref(), changes[0].new.as_deref()),
+        (Some("\"***\""), Some("\"***\""))
+    );
     assert_eq!(crate::changes::differences(&old, &old), []);
 }

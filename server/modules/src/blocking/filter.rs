@@ -10,7 +10,9 @@ use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -> Verdict {
     let (stanza, session) = (&routed.stanza, routed.session());
-    let Some(to) = stanza.to.as_ref().filter(|to| !is_server(to, router)) else { return Verdict::Pass };
+    let Some(to) = stanza.to.as_ref().filter(|to| !is_server(to, router)) else {
+        return Verdict::Pass;
+    };
     let resource = session.and_then(|session| session.jid.resource());
     if !account.denies(resource, Traffic::outbound(stanza), to) {
         return Verdict::Pass;
@@ -25,16 +27,24 @@ pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -
     }
     // A session that has hidden its presence must still be able to leave the rooms that it had joined.
     let is_leaving = stanza.type_ == Type::Unavailable
-        && (router.has_rooms_at(to.domain()) || session.is_some_and(|session| session.has_directed(to)));
+        && (router.has_rooms_at(to.domain())
+            || session.is_some_and(|session| session.has_directed(to)));
     // XEP-0016 section 2.14: presence gets the error too.
-    if is_leaving { Verdict::Pass } else { Verdict::Refuse(error) }
+    if is_leaving {
+        Verdict::Pass
+    } else {
+        Verdict::Refuse(error)
+    }
 }
 
 pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdict {
     let Some(from) = stanza.from.as_ref().filter(|from| !is_server(from, router)) else {
         return Verdict::Pass;
     };
-    match (is_denied_everywhere(account, stanza, from, router), is_answerable(stanza)) {
+    match (
+        is_denied_everywhere(account, stanza, from, router),
+        is_answerable(stanza),
+    ) {
         (false, _) => Verdict::Pass,
         (true, false) => Verdict::Drop,
         // The same error as for an offline account without offline storage.
@@ -43,13 +53,25 @@ pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdi
 }
 
 /// XEP-0016 section 2.2: the lists of the sessions that would receive the stanza decide, or else the default list.
-fn is_denied_everywhere(account: &AccountInfo, stanza: &Stanza, from: &Jid, router: &Router) -> bool {
+fn is_denied_everywhere(
+    account: &AccountInfo,
+    stanza: &Stanza,
+    from: &Jid,
+    router: &Router,
+) -> bool {
     let denies = |resource: Option<&str>| account.denies(resource, Traffic::inbound(stanza), from);
-    if account.privacy.as_ref().is_none_or(|privacy| privacy.lists.active.is_empty()) {
+    if account
+        .privacy
+        .as_ref()
+        .is_none_or(|privacy| privacy.lists.active.is_empty())
+    {
         return denies(None);
     }
     let entries = router.cluster.find(&account.jid);
-    if let Some(addressed) = entries.iter().find(|entry| stanza.to.as_ref() == Some(&entry.jid)) {
+    if let Some(addressed) = entries
+        .iter()
+        .find(|entry| stanza.to.as_ref() == Some(&entry.jid))
+    {
         return denies(addressed.jid.resource());
     }
     let receivers = entries.iter().filter(|entry| match stanza.kind {
@@ -58,7 +80,9 @@ fn is_denied_everywhere(account: &AccountInfo, stanza: &Stanza, from: &Jid, rout
         Kind::Iq => false,
     });
     let verdicts = receivers.map(|entry| denies(entry.jid.resource()));
-    verdicts.reduce(|all, one| all && one).unwrap_or_else(|| denies(None))
+    verdicts
+        .reduce(|all, one| all && one)
+        .unwrap_or_else(|| denies(None))
 }
 
 /// The server itself is never blocked, even if its domain is listed.

@@ -41,7 +41,12 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told
 
 /// Section 3.3, where the push of a change was lost.
 pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Router) {
-    for push in difference(session, &told.iter().collect(), &now.iter().collect(), router) {
+    for push in difference(
+        session,
+        &told.iter().collect(),
+        &now.iter().collect(),
+        router,
+    ) {
         session.put(push);
     }
 }
@@ -53,9 +58,16 @@ async fn tell_changes(
     owner: AccountNumber,
     told: BTreeSet<Jid>,
 ) -> Option<BTreeSet<Jid>> {
-    let Ok(now) = router.store.blocked(owner).await else { return Some(told) };
+    let Ok(now) = router.store.blocked(owner).await else {
+        return Some(told);
+    };
     let now: BTreeSet<Jid> = now.into_iter().collect();
-    for push in difference(session, &told.iter().collect(), &now.iter().collect(), router) {
+    for push in difference(
+        session,
+        &told.iter().collect(),
+        &now.iter().collect(),
+        router,
+    ) {
         if session.put_waiting(push).await == Put::Gone {
             return None;
         }
@@ -83,24 +95,45 @@ fn difference(
 }
 
 /// Section 3.3.
-pub async fn block(account: &AccountInfo, query: &Element, limit: u32, router: &Arc<Router>) -> IqResult {
+pub async fn block(
+    account: &AccountInfo,
+    query: &Element,
+    limit: u32,
+    router: &Arc<Router>,
+) -> IqResult {
     let jids = items(query)?;
     if jids.is_empty() {
         return Err(StanzaError::bad_request());
     }
     if jids.iter().any(|jid| jid.as_str().len() > KEY_BYTES) {
-        let why = format!("a blocked address has at most {KEY_BYTES} bytes: block it without its resource");
+        let why = format!(
+            "a blocked address has at most {KEY_BYTES} bytes: block it without its resource"
+        );
         return Err(StanzaError::not_acceptable().with_text(why));
     }
-    let write = Write::Block { owner: account.number, jids: jids.clone(), limit };
-    change(account, write, (query, &|blocked| blocked.extend(jids.iter().cloned())), router).await
+    let write = Write::Block {
+        owner: account.number,
+        jids: jids.clone(),
+        limit,
+    };
+    change(
+        account,
+        write,
+        (query, &|blocked| blocked.extend(jids.iter().cloned())),
+        router,
+    )
+    .await
 }
 
 /// Sections 3.4 and 3.5: without an item it unblocks all.
 pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router>) -> IqResult {
     let jids = items(query)?;
-    let write = Write::Unblock { owner: account.number, jids: jids.clone() };
-    let unblock = |blocked: &mut BTreeSet<Jid>| blocked.retain(|jid| !jids.is_empty() && !jids.contains(jid));
+    let write = Write::Unblock {
+        owner: account.number,
+        jids: jids.clone(),
+    };
+    let unblock =
+        |blocked: &mut BTreeSet<Jid>| blocked.retain(|jid| !jids.is_empty() && !jids.contains(jid));
     change(account, write, (query, &unblock), router).await
 }
 
@@ -113,10 +146,24 @@ async fn change(
     (query, effect): (&Element, Effect<'_>),
     router: &Arc<Router>,
 ) -> IqResult {
-    let _turn = router.lock_accounts(std::slice::from_ref(&account.jid)).await;
-    let read = || async { router.accounts.find(&account.jid).get().await.map_err(|e| stanza_error(&e)) };
-    let Some(before) = read().await? else { return Err(StanzaError::item_not_found()) };
-    let change = router.accounts.begin(std::slice::from_ref(&account.jid)).await;
+    let _turn = router
+        .lock_accounts(std::slice::from_ref(&account.jid))
+        .await;
+    let read = || async {
+        router
+            .accounts
+            .find(&account.jid)
+            .get()
+            .await
+            .map_err(|e| stanza_error(&e))
+    };
+    let Some(before) = read().await? else {
+        return Err(StanzaError::item_not_found());
+    };
+    let change = router
+        .accounts
+        .begin(std::slice::from_ref(&account.jid))
+        .await;
     let written = router.store.write(write).await;
     change.end(&written, &[]).await;
     written.map_err(|error| match error {
@@ -133,14 +180,20 @@ async fn change(
         effect(&mut expected);
         match expected == after.blocked.iter().cloned().collect() {
             true => {
-                let step = Step::Blocks { from: before.blocks_digest(), to: after.blocks_digest() };
+                let step = Step::Blocks {
+                    from: before.blocks_digest(),
+                    to: after.blocks_digest(),
+                };
                 router.push_to_all(&account.jid, step, &Payload::from_element(query));
             }
             // Another node's change, of which this one had not heard, comes to light with it.
             false => router.push_later(&account.jid),
         }
         // Accounts that have never stored a privacy list get no pushes of that protocol.
-        let default = after.privacy.as_ref().and_then(|privacy| privacy.lists.default.as_ref());
+        let default = after
+            .privacy
+            .as_ref()
+            .and_then(|privacy| privacy.lists.default.as_ref());
         if let Some(name) = default.filter(|_| before.blocked != after.blocked) {
             super::privacy::push(&account.jid, name, router);
         }
@@ -150,8 +203,10 @@ async fn change(
 
 /// Pushes the change that an edit of the default privacy list has made to the block list (section 5).
 pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Router) {
-    let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) =
-        (before.blocked.iter().collect(), after.blocked.iter().collect());
+    let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) = (
+        before.blocked.iter().collect(),
+        after.blocked.iter().collect(),
+    );
     let push = match (new.is_subset(&old), old.is_subset(&new)) {
         (true, true) => return,
         (false, true) => element("block", new.difference(&old).copied()),
@@ -159,12 +214,17 @@ pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Route
         // A step carries one push. Sessions get these two as they get missed ones.
         (false, false) => return router.push_later(&after.jid),
     };
-    let step = Step::Blocks { from: before.blocks_digest(), to: after.blocks_digest() };
+    let step = Step::Blocks {
+        from: before.blocks_digest(),
+        to: after.blocks_digest(),
+    };
     router.push_to_all(&after.jid, step, &Payload::from_element(&push));
 }
 
 fn items(query: &Element) -> Result<Vec<Jid>, StanzaError> {
-    let items = query.elements().filter(|element| element.is("item", ns::BLOCKING));
+    let items = query
+        .elements()
+        .filter(|element| element.is("item", ns::BLOCKING));
     let jid = |item: &Element| {
         let text = item.attribute("jid").ok_or_else(StanzaError::bad_request)?;
         Jid::parse(text).map_err(|_| StanzaError::jid_malformed())
@@ -173,6 +233,8 @@ fn items(query: &Element) -> Result<Vec<Jid>, StanzaError> {
 }
 
 fn element<'a>(name: &str, jids: impl IntoIterator<Item = &'a Jid>) -> Element {
-    let items = jids.into_iter().map(|jid| Element::new("item", ns::BLOCKING).attr("jid", jid));
+    let items = jids
+        .into_iter()
+        .map(|jid| Element::new("item", ns::BLOCKING).attr("jid", jid));
     Element::new(name, ns::BLOCKING).children(items)
 }

@@ -28,7 +28,10 @@ pub struct Blocking {
 
 impl Blocking {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Blocking {
-        Blocking { live, reports: reports::Reports::default() }
+        Blocking {
+            live,
+            reports: reports::Reports::default(),
+        }
     }
 }
 
@@ -50,7 +53,11 @@ impl Module for Blocking {
 }
 
 impl OnSent for Blocking {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         Answer::Now(match &routed.sender_account {
             Some(account) if account.has_filters() => filter::outbound(account, routed, router),
             _ => Verdict::Pass,
@@ -65,14 +72,20 @@ impl OnReceived for Blocking {
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
         Answer::Now(match &routed.recipient {
-            Some(account) if account.has_filters() => filter::inbound(account, &routed.stanza, router),
+            Some(account) if account.has_filters() => {
+                filter::inbound(account, &routed.stanza, router)
+            }
             _ => Verdict::Pass,
         })
     }
 }
 
 impl OnSession for Blocking {
-    fn on_missed_push<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_missed_push<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         if let Some((told, now)) = session.begin_blocks() {
             list::push_changes(session, &told.blocked, &now.blocked, router);
         }
@@ -81,13 +94,25 @@ impl OnSession for Blocking {
 
     /// What its client knows of the list.
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
-        let known = session.pushed_blocks().filter(|_| session.wants(Wants::Blocklist))?;
-        Some(known.blocked.iter().map(Jid::as_str).collect::<Vec<_>>().join("\n"))
+        let known = session
+            .pushed_blocks()
+            .filter(|_| session.wants(Wants::Blocklist))?;
+        Some(
+            known
+                .blocked
+                .iter()
+                .map(Jid::as_str)
+                .collect::<Vec<_>>()
+                .join("\n"),
+        )
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
         if let (Some(known), Some((_, now))) = (known, session.begin_blocks()) {
-            let known: Vec<Jid> = known.lines().filter_map(|jid| Jid::parse(jid).ok()).collect();
+            let known: Vec<Jid> = known
+                .lines()
+                .filter_map(|jid| Jid::parse(jid).ok())
+                .collect();
             list::push_changes(session, &known, &now.blocked, router);
         }
     }
@@ -104,7 +129,9 @@ impl AnswerIq for Blocking {
             (false, "blocklist") => Answer::later(list::get(account, iq, router)),
             (true, "block") => Answer::later(async move {
                 list::block(account, &iq.query, limit, router).await?;
-                self.reports.submit(account, &iq.query, &self.live.load_full(), router).await;
+                self.reports
+                    .submit(account, &iq.query, &self.live.load_full(), router)
+                    .await;
                 Ok(None)
             }),
             (true, "unblock") => Answer::later(list::unblock(account, &iq.query, router)),

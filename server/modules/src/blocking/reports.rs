@@ -16,8 +16,12 @@ const REPORTING: &str = "urn:xmpp:reporting:1";
 /// Version 0.2 of the XEP, in which the reason is a child element.
 const REPORTING_0: &str = "urn:xmpp:reporting:0";
 /// Older versions of Conversations look only for the feature of the reason.
-pub const FEATURES: [&str; 4] =
-    [REPORTING, REPORTING_0, "urn:xmpp:reporting:reason:spam:0", "urn:xmpp:reporting:reason:abuse:0"];
+pub const FEATURES: [&str; 4] = [
+    REPORTING,
+    REPORTING_0,
+    "urn:xmpp:reporting:reason:spam:0",
+    "urn:xmpp:reporting:reason:abuse:0",
+];
 
 /// Longer values are truncated: a report must not make its block request fail.
 const TEXT_CHARS: usize = 1_000;
@@ -54,22 +58,33 @@ impl Reports {
     ) {
         let (settings, now) = (&config.modules.blocking, router.now());
         let limit = settings.reports_per_account as usize;
-        let items = block.elements().filter(|element| element.is("item", ns::BLOCKING));
-        let reports: Vec<Report> = items.filter_map(|item| read(item, now)).take(limit).collect();
+        let items = block
+            .elements()
+            .filter(|element| element.is("item", ns::BLOCKING));
+        let reports: Vec<Report> = items
+            .filter_map(|item| read(item, now))
+            .take(limit)
+            .collect();
         if reports.is_empty() {
             return;
         }
         if let Err(error) = reports::add(&*router.store, account.number, &reports, limit).await {
             tracing::warn!(reporter = %account.jid, %error, "failed to store a spam report");
         }
-        let Some(left) = self.count_notification(&account.jid, settings.report_notifications_per_hour, now)
+        let Some(left) =
+            self.count_notification(&account.jid, settings.report_notifications_per_hour, now)
         else {
             return;
         };
-        let Ok(domain) = Jid::new(None, account.jid.domain(), None) else { return };
-        let body = Element::new("body", ns::CLIENT).text(&notification(&account.jid, &reports, left == 0));
+        let Ok(domain) = Jid::new(None, account.jid.domain(), None) else {
+            return;
+        };
+        let body =
+            Element::new("body", ns::CLIENT).text(&notification(&account.jid, &reports, left == 0));
         for admin in &config.general.admins {
-            let message = Stanza::message(Type::Chat).with_id(&random_id()).with_from(domain.clone());
+            let message = Stanza::message(Type::Chat)
+                .with_id(&random_id())
+                .with_from(domain.clone());
             Box::pin(router.send(message.with_to(admin.jid()).with_child(&body))).await;
         }
     }
@@ -78,10 +93,15 @@ impl Reports {
     fn count_notification(&self, reporter: &BareJid, limit: u32, now: Millis) -> Option<u32> {
         let mut window = self.window.lock();
         if now.saturating_sub(window.since) >= WINDOW {
-            *window = Window { since: now, ..Window::default() };
+            *window = Window {
+                since: now,
+                ..Window::default()
+            };
         }
         let own = window.by_reporter.get(reporter).copied().unwrap_or(0) + 1;
-        let left = limit.checked_sub(window.sent + 1)?.min(NOTIFICATIONS_PER_ACCOUNT.checked_sub(own)?);
+        let left = limit
+            .checked_sub(window.sent + 1)?
+            .min(NOTIFICATIONS_PER_ACCOUNT.checked_sub(own)?);
         window.sent += 1;
         window.by_reporter.insert(reporter.clone(), own);
         Some(left)
@@ -89,14 +109,28 @@ impl Reports {
 }
 
 fn read(item: &Element, time: Millis) -> Option<Report> {
-    let report = item.find("report", REPORTING).or_else(|| item.find("report", REPORTING_0))?;
-    let reason = match report.attribute("reason").filter(|reason| !reason.is_empty()) {
+    let report = item
+        .find("report", REPORTING)
+        .or_else(|| item.find("report", REPORTING_0))?;
+    let reason = match report
+        .attribute("reason")
+        .filter(|reason| !reason.is_empty())
+    {
         Some(reason) => Some(reason.strip_prefix("urn:xmpp:reporting:").unwrap_or(reason)),
-        None => ["spam", "abuse"].into_iter().find(|reason| report.find(reason, report.ns()).is_some()),
+        None => ["spam", "abuse"]
+            .into_iter()
+            .find(|reason| report.find(reason, report.ns()).is_some()),
     };
-    let text = report.find("text", report.ns()).map(Element::content).unwrap_or_default();
-    let ids = report.elements().filter(|element| element.is("stanza-id", ns::STANZA_ID));
-    let ids = ids.filter_map(|element| element.attribute("id")).take(STANZA_IDS);
+    let text = report
+        .find("text", report.ns())
+        .map(Element::content)
+        .unwrap_or_default();
+    let ids = report
+        .elements()
+        .filter(|element| element.is("stanza-id", ns::STANZA_ID));
+    let ids = ids
+        .filter_map(|element| element.attribute("id"))
+        .take(STANZA_IDS);
     Some(Report {
         time,
         jid: Jid::parse(item.attribute("jid")?).ok()?,
@@ -112,9 +146,14 @@ fn truncated(text: &str, chars: usize) -> String {
 
 fn notification(reporter: &BareJid, reports: &[Report], is_last: bool) -> String {
     let quoted = reports.iter().take(QUOTED_REPORTS);
-    let mut lines: Vec<String> = quoted.map(|report| format!("{reporter} reported {report}")).collect();
+    let mut lines: Vec<String> = quoted
+        .map(|report| format!("{reporter} reported {report}"))
+        .collect();
     if reports.len() > QUOTED_REPORTS {
-        lines.push(format!("See meerkatctl report list for {} more.", reports.len() - QUOTED_REPORTS));
+        lines.push(format!(
+            "See meerkatctl report list for {} more.",
+            reports.len() - QUOTED_REPORTS
+        ));
     }
     if is_last {
         lines.push(

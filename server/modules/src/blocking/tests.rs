@@ -10,9 +10,14 @@ const BALCONY: &str = "juliet@example.com/balcony";
 const LIST: &str = "<iq type='get' id='l'><blocklist xmlns='urn:xmpp:blocking'/></iq>";
 
 async fn change(client: &mut Client, name: &str, jids: &[&str]) -> Vec<String> {
-    let items: String = jids.iter().map(|jid| format!("<item jid='{jid}'/>")).collect();
+    let items: String = jids
+        .iter()
+        .map(|jid| format!("<item jid='{jid}'/>"))
+        .collect();
     client
-        .send(&format!("<iq type='set' id='c'><{name} xmlns='urn:xmpp:blocking'>{items}</{name}></iq>"))
+        .send(&format!(
+            "<iq type='set' id='c'><{name} xmlns='urn:xmpp:blocking'>{items}</{name}></iq>"
+        ))
         .await;
     client.received().await
 }
@@ -31,7 +36,15 @@ async fn the_list_is_read_changed_and_pushed() {
         ]
     );
     let done = "<iq to='romeo@example.com/garden' id='c' type='result'/>";
-    assert_eq!(change(&mut garden, "block", &["Tybalt@example.net", "evil.example/x"]).await, [done]);
+    assert_eq!(
+        change(
+            &mut garden,
+            "block",
+            &["Tybalt@example.net", "evil.example/x"]
+        )
+        .await,
+        [done]
+    );
     let push = |content: &str| {
         format!(
             "<iq from='romeo@example.com' to='romeo@example.com/orchard' id='push' type='set'>{content}</iq>"
@@ -46,10 +59,15 @@ async fn the_list_is_read_changed_and_pushed() {
     orchard.send(LIST).await;
     assert_eq!(
         orchard.received().await,
-        ["<iq to='romeo@example.com/orchard' id='l' type='result'><blocklist xmlns='urn:xmpp:blocking'>\
-          <item jid='evil.example/x'/><item jid='tybalt@example.net'/></blocklist></iq>"]
+        [
+            "<iq to='romeo@example.com/orchard' id='l' type='result'><blocklist xmlns='urn:xmpp:blocking'>\
+          <item jid='evil.example/x'/><item jid='tybalt@example.net'/></blocklist></iq>"
+        ]
     );
-    assert_eq!(change(&mut garden, "unblock", &["tybalt@example.net"]).await, [done]);
+    assert_eq!(
+        change(&mut garden, "unblock", &["tybalt@example.net"]).await,
+        [done]
+    );
     assert_eq!(change(&mut garden, "unblock", &[]).await, [done]);
     assert_eq!(
         orchard.received().await,
@@ -69,20 +87,31 @@ async fn what_cannot_be_done() {
     let server = TestServer::with(config, meerkat_router::Save::Always).await;
     let mut romeo = server.bind(ORCHARD).await;
     server.account(JULIET).await;
-    for (jids, condition) in
-        [(&[][..], "bad-request"), (&["a@@b"], "jid-malformed"), (&["a", "b", "c"], "resource-constraint")]
-    {
+    for (jids, condition) in [
+        (&[][..], "bad-request"),
+        (&["a@@b"], "jid-malformed"),
+        (&["a", "b", "c"], "resource-constraint"),
+    ] {
         let answer = change(&mut romeo, "block", jids).await.concat();
         assert!(answer.contains(condition), "{answer}");
     }
     for to in [JULIET, "nobody@example.com"] {
         romeo
-            .send(&format!("<iq type='get' id='l' to='{to}'><blocklist xmlns='urn:xmpp:blocking'/></iq>"))
+            .send(&format!(
+                "<iq type='get' id='l' to='{to}'><blocklist xmlns='urn:xmpp:blocking'/></iq>"
+            ))
             .await;
         assert!(romeo.received().await.concat().contains("<forbidden"));
     }
-    server.store.fail_writes(StoreError::Unavailable("a test".to_owned()));
-    assert!(change(&mut romeo, "block", &["a"]).await.concat().contains("type='wait'"));
+    server
+        .store
+        .fail_writes(StoreError::Unavailable("a test".to_owned()));
+    assert!(
+        change(&mut romeo, "block", &["a"])
+            .await
+            .concat()
+            .contains("type='wait'")
+    );
 }
 
 /// Section 3.3: nothing of a blocked address arrives, and nothing goes there.
@@ -96,17 +125,36 @@ async fn a_blocked_address_is_out_of_reach() {
         format!("<{condition} xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/>{extra}</error>")
     };
     let unavailable = refused("service-unavailable", "");
-    let blocked = refused("not-acceptable", "<blocked xmlns='urn:xmpp:blocking:errors'/>");
+    let blocked = refused(
+        "not-acceptable",
+        "<blocked xmlns='urn:xmpp:blocking:errors'/>",
+    );
     let query = "<query xmlns='jabber:iq:version'/>";
     for (to, other, error) in [(ORCHARD, false, &unavailable), (BALCONY, true, &blocked)] {
-        let (sender, receiver) = if other { (&mut romeo, &mut juliet) } else { (&mut juliet, &mut romeo) };
+        let (sender, receiver) = if other {
+            (&mut romeo, &mut juliet)
+        } else {
+            (&mut juliet, &mut romeo)
+        };
         for (stanza, is_answered) in [
-            (format!("<message type='chat' to='{to}'><body>x</body></message>"), true),
+            (
+                format!("<message type='chat' to='{to}'><body>x</body></message>"),
+                true,
+            ),
             (format!("<message to='{to}'><body>x</body></message>"), true),
-            (format!("<message type='headline' to='{to}'><body>x</body></message>"), true),
-            (format!("<message type='groupchat' to='{to}'><body>x</body></message>"), false),
+            (
+                format!("<message type='headline' to='{to}'><body>x</body></message>"),
+                true,
+            ),
+            (
+                format!("<message type='groupchat' to='{to}'><body>x</body></message>"),
+                false,
+            ),
             (format!("<message type='error' to='{to}'/>"), false),
-            (format!("<iq type='get' id='q' to='{to}'>{query}</iq>"), true),
+            (
+                format!("<iq type='get' id='q' to='{to}'>{query}</iq>"),
+                true,
+            ),
             (format!("<iq type='result' id='q' to='{to}'/>"), false),
             (format!("<presence to='{to}'/>"), false),
             (format!("<presence type='probe' to='{to}'/>"), false),
@@ -114,15 +162,27 @@ async fn a_blocked_address_is_out_of_reach() {
         ] {
             sender.send(&stanza).await;
             let answer = sender.received().await.concat();
-            assert_eq!(answer.contains(error.as_str()), is_answered, "{stanza} {answer}");
+            assert_eq!(
+                answer.contains(error.as_str()),
+                is_answered,
+                "{stanza} {answer}"
+            );
             assert_eq!(answer.is_empty(), !is_answered, "{stanza} {answer}");
             assert_eq!(receiver.received().await, [""; 0], "{stanza}");
         }
     }
     // A message to one who is away is not kept.
     romeo.end().await;
-    juliet.send(&format!("<message to='{ROMEO}'><body>x</body></message>")).await;
-    assert_eq!(server.store.count_waiting(server.account(ROMEO).await).await, Ok(0));
+    juliet
+        .send(&format!("<message to='{ROMEO}'><body>x</body></message>"))
+        .await;
+    assert_eq!(
+        server
+            .store
+            .count_waiting(server.account(ROMEO).await)
+            .await,
+        Ok(0)
+    );
 }
 
 /// delivery: blocked-before-saving: no pending subscription.
@@ -132,13 +192,23 @@ async fn a_blocked_addresss_request_leaves_no_trace() {
     let mut romeo = server.login(ORCHARD).await;
     let mut juliet = server.login(BALCONY).await;
     change(&mut romeo, "block", &[JULIET]).await;
-    juliet.send(&format!("<presence type='subscribe' to='{ROMEO}'/>")).await;
-    assert!(juliet.received().await.concat().contains("ask='subscribe'"), "as if nobody had answered");
+    juliet
+        .send(&format!("<presence type='subscribe' to='{ROMEO}'/>"))
+        .await;
+    assert!(
+        juliet.received().await.concat().contains("ask='subscribe'"),
+        "as if nobody had answered"
+    );
     assert_eq!(romeo.received().await, [""; 0]);
     let owner = server.account(ROMEO).await;
-    assert_eq!(server.store.subscription_requests(owner).await, Ok(Vec::new()));
+    assert_eq!(
+        server.store.subscription_requests(owner).await,
+        Ok(Vec::new())
+    );
     // Neither does the one who blocks reach whom it blocks.
-    romeo.send(&format!("<presence type='subscribe' to='{JULIET}'/>")).await;
+    romeo
+        .send(&format!("<presence type='subscribe' to='{JULIET}'/>"))
+        .await;
     assert_eq!(romeo.received().await, [""; 0]);
     assert_eq!(juliet.received().await, [""; 0]);
 }
@@ -151,11 +221,14 @@ async fn presence_goes_and_comes_back() {
     let mut juliet = server.login(BALCONY).await;
     let mut romeo = server.login(ORCHARD).await;
     let mut mercutio = server.login("mercutio@example.com/street").await;
-    romeo.send("<presence to='mercutio@example.com/street'/>").await;
+    romeo
+        .send("<presence to='mercutio@example.com/street'/>")
+        .await;
     for client in [&mut juliet, &mut mercutio] {
         client.received().await;
     }
-    let gone = "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
+    let gone =
+        "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
     change(&mut romeo, "block", &[JULIET]).await;
     assert_eq!(juliet.received().await, [gone]);
     // Twice blocked is blocked.
@@ -164,7 +237,9 @@ async fn presence_goes_and_comes_back() {
     // Whom it had directed presence sees it go as well.
     assert_eq!(
         mercutio.received().await,
-        ["<presence from='romeo@example.com/orchard' to='mercutio@example.com/street' type='unavailable'/>"]
+        [
+            "<presence from='romeo@example.com/orchard' to='mercutio@example.com/street' type='unavailable'/>"
+        ]
     );
     romeo.send("<presence><show>dnd</show></presence>").await;
     juliet.send("<presence><show>away</show></presence>").await;
@@ -182,14 +257,16 @@ async fn presence_goes_and_comes_back() {
     change(&mut romeo, "unblock", &["example.com"]).await;
     juliet.received().await;
     change(&mut romeo, "unblock", &[JULIET]).await;
-    let back =
-        "<presence from='romeo@example.com/orchard' to='juliet@example.com'><show>dnd</show></presence>";
+    let back = "<presence from='romeo@example.com/orchard' to='juliet@example.com'><show>dnd</show></presence>";
     assert_eq!(juliet.received().await, [back]);
     change(&mut romeo, "block", &["juliet@example.com/balcony"]).await;
     assert_eq!(juliet.received().await, [gone]);
     let seen = change(&mut romeo, "unblock", &[]).await.concat();
     assert_eq!(juliet.received().await, [back]);
-    assert!(!seen.contains("presence"), "the account itself was not blocked");
+    assert!(
+        !seen.contains("presence"),
+        "the account itself was not blocked"
+    );
     romeo.end().await;
     assert_eq!(juliet.received().await, [gone]);
 }
@@ -220,17 +297,27 @@ async fn the_own_account_and_the_server_stay_in_reach() {
     let garden = server.login("romeo@example.com/garden").await;
     orchard.received().await;
     change(&mut orchard, "block", &["example.com", ROMEO]).await;
-    garden.send(&format!("<message type='chat' to='{ORCHARD}'><body>x</body></message>")).await;
+    garden
+        .send(&format!(
+            "<message type='chat' to='{ORCHARD}'><body>x</body></message>"
+        ))
+        .await;
     assert_eq!(orchard.received().await.len(), 1);
     garden.send("<presence><show>away</show></presence>").await;
     assert_eq!(orchard.received().await.len(), 1);
-    orchard.send("<iq type='get' id='p' to='example.com'><ping xmlns='urn:xmpp:ping'/></iq>").await;
+    orchard
+        .send("<iq type='get' id='p' to='example.com'><ping xmlns='urn:xmpp:ping'/></iq>")
+        .await;
     assert_eq!(
         orchard.received().await,
         ["<iq from='example.com' to='romeo@example.com/orchard' id='p' type='result'/>"]
     );
-    let greeting = "<message from='example.com' to='romeo@example.com/orchard'><body>x</body></message>";
-    server.router.send(xmpp_core::Stanza::read(greeting.as_bytes()).expect("a message")).await;
+    let greeting =
+        "<message from='example.com' to='romeo@example.com/orchard'><body>x</body></message>";
+    server
+        .router
+        .send(xmpp_core::Stanza::read(greeting.as_bytes()).expect("a message"))
+        .await;
     assert_eq!(orchard.received().await.len(), 1);
 }
 
@@ -240,10 +327,18 @@ async fn what_waits_from_a_blocked_address_is_skipped() {
     let server = TestServer::new().await;
     server.account(ROMEO).await;
     let juliet = server.login(BALCONY).await;
-    juliet.send(&format!("<message to='{ROMEO}'><body>x</body></message>")).await;
+    juliet
+        .send(&format!("<message to='{ROMEO}'><body>x</body></message>"))
+        .await;
     let mut romeo = server.bind(ORCHARD).await;
     change(&mut romeo, "block", &[JULIET]).await;
     romeo.send("<presence/>").await;
     assert!(!romeo.received().await.concat().contains("<body>"));
-    assert_eq!(server.store.count_waiting(server.account(ROMEO).await).await, Ok(0));
+    assert_eq!(
+        server
+            .store
+            .count_waiting(server.account(ROMEO).await)
+            .await,
+        Ok(0)
+    );
 }

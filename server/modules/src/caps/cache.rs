@@ -69,12 +69,26 @@ impl Capabilities {
     /// A session announces its capabilities.
     pub fn hear(&self, session: &Session, key: &Arc<str>) -> Heard {
         let mut sessions = self.sessions.lock();
-        if sessions.get(&session.id).is_some_and(|said| said.key == *key) || session.ended().is_some() {
+        if sessions
+            .get(&session.id)
+            .is_some_and(|said| said.key == *key)
+            || session.ended().is_some()
+        {
             return Heard::Settled;
         }
         let info = self.find(key);
-        let heard = if info.is_some() { Heard::Settled } else { Heard::New };
-        sessions.insert(session.id, Said { key: key.clone(), info });
+        let heard = if info.is_some() {
+            Heard::Settled
+        } else {
+            Heard::New
+        };
+        sessions.insert(
+            session.id,
+            Said {
+                key: key.clone(),
+                info,
+            },
+        );
         heard
     }
 
@@ -106,8 +120,11 @@ mod tests {
 
     #[test]
     fn features_are_found() {
-        let feature = |var: &str| Element::new("feature", xmpp_core::ns::DISCO_INFO).attr("var", var);
-        let query = Element::new("query", xmpp_core::ns::DISCO_INFO).child(feature("b")).child(feature("a"));
+        let feature =
+            |var: &str| Element::new("feature", xmpp_core::ns::DISCO_INFO).attr("var", var);
+        let query = Element::new("query", xmpp_core::ns::DISCO_INFO)
+            .child(feature("b"))
+            .child(feature("a"));
         let info = ClientFeatures::new(&query);
         assert!(info.has("a") && info.has("b") && !info.has("c"));
         assert_eq!(info.features().collect::<Vec<_>>(), ["a", "b"]);

@@ -34,26 +34,39 @@ pub fn hash(algorithm: &'static Algorithm, query: &Element, lang: &str) -> Optio
                     + "\x1e",
             ),
             ("x", ns::DATA_FORMS)
-                if part.elements().all(|child| !matches!(child.name(), "reported" | "item")) =>
+                if part
+                    .elements()
+                    .all(|child| !matches!(child.name(), "reported" | "item")) =>
             {
                 named(part, "field").find(|field| field.attribute("var") == Some("FORM_TYPE"))?;
                 let values = |field| {
-                    sorted(named(field, "value").map(|value| unit(Some(&value.content()))).collect(), "\x1e")
+                    sorted(
+                        named(field, "value")
+                            .map(|value| unit(Some(&value.content())))
+                            .collect(),
+                        "\x1e",
+                    )
                 };
                 forms.push(sorted(
-                    named(part, "field").map(|field| unit(field.attribute("var")) + &values(field)).collect(),
+                    named(part, "field")
+                        .map(|field| unit(field.attribute("var")) + &values(field))
+                        .collect(),
                     "\x1d",
                 ));
             }
             _ => return None,
         }
     }
-    let input = [features, identities, forms].map(|parts| sorted(parts, "\x1c")).concat();
+    let input = [features, identities, forms]
+        .map(|parts| sorted(parts, "\x1c"))
+        .concat();
     Some(STANDARD.encode(digest::digest(algorithm, input.as_bytes())))
 }
 
 fn named<'a>(parent: &'a Element, name: &'a str) -> impl Iterator<Item = &'a Element> {
-    parent.elements().filter(move |child| child.is(name, ns::DATA_FORMS))
+    parent
+        .elements()
+        .filter(move |child| child.is(name, ns::DATA_FORMS))
 }
 
 fn sorted(mut parts: Vec<String>, end: &str) -> String {
@@ -77,8 +90,10 @@ mod tests {
             type_: "mobile",
             name: Some("BombusMod"),
         };
-        let query =
-            meerkat_router::hooks::registry::info(&[identity], &features.split(' ').collect::<Vec<_>>());
+        let query = meerkat_router::hooks::registry::info(
+            &[identity],
+            &features.split(' ').collect::<Vec<_>>(),
+        );
         assert_eq!(
             hash(&digest::SHA256, &query, "").as_deref(),
             Some("kzBZbkqJ3ADrj7v08reD1qcWUwNGHaidNUgD7nHpiw8=")
@@ -87,6 +102,13 @@ mod tests {
             hash(&digest::SHA3_256, &query, "").as_deref(),
             Some("79mdYAfU9rEdTOcWDO7UEAt6E56SUzk/g6TnqUeuD9Q=")
         );
-        assert_eq!(hash(&digest::SHA256, &query.child(Element::new("feature", "urn:other")), ""), None);
+        assert_eq!(
+            hash(
+                &digest::SHA256,
+                &query.child(Element::new("feature", "urn:other")),
+                ""
+            ),
+            None
+        );
     }
 }

@@ -14,7 +14,9 @@ use bytes::Bytes;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, ModuleRegistry, RegistryBuilder, Scope};
-use meerkat_router::hooks::{Answer, ClientFeatures, OnRemote, OnSent, OnSession, RoutedStanza, Verdict};
+use meerkat_router::hooks::{
+    Answer, ClientFeatures, OnRemote, OnSent, OnSession, RoutedStanza, Verdict,
+};
 use meerkat_router::session::Session;
 use meerkat_storage::Write;
 use meerkat_telemetry::limit::Bound;
@@ -87,12 +89,25 @@ struct Announced {
 
 impl Caps {
     pub fn new(live: Arc<ArcSwap<Config>>, capabilities: Arc<Capabilities>) -> Caps {
-        let finder = Finder { capabilities, asking: Mutex::default(), postponed: Mutex::default() };
-        Caps { live, finder: Arc::new(finder), own: Mutex::default() }
+        let finder = Finder {
+            capabilities,
+            asking: Mutex::default(),
+            postponed: Mutex::default(),
+        };
+        Caps {
+            live,
+            finder: Arc::new(finder),
+            own: Mutex::default(),
+        }
     }
 
     fn hear(&self, session: &Arc<Session>, presence: &Stanza, router: &Arc<Router>) {
-        self.finder.hear(session, presence, self.live.load().modules.caps.pending_queries as usize, router);
+        self.finder.hear(
+            session,
+            presence,
+            self.live.load().modules.caps.pending_queries as usize,
+            router,
+        );
     }
 
     /// Computed anew when a reload has replaced the configuration, which may change what is announced.
@@ -102,8 +117,13 @@ impl Caps {
         match &*own {
             Some(known) if Arc::ptr_eq(&known.config, &config) => known.ver.clone(),
             _ => {
-                let ver: Arc<str> = ver(Hash::Sha1, &host.server_info()).unwrap_or_default().into();
-                *own = Some(Own { config, ver: ver.clone() });
+                let ver: Arc<str> = ver(Hash::Sha1, &host.server_info())
+                    .unwrap_or_default()
+                    .into();
+                *own = Some(Own {
+                    config,
+                    ver: ver.clone(),
+                });
                 ver
             }
         }
@@ -125,7 +145,9 @@ impl Module for Caps {
         let this = self.clone();
         // Section 6.3.
         host.stream_feature_with(move |host| {
-            let c = Element::new("c", ns::CAPS).attr("hash", "sha-1").attr("node", NODE);
+            let c = Element::new("c", ns::CAPS)
+                .attr("hash", "sha-1")
+                .attr("node", NODE);
             c.attr("ver", this.own_ver(host))
         });
         // Section 6.2. Only the hash counts: a resumed session may know the node of another release or build.
@@ -137,7 +159,11 @@ impl Module for Caps {
 }
 
 impl OnSent for Caps {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         if matches!(routed.stanza.kind, Kind::Presence)
             && let Some(session) = routed.session()
         {
@@ -148,8 +174,15 @@ impl OnSent for Caps {
 }
 
 impl OnRemote for Caps {
-    fn on_contact_presence(&self, contact: &Jid, account: &BareJid, presence: &Stanza, router: &Arc<Router>) {
-        let Some(announced) = Announced::by(contact, presence).filter(|announced| announced.hash.is_some())
+    fn on_contact_presence(
+        &self,
+        contact: &Jid,
+        account: &BareJid,
+        presence: &Stanza,
+        router: &Arc<Router>,
+    ) {
+        let Some(announced) =
+            Announced::by(contact, presence).filter(|announced| announced.hash.is_some())
         else {
             return;
         };
@@ -178,7 +211,11 @@ impl OnSession for Caps {
 }
 
 fn tell_hooks(session: &Arc<Session>, router: &Arc<Router>) {
-    router.modules().session.iter().for_each(|(_, hook)| hook.on_capabilities(session, router));
+    router
+        .modules()
+        .session
+        .iter()
+        .for_each(|(_, hook)| hook.on_capabilities(session, router));
 }
 
 impl Announcer {
@@ -192,7 +229,14 @@ impl Announcer {
     async fn ask(&self, query: &Element, router: &Arc<Router>) -> Option<Stanza> {
         match self {
             Announcer::Session(session) => {
-                router.ask(session, Jid::new(None, session.jid.domain(), None).ok()?, Type::Get, query).await
+                router
+                    .ask(
+                        session,
+                        Jid::new(None, session.jid.domain(), None).ok()?,
+                        Type::Get,
+                        query,
+                    )
+                    .await
             }
             Announcer::Contact(jid, account) => {
                 router
@@ -222,12 +266,18 @@ impl Announcer {
 impl Announced {
     /// Of a session's broadcast.
     fn read(stanza: &Stanza, session: &Session) -> Option<Announced> {
-        (stanza.kind == Kind::Presence && stanza.to.is_none()).then(|| Announced::by(&session.jid, stanza))?
+        (stanza.kind == Kind::Presence && stanza.to.is_none())
+            .then(|| Announced::by(&session.jid, stanza))?
     }
 
     /// Of both kinds, that of XEP-0390 counts.
     fn by(jid: &Jid, presence: &Stanza) -> Option<Announced> {
-        let c = |namespace| presence.payload.get("c", namespace).filter(|_| presence.type_ == Type::None);
+        let c = |namespace| {
+            presence
+                .payload
+                .get("c", namespace)
+                .filter(|_| presence.type_ == Type::None)
+        };
         c(ns::CAPS_2)
             .and_then(|c| c.elements().find_map(Announced::of_hash))
             .or_else(|| Announced::of_ver(&c(ns::CAPS)?, jid))
@@ -238,14 +288,25 @@ impl Announced {
             hash.attribute("algo")?,
             Some(hash.content().trim().to_owned()).filter(|ver| ver.len() <= VER_MAX_BYTES)?,
         );
-        let (hash, node) =
-            (Some(Proof::HashSet(hash_set::algorithm(name)?)), format!("{}#{name}.{ver}", ns::CAPS_2));
-        Some(Announced { hash, ver, key: node.as_str().into(), node })
+        let (hash, node) = (
+            Some(Proof::HashSet(hash_set::algorithm(name)?)),
+            format!("{}#{name}.{ver}", ns::CAPS_2),
+        );
+        Some(Announced {
+            hash,
+            ver,
+            key: node.as_str().into(),
+            node,
+        })
     }
 
     /// `None` for the format before version 1.4, which proves nothing (section 10).
     fn of_ver(c: &Element, jid: &Jid) -> Option<Announced> {
-        let (name, node, ver) = (c.attribute("hash")?, c.attribute("node")?, c.attribute("ver")?);
+        let (name, node, ver) = (
+            c.attribute("hash")?,
+            c.attribute("node")?,
+            c.attribute("ver")?,
+        );
         if name.len() > VER_MAX_BYTES || ver.len() > VER_MAX_BYTES || node.len() > NODE_MAX_BYTES {
             return None;
         }
@@ -255,7 +316,12 @@ impl Announced {
             // Section 5.4, item 2: true of this client alone, so that no other may share it.
             None => format!("{name} {ver} {jid}"),
         };
-        Some(Announced { hash, ver: ver.to_owned(), key: key.into(), node: format!("{node}#{ver}") })
+        Some(Announced {
+            hash,
+            ver: ver.to_owned(),
+            key: key.into(),
+            node: format!("{node}#{ver}"),
+        })
     }
 
     /// What the answer tells; nothing where it does not prove what was announced (section 5.4, item 3).
@@ -275,8 +341,16 @@ impl Announced {
 }
 
 impl Finder {
-    fn hear(self: &Arc<Self>, session: &Arc<Session>, presence: &Stanza, most: usize, router: &Arc<Router>) {
-        let Some(announced) = Announced::read(presence, session) else { return };
+    fn hear(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        presence: &Stanza,
+        most: usize,
+        router: &Arc<Router>,
+    ) {
+        let Some(announced) = Announced::read(presence, session) else {
+            return;
+        };
         match self.capabilities.hear(session, &announced.key) {
             Heard::New => self.begin(Announcer::Session(session.clone()), announced, most, router),
             Heard::Settled => tell_hooks(session, router),
@@ -285,8 +359,12 @@ impl Finder {
 
     fn hear_postponed(self: &Arc<Self>, most: usize, router: &Arc<Router>) {
         while self.asking.lock().len() < most {
-            let Some(session) = self.postponed.lock().pop_front() else { return };
-            if let Some(session) = session.upgrade().filter(|session| session.ended().is_none())
+            let Some(session) = self.postponed.lock().pop_front() else {
+                return;
+            };
+            if let Some(session) = session
+                .upgrade()
+                .filter(|session| session.ended().is_none())
                 && let Some(presence) = session.presence()
             {
                 self.hear(&session, &presence.stanza, most, router);
@@ -306,7 +384,8 @@ impl Finder {
         let under_way = asking.len();
         match asking.get_mut(&announced.key) {
             Some(waiting)
-                if waiting.len() >= REMOTE_WAITING && matches!(announcer, Announcer::Contact(..)) => {}
+                if waiting.len() >= REMOTE_WAITING
+                    && matches!(announcer, Announcer::Contact(..)) => {}
             Some(waiting) => _ = waiting.insert(announcer.key(), announcer),
             None if under_way >= most => {
                 router.metrics.refused(Bound::PendingQueries);
@@ -338,15 +417,19 @@ impl Finder {
             }
             let mut asking = self.asking.lock();
             // Section 5.4, item 3.9: another who announces the same may prove it.
-            let others =
-                asking.get_mut(&announced.key).filter(|_| info.is_none() && asked.len() <= SUBSTITUTES);
+            let others = asking
+                .get_mut(&announced.key)
+                .filter(|_| info.is_none() && asked.len() <= SUBSTITUTES);
             match others.and_then(|others| others.extract_if(|_, _| true).next()) {
                 Some((_, substitute)) => asked.push(substitute),
                 None => break asking.remove(&announced.key).unwrap_or_default(),
             }
         };
         info.inspect(|info| {
-            asked.iter().chain(waiting.values()).for_each(|announcer| announcer.tell(info, router))
+            asked
+                .iter()
+                .chain(waiting.values())
+                .for_each(|announcer| announcer.tell(info, router))
         });
     }
 
@@ -367,8 +450,12 @@ impl Finder {
         announced: &Announced,
         router: &Arc<Router>,
     ) -> Option<Arc<ClientFeatures>> {
-        let answer =
-            announcer.ask(&Element::new("query", ns::DISCO_INFO).attr("node", &announced.node), router).await;
+        let answer = announcer
+            .ask(
+                &Element::new("query", ns::DISCO_INFO).attr("node", &announced.node),
+                router,
+            )
+            .await;
         let answer = answer.filter(|answer| answer.payload.len_bytes() <= INFO_MAX_BYTES)?;
         let query = answer.payload.get("query", ns::DISCO_INFO)?;
         let inherited = answer.lang.filter(|_| query.lang().is_none());
@@ -378,7 +465,8 @@ impl Finder {
             return None;
         };
         if let (None, Announcer::Session(session)) = (&announced.hash, announcer) {
-            self.capabilities.learn_of(session.id, &announced.key, info.clone());
+            self.capabilities
+                .learn_of(session.id, &announced.key, info.clone());
             return Some(info);
         }
         self.capabilities.learn(&announced.key, info.clone());

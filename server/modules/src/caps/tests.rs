@@ -15,14 +15,29 @@ const KEY: &str = "sha-1 QgayPKawpkPSDYmwT/WM94uAlu0=";
 
 /// The module on its own, so that what it learns can be looked at.
 fn caps(server: &TestServer) -> Arc<Caps> {
-    Arc::new(Caps::new(server.live.clone(), Arc::new(Capabilities::new(100))))
+    Arc::new(Caps::new(
+        server.live.clone(),
+        Arc::new(Capabilities::new(100)),
+    ))
 }
 
 async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) {
-    let stanza = Stanza::read(xml.as_bytes()).expect("a stanza").with_from(client.session.jid.clone());
+    let stanza = Stanza::read(xml.as_bytes())
+        .expect("a stanza")
+        .with_from(client.session.jid.clone());
     let announced = Announced::read(&stanza, &client.session).expect("capabilities");
-    if caps.finder.capabilities.hear(&client.session, &announced.key) == Heard::New {
-        caps.finder.begin(Announcer::Session(client.session.clone()), announced, 100, &server.router);
+    if caps
+        .finder
+        .capabilities
+        .hear(&client.session, &announced.key)
+        == Heard::New
+    {
+        caps.finder.begin(
+            Announcer::Session(client.session.clone()),
+            announced,
+            100,
+            &server.router,
+        );
     }
     settle().await;
 }
@@ -35,7 +50,11 @@ async fn answer(client: &mut Client, info: &str) {
     assert_eq!(query.attribute("node"), Some(NODE_AND_VER));
     let id = asked.id.as_deref().expect("an id");
     let query = format!("<query xmlns='http://jabber.org/protocol/disco#info'>{info}</query>");
-    client.send(&format!("<iq type='result' id='{id}' to='example.com'>{query}</iq>")).await;
+    client
+        .send(&format!(
+            "<iq type='result' id='{id}' to='example.com'>{query}</iq>"
+        ))
+        .await;
     settle().await;
 }
 
@@ -57,7 +76,10 @@ async fn one_client_is_asked_for_all() {
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(knows_muc(&caps, &romeo), None);
     answer(&mut romeo, EXODUS).await;
-    assert_eq!((romeo.received().await.len(), nurse.received().await.len()), (0, 0));
+    assert_eq!(
+        (romeo.received().await.len(), nurse.received().await.len()),
+        (0, 0)
+    );
     assert_eq!(knows_muc(&caps, &romeo), Some(true));
     assert_eq!(knows_muc(&caps, &nurse), Some(true));
     assert!(caps.finder.asking.lock().is_empty());
@@ -75,7 +97,10 @@ async fn a_lie_is_not_believed() {
     announce(&caps, &honest, &server, PRESENCE).await;
     answer(&mut liar, &EXODUS.replace("muc", "mud")).await;
     assert_eq!(knows_muc(&caps, &liar), None);
-    assert_eq!(server.router.store.shared_item(COLLECTION, KEY).await, Ok(None));
+    assert_eq!(
+        server.router.store.shared_item(COLLECTION, KEY).await,
+        Ok(None)
+    );
     answer(&mut honest, EXODUS).await;
     assert_eq!(knows_muc(&caps, &honest), Some(true));
 }
@@ -135,8 +160,18 @@ async fn only_so_many_are_asked_at_a_time() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let stanza = Stanza::read(PRESENCE.as_bytes()).expect("a stanza");
     let announced = Announced::read(&stanza, &romeo.session).expect("capabilities");
-    assert_eq!(caps.finder.capabilities.hear(&romeo.session, &announced.key), Heard::New);
-    caps.finder.begin(Announcer::Session(romeo.session.clone()), announced, 0, &server.router);
+    assert_eq!(
+        caps.finder
+            .capabilities
+            .hear(&romeo.session, &announced.key),
+        Heard::New
+    );
+    caps.finder.begin(
+        Announcer::Session(romeo.session.clone()),
+        announced,
+        0,
+        &server.router,
+    );
     settle().await;
     assert_eq!(romeo.received().await.len(), 0);
     // It is asked at its next presence.
@@ -158,7 +193,10 @@ async fn what_proves_nothing_is_passed_over() {
         "<presence/>".to_owned(),
     ] {
         let stanza = Stanza::read(presence.as_bytes()).expect("a stanza");
-        assert!(Announced::read(&stanza, &romeo.session).is_none(), "{presence}");
+        assert!(
+            Announced::read(&stanza, &romeo.session).is_none(),
+            "{presence}"
+        );
     }
 }
 
@@ -170,7 +208,15 @@ async fn a_presence_makes_the_server_ask() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     romeo.send(PRESENCE).await;
     answer(&mut romeo, EXODUS).await;
-    assert!(server.router.store.shared_item(COLLECTION, KEY).await.expect("reads").is_some());
+    assert!(
+        server
+            .router
+            .store
+            .shared_item(COLLECTION, KEY)
+            .await
+            .expect("reads")
+            .is_some()
+    );
     romeo.end().await;
 }
 
@@ -183,11 +229,17 @@ async fn the_server_announces_what_it_answers() {
     let mut vers = Vec::new();
     for abuse in [None, Some("mailto:abuse@example.com")] {
         let mut config = (*server.live.load_full()).clone();
-        config.modules.contact.abuse = abuse.iter().map(|uri| uri.parse().expect("a URI")).collect();
+        config.modules.contact.abuse = abuse
+            .iter()
+            .map(|uri| uri.parse().expect("a URI"))
+            .collect();
         server.live.store(Arc::new(config));
 
         let features = server.router.modules().features_after_login();
-        let c = features.iter().find(|feature| feature.is("c", ns::CAPS)).expect("announced");
+        let c = features
+            .iter()
+            .find(|feature| feature.is("c", ns::CAPS))
+            .expect("announced");
         let announced = c.attribute("ver").expect("a ver").to_owned();
         let node = format!("{NODE}#{announced}");
         let query = format!("<query xmlns='http://jabber.org/protocol/disco#info' node='{node}'/>");
@@ -199,8 +251,14 @@ async fn the_server_announces_what_it_answers() {
         vers.push(announced);
     }
     assert_ne!(vers[0], vers[1]);
-    let old = format!("<query xmlns='http://jabber.org/protocol/disco#info' node='{NODE}#{}'/>", vers[0]);
-    assert_eq!(romeo.ask("get", Some("example.com"), &old).await, "cancel item-not-found");
+    let old = format!(
+        "<query xmlns='http://jabber.org/protocol/disco#info' node='{NODE}#{}'/>",
+        vers[0]
+    );
+    assert_eq!(
+        romeo.ask("get", Some("example.com"), &old).await,
+        "cancel item-not-found"
+    );
 }
 
 /// A session that goes on on this node was asked on its former one.
@@ -229,8 +287,13 @@ async fn a_client_beyond_the_bound_is_asked_when_its_turn_comes() {
     second.send(&PRESENCE.replace("PKaw", "QKaw")).await;
     settle().await;
     assert!(!second.stanzas().await.iter().any(is_question));
-    let id =
-        first.stanzas().await.into_iter().find(is_question).and_then(|asked| asked.id).expect("a question");
+    let id = first
+        .stanzas()
+        .await
+        .into_iter()
+        .find(is_question)
+        .and_then(|asked| asked.id)
+        .expect("a question");
     first
         .send(&format!(
             "<iq type='result' id='{id}' to='example.com'><query xmlns='{}'>{EXODUS}</query></iq>",

@@ -53,13 +53,23 @@ pub fn ver(hash: Hash, query: &Element) -> Result<String, IllFormed> {
 /// The string S of section 5.1. Text sorts by its bytes, as i;octet wants.
 fn input(query: &Element) -> Result<String, IllFormed> {
     let mut parts: Vec<String> = Vec::new();
-    let named = |name: &'static str| query.elements().filter(move |it| it.is(name, ns::DISCO_INFO));
-    let attribute = |element: &Element, name: &str| element.attribute(name).unwrap_or_default().to_owned();
+    let named = |name: &'static str| {
+        query
+            .elements()
+            .filter(move |it| it.is(name, ns::DISCO_INFO))
+    };
+    let attribute =
+        |element: &Element, name: &str| element.attribute(name).unwrap_or_default().to_owned();
 
     let mut identities: Vec<[String; 4]> = named("identity")
         .map(|it| {
             let lang = it.lang().unwrap_or_default().to_owned();
-            [attribute(it, "category"), attribute(it, "type"), lang, attribute(it, "name")]
+            [
+                attribute(it, "category"),
+                attribute(it, "type"),
+                lang,
+                attribute(it, "name"),
+            ]
         })
         .collect();
     identities.sort_unstable();
@@ -76,9 +86,14 @@ fn input(query: &Element) -> Result<String, IllFormed> {
     parts.extend(features);
 
     let forms = query.elements().filter(|it| it.is("x", ns::DATA_FORMS));
-    let mut forms = forms.filter_map(|it| form(it).transpose()).collect::<Result<Vec<Form>, _>>()?;
+    let mut forms = forms
+        .filter_map(|it| form(it).transpose())
+        .collect::<Result<Vec<Form>, _>>()?;
     forms.sort_unstable();
-    if forms.windows(2).any(|pair| pair[0].form_type == pair[1].form_type) {
+    if forms
+        .windows(2)
+        .any(|pair| pair[0].form_type == pair[1].form_type)
+    {
         return Err(IllFormed::AmbiguousForm);
     }
     for form in forms {
@@ -108,8 +123,11 @@ fn form(x: &Element) -> Result<Option<Form>, IllFormed> {
     let mut form_type = None;
     let mut fields = Vec::new();
     for field in x.elements().filter(|it| it.is("field", ns::DATA_FORMS)) {
-        let mut values: Vec<String> =
-            field.elements().filter(|it| it.is("value", ns::DATA_FORMS)).map(Element::content).collect();
+        let mut values: Vec<String> = field
+            .elements()
+            .filter(|it| it.is("value", ns::DATA_FORMS))
+            .map(Element::content)
+            .collect();
         values.sort_unstable();
         let var = field.attribute("var").unwrap_or_default();
         if var != "FORM_TYPE" {
@@ -123,7 +141,9 @@ fn form(x: &Element) -> Result<Option<Form>, IllFormed> {
         form_type = Some(values.into_iter().next().filter(|_| hidden));
     }
     fields.sort_unstable();
-    Ok(form_type.flatten().map(|form_type| Form { form_type, fields }))
+    Ok(form_type
+        .flatten()
+        .map(|form_type| Form { form_type, fields }))
 }
 
 fn has_repetition<T: PartialEq>(sorted: &[T]) -> bool {
@@ -162,15 +182,23 @@ mod tests {
     /// Section 5.2.
     #[test]
     fn the_simple_example() {
-        let query = parse(&format!("<identity category='client' name='Exodus 0.9.1' type='pc'/>{FEATURES}"));
-        assert_eq!(ver(Hash::Sha1, &query).as_deref(), Ok("QgayPKawpkPSDYmwT/WM94uAlu0="));
+        let query = parse(&format!(
+            "<identity category='client' name='Exodus 0.9.1' type='pc'/>{FEATURES}"
+        ));
+        assert_eq!(
+            ver(Hash::Sha1, &query).as_deref(),
+            Ok("QgayPKawpkPSDYmwT/WM94uAlu0=")
+        );
     }
 
     /// Section 5.3: languages, and a form whose fields and values come in any order.
     #[test]
     fn the_complex_example() {
         let query = psi(&format!("{FORM_TYPE}{FIELDS}"));
-        assert_eq!(ver(Hash::Sha1, &query).as_deref(), Ok("q07IKJEyjvHSyhy//CH0CxmKi8w="));
+        assert_eq!(
+            ver(Hash::Sha1, &query).as_deref(),
+            Ok("q07IKJEyjvHSyhy//CH0CxmKi8w=")
+        );
     }
 
     /// Section 5.4, item 3.6: such a form is left out, and the rest counts.
@@ -178,21 +206,32 @@ mod tests {
     fn a_form_without_a_hidden_form_type_is_ignored() {
         let without = ver(Hash::Sha1, &psi("").clone());
         assert_eq!(ver(Hash::Sha1, &psi(FIELDS)), without);
-        assert_eq!(ver(Hash::Sha1, &psi(&FORM_TYPE.replace("hidden", "text-single"))), without);
+        assert_eq!(
+            ver(
+                Hash::Sha1,
+                &psi(&FORM_TYPE.replace("hidden", "text-single"))
+            ),
+            without
+        );
         assert_ne!(ver(Hash::Sha1, &psi(FORM_TYPE)), without);
     }
 
     #[test]
     fn what_could_mean_two_things_is_ill_formed() {
         let twice = |one: &str| ver(Hash::Sha1, &parse(&format!("{one}{one}")));
-        assert_eq!(twice("<identity category='client' type='pc'/>"), Err(IllFormed::RepeatedIdentity));
+        assert_eq!(
+            twice("<identity category='client' type='pc'/>"),
+            Err(IllFormed::RepeatedIdentity)
+        );
         assert_eq!(twice("<feature var='a'/>"), Err(IllFormed::RepeatedFeature));
         let form = format!("<x xmlns='jabber:x:data'>{FORM_TYPE}</x>");
         assert_eq!(twice(&form), Err(IllFormed::AmbiguousForm));
         let two_values = FORM_TYPE.replace("<value>", "<value>another</value><value>");
-        assert_eq!(ver(Hash::Sha1, &psi(&two_values)), Err(IllFormed::AmbiguousForm));
-        let poisoned =
-            "<identity category='client' type='pc' name='Exodus&lt;http://jabber.org/protocol/caps'/>";
+        assert_eq!(
+            ver(Hash::Sha1, &psi(&two_values)),
+            Err(IllFormed::AmbiguousForm)
+        );
+        let poisoned = "<identity category='client' type='pc' name='Exodus&lt;http://jabber.org/protocol/caps'/>";
         assert_eq!(ver(Hash::Sha1, &parse(poisoned)), Err(IllFormed::Delimiter));
     }
 

@@ -13,7 +13,9 @@ pub fn is_eligible(stanza: &Stanza, answers_copied: impl Fn() -> bool) -> bool {
         _ => {}
     }
     let is_normal = matches!(stanza.type_, Type::None | Type::Normal);
-    (is_normal && stanza.payload.has("body", ns::CLIENT)) || is_of_a_talk(stanza) || is_invitation(stanza)
+    (is_normal && stanza.payload.has("body", ns::CLIENT))
+        || is_of_a_talk(stanza)
+        || is_invitation(stanza)
 }
 
 /// A message of a room's occupant to another. Such a one from a client to an occupant is copied, one to
@@ -29,7 +31,9 @@ fn is_private(stanza: &Stanza) -> bool {
 
 /// "Payload elements typically used in IM": receipts, chat states, markers.
 fn is_of_a_talk(stanza: &Stanza) -> bool {
-    [ns::RECEIPTS, ns::CHAT_STATES, ns::CHAT_MARKERS].iter().any(|ns| stanza.payload.has_ns(ns))
+    [ns::RECEIPTS, ns::CHAT_STATES, ns::CHAT_MARKERS]
+        .iter()
+        .any(|ns| stanza.payload.has_ns(ns))
 }
 
 /// Direct (XEP-0249), or through the room (XEP-0045 section 7.8.2).
@@ -39,7 +43,8 @@ fn is_invitation(stanza: &Stanza) -> bool {
     }
     let room = stanza.payload.get("x", ns::MUC_USER);
     room.is_some_and(|x| {
-        x.elements().any(|e| e.ns() == ns::MUC_USER && matches!(e.name(), "invite" | "decline"))
+        x.elements()
+            .any(|e| e.ns() == ns::MUC_USER && matches!(e.name(), "invite" | "decline"))
     })
 }
 
@@ -59,7 +64,8 @@ mod tests {
         const STATE: &str = "<active xmlns='http://jabber.org/protocol/chatstates'/>";
         const MARKER: &str = "<displayed xmlns='urn:xmpp:chat-markers:0' id='1'/>";
         const DIRECT: &str = "<x xmlns='jabber:x:conference' jid='room@example.com'/>";
-        const MEDIATED: &str = "<x xmlns='http://jabber.org/protocol/muc#user'><invite to='a@b'/></x>";
+        const MEDIATED: &str =
+            "<x xmlns='http://jabber.org/protocol/muc#user'><invite to='a@b'/></x>";
         assert!(eligible("chat", "") && eligible("chat", BODY));
         assert!(eligible("normal", BODY));
         assert!(!eligible("normal", "<subject>x</subject>") && !eligible("headline", BODY));
@@ -68,15 +74,22 @@ mod tests {
                 assert!(eligible(type_, payload), "{type_} {payload}");
             }
             assert!(!eligible("groupchat", payload), "{payload}");
-            for private in ["<private xmlns='urn:xmpp:carbons:2'/>", "<no-copy xmlns='urn:xmpp:hints'/>"] {
-                assert!(!eligible("chat", &format!("{payload}{private}")), "{payload}");
+            for private in [
+                "<private xmlns='urn:xmpp:carbons:2'/>",
+                "<no-copy xmlns='urn:xmpp:hints'/>",
+            ] {
+                assert!(
+                    !eligible("chat", &format!("{payload}{private}")),
+                    "{payload}"
+                );
             }
         }
     }
 
     #[test]
     fn an_error_is_as_eligible_as_what_it_answers() {
-        let xml = b"<message type='error'><body>x</body><private xmlns='urn:xmpp:carbons:2'/></message>";
+        let xml =
+            b"<message type='error'><body>x</body><private xmlns='urn:xmpp:carbons:2'/></message>";
         let error = Stanza::read(xml).unwrap();
         assert!(is_eligible(&error, || true));
         assert!(!is_eligible(&error, || false));

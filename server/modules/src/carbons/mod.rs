@@ -32,7 +32,10 @@ pub struct Carbons {
 impl Default for Carbons {
     fn default() -> Carbons {
         let capacity = NonZeroUsize::new(REMEMBERED).unwrap_or(NonZeroUsize::MIN);
-        Carbons { copied: Mutex::new(LruCache::new(capacity)), hasher: RandomState::new() }
+        Carbons {
+            copied: Mutex::new(LruCache::new(capacity)),
+            hasher: RandomState::new(),
+        }
     }
 }
 
@@ -105,8 +108,13 @@ impl Carbons {
     /// Section 7. True for a message from an account to itself, of which each client gets one copy
     /// (delivery: message-to-self).
     fn received(&self, delivered: &Delivered<'_>, router: &Router) -> bool {
-        let Some(recipient) = delivered.recipient.account else { return false };
-        let from_itself = delivered.sender.session.is_some_and(|(_, jid)| jid.bare() == *recipient);
+        let Some(recipient) = delivered.recipient.account else {
+            return false;
+        };
+        let from_itself = delivered
+            .sender
+            .session
+            .is_some_and(|(_, jid)| jid.bare() == *recipient);
         if is_room_private(delivered.sent) {
             // The room sends each of its occupant's clients one of its own.
             return from_itself;
@@ -114,25 +122,41 @@ impl Carbons {
         let waits = delivered.saved.is_some() && delivered.given.is_empty();
         let mut copies = copies_for(delivered.recipient.sessions, router, |session| {
             let has_it = delivered.given.iter().any(|given| given.session == session);
-            let sent_it =
-                from_itself && delivered.sender.session.is_some_and(|(sender, _)| sender == session);
+            let sent_it = from_itself
+                && delivered
+                    .sender
+                    .session
+                    .is_some_and(|(sender, _)| sender == session);
             !has_it && !sent_it
         });
         // It will be given what waits, when it becomes available.
         copies.retain(|session| {
-            (!waits || session.wants(Wants::Presence)) && !session.privacy_list_denies(delivered.sent)
+            (!waits || session.wants(Wants::Presence))
+                && !session.privacy_list_denies(delivered.sent)
         });
-        give(&copies, Direction::Received, delivered.stanza, delivered.time, delivered.original);
+        give(
+            &copies,
+            Direction::Received,
+            delivered.stanza,
+            delivered.time,
+            delivered.original,
+        );
         from_itself
     }
 
     /// Section 8.
     fn sent(&self, delivered: &Delivered<'_>, (sender, jid): (SessionId, &Jid), router: &Router) {
-        let copies = copies_for(delivered.sender.sessions, router, |session| session != sender);
+        let copies = copies_for(delivered.sender.sessions, router, |session| {
+            session != sender
+        });
         if copies.is_empty() {
             return;
         }
-        if let Some(key) = self.key(&delivered.sent.from, &delivered.sent.to, delivered.sent.id.as_deref()) {
+        if let Some(key) = self.key(
+            &delivered.sent.from,
+            &delivered.sent.to,
+            delivered.sent.id.as_deref(),
+        ) {
             self.copied.lock().put(key, ());
         }
         let sent = match delivered.sender.in_archive {
@@ -151,7 +175,10 @@ impl Carbons {
     /// the full one.
     fn key(&self, sender: &Option<Jid>, recipient: &Option<Jid>, id: Option<&str>) -> Option<u64> {
         let (sender, recipient) = (sender.as_ref()?, recipient.as_ref()?);
-        Some(self.hasher.hash_one((sender.as_str(), recipient.bare_str(), id?)))
+        Some(
+            self.hasher
+                .hash_one((sender.as_str(), recipient.bare_str(), id?)),
+        )
     }
 }
 
@@ -159,22 +186,37 @@ type Sessions = SmallVec<[Arc<Session>; 4]>;
 
 /// Those who want copies, of those that `lacks` names: mostly nobody, so that no session is looked up.
 fn copies_for(entries: &[Entry], router: &Router, lacks: impl Fn(SessionId) -> bool) -> Sessions {
-    let lacking = entries.iter().map(|entry| entry.session).filter(|session| lacks(*session));
+    let lacking = entries
+        .iter()
+        .map(|entry| entry.session)
+        .filter(|session| lacks(*session));
     let sessions = lacking.filter_map(|session| router.sessions.find(session));
-    sessions.filter(|session| session.wants(Wants::Carbons)).collect()
+    sessions
+        .filter(|session| session.wants(Wants::Carbons))
+        .collect()
 }
 
 /// The copies share what is in them. One that cannot be delivered is nobody's loss: its own error, too,
 /// would go to the account itself and end there (section 10.3).
-fn give(to: &[Arc<Session>], direction: Direction, stanza: &Stanza, time: u64, of: Option<&Arc<Delivery>>) {
+fn give(
+    to: &[Arc<Session>],
+    direction: Direction,
+    stanza: &Stanza,
+    time: u64,
+    of: Option<&Arc<Delivery>>,
+) {
     if to.is_empty() {
         return;
     }
     let payload = wrapped(direction, stanza);
     for session in to {
-        let copy =
-            Stanza::message(stanza.type_).with_from(session.jid.to_bare()).with_to(session.jid.clone());
-        let copy = Stanza { payload: payload.clone(), ..copy };
+        let copy = Stanza::message(stanza.type_)
+            .with_from(session.jid.to_bare())
+            .with_to(session.jid.clone());
+        let copy = Stanza {
+            payload: payload.clone(),
+            ..copy
+        };
         session.put(Arc::new(Delivery::copy(copy, time, of)));
     }
 }

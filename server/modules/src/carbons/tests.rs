@@ -6,7 +6,9 @@ const BALCONY: &str = "juliet@example.com/balcony";
 
 async fn with_carbons(server: &TestServer, jid: &str) -> Client {
     let mut client = server.login(jid).await;
-    client.send("<iq type='set' id='e'><enable xmlns='urn:xmpp:carbons:2'/></iq>").await;
+    client
+        .send("<iq type='set' id='e'><enable xmlns='urn:xmpp:carbons:2'/></iq>")
+        .await;
     client.received().await;
     client
 }
@@ -14,7 +16,9 @@ async fn with_carbons(server: &TestServer, jid: &str) -> Client {
 /// `original`, `sent` or `received`, of each message.
 async fn messages(client: &mut Client) -> Vec<&'static str> {
     let stanzas = client.stanzas().await;
-    let messages = stanzas.iter().filter(|stanza| stanza.kind == xmpp_core::Kind::Message);
+    let messages = stanzas
+        .iter()
+        .filter(|stanza| stanza.kind == xmpp_core::Kind::Message);
     let kind = |stanza: &xmpp_core::Stanza| match stanza
         .payload
         .first()
@@ -36,13 +40,25 @@ async fn enabled_and_disabled() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     server.account(JULIET).await;
     for name in ["enable", "enable", "disable", "disable"] {
-        romeo.send(&format!("<iq type='set' id='e'><{name} xmlns='urn:xmpp:carbons:2'/></iq>")).await;
-        assert_eq!(romeo.received().await, ["<iq to='romeo@example.com/orchard' id='e' type='result'/>"]);
-        assert_eq!(romeo.session.wants(meerkat_router::session::Wants::Carbons), name == "enable");
+        romeo
+            .send(&format!(
+                "<iq type='set' id='e'><{name} xmlns='urn:xmpp:carbons:2'/></iq>"
+            ))
+            .await;
+        assert_eq!(
+            romeo.received().await,
+            ["<iq to='romeo@example.com/orchard' id='e' type='result'/>"]
+        );
+        assert_eq!(
+            romeo.session.wants(meerkat_router::session::Wants::Carbons),
+            name == "enable"
+        );
     }
     for to in [JULIET, "nobody@example.com"] {
         romeo
-            .send(&format!("<iq type='set' id='e' to='{to}'><enable xmlns='urn:xmpp:carbons:2'/></iq>"))
+            .send(&format!(
+                "<iq type='set' id='e' to='{to}'><enable xmlns='urn:xmpp:carbons:2'/></iq>"
+            ))
             .await;
         assert!(romeo.received().await.concat().contains("<not-allowed"));
     }
@@ -60,7 +76,11 @@ async fn a_message_is_copied_on_both_sides() {
     for client in [&mut orchard, &mut garden, &mut balcony] {
         client.received().await;
     }
-    orchard.send(&format!("<message type='chat' id='m' to='{BALCONY}'><body>x</body></message>")).await;
+    orchard
+        .send(&format!(
+            "<message type='chat' id='m' to='{BALCONY}'><body>x</body></message>"
+        ))
+        .await;
     let original = balcony.received().await.remove(0);
     assert!(original.starts_with(
         "<message from='romeo@example.com/orchard' to='juliet@example.com/balcony' id='m' type='chat'>\
@@ -78,15 +98,21 @@ async fn a_message_is_copied_on_both_sides() {
     );
     assert_eq!(
         garden.received().await,
-        ["<message from='romeo@example.com' to='romeo@example.com/garden' type='chat'>\
+        [
+            "<message from='romeo@example.com' to='romeo@example.com/garden' type='chat'>\
           <sent xmlns='urn:xmpp:carbons:2'><forwarded xmlns='urn:xmpp:forward:0'>\
           <message xmlns='jabber:client' from='romeo@example.com/orchard' to='juliet@example.com/balcony' \
-          id='m' type='chat'><body>x</body></message></forwarded></sent></message>"]
+          id='m' type='chat'><body>x</body></message></forwarded></sent></message>"
+        ]
     );
     assert_eq!(orchard.received().await, NONE);
     assert_eq!(plain.received().await, NONE);
     // To the bare address all have the original.
-    orchard.send(&format!("<message type='chat' to='{JULIET}'><body>x</body></message>")).await;
+    orchard
+        .send(&format!(
+            "<message type='chat' to='{JULIET}'><body>x</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut balcony).await, ["original"]);
     assert_eq!(messages(&mut chamber).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["sent"]);
@@ -100,15 +126,26 @@ async fn what_is_private_is_not_copied() {
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
     let mut balcony = with_carbons(&server, BALCONY).await;
     let mut chamber = with_carbons(&server, "juliet@example.com/chamber").await;
-    for hint in ["<private xmlns='urn:xmpp:carbons:2'/>", "<no-copy xmlns='urn:xmpp:hints'/>"] {
-        orchard.send(&format!("<message type='chat' to='{BALCONY}'><body>x</body>{hint}</message>")).await;
+    for hint in [
+        "<private xmlns='urn:xmpp:carbons:2'/>",
+        "<no-copy xmlns='urn:xmpp:hints'/>",
+    ] {
+        orchard
+            .send(&format!(
+                "<message type='chat' to='{BALCONY}'><body>x</body>{hint}</message>"
+            ))
+            .await;
         assert_eq!(messages(&mut balcony).await, ["original"]);
         assert_eq!(messages(&mut chamber).await, NONE);
         assert_eq!(messages(&mut garden).await, NONE);
     }
     // A room's private message is copied by the room, and only towards it by the server.
     let x = "<x xmlns='http://jabber.org/protocol/muc#user'/>";
-    orchard.send(&format!("<message type='chat' to='{BALCONY}'><body>x</body>{x}</message>")).await;
+    orchard
+        .send(&format!(
+            "<message type='chat' to='{BALCONY}'><body>x</body>{x}</message>"
+        ))
+        .await;
     assert_eq!(messages(&mut chamber).await, NONE);
     assert_eq!(messages(&mut garden).await, ["sent"]);
 }
@@ -120,19 +157,29 @@ async fn a_message_to_oneself() {
     let mut orchard = with_carbons(&server, "romeo@example.com/orchard").await;
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
     let mut shy = with_carbons(&server, "romeo@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>").await;
+    shy.send("<presence><priority>-1</priority></presence>")
+        .await;
     for client in [&mut orchard, &mut garden, &mut shy] {
         client.received().await;
     }
-    orchard.send(&format!("<message type='chat' to='{ROMEO}'><body>x</body></message>")).await;
+    orchard
+        .send(&format!(
+            "<message type='chat' to='{ROMEO}'><body>x</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["original"]);
     assert_eq!(messages(&mut shy).await, ["received"]);
-    orchard.send("<message type='chat' to='romeo@example.com/garden'><body>x</body></message>").await;
+    orchard
+        .send("<message type='chat' to='romeo@example.com/garden'><body>x</body></message>")
+        .await;
     assert_eq!(messages(&mut orchard).await, NONE);
     assert_eq!(messages(&mut garden).await, ["original"]);
     assert_eq!(messages(&mut shy).await, ["received"]);
-    shy.send(&format!("<message type='chat' to='{ROMEO}'><body>x</body></message>")).await;
+    shy.send(&format!(
+        "<message type='chat' to='{ROMEO}'><body>x</body></message>"
+    ))
+    .await;
     assert_eq!(messages(&mut shy).await, NONE);
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["original"]);
@@ -145,24 +192,39 @@ async fn what_waits_comes_once() {
     let server = TestServer::new().await;
     let romeo = server.login("romeo@example.com/orchard").await;
     let mut new = server.bind("juliet@example.com/new").await;
-    new.send("<iq type='set' id='e'><enable xmlns='urn:xmpp:carbons:2'/></iq>").await;
+    new.send("<iq type='set' id='e'><enable xmlns='urn:xmpp:carbons:2'/></iq>")
+        .await;
     let mut shy = with_carbons(&server, "juliet@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>").await;
+    shy.send("<presence><priority>-1</priority></presence>")
+        .await;
     shy.received().await;
-    romeo.send(&format!("<message type='chat' to='{JULIET}'><body>1</body></message>")).await;
+    romeo
+        .send(&format!(
+            "<message type='chat' to='{JULIET}'><body>1</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut new).await, NONE);
     // Who took the copy has taken the message (delivery: session-end).
     assert_eq!(messages(&mut shy).await, ["received"]);
     assert_eq!(server.store.count_messages(), 0);
     shy.end().await;
-    romeo.send(&format!("<message type='chat' to='{JULIET}'><body>2</body></message>")).await;
+    romeo
+        .send(&format!(
+            "<message type='chat' to='{JULIET}'><body>2</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut new).await, NONE);
     new.send("<presence/>").await;
     assert_eq!(messages(&mut new).await, ["original"]);
     // A copy and the message never come both into one session.
     let mut balcony = server.login(BALCONY).await;
-    new.send("<presence><priority>-1</priority></presence>").await;
-    romeo.send(&format!("<message type='chat' to='{JULIET}'><body>3</body></message>")).await;
+    new.send("<presence><priority>-1</priority></presence>")
+        .await;
+    romeo
+        .send(&format!(
+            "<message type='chat' to='{JULIET}'><body>3</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut new).await, ["received"]);
     balcony.session.end(meerkat_router::session::End::Lost);
     balcony.stanzas().await;
@@ -184,7 +246,10 @@ async fn errors() {
             "<message type='chat' id='1' to='juliet@example.com'><body>x</body></message>",
             vec!["sent", "received"],
         ),
-        ("<message type='headline' id='2' to='juliet@example.com'><body>x</body></message>", vec![]),
+        (
+            "<message type='headline' id='2' to='juliet@example.com'><body>x</body></message>",
+            vec![],
+        ),
     ] {
         orchard.send(message).await;
         let id = juliet.stanzas().await.remove(0).id.expect("an id");
@@ -197,7 +262,9 @@ async fn errors() {
         assert_eq!(messages(&mut garden).await, copies, "{message}");
     }
     // The server's own errors are no others.
-    orchard.send("<message type='chat' id='3' to='nobody@example.com'><body>x</body></message>").await;
+    orchard
+        .send("<message type='chat' id='3' to='nobody@example.com'><body>x</body></message>")
+        .await;
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["sent", "received"]);
     server.account("nurse@example.com").await;
@@ -213,13 +280,27 @@ async fn errors() {
     orchard
         .send("<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='juliet@example.com'/></block></iq>")
         .await;
-    orchard.send(&format!("<message type='chat' id='4' to='{JULIET}'><body>x</body></message>")).await;
+    orchard
+        .send(&format!(
+            "<message type='chat' id='4' to='{JULIET}'><body>x</body></message>"
+        ))
+        .await;
     assert_eq!(messages(&mut garden).await, NONE);
-    server.store.fail_writes(meerkat_storage::StoreError::Unavailable("a test".to_owned()));
-    orchard.send("<message type='chat' id='5' to='nurse@example.com'><body>x</body></message>").await;
+    server
+        .store
+        .fail_writes(meerkat_storage::StoreError::Unavailable(
+            "a test".to_owned(),
+        ));
+    orchard
+        .send("<message type='chat' id='5' to='nurse@example.com'><body>x</body></message>")
+        .await;
     assert_eq!(messages(&mut garden).await, NONE);
     // The error that answers a copy ends at the server.
-    garden.send(&format!("<message type='error' id='1' to='{ROMEO}'>{error}</message>")).await;
+    garden
+        .send(&format!(
+            "<message type='error' id='1' to='{ROMEO}'>{error}</message>"
+        ))
+        .await;
     assert_eq!(messages(&mut garden).await, NONE);
     assert_eq!(juliet.received().await, NONE);
 }
@@ -233,9 +314,14 @@ async fn a_forged_copy_is_a_plain_message() {
     let forged = "<received xmlns='urn:xmpp:carbons:2'><forwarded xmlns='urn:xmpp:forward:0'>\
                   <message xmlns='jabber:client' from='nurse@example.com' to='juliet@example.com'>\
                   <body>x</body></message></forwarded></received>";
-    romeo.send(&format!("<message type='chat' to='{JULIET}'>{forged}</message>")).await;
+    romeo
+        .send(&format!(
+            "<message type='chat' to='{JULIET}'>{forged}</message>"
+        ))
+        .await;
     let received = juliet.received().await.remove(0);
-    let start =
-        format!("<message from='romeo@example.com/orchard' to='juliet@example.com' type='chat'>{forged}");
+    let start = format!(
+        "<message from='romeo@example.com/orchard' to='juliet@example.com' type='chat'>{forged}"
+    );
     assert!(received.starts_with(&start), "{received}");
 }

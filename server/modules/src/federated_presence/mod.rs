@@ -38,7 +38,10 @@ pub struct FederatedPresence {
 
 impl Default for FederatedPresence {
     fn default() -> FederatedPresence {
-        FederatedPresence { seen: Arc::default(), pings: Arc::new(Once::new()) }
+        FederatedPresence {
+            seen: Arc::default(),
+            pings: Arc::new(Once::new()),
+        }
     }
 }
 
@@ -56,17 +59,25 @@ impl Module for FederatedPresence {
 impl OnRemote for FederatedPresence {
     fn on_route(&self, destination: &Destination, event: RouteEvent, router: &Arc<Router>) {
         if let Destination::Server(pair) = destination {
-            self.pings.call_once(|| _ = tokio::spawn(self.clone().ping_silent(Arc::downgrade(router))));
+            self.pings
+                .call_once(|| _ = tokio::spawn(self.clone().ping_silent(Arc::downgrade(router))));
             tokio::spawn(self.clone().follow(pair.clone(), event, router.clone()));
         }
     }
 
     fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
-        let Some(from) = presence.from.as_ref() else { return };
-        let Some(pair) = pair_with(session, from.domain(), router) else { return };
+        let Some(from) = presence.from.as_ref() else {
+            return;
+        };
+        let Some(pair) = pair_with(session, from.domain(), router) else {
+            return;
+        };
         let sight = match presence.payload.get("x", ns::MUC_USER) {
             None => Sight::Available(Instant::now()),
-            Some(x) if x.elements().any(|status| status.attribute("code") == Some("110")) => {
+            Some(x)
+                if x.elements()
+                    .any(|status| status.attribute("code") == Some("110")) =>
+            {
                 Sight::OwnOccupant
             }
             // A client forgets the other occupants with the room.
@@ -77,7 +88,9 @@ impl OnRemote for FederatedPresence {
             _ if session.ended().is_some() => {}
             Type::None => seen.insert(&pair, session.id, from, sight),
             Type::Unavailable => {
-                _ = seen.remove(&pair, session.id, |jid, _| jid == from || jid.bare_str() == from.as_str())
+                _ = seen.remove(&pair, session.id, |jid, _| {
+                    jid == from || jid.bare_str() == from.as_str()
+                })
             }
             _ => seen.join(&pair, session.id),
         }
@@ -85,25 +98,52 @@ impl OnRemote for FederatedPresence {
 }
 
 impl OnSession for FederatedPresence {
-    fn on_available<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_available<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         self.join_contacts(session, router);
         Answer::Now(())
     }
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
         let line = |(jid, sight): (&Jid, &Sight)| {
-            format!("{}{jid}\n", if *sight == Sight::OwnOccupant { 'o' } else { 'a' })
+            format!(
+                "{}{jid}\n",
+                if *sight == Sight::OwnOccupant {
+                    'o'
+                } else {
+                    'a'
+                }
+            )
         };
-        Some(self.seen.lock().of_session(session.id).map(line).collect::<String>())
-            .filter(|lines| !lines.is_empty())
+        Some(
+            self.seen
+                .lock()
+                .of_session(session.id)
+                .map(line)
+                .collect::<String>(),
+        )
+        .filter(|lines| !lines.is_empty())
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
         self.join_contacts(session, router);
-        for (kind, jid) in known.unwrap_or_default().lines().filter_map(|line| line.split_at_checked(1)) {
+        for (kind, jid) in known
+            .unwrap_or_default()
+            .lines()
+            .filter_map(|line| line.split_at_checked(1))
+        {
             let Ok(jid) = Jid::parse(jid) else { continue };
-            let Some(pair) = pair_with(session, jid.domain(), router) else { continue };
-            let sight = if kind == "o" { Sight::OwnOccupant } else { Sight::Available(Instant::now()) };
+            let Some(pair) = pair_with(session, jid.domain(), router) else {
+                continue;
+            };
+            let sight = if kind == "o" {
+                Sight::OwnOccupant
+            } else {
+                Sight::Available(Instant::now())
+            };
             self.seen.lock().insert(&pair, session.id, &jid, sight);
         }
     }
@@ -114,14 +154,22 @@ impl OnSession for FederatedPresence {
     }
 
     /// The owner node of each account tells its remote contacts.
-    fn on_node_down<'a>(&'a self, gone: &'a [LostSession], router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_node_down<'a>(
+        &'a self,
+        gone: &'a [LostSession],
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::later(async move {
             for LostSession { entry, .. } in gone {
                 let (from, account) = (&entry.jid, entry.jid.bare());
-                if entry.presence == Presence::None || router.cluster.owner_node(&account) != router.node() {
+                if entry.presence == Presence::None
+                    || router.cluster.owner_node(&account) != router.node()
+                {
                     continue;
                 }
-                let Ok(Some(own)) = router.accounts.find(&account).get().await else { continue };
+                let Ok(Some(own)) = router.accounts.find(&account).get().await else {
+                    continue;
+                };
                 if router.shown_at(from).is_none() {
                     let end = PresenceBroadcast {
                         stanza: &unavailable_from(from),
@@ -144,7 +192,8 @@ impl FederatedPresence {
     fn join_contacts(&self, session: &Session, router: &Router) {
         let info = session.info.load();
         let contacts = info.iter().flat_map(|info| info.contacts().iter());
-        for pair in contacts.filter_map(|contact| pair_with(session, contact.jid.domain(), router)) {
+        for pair in contacts.filter_map(|contact| pair_with(session, contact.jid.domain(), router))
+        {
             let mut seen = self.seen.lock();
             if session.ended().is_none() {
                 seen.join(&pair, session.id);
@@ -156,11 +205,14 @@ impl FederatedPresence {
         let (began, ids) = (Instant::now(), self.seen.lock().sessions(&pair));
         let sessions = || ids.iter().filter_map(|id| router.sessions.find(*id));
         if event == RouteEvent::Lost {
-            return sessions().for_each(|session| self.show_gone(&pair, &session, &router, |_, _| true));
+            return sessions()
+                .for_each(|session| self.show_gone(&pair, &session, &router, |_, _| true));
         }
         let mut stanzas = 0;
         for id in &ids {
-            let Some(session) = router.sessions.find(*id) else { continue };
+            let Some(session) = router.sessions.find(*id) else {
+                continue;
+            };
             stanzas += self.ask_rooms(&pair, &session, &router);
             if event == RouteEvent::Reopened {
                 stanzas += show_and_probe(&pair, &session, &router);
@@ -173,10 +225,16 @@ impl FederatedPresence {
         if event == RouteEvent::Reopened {
             sleep(PROBED).await;
             for session in sessions() {
-                let Some(own) = session.info.load_full() else { continue };
-                let was_probed =
-                    |jid: &Jid| own.contact(&jid.bare()).is_some_and(|contact| contact.subscription.to());
-                self.show_gone(&pair, &session, &router, |jid, came| came < began && was_probed(jid));
+                let Some(own) = session.info.load_full() else {
+                    continue;
+                };
+                let was_probed = |jid: &Jid| {
+                    own.contact(&jid.bare())
+                        .is_some_and(|contact| contact.subscription.to())
+                };
+                self.show_gone(&pair, &session, &router, |jid, came| {
+                    came < began && was_probed(jid)
+                });
             }
         }
     }
@@ -205,9 +263,9 @@ impl FederatedPresence {
     /// Gives the number of rooms.
     fn ask_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
         let seen = self.seen.lock();
-        let rooms = seen
-            .of_session(session.id)
-            .filter(|(jid, sight)| **sight == Sight::OwnOccupant && jid.domain() == pair.theirs.as_str());
+        let rooms = seen.of_session(session.id).filter(|(jid, sight)| {
+            **sight == Sight::OwnOccupant && jid.domain() == pair.theirs.as_str()
+        });
         let mut count = 0;
         for (occupant, _) in rooms {
             tokio::spawn(self.clone().self_ping(
@@ -221,7 +279,13 @@ impl FederatedPresence {
         count
     }
 
-    async fn self_ping(self, pair: Pair, occupant: Jid, session: Arc<Session>, router: Arc<Router>) {
+    async fn self_ping(
+        self,
+        pair: Pair,
+        occupant: Jid,
+        session: Arc<Session>,
+        router: Arc<Router>,
+    ) {
         use Condition::*;
         let is_out = match ping(&session.jid, &occupant, &router).await {
             // XEP-0410 section 3.2: the answer of a client that knows no ping, or none at all.
@@ -230,12 +294,25 @@ impl FederatedPresence {
             // `item-not-found` too, which a room gives that is gone: after a change of nick the old one is no longer seen.
             Some(_) => true,
         };
-        if is_out && !self.seen.lock().remove(&pair, session.id, |jid, _| *jid == occupant).is_empty() {
-            let item = Element::new("item", ns::MUC_USER).attr("affiliation", "none").attr("role", "none");
-            let statuses = ["110", "333"].map(|code| Element::new("status", ns::MUC_USER).attr("code", code));
-            let x = Element::new("x", ns::MUC_USER).child(item).children(statuses);
+        if is_out
+            && !self
+                .seen
+                .lock()
+                .remove(&pair, session.id, |jid, _| *jid == occupant)
+                .is_empty()
+        {
+            let item = Element::new("item", ns::MUC_USER)
+                .attr("affiliation", "none")
+                .attr("role", "none");
+            let statuses =
+                ["110", "333"].map(|code| Element::new("status", ns::MUC_USER).attr("code", code));
+            let x = Element::new("x", ns::MUC_USER)
+                .child(item)
+                .children(statuses);
             session.set_directed(&occupant, false, 0);
-            let out = unavailable_from(&occupant).with_to(session.jid.clone()).with_child(&x);
+            let out = unavailable_from(&occupant)
+                .with_to(session.jid.clone())
+                .with_child(&x);
             session.put(Arc::new(Delivery::new(out, router.now())));
         }
     }
@@ -243,12 +320,16 @@ impl FederatedPresence {
     async fn ping_silent(self, router: Weak<Router>) {
         loop {
             sleep(SILENCE / 12).await;
-            let Some(router) = router.upgrade() else { return };
+            let Some(router) = router.upgrade() else {
+                return;
+            };
             for pair in self.seen.lock().take_silent(SILENCE) {
                 let router = router.clone();
                 tokio::spawn(async move {
                     let error = ping(&pair.ours, &pair.theirs, &router).await;
-                    if let Some(Condition::RemoteServerNotFound | Condition::RemoteServerTimeout) = error {
+                    if let Some(Condition::RemoteServerNotFound | Condition::RemoteServerTimeout) =
+                        error
+                    {
                         router.signal_pair(&pair, Signal::Resync);
                     }
                 });
@@ -260,7 +341,9 @@ impl FederatedPresence {
 /// Gives the number of stanzas, at most.
 fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
     let _turn = session.presence_lock.lock();
-    let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else { return 0 };
+    let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
+        return 0;
+    };
     let shown = PresenceBroadcast {
         stanza: &presence.stanza,
         from: &session.jid,
@@ -268,7 +351,11 @@ fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
         time: router.now(),
     };
     let mut stanzas = 0;
-    for contact in own.contacts().iter().filter(|contact| contact.jid.domain() == pair.theirs.as_str()) {
+    for contact in own
+        .contacts()
+        .iter()
+        .filter(|contact| contact.jid.domain() == pair.theirs.as_str())
+    {
         if contact.subscription.from() {
             shown.to_remote(&contact.jid, router);
         }
@@ -282,8 +369,13 @@ fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
 
 /// Gives the error, if the answer is one.
 async fn ping(from: &Jid, to: &Jid, router: &Arc<Router>) -> Option<Condition> {
-    let ping = Stanza::iq(Type::Get, "").with_from(from.clone()).with_to(to.clone());
-    match router.send_and_wait(ping.with_child(&Element::new("ping", ns::PING))).await {
+    let ping = Stanza::iq(Type::Get, "")
+        .with_from(from.clone())
+        .with_to(to.clone());
+    match router
+        .send_and_wait(ping.with_child(&Element::new("ping", ns::PING)))
+        .await
+    {
         Some(answer) => answer.error().map(|error| error.condition),
         None => Some(Condition::RemoteServerTimeout),
     }

@@ -39,20 +39,35 @@ impl Seen {
     /// The session is concerned with this pair of domains from now on.
     pub fn join(&mut self, pair: &Pair, session: SessionId) {
         if self.entries >= ENTRIES
-            || self.by_pair.get(pair).is_some_and(|viewers| viewers.sessions.contains_key(&session))
+            || self
+                .by_pair
+                .get(pair)
+                .is_some_and(|viewers| viewers.sessions.contains_key(&session))
         {
             return;
         }
-        let new = || Viewers { sessions: HashMap::default(), entries: 0, heard: Instant::now() };
-        self.by_pair.entry(pair.clone()).or_insert_with(new).sessions.insert(session, HashMap::default());
+        let new = || Viewers {
+            sessions: HashMap::default(),
+            entries: 0,
+            heard: Instant::now(),
+        };
+        self.by_pair
+            .entry(pair.clone())
+            .or_insert_with(new)
+            .sessions
+            .insert(session, HashMap::default());
         self.pairs_of.entry(session).or_default().push(pair.clone());
         self.entries += 1;
     }
 
     pub fn insert(&mut self, pair: &Pair, session: SessionId, jid: &Jid, sight: Sight) {
         self.join(pair, session);
-        let Some(viewers) = self.by_pair.get_mut(pair) else { return };
-        let Some(seen) = viewers.sessions.get_mut(&session) else { return };
+        let Some(viewers) = self.by_pair.get_mut(pair) else {
+            return;
+        };
+        let Some(seen) = viewers.sessions.get_mut(&session) else {
+            return;
+        };
         viewers.heard = Instant::now();
         let has_room = self.entries < ENTRIES && viewers.entries < ENTRIES_PER_PAIR;
         if (has_room || seen.contains_key(jid)) && seen.insert(jid.clone(), sight).is_none() {
@@ -68,10 +83,16 @@ impl Seen {
         session: SessionId,
         which: impl Fn(&Jid, Sight) -> bool,
     ) -> Vec<Jid> {
-        let Some(viewers) = self.by_pair.get_mut(pair) else { return Vec::new() };
-        let Some(seen) = viewers.sessions.get_mut(&session) else { return Vec::new() };
-        let removed: Vec<Jid> =
-            seen.extract_if(|jid, sight| which(jid, *sight)).map(|(jid, _)| jid).collect();
+        let Some(viewers) = self.by_pair.get_mut(pair) else {
+            return Vec::new();
+        };
+        let Some(seen) = viewers.sessions.get_mut(&session) else {
+            return Vec::new();
+        };
+        let removed: Vec<Jid> = seen
+            .extract_if(|jid, sight| which(jid, *sight))
+            .map(|(jid, _)| jid)
+            .collect();
         viewers.entries -= removed.len();
         self.entries -= removed.len();
         removed
@@ -81,7 +102,9 @@ impl Seen {
         for pair in self.pairs_of.remove(&session).unwrap_or_default() {
             self.remove(&pair, session, |_, _| true);
             self.entries -= 1;
-            let Some(viewers) = self.by_pair.get_mut(&pair) else { continue };
+            let Some(viewers) = self.by_pair.get_mut(&pair) else {
+                continue;
+            };
             viewers.sessions.remove(&session);
             if viewers.sessions.is_empty() {
                 self.by_pair.remove(&pair);
@@ -90,12 +113,17 @@ impl Seen {
     }
 
     pub fn sessions(&self, pair: &Pair) -> Vec<SessionId> {
-        self.by_pair.get(pair).map(|viewers| viewers.sessions.keys().copied().collect()).unwrap_or_default()
+        self.by_pair
+            .get(pair)
+            .map(|viewers| viewers.sessions.keys().copied().collect())
+            .unwrap_or_default()
     }
 
     pub fn of_session(&self, session: SessionId) -> impl Iterator<Item = (&Jid, &Sight)> {
         let pairs = self.pairs_of.get(&session).into_iter().flatten();
-        pairs.filter_map(move |pair| self.by_pair.get(pair)?.sessions.get(&session)).flatten()
+        pairs
+            .filter_map(move |pair| self.by_pair.get(pair)?.sessions.get(&session))
+            .flatten()
     }
 
     /// The pairs that show somebody and have been silent for so long. Their silence begins anew.

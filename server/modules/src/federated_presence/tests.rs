@@ -9,14 +9,32 @@ use crate::testing::{Client, TestServer, settle, text};
 async fn begin() -> (TestServer, Client, Arc<Route>) {
     let server = TestServer::new().await;
     let _opened = server.router.routes.federate();
-    let route = server.router.open_route(&route_address("example.com", "far.example").unwrap()).unwrap();
-    server.put_item("juliet@example.com", "romeo@far.example", Subscription::Both).await;
+    let route = server
+        .router
+        .open_route(&route_address("example.com", "far.example").unwrap())
+        .unwrap();
+    server
+        .put_item(
+            "juliet@example.com",
+            "romeo@far.example",
+            Subscription::Both,
+        )
+        .await;
     let mut juliet = server.login("juliet@example.com/balcony").await;
     server.router.announce_route(&route, RouteEvent::Opened);
     for resource in ["phone", "desk"] {
-        arrive(&server, &format!("<presence from='romeo@far.example/{resource}' to='juliet@example.com'/>"));
+        arrive(
+            &server,
+            &format!("<presence from='romeo@far.example/{resource}' to='juliet@example.com'/>"),
+        );
     }
-    assert_eq!((juliet.received().await.len(), sent(&server, &route).await.len()), (2, 2));
+    assert_eq!(
+        (
+            juliet.received().await.len(),
+            sent(&server, &route).await.len()
+        ),
+        (2, 2)
+    );
     (server, juliet, route)
 }
 
@@ -31,7 +49,9 @@ fn arrive(server: &TestServer, xml: &str) {
 async fn sent(server: &TestServer, route: &Route) -> Vec<String> {
     settle().await;
     server.router.fill_route(route).await;
-    std::iter::from_fn(|| route.take()).map(|delivery| text(&delivery.stanza)).collect()
+    std::iter::from_fn(|| route.take())
+        .map(|delivery| text(&delivery.stanza))
+        .collect()
 }
 
 #[tokio::test(start_paused = true)]
@@ -44,7 +64,8 @@ async fn after_a_break_a_resource_that_the_probe_does_not_bring_up_is_gone() {
     let phone = "<presence from='romeo@far.example/phone' to='juliet@example.com'/>";
     arrive(&server, phone);
     sleep(PROBED).await;
-    let gone = "<presence from='romeo@far.example/desk' to='juliet@example.com' type='unavailable'/>";
+    let gone =
+        "<presence from='romeo@far.example/desk' to='juliet@example.com' type='unavailable'/>";
     assert_eq!(juliet.received().await, [phone, gone]);
 }
 
@@ -55,6 +76,11 @@ async fn a_silent_domain_is_pinged_and_a_lost_one_shows_nobody() {
     assert!(sent(&server, &route).await[0].contains("<ping"));
     assert!(route.has_signal(Signal::Resync));
     server.router.announce_route(&route, RouteEvent::Lost);
-    let types: Vec<Type> = juliet.stanzas().await.iter().map(|presence| presence.type_).collect();
+    let types: Vec<Type> = juliet
+        .stanzas()
+        .await
+        .iter()
+        .map(|presence| presence.type_)
+        .collect();
     assert_eq!(types, [Type::Unavailable; 2]);
 }

@@ -104,8 +104,12 @@ impl Conversation {
 
     pub fn set_read(&mut self, is_read: bool, time: Millis) {
         self.unread = if is_read { 0 } else { self.unread.max(1) };
-        self.settings.read =
-            Some(ReadMark { time, last: self.last, received: self.received, unread: self.unread });
+        self.settings.read = Some(ReadMark {
+            time,
+            last: self.last,
+            received: self.received,
+            unread: self.unread,
+        });
     }
 }
 
@@ -158,11 +162,22 @@ impl Activity {
         since: MessageId,
         settings: Settings,
     ) -> Option<Conversation> {
-        let Activity { last, time, received, unread, correction, .. } = self;
+        let Activity {
+            last,
+            time,
+            received,
+            unread,
+            correction,
+            ..
+        } = self;
         let stays = |(name, until): &(String, MessageId)| {
             *until >= last || ![ARCHIVE, BIN, DELETED].contains(&name.as_str())
         };
-        let box_name = settings.moved_to.clone().filter(stays).map_or(INBOX.to_owned(), |(name, _)| name);
+        let box_name = settings
+            .moved_to
+            .clone()
+            .filter(stays)
+            .map_or(INBOX.to_owned(), |(name, _)| name);
         (last > MessageId(0) && box_name != DELETED).then_some(Conversation {
             peer,
             archive,
@@ -182,8 +197,8 @@ impl Conversations<'_> {
     /// All of them, or the one with this peer.
     pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
         let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
-        let summary =
-            summary.ok_or_else(|| wait().with_text("a long archive is being summed up: ask again"))?;
+        let summary = summary
+            .ok_or_else(|| wait().with_text("a long archive is being summed up: ask again"))?;
         self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
             .await
             .map_err(|error| stanza_error(&error))
@@ -195,9 +210,16 @@ impl Conversations<'_> {
         is_wanted: impl Fn(&BareJid) -> bool,
     ) -> Result<Vec<Conversation>, StoreError> {
         let (store, own) = (&*self.router.store, self.account.number);
-        let settings: BTreeMap<_, _> = store.items(own, CONVERSATION_SETTINGS).await?.into_iter().collect();
+        let settings: BTreeMap<_, _> = store
+            .items(own, CONVERSATION_SETTINGS)
+            .await?
+            .into_iter()
+            .collect();
         let settings_of = |peer: &BareJid| {
-            settings.get(peer.as_str()).and_then(|value| decode::<Settings>(value).ok()).unwrap_or_default()
+            settings
+                .get(peer.as_str())
+                .and_then(|value| decode::<Settings>(value).ok())
+                .unwrap_or_default()
         };
         let synchronized = Synchronized::read(store, &self.account.jid).await?;
         let ids = &self.router.stanza_ids;
@@ -206,7 +228,9 @@ impl Conversations<'_> {
             if is_wanted(&peer) {
                 let settings = settings_of(&peer);
                 let position = synchronized.position(&peer, own, settings.read, ids);
-                activity.unread = self.unread_in_chat(&peer, &activity, position, summary.through).await?;
+                activity.unread = self
+                    .unread_in_chat(&peer, &activity, position, summary.through)
+                    .await?;
                 all.extend(activity.into_conversation(peer, own, MessageId(0), settings));
             }
         }
@@ -224,8 +248,11 @@ impl Conversations<'_> {
     /// `None`: there is more to take in than one request may read.
     async fn summary(&self) -> Result<Option<Summary>, StoreError> {
         let (store, own) = (&self.router.store, self.account.number);
-        let mut summary: Summary =
-            store.item(own, SUMMARY, "").await?.and_then(|value| decode(&value).ok()).unwrap_or_default();
+        let mut summary: Summary = store
+            .item(own, SUMMARY, "")
+            .await?
+            .and_then(|value| decode(&value).ok())
+            .unwrap_or_default();
         let before = (summary.through, summary.peers.len());
         let mut is_whole = false;
         let mut with_references = BTreeSet::new();
@@ -233,14 +260,19 @@ impl Conversations<'_> {
             let page = store
                 .archived(
                     own,
-                    &Filter { after: Some(summary.through), ..Filter::default() },
+                    &Filter {
+                        after: Some(summary.through),
+                        ..Filter::default()
+                    },
                     End::Oldest,
                     CHUNK,
                 )
                 .await?;
             for saved in &page {
                 summary.through = saved.id;
-                let Some((peer, event)) = self.chat_event(saved) else { continue };
+                let Some((peer, event)) = self.chat_event(saved) else {
+                    continue;
+                };
                 if summary.peers.entry(peer.clone()).or_default().add(&event) {
                     with_references.insert(peer);
                 }
@@ -258,15 +290,27 @@ impl Conversations<'_> {
             .map_or(MessageId(u64::MAX), |saved| saved.id);
         let mut lasts: Vec<MessageId> = summary.peers.values().map(Activity::newest).collect();
         lasts.sort_unstable();
-        let least = lasts.iter().rev().nth(CONVERSATIONS - 1).map_or(oldest, |last| oldest.max(*last));
-        summary
-            .peers
-            .retain(|peer, activity| activity.newest() >= least && !self.router.has_rooms_at(peer.domain()));
+        let least = lasts
+            .iter()
+            .rev()
+            .nth(CONVERSATIONS - 1)
+            .map_or(oldest, |last| oldest.max(*last));
+        summary.peers.retain(|peer, activity| {
+            activity.newest() >= least && !self.router.has_rooms_at(peer.domain())
+        });
         for peer in with_references {
-            let Some(activity) = summary.peers.get_mut(&peer) else { continue };
+            let Some(activity) = summary.peers.get_mut(&peer) else {
+                continue;
+            };
             // If all is read, only the last message and its corrections matter.
-            let read_to = if activity.unread == 0 { activity.last } else { MessageId(0) };
-            let (replay, is_complete) = self.replay(self.chat_tail(&peer, summary.through, read_to)).await?;
+            let read_to = if activity.unread == 0 {
+                activity.last
+            } else {
+                MessageId(0)
+            };
+            let (replay, is_complete) = self
+                .replay(self.chat_tail(&peer, summary.through, read_to))
+                .await?;
             (activity.correction, activity.pending) = (replay.correction, MessageId(0));
             if is_complete {
                 activity.resolve(&replay, read_to, before.0);
@@ -284,42 +328,78 @@ impl Conversations<'_> {
     /// An entry of the account's own archive, with the other party.
     fn chat_event(&self, saved: &Saved) -> Option<(BareJid, Event)> {
         // Private messages of rooms are with a nick, which is no address of a conversation.
-        let stanza =
-            Stanza::read(&saved.stanza).ok().filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
-        let or_own = |jid: &Option<Jid>| jid.as_ref().map_or_else(|| self.account.jid.clone(), Jid::bare);
+        let stanza = Stanza::read(&saved.stanza)
+            .ok()
+            .filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
+        let or_own = |jid: &Option<Jid>| {
+            jid.as_ref()
+                .map_or_else(|| self.account.jid.clone(), Jid::bare)
+        };
         let author = or_own(&stanza.from);
         let is_own = author == self.account.jid;
-        let peer = if is_own { or_own(&stanza.to) } else { author.clone() };
-        Some((peer, Event::of(saved.id, saved.time, &stanza, author, is_own)?))
+        let peer = if is_own {
+            or_own(&stanza.to)
+        } else {
+            author.clone()
+        };
+        Some((
+            peer,
+            Event::of(saved.id, saved.time, &stanza, author, is_own)?,
+        ))
     }
 
     fn room_event(&self, saved: &Saved, room: AccountNumber) -> Option<Event> {
         let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
         // The author of a notification is the room, whoever caused it.
-        let author = stanza.from.as_ref().filter(|from| from.is_bare()).unwrap_or(&sender).bare();
+        let author = stanza
+            .from
+            .as_ref()
+            .filter(|from| from.is_bare())
+            .unwrap_or(&sender)
+            .bare();
         let is_own = author == self.account.jid;
         Event::of(saved.id, saved.time, &stanza, author, is_own)
     }
 
     fn chat_tail(&self, peer: &BareJid, through: MessageId, read_to: MessageId) -> Tail<'static> {
         let before = Some(MessageId(through.0 + 1));
-        let filter = Filter { with: Some(RemoteJidHash::of(peer)), before, ..Filter::default() };
-        Tail { archive: self.account.number, filter, pages: &CHAT_PAGES, read_to }
+        let filter = Filter {
+            with: Some(RemoteJidHash::of(peer)),
+            before,
+            ..Filter::default()
+        };
+        Tail {
+            archive: self.account.number,
+            filter,
+            pages: &CHAT_PAGES,
+            read_to,
+        }
     }
 
     /// Reads backwards until the last message and all unread ones are known. The flag is false if the pages end first.
     async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
-        let Tail { archive, mut filter, pages, read_to } = tail;
+        let Tail {
+            archive,
+            mut filter,
+            pages,
+            read_to,
+        } = tail;
         let (mut events, mut replay, mut is_complete) = (Vec::new(), Replay::default(), false);
         for &limit in pages {
-            let page = self.router.store.archived(archive, &filter, End::Newest, limit).await?;
+            let page = self
+                .router
+                .store
+                .archived(archive, &filter, End::Newest, limit)
+                .await?;
             let event = |saved| match archive == self.account.number {
                 true => self.chat_event(saved).map(|(_, event)| event),
                 false => self.room_event(saved, archive),
             };
             events.splice(..0, page.iter().filter_map(event));
             let is_whole = page.len() < limit;
-            replay = Replay::of(&events, is_whole, |id| self.router.stanza_ids.decode(archive, id));
+            replay = Replay::of(&events, is_whole, |id| {
+                self.router.stanza_ids.decode(archive, id)
+            });
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
             is_complete = is_whole || (replay.last.is_some() && is_past_unread);
@@ -345,8 +425,13 @@ impl Conversations<'_> {
         } else if activity.unread == 0 || counted_to == MessageId(0) {
             activity.unread
         } else {
-            let since_mark = activity.received.saturating_sub(position.mark.map_or(0, |mark| mark.received));
-            match self.replay(self.chat_tail(peer, through, counted_to)).await? {
+            let since_mark = activity
+                .received
+                .saturating_sub(position.mark.map_or(0, |mark| mark.received));
+            match self
+                .replay(self.chat_tail(peer, through, counted_to))
+                .await?
+            {
                 (replay, true) => replay.unread_after(counted_to),
                 (_, false) => activity.unread.min(since_mark),
             }
@@ -362,44 +447,93 @@ impl Conversations<'_> {
     ) -> Result<Activity, StoreError> {
         // The replay may cancel an "unread" mark, so it must not stop at one.
         let read_to = since.max(position.as_of(Millis::MAX).counted_to());
-        let tail = Tail { archive: room, filter: Filter::default(), pages: &ROOM_PAGES, read_to };
+        let tail = Tail {
+            archive: room,
+            filter: Filter::default(),
+            pages: &ROOM_PAGES,
+            read_to,
+        };
         let (replay, _) = self.replay(tail).await?;
         let position = position.as_of(replay.seen);
-        let unread = position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
+        let unread =
+            position.marked_unread() + replay.unread_after(since.max(position.counted_to()));
         let (last, time) = replay.last.unwrap_or_default();
-        let Replay { seen, correction, .. } = replay;
-        Ok(Activity { last, time, unread, seen, correction, ..Activity::default() })
+        let Replay {
+            seen, correction, ..
+        } = replay;
+        Ok(Activity {
+            last,
+            time,
+            unread,
+            seen,
+            correction,
+            ..Activity::default()
+        })
     }
 
-    pub async fn last_message(&self, conversation: &Conversation) -> Result<Option<Stanza>, StanzaError> {
-        let filter = Filter { ids: Some(vec![conversation.shown]), ..Filter::default() };
-        let Some(saved) = self.oldest(conversation.archive, &filter).await? else { return Ok(None) };
+    pub async fn last_message(
+        &self,
+        conversation: &Conversation,
+    ) -> Result<Option<Stanza>, StanzaError> {
+        let filter = Filter {
+            ids: Some(vec![conversation.shown]),
+            ..Filter::default()
+        };
+        let Some(saved) = self.oldest(conversation.archive, &filter).await? else {
+            return Ok(None);
+        };
         if conversation.archive == self.account.number {
             return Ok(Stanza::read(&saved.stanza).ok());
         }
-        let Some(message) = Message::read(&saved, conversation.archive, self.router) else { return Ok(None) };
+        let Some(message) = Message::read(&saved, conversation.archive, self.router) else {
+            return Ok(None);
+        };
         let mut stanza = message.stanza.with_to(self.account.jid.jid());
         if stanza.payload.has("x", LIGHT_AFFILIATIONS) {
-            let filter = Filter { after: Some(conversation.since), ..Filter::default() };
-            if self.oldest(conversation.archive, &filter).await?.is_some_and(|first| first.id == saved.id) {
+            let filter = Filter {
+                after: Some(conversation.since),
+                ..Filter::default()
+            };
+            if self
+                .oldest(conversation.archive, &filter)
+                .await?
+                .is_some_and(|first| first.id == saved.id)
+            {
                 keep_own_affiliation(&mut stanza, &self.account.jid);
             }
         }
         Ok(Some(stanza))
     }
 
-    async fn oldest(&self, archive: AccountNumber, filter: &Filter) -> Result<Option<Saved>, StanzaError> {
-        let page = self.router.store.archived(archive, filter, End::Oldest, 1).await;
+    async fn oldest(
+        &self,
+        archive: AccountNumber,
+        filter: &Filter,
+    ) -> Result<Option<Saved>, StanzaError> {
+        let page = self
+            .router
+            .store
+            .archived(archive, filter, End::Oldest, 1)
+            .await;
         Ok(page.map_err(|error| stanza_error(&error))?.pop())
     }
 
     pub async fn store_settings(&self, conversation: &Conversation) -> Result<(), StanzaError> {
-        self.write(CONVERSATION_SETTINGS, conversation.peer.as_str(), &conversation.settings)
-            .await
-            .map_err(|error| stanza_error(&error))
+        self.write(
+            CONVERSATION_SETTINGS,
+            conversation.peer.as_str(),
+            &conversation.settings,
+        )
+        .await
+        .map_err(|error| stanza_error(&error))
     }
 
-    async fn write(&self, collection: &str, key: &str, value: &impl Serialize) -> Result<(), StoreError> {
+    async fn write(
+        &self,
+        collection: &str,
+        key: &str,
+        value: &impl Serialize,
+    ) -> Result<(), StoreError> {
         let owner = self.account.number;
         let collection = collection.to_owned();
         let key = key.to_owned();
@@ -420,11 +554,17 @@ impl Conversations<'_> {
 /// MUC Light archives one notification with all affiliation changes, but sends a new member only its own. The inbox
 /// shows the notification as the member received it.
 fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
-    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else { return };
-    let own = all.elements().filter(|child| child.name() != "user" || child.content() == account.as_str());
+    let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else {
+        return;
+    };
+    let own = all
+        .elements()
+        .filter(|child| child.name() != "user" || child.content() == account.as_str());
     let own = Element::new("x", LIGHT_AFFILIATIONS).children(own.cloned());
     if own.find("user", LIGHT_AFFILIATIONS).is_some() {
-        stanza.payload.retain(|child| child.ns != LIGHT_AFFILIATIONS);
+        stanza
+            .payload
+            .retain(|child| child.ns != LIGHT_AFFILIATIONS);
         stanza.payload.push(&own);
     }
 }

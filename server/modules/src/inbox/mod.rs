@@ -47,10 +47,20 @@ impl Module for Inbox {
 impl AnswerIq for Inbox {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         Answer::later(async move {
-            let conversations = Conversations { account: iq.own(StanzaError::forbidden())?, router };
+            let conversations = Conversations {
+                account: iq.own(StanzaError::forbidden())?,
+                router,
+            };
             match iq.query.ns() {
                 INBOX => list(iq, &conversations).await,
-                _ => mongooseim::answer(iq, &conversations, &self.live.load_full().modules.inbox.boxes).await,
+                _ => {
+                    mongooseim::answer(
+                        iq,
+                        &conversations,
+                        &self.live.load_full().modules.inbox.boxes,
+                    )
+                    .await
+                }
             }
         })
     }
@@ -78,7 +88,10 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
         .attr("all-unread", all_unread)
         .child(set);
     let entry = |conversation: &Conversation, last: Element| {
-        let id = conversations.router.stanza_ids.encode(conversation.archive, conversation.shown);
+        let id = conversations
+            .router
+            .stanza_ids
+            .encode(conversation.archive, conversation.shown);
         let entry = Element::new("entry", INBOX)
             .attr("unread", conversation.unread.to_string())
             .attr("jid", conversation.peer.as_str())
@@ -87,14 +100,21 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
             .attr_opt("queryid", iq.stanza.id.as_deref())
             .attr("id", id)
             .child(last);
-        [entry].into_iter().chain(with_messages.then_some(result)).collect()
+        [entry]
+            .into_iter()
+            .chain(with_messages.then_some(result))
+            .collect()
     };
     send(iq, conversations, &page, entry, fin).await
 }
 
 /// All conversations, those with unread messages, and the unread messages.
 fn counts(all: &[Conversation]) -> [String; 3] {
-    let unread = || all.iter().map(|conversation| conversation.unread as usize).filter(|unread| *unread > 0);
+    let unread = || {
+        all.iter()
+            .map(|conversation| conversation.unread as usize)
+            .filter(|unread| *unread > 0)
+    };
     [all.len(), unread().count(), unread().sum()].map(|count| count.to_string())
 }
 
@@ -103,8 +123,13 @@ fn cut(
     all: Vec<Conversation>,
     is_ascending: bool,
 ) -> Result<(Vec<Conversation>, Element), StanzaError> {
-    let key =
-        |one: &Conversation| format!("{:016x}/{}", if is_ascending { one.time } else { !one.time }, one.peer);
+    let key = |one: &Conversation| {
+        format!(
+            "{:016x}/{}",
+            if is_ascending { one.time } else { !one.time },
+            one.peer
+        )
+    };
     let mut keyed: Vec<_> = all.into_iter().map(|one| (key(&one), one)).collect();
     keyed.sort_by(|one, other| one.0.cmp(&other.0));
     Ok(Page::within(&iq.query, PAGE)?.cut(keyed))
@@ -122,20 +147,31 @@ async fn send(
     let mut results = Vec::new();
     let mut bytes = 0;
     for conversation in page {
-        let Some(last) = conversations.last_message(conversation).await? else { continue };
+        let Some(last) = conversations.last_message(conversation).await? else {
+            continue;
+        };
         bytes += last.payload.len_bytes();
         if bytes > PAGE_BYTES {
-            return Err(StanzaError::not_acceptable()
-                .with_text(format!("ask for pages of at most {} conversations", results.len())));
+            return Err(StanzaError::not_acceptable().with_text(format!(
+                "ask for pages of at most {} conversations",
+                results.len()
+            )));
         }
         let message = Stanza::message(Type::None)
             .with_from(iq.from.to_bare())
             .with_to(iq.from.clone())
             .with_id(&random_id());
-        let message = entry(conversation, forwarded::with_delay(&last, conversation.time))
-            .iter()
-            .fold(message, Stanza::with_child);
-        results.push(Arc::new(Delivery::result(message, conversations.router.now(), None)));
+        let message = entry(
+            conversation,
+            forwarded::with_delay(&last, conversation.time),
+        )
+        .iter()
+        .fold(message, Stanza::with_child);
+        results.push(Arc::new(Delivery::result(
+            message,
+            conversations.router.now(),
+            None,
+        )));
     }
     send_before(iq, session, results, fin)
 }

@@ -12,15 +12,24 @@ use super::{counts, cut, send};
 pub const INBOX: &str = "erlang-solutions.com:xmpp:inbox:0";
 pub const CONVERSATION: &str = "erlang-solutions.com:xmpp:inbox:0#conversation";
 
-pub async fn answer(iq: &Iq<'_>, conversations: &Conversations<'_>, more_boxes: &[String]) -> IqResult {
+pub async fn answer(
+    iq: &Iq<'_>,
+    conversations: &Conversations<'_>,
+    more_boxes: &[String],
+) -> IqResult {
     let boxes: Vec<&str> = [conversations::INBOX, ARCHIVE, BIN]
         .into_iter()
         .chain(more_boxes.iter().map(String::as_str))
         .collect();
-    match (iq.query.ns(), iq.query.name(), iq.is_set, iq.query.attribute("jid")) {
-        (namespace, _, false, None) => {
-            Ok(Some(Element::new("query", namespace).child(form(namespace, &boxes))))
-        }
+    match (
+        iq.query.ns(),
+        iq.query.name(),
+        iq.is_set,
+        iq.query.attribute("jid"),
+    ) {
+        (namespace, _, false, None) => Ok(Some(
+            Element::new("query", namespace).child(form(namespace, &boxes)),
+        )),
         (INBOX, "inbox" | "query", true, _) => list(iq, conversations, &boxes).await,
         (INBOX, "empty-bin", true, _) => empty_bin(conversations).await,
         (CONVERSATION, _, _, Some(peer)) => {
@@ -28,11 +37,11 @@ pub async fn answer(iq: &Iq<'_>, conversations: &Conversations<'_>, more_boxes: 
             let found = conversations.read(Some(&peer)).await?.pop();
             match (found, iq.query.name()) {
                 (found, "reset") if iq.is_set => reset(found, conversations).await,
-                (None, _) => {
-                    Err(StanzaError::item_not_found()
-                        .with_text(format!("there is no conversation with {peer}")))
+                (None, _) => Err(StanzaError::item_not_found()
+                    .with_text(format!("there is no conversation with {peer}"))),
+                (Some(conversation), _) if iq.is_set => {
+                    change(iq, conversation, conversations, &boxes).await
                 }
-                (Some(conversation), _) if iq.is_set => change(iq, conversation, conversations, &boxes).await,
                 (Some(conversation), _) => show(iq, conversation, conversations).await,
             }
         }
@@ -49,10 +58,18 @@ fn form(namespace: &str, boxes: &[&str]) -> Element {
             preset("text-single", "hidden_read", "false"),
             preset("list-single", "order", "desc").children(["asc", "desc"].map(option)),
         ],
-        _ => vec![preset("boolean", "read", "false"), preset("text-single", "mute", "0")],
+        _ => vec![
+            preset("boolean", "read", "false"),
+            preset("text-single", "mute", "0"),
+        ],
     };
-    let choice = preset("list-single", "box", "all").child(option("all")).children(boxes.iter().map(option));
-    forms::form("form", INBOX).children(own).child(choice).child(preset("boolean", "archive", "false"))
+    let choice = preset("list-single", "box", "all")
+        .child(option("all"))
+        .children(boxes.iter().map(option));
+    forms::form("form", INBOX)
+        .children(own)
+        .child(choice)
+        .child(preset("boolean", "archive", "false"))
 }
 
 async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) -> IqResult {
@@ -60,18 +77,30 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
     let form = Submitted::within(&iq.query).unwrap_or(Submitted(&empty));
     let times = read(form, "start", date::parse_utc)?.unwrap_or(0)
         ..=read(form, "end", date::parse_utc)?.unwrap_or(Millis::MAX);
-    let is_ascending =
-        read(form, "order", |order| ["asc", "desc"].contains(&order).then_some(order == "asc"))?
-            == Some(true);
+    let is_ascending = read(form, "order", |order| {
+        ["asc", "desc"].contains(&order).then_some(order == "asc")
+    })? == Some(true);
     let hides_read = read(form, "hidden_read", parse_boolean)? == Some(true);
-    let wanted = read(form, "box", |name| boxes.iter().copied().chain(["all"]).find(|known| *known == name))?;
+    let wanted = read(form, "box", |name| {
+        boxes
+            .iter()
+            .copied()
+            .chain(["all"])
+            .find(|known| *known == name)
+    })?;
     let wanted = wanted.or(read(form, "archive", parse_boolean)?.map(archive_or_inbox));
     let mut all = conversations.read(None).await?;
     all.retain(|one| times.contains(&one.time) && (!hides_read || one.unread > 0));
-    all.retain(|one| wanted.map_or(one.box_name != BIN, |wanted| wanted == "all" || wanted == one.box_name));
+    all.retain(|one| {
+        wanted.map_or(one.box_name != BIN, |wanted| {
+            wanted == "all" || wanted == one.box_name
+        })
+    });
     let (page, set) = cut(iq, all, is_ascending)?;
     let now = conversations.router.now();
-    let counts = ["count", "active-conversations", "unread-messages"].into_iter().zip(counts(&page));
+    let counts = ["count", "active-conversations", "unread-messages"]
+        .into_iter()
+        .zip(counts(&page));
     let fin = Element::new("fin", INBOX)
         .child(set)
         .children(counts.map(|(name, count)| Element::new(name, INBOX).text(&count)));
@@ -98,14 +127,22 @@ fn read<T>(
     })
 }
 
-async fn show(iq: &Iq<'_>, conversation: Conversation, conversations: &Conversations<'_>) -> IqResult {
+async fn show(
+    iq: &Iq<'_>,
+    conversation: Conversation,
+    conversations: &Conversations<'_>,
+) -> IqResult {
     let last = match iq.query.attribute("complete").and_then(parse_boolean) {
         Some(true) => conversations.last_message(&conversation).await?,
         _ => None,
     };
     let query = Element::new("query", CONVERSATION).attr("jid", conversation.peer.as_str());
     let query = query.children(last.map(|last| forwarded::with_delay(&last, conversation.time)));
-    Ok(Some(query.children(properties(CONVERSATION, &conversation, conversations.router.now()))))
+    Ok(Some(query.children(properties(
+        CONVERSATION,
+        &conversation,
+        conversations.router.now(),
+    ))))
 }
 
 /// All sessions of the account are told before the answer.
@@ -116,19 +153,22 @@ async fn change(
     boxes: &[&str],
 ) -> IqResult {
     let (router, now) = (conversations.router, conversations.router.now());
-    iq.query.elements().next().ok_or_else(|| StanzaError::bad_request().with_text("no property is set"))?;
+    iq.query
+        .elements()
+        .next()
+        .ok_or_else(|| StanzaError::bad_request().with_text("no property is set"))?;
     for property in iq.query.elements() {
         let text = property.content();
         let changed = match (property.name(), text.trim()) {
             ("box", name) => boxes.contains(&name).then(|| conversation.move_to(name)),
-            ("archive", text) => {
-                parse_boolean(text).map(|is_archived| conversation.move_to(archive_or_inbox(is_archived)))
+            ("archive", text) => parse_boolean(text)
+                .map(|is_archived| conversation.move_to(archive_or_inbox(is_archived))),
+            ("read", text) => {
+                parse_boolean(text).map(|is_read| conversation.set_read(is_read, now))
             }
-            ("read", text) => parse_boolean(text).map(|is_read| conversation.set_read(is_read, now)),
-            ("mute", text) => text
-                .parse::<u32>()
-                .ok()
-                .map(|seconds| conversation.settings.muted_until = now + u64::from(seconds) * 1_000),
+            ("mute", text) => text.parse::<u32>().ok().map(|seconds| {
+                conversation.settings.muted_until = now + u64::from(seconds) * 1_000
+            }),
             _ => None,
         };
         changed.ok_or_else(|| unreadable(property.name()))?;
@@ -138,10 +178,16 @@ async fn change(
         .attr("jid", conversation.peer.as_str())
         .attr_opt("queryid", query_id(iq));
     let own = &conversations.account.jid;
-    let push = Stanza { id: iq.stanza.id.clone(), ..Stanza::message(Type::None) }
-        .with_from(own.jid())
-        .with_to(own.jid());
-    router.to_available(own, push.with_child(&x.children(properties(CONVERSATION, &conversation, now))));
+    let push = Stanza {
+        id: iq.stanza.id.clone(),
+        ..Stanza::message(Type::None)
+    }
+    .with_from(own.jid())
+    .with_to(own.jid());
+    router.to_available(
+        own,
+        push.with_child(&x.children(properties(CONVERSATION, &conversation, now))),
+    );
     Ok(None)
 }
 
@@ -161,9 +207,9 @@ async fn empty_bin(conversations: &Conversations<'_>) -> IqResult {
         conversation.set_read(true, conversations.router.now());
         conversations.store_settings(conversation).await?;
     }
-    Ok(Some(
-        Element::new("empty-bin", INBOX).child(Element::new("num", INBOX).text(&binned.len().to_string())),
-    ))
+    Ok(Some(Element::new("empty-bin", INBOX).child(
+        Element::new("num", INBOX).text(&binned.len().to_string()),
+    )))
 }
 
 fn properties(namespace: &str, conversation: &Conversation, now: Millis) -> [Element; 4] {
@@ -172,13 +218,24 @@ fn properties(namespace: &str, conversation: &Conversation, now: Millis) -> [Ele
         ("read", (conversation.unread == 0).to_string()),
         ("box", conversation.box_name.clone()),
         ("archive", (conversation.box_name == ARCHIVE).to_string()),
-        ("mute", if until > now { date::format_utc(until) } else { "0".to_owned() }),
+        (
+            "mute",
+            if until > now {
+                date::format_utc(until)
+            } else {
+                "0".to_owned()
+            },
+        ),
     ];
     all.map(|(name, text)| Element::new(name, namespace).text(&text))
 }
 
 fn archive_or_inbox<'a>(is_archived: bool) -> &'a str {
-    if is_archived { ARCHIVE } else { conversations::INBOX }
+    if is_archived {
+        ARCHIVE
+    } else {
+        conversations::INBOX
+    }
 }
 
 fn query_id<'a>(iq: &'a Iq<'_>) -> Option<&'a str> {

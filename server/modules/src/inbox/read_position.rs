@@ -26,8 +26,13 @@ pub struct ReadPosition {
 
 impl Synchronized {
     pub async fn read(store: &dyn Store, account: &BareJid) -> Result<Synchronized, StoreError> {
-        let nodes = store.pubsub().find_nodes(NodeFilter::Named(account, ns::DISPLAYED), None, 1).await?;
-        let Some(node) = nodes.first() else { return Ok(Synchronized(HashMap::new())) };
+        let nodes = store
+            .pubsub()
+            .find_nodes(NodeFilter::Named(account, ns::DISPLAYED), None, 1)
+            .await?;
+        let Some(node) = nodes.first() else {
+            return Ok(Synchronized(HashMap::new()));
+        };
         let filter = ItemFilter {
             node: node.at.number,
             ids: None,
@@ -38,11 +43,19 @@ impl Synchronized {
             limit: ITEMS,
             with_payloads: true,
         };
-        let items = store.pubsub().find_items(filter).await?.into_iter().filter_map(|item| {
-            let displayed = Element::parse(&item.payload).ok()?;
-            let id = displayed.find("stanza-id", ns::STANZA_ID)?.attribute("id")?.to_owned();
-            Some((item.id, (id, item.published)))
-        });
+        let items = store
+            .pubsub()
+            .find_items(filter)
+            .await?
+            .into_iter()
+            .filter_map(|item| {
+                let displayed = Element::parse(&item.payload).ok()?;
+                let id = displayed
+                    .find("stanza-id", ns::STANZA_ID)?
+                    .attribute("id")?
+                    .to_owned();
+                Some((item.id, (id, item.published)))
+            });
         Ok(Synchronized(items.collect()))
     }
 
@@ -54,22 +67,32 @@ impl Synchronized {
         mark: Option<ReadMark>,
         ids: &StanzaIds,
     ) -> ReadPosition {
-        let item = self.0.get(peer.as_str()).and_then(|(id, time)| Some((ids.decode(archive, id)?, *time)));
+        let item = self
+            .0
+            .get(peer.as_str())
+            .and_then(|(id, time)| Some((ids.decode(archive, id)?, *time)));
         let (displayed, displayed_at) = item.unwrap_or_default();
-        ReadPosition { mark, displayed, displayed_at }
+        ReadPosition {
+            mark,
+            displayed,
+            displayed_at,
+        }
     }
 }
 
 impl ReadPosition {
     /// Drops an "unread" mark that later reading has cancelled. `seen` is the time of the last own message or marker.
     pub fn as_of(self, seen: Millis) -> ReadPosition {
-        let mark = self.mark.filter(|mark| mark.unread == 0 || mark.time >= seen.max(self.displayed_at));
+        let mark = self
+            .mark
+            .filter(|mark| mark.unread == 0 || mark.time >= seen.max(self.displayed_at));
         ReadPosition { mark, ..self }
     }
 
     /// Messages up to this one are read, or are counted by [`ReadPosition::marked_unread`].
     pub fn counted_to(self) -> MessageId {
-        self.mark.map_or(self.displayed, |mark| mark.last.max(self.displayed))
+        self.mark
+            .map_or(self.displayed, |mark| mark.last.max(self.displayed))
     }
 
     pub fn marked_unread(self) -> u64 {

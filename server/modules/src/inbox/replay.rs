@@ -54,7 +54,13 @@ struct Edited<'a> {
 
 impl Event {
     /// `None` for a stanza that does not affect the inbox, such as a delivery receipt.
-    pub fn of(id: MessageId, time: Millis, stanza: &Stanza, author: BareJid, is_own: bool) -> Option<Event> {
+    pub fn of(
+        id: MessageId,
+        time: Millis,
+        stanza: &Stanza,
+        author: BareJid,
+        is_own: bool,
+    ) -> Option<Event> {
         let kind = match Reference::of(stanza) {
             Some(reference) => EventKind::Reference(reference),
             None if is_tombstone(stanza) => EventKind::Tombstone,
@@ -76,7 +82,11 @@ impl Event {
 impl Replay {
     /// `events` are in archive order, and `is_whole` if the archive has no older ones. `stanza_id` decodes the ids that
     /// a room assigns, which markers in rooms use (XEP-0333 section 4.3).
-    pub fn of(events: &[Event], is_whole: bool, stanza_id: impl Fn(&str) -> Option<MessageId>) -> Replay {
+    pub fn of(
+        events: &[Event],
+        is_whole: bool,
+        stanza_id: impl Fn(&str) -> Option<MessageId>,
+    ) -> Replay {
         let mut replay = Replay::default();
         let mut messages: Vec<Edited> = Vec::new();
         // Indexes into `messages`. Only its author may edit a message.
@@ -120,7 +130,8 @@ impl Replay {
                     if event.is_own {
                         let by_sender_id = || positions.get(id.as_str()).copied();
                         let named = stanza_id(id).or_else(by_sender_id).unwrap_or_default();
-                        (replay.read_to, replay.seen) = (replay.read_to.max(named.min(event.id)), event.time);
+                        (replay.read_to, replay.seen) =
+                            (replay.read_to.max(named.min(event.id)), event.time);
                     }
                     None
                 }
@@ -138,7 +149,9 @@ impl Replay {
         }
         replay.last = messages.last().map(|last| (last.event.id, last.event.time));
         replay.correction = messages.last().and_then(|last| last.correction);
-        let received = messages.iter().filter(|message| !message.event.is_own && !message.is_retracted);
+        let received = messages
+            .iter()
+            .filter(|message| !message.event.is_own && !message.is_retracted);
         replay.received = received.map(|message| message.event.id).collect();
         replay
     }
@@ -149,14 +162,19 @@ impl Replay {
         if event.is_own {
             (self.read_to, self.seen) = (event.id, event.time);
         }
-        messages.push(Edited { event, correction: None, is_retracted: !event.has_content });
+        messages.push(Edited {
+            event,
+            correction: None,
+            is_retracted: !event.has_content,
+        });
         messages.len() - 1
     }
 
     /// Whether a correction could still turn out to be the last message or an unread one.
     pub fn has_unresolved_after(&self, read_to: MessageId) -> bool {
         let last = self.last.unwrap_or_default().0;
-        self.unresolved.is_some_and(|id| id > last.min(read_to.max(self.read_to)))
+        self.unresolved
+            .is_some_and(|id| id > last.min(read_to.max(self.read_to)))
     }
 
     /// The number of received corrections after `id` that count as messages.
@@ -166,6 +184,9 @@ impl Replay {
 
     /// The number of unread messages, given that those up to `read_to` are read too.
     pub fn unread_after(&self, read_to: MessageId) -> u64 {
-        self.received.iter().filter(|id| **id > read_to.max(self.read_to)).count() as u64
+        self.received
+            .iter()
+            .filter(|id| **id > read_to.max(self.read_to))
+            .count() as u64
     }
 }

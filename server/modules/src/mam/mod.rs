@@ -52,13 +52,22 @@ impl Mam {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        let Some(account) = routed.sender_account.clone().filter(|_| is_archived(&routed.stanza)) else {
+        let Some(account) = routed
+            .sender_account
+            .clone()
+            .filter(|_| is_archived(&routed.stanza))
+        else {
             return Answer::Now(Verdict::Pass);
         };
-        let to = routed.stanza.to.clone().unwrap_or_else(|| account.jid.jid());
+        let to = routed
+            .stanza
+            .to
+            .clone()
+            .unwrap_or_else(|| account.jid.jid());
         if self.keeps(&account, &to) {
             let owner = routed.owner(account.number);
-            (owner.role.archived, owner.role.sent, owner.peer) = (true, true, RemoteJidHash::of(&to.bare()));
+            (owner.role.archived, owner.role.sent, owner.peer) =
+                (true, true, RemoteJidHash::of(&to.bare()));
         }
         self.retries.check(routed, router)
     }
@@ -69,7 +78,8 @@ impl Mam {
         router: &'a Router,
     ) -> Answer<'a, Verdict> {
         // If the sender's archive keeps the message, its payload has been checked already.
-        let is_kept = routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
+        let is_kept =
+            routed.owners.iter().any(|owner| owner.role.sent) || is_archived(&routed.stanza);
         let recipient = routed.recipient.clone().filter(|_| is_kept);
         if let Some((recipient, from)) = recipient.zip(routed.stanza.from.clone())
             && self.keeps(&recipient, &from)
@@ -94,7 +104,13 @@ impl Module for Mam {
         host.on_sent(self.clone());
         host.on_received(self.clone());
         // XEP-0313 section 7 names the account. Profanity looks only at the domain, and so does Siskin's feature list.
-        for feature in [ns::MAM, ns::MAM_EXTENDED, MAM_1, ns::RETRACTION, retraction::TOMBSTONES] {
+        for feature in [
+            ns::MAM,
+            ns::MAM_EXTENDED,
+            MAM_1,
+            ns::RETRACTION,
+            retraction::TOMBSTONES,
+        ] {
             host.feature(feature, Scope::Both);
         }
         host.feature(ns::RSM, Scope::Account);
@@ -105,7 +121,11 @@ impl Module for Mam {
 
 /// The sender's archive keeps what it sent, whatever becomes of it on its way (delivery: saved-first).
 impl OnSent for Mam {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         if routed.stanza.kind != Kind::Message {
             return Answer::Now(Verdict::Pass);
         }
@@ -147,7 +167,9 @@ impl AnswerIq for Mam {
         let account = match &iq.target {
             Target::Own(account) => account.clone(),
             // XEP-0313 section 8. Whether there is such an account is nobody's business.
-            Target::Other { .. } | Target::Nobody(_) => return Answer::Now(Err(StanzaError::forbidden())),
+            Target::Other { .. } | Target::Nobody(_) => {
+                return Answer::Now(Err(StanzaError::forbidden()));
+            }
             // The domain advertises the feature, so it answers its own clients from their archives.
             Target::Server(domain) if iq.from.domain() == domain => {
                 match iq.session.and_then(|session| session.info.load_full()) {
@@ -162,15 +184,27 @@ impl AnswerIq for Mam {
         match (iq.query.name(), iq.is_set) {
             ("prefs", false) => Answer::Now(Ok(Some(self.preferences(&account, iq.query.ns())))),
             ("prefs", true) => {
-                Answer::later(async move { self.set_preferences(&account, &iq.query, router).await })
+                Answer::later(
+                    async move { self.set_preferences(&account, &iq.query, router).await },
+                )
             }
             _ => Answer::later(async move {
                 let session = iq.session.ok_or_else(StanzaError::service_unavailable)?;
-                let source = Source { number: account.number, jid: account.jid.clone(), room: None };
+                let source = Source {
+                    number: account.number,
+                    jid: account.jid.clone(),
+                    room: None,
+                };
                 let config = self.live.load_full();
-                let (results, fin) =
-                    archive::answer(&source, &iq.query, iq.is_set, iq.from, &config.modules.mam, router)
-                        .await?;
+                let (results, fin) = archive::answer(
+                    &source,
+                    &iq.query,
+                    iq.is_set,
+                    iq.from,
+                    &config.modules.mam,
+                    router,
+                )
+                .await?;
                 archive::send_before(iq, session, results, fin)
             }),
         }

@@ -15,7 +15,12 @@ const LIMIT_BYTES: u64 = 1 << 20;
 
 impl Mam {
     pub(super) fn preferences(&self, account: &AccountInfo, namespace: &str) -> Element {
-        translate(&account.archive.element(self.live.load().modules.mam.default), namespace)
+        translate(
+            &account
+                .archive
+                .element(self.live.load().modules.mam.default),
+            namespace,
+        )
     }
 
     /// Section 2.1: they hold from the answer on.
@@ -37,7 +42,10 @@ impl Mam {
             value: Bytes::from(element.to_xml()),
             limit_bytes: LIMIT_BYTES,
         };
-        let change = router.accounts.begin(std::slice::from_ref(&account.jid)).await;
+        let change = router
+            .accounts
+            .begin(std::slice::from_ref(&account.jid))
+            .await;
         let written = router.store.write(write).await;
         change.end(&written, &[]).await;
         written.map_err(|error| match error {
@@ -55,6 +63,8 @@ fn translate(element: &Element, namespace: &str) -> Element {
     if element.name() == "jid" {
         return translated.text(&element.content());
     }
-    let children = element.elements().filter(|child| child.ns() == element.ns());
+    let children = element
+        .elements()
+        .filter(|child| child.ns() == element.ns());
     translated.children(children.map(|child| translate(child, namespace)))
 }

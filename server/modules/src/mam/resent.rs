@@ -41,10 +41,14 @@ impl Resent {
         owner: Owner,
         router: &'a Router,
     ) -> Answer<'a, Verdict> {
-        let Sender::Remote(receipt) = &routed.sender else { return Answer::Now(Verdict::Pass) };
+        let Sender::Remote(receipt) = &routed.sender else {
+            return Answer::Now(Verdict::Pass);
+        };
         let delayed = sent_at(&routed.stanza)
             .and_then(|sent| Some((sent.saturating_sub(SKEW), fingerprint(&routed.stanza)?)));
-        let Some((since, fingerprint)) = delayed else { return Answer::Now(Verdict::Pass) };
+        let Some((since, fingerprint)) = delayed else {
+            return Answer::Now(Verdict::Pass);
+        };
         let verdict = move |latest: &mut Latest| match latest.remove(&fingerprint) {
             Some(time) if time >= since => {
                 router.metrics.remote.duplicates.add(1);
@@ -67,12 +71,23 @@ impl Resent {
 
 async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, StoreError> {
     router.until_saves_settle().await?;
-    let mut filter = Filter { with: Some(owner.peer), start: Some(since), ..Filter::default() };
+    let mut filter = Filter {
+        with: Some(owner.peer),
+        start: Some(since),
+        ..Filter::default()
+    };
     let mut latest = Latest::default();
     for _ in 0..LATEST / PAGE {
-        let page = router.store.archived(owner.account, &filter, End::Newest, PAGE).await?;
+        let page = router
+            .store
+            .archived(owner.account, &filter, End::Newest, PAGE)
+            .await?;
         for saved in page.iter().rev() {
-            if let Some(fingerprint) = Stanza::read(&saved.stanza).ok().as_ref().and_then(fingerprint) {
+            if let Some(fingerprint) = Stanza::read(&saved.stanza)
+                .ok()
+                .as_ref()
+                .and_then(fingerprint)
+            {
                 latest.entry(fingerprint).or_insert(saved.time);
             }
         }

@@ -36,7 +36,11 @@ impl Default for Retries {
 
 impl Retries {
     /// Drops a message that was sent before, which counts it.
-    pub fn check<'a>(&'a self, routed: &'a RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    pub fn check<'a>(
+        &'a self,
+        routed: &'a RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let session = routed.session().filter(|_| routed.may_be_retry());
         let Some((session, fingerprint)) =
             session.and_then(|session| Some((session, retry_fingerprint(&routed.stanza)?)))
@@ -50,7 +54,11 @@ impl Retries {
             router.deliver_original(&routed.stanza.to.as_ref().unwrap_or(&session.jid).bare());
             Verdict::Drop
         };
-        let cached = self.0.lock().get(&session.id).map(|latest| latest.contains(&fingerprint));
+        let cached = self
+            .0
+            .lock()
+            .get(&session.id)
+            .map(|latest| latest.contains(&fingerprint));
         if let Some(is_retry) = cached {
             return Answer::Now(verdict(is_retry));
         }
@@ -70,7 +78,9 @@ async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u6
     let deadline = Instant::now() + PATIENCE;
     loop {
         match read(session.account, router).await {
-            Err(_) if session.inbound.is_managed() && Instant::now() < deadline => sleep(READ_AGAIN).await,
+            Err(_) if session.inbound.is_managed() && Instant::now() < deadline => {
+                sleep(READ_AGAIN).await
+            }
             latest => return latest,
         }
     }
@@ -79,8 +89,19 @@ async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u6
 async fn read(owner: AccountNumber, router: &Router) -> Result<HashSet<u64>, StoreError> {
     router.until_saves_settle().await?;
     let start = Some(router.now().saturating_sub(RETRY_MAX_AGE));
-    let filter = Filter { sent: true, start, ..Filter::default() };
-    let latest = router.store.archived(owner, &filter, End::Newest, LATEST).await?;
-    let stanzas = latest.iter().filter_map(|message| Stanza::read(&message.stanza).ok());
-    Ok(stanzas.filter_map(|stanza| retry_fingerprint(&stanza)).collect())
+    let filter = Filter {
+        sent: true,
+        start,
+        ..Filter::default()
+    };
+    let latest = router
+        .store
+        .archived(owner, &filter, End::Newest, LATEST)
+        .await?;
+    let stanzas = latest
+        .iter()
+        .filter_map(|message| Stanza::read(&message.stanza).ok());
+    Ok(stanzas
+        .filter_map(|stanza| retry_fingerprint(&stanza))
+        .collect())
 }

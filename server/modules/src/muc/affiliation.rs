@@ -3,7 +3,9 @@
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, StanzaError};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, clap::ValueEnum,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Affiliation {
     Outcast,
@@ -13,7 +15,9 @@ pub enum Affiliation {
     Owner,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, clap::ValueEnum,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
     None,
@@ -23,8 +27,12 @@ pub enum Role {
 }
 
 impl Affiliation {
-    pub const LISTED: [Affiliation; 4] =
-        [Affiliation::Owner, Affiliation::Admin, Affiliation::Member, Affiliation::Outcast];
+    pub const LISTED: [Affiliation; 4] = [
+        Affiliation::Owner,
+        Affiliation::Admin,
+        Affiliation::Member,
+        Affiliation::Outcast,
+    ];
 
     pub fn as_str(self) -> &'static str {
         ["outcast", "none", "member", "admin", "owner"][self as usize]
@@ -46,7 +54,11 @@ impl Affiliation {
 
     /// Section 9.5: the lists have real addresses.
     pub fn may_read_lists(self, is_non_anonymous: bool) -> bool {
-        self >= if is_non_anonymous { Affiliation::Member } else { Affiliation::Admin }
+        self >= if is_non_anonymous {
+            Affiliation::Member
+        } else {
+            Affiliation::Admin
+        }
     }
 }
 
@@ -71,10 +83,15 @@ pub fn check_affiliation(
 ) -> Result<(), StanzaError> {
     use Affiliation::{Admin, Member, None, Outcast, Owner};
     let (condition, why) = match (actor, from, to) {
-        (Outcast | None | Member, ..) => (Condition::Forbidden, "only admins and owners change affiliations"),
+        (Outcast | None | Member, ..) => (
+            Condition::Forbidden,
+            "only admins and owners change affiliations",
+        ),
         (_, _, Outcast) if is_own => (Condition::Conflict, "nobody bans themselves"),
         (Admin, _, None | Member | Admin) if is_own => return Ok(()),
-        (Admin, Admin | Owner, Outcast) => (Condition::NotAllowed, "only owners ban admins and owners"),
+        (Admin, Admin | Owner, Outcast) => {
+            (Condition::NotAllowed, "only owners ban admins and owners")
+        }
         (Admin, Admin | Owner, _) | (Admin, _, Admin | Owner) => {
             (Condition::Forbidden, "only owners change admins and owners")
         }
@@ -92,20 +109,28 @@ pub fn check_role(
     use Role::{Moderator, None, Participant, Visitor};
     let is_admin = actor >= Affiliation::Admin;
     let (condition, why) = match (from, to) {
-        _ if !is_admin && actor_role != Moderator => (Condition::Forbidden, "only moderators change roles"),
-        (_, None) if target > actor => {
-            (Condition::NotAllowed, "nobody kicks an occupant of a higher affiliation")
+        _ if !is_admin && actor_role != Moderator => {
+            (Condition::Forbidden, "only moderators change roles")
         }
-        (Moderator, None) if !is_admin => (Condition::NotAllowed, "only admins and owners kick moderators"),
+        (_, None) if target > actor => (
+            Condition::NotAllowed,
+            "nobody kicks an occupant of a higher affiliation",
+        ),
+        (Moderator, None) if !is_admin => (
+            Condition::NotAllowed,
+            "only admins and owners kick moderators",
+        ),
         (_, Participant | Visitor) if target >= Affiliation::Admin => {
             (Condition::NotAllowed, "admins and owners stay moderators")
         }
-        (Moderator, _) | (_, Moderator) if !is_admin => {
-            (Condition::Forbidden, "only admins and owners change moderators")
-        }
-        (_, Visitor) if target >= actor => {
-            (Condition::NotAllowed, "voice is taken only from those of a lower affiliation")
-        }
+        (Moderator, _) | (_, Moderator) if !is_admin => (
+            Condition::Forbidden,
+            "only admins and owners change moderators",
+        ),
+        (_, Visitor) if target >= actor => (
+            Condition::NotAllowed,
+            "voice is taken only from those of a lower affiliation",
+        ),
         _ => return Ok(()),
     };
     Err(StanzaError::new(condition).with_text(why))
@@ -126,8 +151,10 @@ mod tests {
     #[test]
     fn the_table_of_affiliations() {
         let all = [Outcast, Affiliation::None, Member, Admin, Owner];
-        let group =
-            |actor, from, is_own| all.map(|to| letter(check_affiliation(actor, from, to, is_own))).concat();
+        let group = |actor, from, is_own| {
+            all.map(|to| letter(check_affiliation(actor, from, to, is_own)))
+                .concat()
+        };
         let expected = [
             "fffff fffff fffff fffff fffff",
             "fffff fffff fffff fffff fffff",
@@ -135,8 +162,14 @@ mod tests {
             "...ff ...ff ...ff nffff nffff",
             "..... ..... ..... ..... .....",
         ];
-        assert_eq!(all.map(|actor| all.map(|from| group(actor, from, false)).join(" ")), expected);
-        assert_eq!(all.map(|own| group(own, own, true)).join(" "), "fffff fffff fffff c...f c....");
+        assert_eq!(
+            all.map(|actor| all.map(|from| group(actor, from, false)).join(" ")),
+            expected
+        );
+        assert_eq!(
+            all.map(|own| group(own, own, true)).join(" "),
+            "fffff fffff fffff c...f c...."
+        );
     }
 
     #[test]
@@ -163,6 +196,9 @@ mod tests {
             ".... .... .... .... .nn. nnn.",
             ".... .... .... .... .nn. .nn.",
         ];
-        assert_eq!(all.map(|actor| all.map(|target| group(actor, target)).join(" ")), expected);
+        assert_eq!(
+            all.map(|actor| all.map(|target| group(actor, target)).join(" ")),
+            expected
+        );
     }
 }

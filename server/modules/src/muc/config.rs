@@ -59,31 +59,70 @@ type Field<T> = (&'static str, &'static str, fn(&mut RoomConfig) -> &mut T);
 
 const TEXTS: [(Field<String>, usize); 4] = [
     (("roomname", "Name", |config| &mut config.name), NAME_BYTES),
-    (("roomdesc", "Description", |config| &mut config.description), TEXT_BYTES),
-    (("lang", "Language", |config| &mut config.language), NAME_BYTES),
-    (("pubsub", "XMPP URI of an associated PubSub node", |config| &mut config.pubsub), URI_BYTES),
+    (
+        ("roomdesc", "Description", |config| &mut config.description),
+        TEXT_BYTES,
+    ),
+    (
+        ("lang", "Language", |config| &mut config.language),
+        NAME_BYTES,
+    ),
+    (
+        (
+            "pubsub",
+            "XMPP URI of an associated PubSub node",
+            |config| &mut config.pubsub,
+        ),
+        URI_BYTES,
+    ),
 ];
 
 const SWITCHES: [Field<bool>; 8] = [
-    ("persistentroom", "Keep the room when it is empty", |config| &mut config.persistent),
+    (
+        "persistentroom",
+        "Keep the room when it is empty",
+        |config| &mut config.persistent,
+    ),
     ("publicroom", "List the room", |config| &mut config.public),
-    ("membersonly", "Admit members only", |config| &mut config.members_only),
-    ("allowinvites", "Members may invite to a members-only room", |config| &mut config.members_invite),
-    ("moderatedroom", "Newcomers need to be given voice", |config| &mut config.moderated),
-    ("changesubject", "Participants may change the subject", |config| {
-        &mut config.participants_change_subject
+    ("membersonly", "Admit members only", |config| {
+        &mut config.members_only
     }),
-    ("enablearchiving", "Archive messages", |config| &mut config.archived),
-    ("forwardmentions", "Tell absent members when they are mentioned", |config| {
-        &mut config.forwards_mentions
+    (
+        "allowinvites",
+        "Members may invite to a members-only room",
+        |config| &mut config.members_invite,
+    ),
+    (
+        "moderatedroom",
+        "Newcomers need to be given voice",
+        |config| &mut config.moderated,
+    ),
+    (
+        "changesubject",
+        "Participants may change the subject",
+        |config| &mut config.participants_change_subject,
+    ),
+    ("enablearchiving", "Archive messages", |config| {
+        &mut config.archived
     }),
+    (
+        "forwardmentions",
+        "Tell absent members when they are mentioned",
+        |config| &mut config.forwards_mentions,
+    ),
 ];
 
 const ROLES: [Field<Vec<Role>>; 2] = [
-    ("presencebroadcast", "Roles whose presence is shown", |config| &mut config.broadcast),
-    ("getmemberlist", "Roles that may read the list of members, with their addresses", |config| {
-        &mut config.member_list_readers
-    }),
+    (
+        "presencebroadcast",
+        "Roles whose presence is shown",
+        |config| &mut config.broadcast,
+    ),
+    (
+        "getmemberlist",
+        "Roles that may read the list of members, with their addresses",
+        |config| &mut config.member_list_readers,
+    ),
 ];
 
 impl RoomConfig {
@@ -105,13 +144,17 @@ impl RoomConfig {
 
     pub fn form(mut self) -> Element {
         let list = |name, label, chosen: &str, all: &[&str]| {
-            field("list-single", &var(name), label).child(value(chosen)).children(all.iter().map(option))
+            field("list-single", &var(name), label)
+                .child(value(chosen))
+                .children(all.iter().map(option))
         };
         let private = PRIVATE_MESSAGES
             .iter()
             .find(|(_, role)| *role == self.private_messages)
             .map_or("none", |found| found.0);
-        let most = self.max_occupants.map_or("none".to_owned(), |most| most.to_string());
+        let most = self
+            .max_occupants
+            .map_or("none".to_owned(), |most| most.to_string());
         let mut sizes = vec!["10", "20", "30", "50", "100", "500", "1000", "none"];
         sizes.extend((!sizes.contains(&&*most)).then_some(&*most));
         let roles = ROLES.map(|(name, label, place)| {
@@ -119,23 +162,42 @@ impl RoomConfig {
                 .children(place(&mut self).iter().map(|role| value(role.as_str())))
                 .children(Role::PRESENT.map(|role| option(role.as_str())))
         });
-        let mut switches =
-            SWITCHES.map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self))).to_vec();
+        let mut switches = SWITCHES
+            .map(|(name, label, place)| boolean_field(&var(name), label, *place(&mut self)))
+            .to_vec();
         // Directly after `enablearchiving`: scripts compare the output of `getRoomConfig`, which has this order.
-        let logging =
-            boolean_field(&var("enablelogging"), "Warn occupants that the room is logged", self.is_logged());
+        let logging = boolean_field(
+            &var("enablelogging"),
+            "Warn occupants that the room is logged",
+            self.is_logged(),
+        );
         switches.insert(SWITCHES.len() - 1, logging);
-        let whois = if self.non_anonymous { "anyone" } else { "moderators" };
+        let whois = if self.non_anonymous {
+            "anyone"
+        } else {
+            "moderators"
+        };
         forms::form("form", FORM_TYPE)
-            .children(TEXTS.map(|((name, label, place), _)| text_field(&var(name), label, place(&mut self))))
+            .children(
+                TEXTS.map(|((name, label, place), _)| {
+                    text_field(&var(name), label, place(&mut self))
+                }),
+            )
             .children(switches)
             .child(boolean_field(
                 &var("passwordprotectedroom"),
                 "Ask for a password",
                 !self.password.is_empty(),
             ))
-            .child(field("text-private", &var("roomsecret"), "Password").child(value(&self.password)))
-            .child(list("whois", "Real addresses are shown to", whois, &["moderators", "anyone"]))
+            .child(
+                field("text-private", &var("roomsecret"), "Password").child(value(&self.password)),
+            )
+            .child(list(
+                "whois",
+                "Real addresses are shown to",
+                whois,
+                &["moderators", "anyone"],
+            ))
             .child(list(
                 "allowpm",
                 "Private messages may be sent by",
@@ -144,14 +206,22 @@ impl RoomConfig {
             ))
             .child(list("maxusers", "Occupants at most", &most, &sizes))
             .children(roles)
-            .child(text_field(HISTORY, "Messages shown to whoever joins", self.history))
+            .child(text_field(
+                HISTORY,
+                "Messages shown to whoever joins",
+                self.history,
+            ))
     }
 
     /// Fields that are absent stay as they are, and unknown ones are ignored (XEP-0004 sections 3.2 and 3.5).
     pub fn changed_by(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
         form.normalized()?;
-        if form.text("FORM_TYPE").is_some_and(|form_type| form_type != FORM_TYPE) {
-            return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
+        if form
+            .text("FORM_TYPE")
+            .is_some_and(|form_type| form_type != FORM_TYPE)
+        {
+            return Err(StanzaError::bad_request()
+                .with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
         }
         let mut new = self.clone();
         for ((name, _, place), most) in TEXTS {
@@ -161,8 +231,10 @@ impl RoomConfig {
         }
         new.pubsub = new.pubsub.trim().to_owned();
         if !new.pubsub.is_empty() && !new.pubsub.to_ascii_lowercase().starts_with("xmpp:") {
-            let text =
-                format!("{} must be an XMPP URI, such as xmpp:pubsub.example.com?;node=news", var("pubsub"));
+            let text = format!(
+                "{} must be an XMPP URI, such as xmpp:pubsub.example.com?;node=news",
+                var("pubsub")
+            );
             return Err(StanzaError::not_acceptable().with_text(text));
         }
         for (name, _, place) in SWITCHES {
@@ -171,8 +243,9 @@ impl RoomConfig {
             }
         }
         // Apps mean a public log on the web, and turn it off for every private group while they rely on the archive.
-        if let Some(is_set) =
-            form.boolean(&var("enablelogging"))?.filter(|is_set| *is_set != self.is_logged())
+        if let Some(is_set) = form
+            .boolean(&var("enablelogging"))?
+            .filter(|is_set| *is_set != self.is_logged())
         {
             new.logged = (is_set != new.archived).then_some(is_set);
         }
@@ -192,21 +265,49 @@ impl RoomConfig {
             Some(false) if !self.password.is_empty() => new.password.clear(),
             _ => {}
         }
-        let whois = |word: &str| ["moderators", "anyone"].contains(&word).then_some(word == "anyone");
-        new.non_anonymous = form.read(&var("whois"), whois)?.unwrap_or(self.non_anonymous);
-        let private = |word: &str| PRIVATE_MESSAGES.iter().find(|known| known.0 == word).map(|known| known.1);
-        new.private_messages = form.read(&var("allowpm"), private)?.unwrap_or(self.private_messages);
-        let most =
-            |text: &str| if matches!(text, "none" | "0") { Some(None) } else { text.parse().ok().map(Some) };
-        new.max_occupants = form.read(&var("maxusers"), most)?.unwrap_or(self.max_occupants);
-        new.history = form.parse(HISTORY)?.unwrap_or(self.history).min(MAX_HISTORY);
+        let whois = |word: &str| {
+            ["moderators", "anyone"]
+                .contains(&word)
+                .then_some(word == "anyone")
+        };
+        new.non_anonymous = form
+            .read(&var("whois"), whois)?
+            .unwrap_or(self.non_anonymous);
+        let private = |word: &str| {
+            PRIVATE_MESSAGES
+                .iter()
+                .find(|known| known.0 == word)
+                .map(|known| known.1)
+        };
+        new.private_messages = form
+            .read(&var("allowpm"), private)?
+            .unwrap_or(self.private_messages);
+        let most = |text: &str| {
+            if matches!(text, "none" | "0") {
+                Some(None)
+            } else {
+                text.parse().ok().map(Some)
+            }
+        };
+        new.max_occupants = form
+            .read(&var("maxusers"), most)?
+            .unwrap_or(self.max_occupants);
+        new.history = form
+            .parse(HISTORY)?
+            .unwrap_or(self.history)
+            .min(MAX_HISTORY);
         for (name, _, place) in ROLES {
-            let Some(words) = form.values(&var(name)) else { continue };
+            let Some(words) = form.values(&var(name)) else {
+                continue;
+            };
             // Some clients submit an empty list as one empty value.
             let words = words.iter().filter(|word| !word.is_empty());
             let roles: Option<Vec<_>> = words.map(|word| Role::parse(word)).collect();
             let roles = roles.ok_or_else(|| forms::unreadable(&var(name)))?;
-            *place(&mut new) = Role::PRESENT.into_iter().filter(|role| roles.contains(role)).collect();
+            *place(&mut new) = Role::PRESENT
+                .into_iter()
+                .filter(|role| roles.contains(role))
+                .collect();
         }
         Ok(new)
     }
@@ -219,6 +320,8 @@ pub fn var(name: &str) -> String {
 pub fn within(what: &str, text: String, most: usize) -> Result<String, StanzaError> {
     match text.len() <= most {
         true => Ok(text),
-        false => Err(StanzaError::not_acceptable().with_text(format!("{what} has at most {most} bytes"))),
+        false => {
+            Err(StanzaError::not_acceptable().with_text(format!("{what} has at most {most} bytes")))
+        }
     }
 }

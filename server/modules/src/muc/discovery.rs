@@ -22,7 +22,11 @@ const SEARCH_PAGE: usize = 50;
 const CHUNK: usize = 1_000;
 const LOOKED_AT: usize = 20_000;
 
-pub async fn answer(domain: &str, query: &Element, router: &Router) -> Result<Element, StanzaError> {
+pub async fn answer(
+    domain: &str,
+    query: &Element,
+    router: &Router,
+) -> Result<Element, StanzaError> {
     match query.ns() {
         ns::DISCO_INFO | ns::DISCO_ITEMS if query.attribute("node").is_some() => {
             Err(StanzaError::item_not_found())
@@ -39,13 +43,32 @@ pub async fn answer(domain: &str, query: &Element, router: &Router) -> Result<El
                 ns::PING,
                 ns::VCARD,
             ];
-            let features = [&features[..], archive_features(router.modules().has_archives)].concat();
-            Ok(info(&[Identity { category: "conference", type_: "text", name: Some("Rooms") }], &features))
+            let features = [
+                &features[..],
+                archive_features(router.modules().has_archives),
+            ]
+            .concat();
+            Ok(info(
+                &[Identity {
+                    category: "conference",
+                    type_: "text",
+                    name: Some("Rooms"),
+                }],
+                &features,
+            ))
         }
         ns::DISCO_ITEMS => {
             let item = |room: &BareJid, listing: Listing| {
-                let name = if listing.name.is_empty() { room.local()? } else { &listing.name };
-                Some(Element::new("item", ns::DISCO_ITEMS).attr("jid", room.as_str()).attr("name", name))
+                let name = if listing.name.is_empty() {
+                    room.local()?
+                } else {
+                    &listing.name
+                };
+                Some(
+                    Element::new("item", ns::DISCO_ITEMS)
+                        .attr("jid", room.as_str())
+                        .attr("name", name),
+                )
             };
             Ok(Element::new("query", ns::DISCO_ITEMS)
                 .children(list(domain, Page::within(query, PAGE)?, item, router).await?))
@@ -70,10 +93,18 @@ async fn list(
     let mut looked_at = 0;
     let needs_all = page.before.is_some() || page.max == 0;
     let has_ended = loop {
-        let chunk = router.store.rooms(domain, LISTING, &last, CHUNK).await.map_err(store_away)?;
+        let chunk = router
+            .store
+            .rooms(domain, LISTING, &last, CHUNK)
+            .await
+            .map_err(store_away)?;
         for (_, room, listing) in &chunk {
             last = room.to_string();
-            found.extend(decode(listing).ok().and_then(|listing| Some((last.clone(), item(room, listing)?))));
+            found.extend(
+                decode(listing)
+                    .ok()
+                    .and_then(|listing| Some((last.clone(), item(room, listing)?))),
+            );
         }
         looked_at += CHUNK;
         if chunk.len() < CHUNK
@@ -87,8 +118,11 @@ async fn list(
     let (mut items, mut set) = page.cut(found);
     if !has_ended || page.after.is_some() {
         // Neither the count nor the index is known. Without a match the client goes on from where reading stopped.
-        let edge =
-            |name| set.find(name, ns::RSM).map(Element::content).or((!has_ended).then(|| last.clone()));
+        let edge = |name| {
+            set.find(name, ns::RSM)
+                .map(Element::content)
+                .or((!has_ended).then(|| last.clone()))
+        };
         set = rsm::set(edge("first").zip(edge("last")), None);
     }
     items.extend((page.is_asked_for || !has_ended || items.len() < count).then_some(set));
@@ -100,9 +134,17 @@ fn search_form() -> Element {
         .child(text_field("q", "Search for", ""))
         .child(boolean_field("all", "List all rooms", false))
         .child(boolean_field("sinname", "Search in the name", true))
-        .child(boolean_field("sindescription", "Search in the description", true))
+        .child(boolean_field(
+            "sindescription",
+            "Search in the description",
+            true,
+        ))
         .child(boolean_field("sinaddress", "Search in the address", true))
-        .child(field("list-single", "key", "Sort by").child(value(BY_ADDRESS)).child(option(BY_ADDRESS)))
+        .child(
+            field("list-single", "key", "Sort by")
+                .child(value(BY_ADDRESS))
+                .child(option(BY_ADDRESS)),
+        )
 }
 
 async fn search(
@@ -112,7 +154,9 @@ async fn search(
     router: &Router,
 ) -> Result<Element, StanzaError> {
     let refuse = |error: StanzaError, name, text| {
-        Err(error.with_extra(Element::new(name, "urn:xmpp:channel-search:0:error")).with_text(text))
+        Err(error
+            .with_extra(Element::new(name, "urn:xmpp:channel-search:0:error"))
+            .with_text(text))
     };
     if form.text("key").is_some_and(|key| key != BY_ADDRESS) {
         return refuse(
@@ -122,12 +166,18 @@ async fn search(
         );
     }
     let text = form.parse::<String>("q")?;
-    let wanted: Vec<String> = words(text.as_deref().unwrap_or_default()).take(32).collect();
+    let wanted: Vec<String> = words(text.as_deref().unwrap_or_default())
+        .take(32)
+        .collect();
     let bad = StanzaError::bad_request();
     match (&text, form.boolean("all")?.unwrap_or(false)) {
         (Some(_), true) => return refuse(bad, "conflicting-fields", "give q or all, not both"),
         (None, false) => {
-            return refuse(bad.with_type(ErrorType::Cancel), "no-search-conditions", "give q or all");
+            return refuse(
+                bad.with_type(ErrorType::Cancel),
+                "no-search-conditions",
+                "give q or all",
+            );
         }
         (Some(_), false) if wanted.is_empty() => {
             return refuse(bad, "invalid-search-terms", "q has no letter or digit");
@@ -140,7 +190,9 @@ async fn search(
         form.boolean("sinaddress")?.or(form.boolean("sinaddr")?),
     ];
     let item = |room: &BareJid, listing: Listing| {
-        let texts = [&listing.name, &listing.description, room.as_str()].into_iter().zip(places);
+        let texts = [&listing.name, &listing.description, room.as_str()]
+            .into_iter()
+            .zip(places);
         let known: Vec<String> = texts
             .filter(|(_, is_searched)| *is_searched != Some(false))
             .flat_map(|(text, _)| words(text))
@@ -150,7 +202,10 @@ async fn search(
             .all(|word| known.iter().any(|known| known.contains(word)))
             .then(|| found(room, &listing))
     };
-    Ok(Element::new("result", ns::CHANNEL_SEARCH).children(list(domain, page, item, router).await?))
+    Ok(
+        Element::new("result", ns::CHANNEL_SEARCH)
+            .children(list(domain, page, item, router).await?),
+    )
 }
 
 fn found(room: &BareJid, listing: &Listing) -> Element {

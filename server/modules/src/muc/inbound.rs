@@ -32,14 +32,20 @@ impl OnRooms for Rooms {
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>) {
         match postcard::from_bytes::<(BareJid, _)>(message) {
             Ok((room, message)) => self.receive(from, &room, message, router),
-            Err(error) => tracing::error!(node = from.0, %error, "a message about a room cannot be read"),
+            Err(error) => {
+                tracing::error!(node = from.0, %error, "a message about a room cannot be read")
+            }
         }
     }
 }
 
 /// A direct invitation (XEP-0249) does not pass through its room, which may still be locked.
 impl OnSent for Rooms {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let invitation = routed.stanza.payload.get("x", ns::CONFERENCE);
         let room = invitation.and_then(|x| BareJid::parse(x.attribute("jid")?.trim()).ok());
         let room = room.filter(|room| !is_light(room) && self.replicas.lock().contains_key(room));
@@ -56,7 +62,11 @@ impl OnSent for Rooms {
 }
 
 impl OnAccountRemoval for Rooms {
-    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
+    fn on_account_removal<'a>(
+        &'a self,
+        account: &'a BareJid,
+        router: &'a Arc<Router>,
+    ) -> StoreFut<'a, ()> {
         Box::pin(self.forget(account, router))
     }
 }
@@ -64,14 +74,25 @@ impl OnAccountRemoval for Rooms {
 impl Rooms {
     async fn enter(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
         let stanza = &routed.stanza;
-        let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else { return Handled::Now };
+        let (Some(from), Some(to)) = (&stanza.from, &stanza.to) else {
+            return Handled::Now;
+        };
         let (room, is_for_service) = (to.bare(), to.local().is_none());
-        let seat = routed.session().map_or_else(|| seat_at(from, router), |session| Seat::of(session));
+        let seat = routed
+            .session()
+            .map_or_else(|| seat_at(from, router), |session| Seat::of(session));
         match (stanza.kind, stanza.type_) {
-            (Kind::Iq, Type::Get | Type::Set) => Box::pin(self.iq(routed, room, seat, router)).await,
+            (Kind::Iq, Type::Get | Type::Set) => {
+                Box::pin(self.iq(routed, room, seat, router)).await
+            }
             (Kind::Message, _) if is_for_service => {
                 let text = format!("the room's name is missing: send messages to NAME@{room}");
-                return router.finish(routed, Some(StanzaError::service_unavailable().with_text(text))).await;
+                return router
+                    .finish(
+                        routed,
+                        Some(StanzaError::service_unavailable().with_text(text)),
+                    )
+                    .await;
             }
             (Kind::Message, _) => return self.message(routed, room, seat, router).await,
             (Kind::Presence, Type::None | Type::Unavailable | Type::Error)
@@ -93,7 +114,10 @@ impl Rooms {
     ) -> Handled {
         let (most, rate) = {
             let settings = &self.config.load().modules.muc;
-            (settings.message_bytes, settings.messages_per_second.at_most())
+            (
+                settings.message_bytes,
+                settings.messages_per_second.at_most(),
+            )
         };
         if routed.stanza.bytes() > most as usize {
             router.metrics.refused(Bound::MessageBytes);
@@ -111,18 +135,29 @@ impl Rooms {
         // Many of these may be under way, and share a commit. The server's own stanzas come from tasks that must not wait.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
             let request = Request::new(seat, Action::Stanza(routed.stanza.clone()), router);
-            let request = Request { is_repeated: routed.may_be_retry(), ..request };
+            let request = Request {
+                is_repeated: routed.may_be_retry(),
+                ..request
+            };
             let lane = cluster::rendezvous(room.as_str(), 0) as u32 | 1;
             if let Some(undecided) = Undecided::begin(routed, lane).await {
                 self.submit(&room, request, Waiter::Stanza(undecided), router);
             }
             return Handled::AfterCommit;
         }
-        let outcome = self.ask(&room, seat, Action::Stanza(routed.stanza.clone()), router).await;
+        let outcome = self
+            .ask(&room, seat, Action::Stanza(routed.stanza.clone()), router)
+            .await;
         router.finish(routed, outcome.err()).await
     }
 
-    async fn presence(&self, routed: RoutedStanza, room: BareJid, seat: Seat, router: &Arc<Router>) {
+    async fn presence(
+        &self,
+        routed: RoutedStanza,
+        room: BareJid,
+        seat: Seat,
+        router: &Arc<Router>,
+    ) {
         let stanza = &routed.stanza;
         let most = self.config.load().modules.muc.rooms_per_session;
         let action = Action::Stanza(stanza.clone());
@@ -132,20 +167,27 @@ impl Rooms {
             Err(StanzaError::jid_malformed()
                 .with_text(format!("the room's name is missing: join NAME@{room}/NICK")))
         } else if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
-            Err(StanzaError::policy_violation()
-                .with_text(format!("presence in a room has at most {PRESENCE_BYTES} bytes")))
+            Err(StanzaError::policy_violation().with_text(format!(
+                "presence in a room has at most {PRESENCE_BYTES} bytes"
+            )))
         } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
             router.metrics.refused(Bound::RoomsPerSession);
             Err(busy(&format!("a session is in at most {most} rooms")))
         } else if matches!(routed.sender, Sender::Server) {
-            return self.submit(&room, Request::new(seat, action, router), Waiter::Nobody, router);
+            return self.submit(
+                &room,
+                Request::new(seat, action, router),
+                Waiter::Nobody,
+                router,
+            );
         } else {
             self.ask(&room, seat.clone(), action, router).await
         };
         let answer = match (outcome, &stanza.to) {
-            (Ok(Reply::NotIn), Some(to)) => {
-                Some(Stanza { id: stanza.id.clone(), ..absence(to.clone(), &[110, 307, 333]) })
-            }
+            (Ok(Reply::NotIn), Some(to)) => Some(Stanza {
+                id: stanza.id.clone(),
+                ..absence(to.clone(), &[110, 307, 333])
+            }),
             (Err(error), _) if matches!(routed.sender, Sender::Operator(_)) => {
                 router.finish(routed, Some(error)).await;
                 return;
@@ -161,7 +203,9 @@ impl Rooms {
         };
         match (answer, routed.session()) {
             (Some(answer), Some(session)) => _ = session.put(delivery(answer)),
-            (Some(answer), None) => router.answer_remote(routed.instance(), answer.with_to(seat.jid)),
+            (Some(answer), None) => {
+                router.answer_remote(routed.instance(), answer.with_to(seat.jid))
+            }
             (None, _) => {}
         }
     }
@@ -174,57 +218,108 @@ impl Rooms {
         let (asker, is_set) = (seat.jid.clone(), stanza.type_ == Type::Set);
         let outcome = match room.local() {
             None if query.ns() == ns::PING => Ok(Reply::Done),
-            None if is_light(&room) => self.answer_light(&routed, &room, &query, seat, router).await,
+            None if is_light(&room) => {
+                self.answer_light(&routed, &room, &query, seat, router)
+                    .await
+            }
             None if is_set => Err(StanzaError::service_unavailable()),
-            None => discovery::answer(room.domain(), &query, router).await.map(Reply::Element),
+            None => discovery::answer(room.domain(), &query, router)
+                .await
+                .map(Reply::Element),
             Some(_) if query.ns() == ns::PING => self.ping(stanza, &room, seat, router).await,
-            Some(_) => self.ask(&room, seat, Action::Stanza(stanza.clone()), router).await,
+            Some(_) => {
+                self.ask(&room, seat, Action::Stanza(stanza.clone()), router)
+                    .await
+            }
         };
         match outcome {
             Ok(Reply::Relay { from, to }) => self.relay(routed, from, to, router).await,
-            Ok(Reply::Archive { room: number, sees_real_jids }) => {
-                let view = RoomView { reader: asker.bare(), sees_real_jids, strip: log::strip };
-                let source = Source { number, jid: room, room: Some(view) };
+            Ok(Reply::Archive {
+                room: number,
+                sees_real_jids,
+            }) => {
+                let view = RoomView {
+                    reader: asker.bare(),
+                    sees_real_jids,
+                    strip: log::strip,
+                };
+                let source = Source {
+                    number,
+                    jid: room,
+                    room: Some(view),
+                };
                 let config = self.config.load_full();
-                match archive::answer(&source, &query, is_set, &asker, &config.modules.mam, router).await {
+                match archive::answer(&source, &query, is_set, &asker, &config.modules.mam, router)
+                    .await
+                {
                     Ok((results, fin)) => send_page(routed, results, fin, router).await,
                     Err(error) => router.reply(&routed, Err(error)).await,
                 }
             }
             outcome => {
-                router.reply(&routed, result(outcome).map_err(|error| error.with_by(room.jid()))).await
+                router
+                    .reply(
+                        &routed,
+                        result(outcome).map_err(|error| error.with_by(room.jid())),
+                    )
+                    .await
             }
         }
     }
 
     /// XEP-0410: a client joins anew upon any error but those that say "unknown".
-    async fn ping(&self, stanza: &Stanza, room: &BareJid, seat: Seat, router: &Arc<Router>) -> Outcome {
+    async fn ping(
+        &self,
+        stanza: &Stanza,
+        room: &BareJid,
+        seat: Seat,
+        router: &Arc<Router>,
+    ) -> Outcome {
         let replica = self.replicas.lock().get(room).cloned();
-        let is_own =
-            replica.is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
+        let is_own = replica
+            .is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
         let outcome = match (is_own, self.is_cut_off()) {
             (true, false) => Ok(Reply::Done),
             (true, true) => Err(busy("this node is cut off from the others")),
-            (false, _) => self.ask(room, seat, Action::Stanza(stanza.clone()), router).await,
+            (false, _) => {
+                self.ask(room, seat, Action::Stanza(stanza.clone()), router)
+                    .await
+            }
         };
         outcome.map_err(|error| match error.type_ {
-            xmpp_core::ErrorType::Wait => {
-                StanzaError { text: error.text, ..StanzaError::remote_server_timeout() }
-            }
+            xmpp_core::ErrorType::Wait => StanzaError {
+                text: error.text,
+                ..StanzaError::remote_server_timeout()
+            },
             _ => error,
         })
     }
 
     /// A stanza of the operator's, with the rights of an owner. `from` is shown where a sender is.
-    pub async fn command(&self, room: &BareJid, from: Jid, stanza: Stanza, router: &Arc<Router>) -> IqResult {
+    pub async fn command(
+        &self,
+        room: &BareJid,
+        from: Jid,
+        stanza: Stanza,
+        router: &Arc<Router>,
+    ) -> IqResult {
         result(
-            self.ask(room, seat_at(&from, router), Action::Command(stanza.with_to(room.jid())), router).await,
+            self.ask(
+                room,
+                seat_at(&from, router),
+                Action::Command(stanza.with_to(room.jid())),
+                router,
+            )
+            .await,
         )
     }
 
     /// Makes a persistent room.
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
-        result(self.ask(room, Seat::new(owner.jid(), None), Action::Create, router).await)
+        result(
+            self.ask(room, Seat::new(owner.jid(), None), Action::Create, router)
+                .await,
+        )
     }
 }
 
@@ -236,17 +331,35 @@ fn is_join(presence: &Stanza) -> bool {
 fn seat_at(jid: &Jid, router: &Router) -> Seat {
     Seat::new(
         jid.clone(),
-        router.cluster.find(&jid.bare()).iter().find(|entry| entry.jid == *jid).map(|entry| entry.session),
+        router
+            .cluster
+            .find(&jid.bare())
+            .iter()
+            .find(|entry| entry.jid == *jid)
+            .map(|entry| entry.session),
     )
 }
 
 fn result(outcome: Outcome) -> IqResult {
-    outcome.map(|reply| if let Reply::Element(element) = reply { Some(element) } else { None })
+    outcome.map(|reply| {
+        if let Reply::Element(element) = reply {
+            Some(element)
+        } else {
+            None
+        }
+    })
 }
 
-async fn send_page(routed: RoutedStanza, results: Vec<Arc<Delivery>>, fin: Element, router: &Arc<Router>) {
+async fn send_page(
+    routed: RoutedStanza,
+    results: Vec<Arc<Delivery>>,
+    fin: Element,
+    router: &Arc<Router>,
+) {
     let Some(session) = routed.session() else {
-        results.iter().for_each(|result| router.answer_remote(routed.instance(), result.stanza.clone()));
+        results
+            .iter()
+            .for_each(|result| router.answer_remote(routed.instance(), result.stanza.clone()));
         return router.reply(&routed, Ok(Some(fin))).await;
     };
     match archive::put_results(session, results) {

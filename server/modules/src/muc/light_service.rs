@@ -38,34 +38,63 @@ impl Rooms {
         router: &Arc<Router>,
     ) -> Outcome {
         let own = || {
-            routed.sender_account.as_ref().map(|account| account.number).ok_or_else(StanzaError::not_allowed)
+            routed
+                .sender_account
+                .as_ref()
+                .map(|account| account.number)
+                .ok_or_else(StanzaError::not_allowed)
         };
         match (query.ns(), routed.stanza.type_) {
             (ns::DISCO_INFO, Type::Get) => {
                 // Pidgin and Movim take every `conference/text` service for XEP-0045. MUC Light apps look for the feature.
-                let identity =
-                    Identity { category: "conference", type_: "muclight", name: Some("MUC Light") };
+                let identity = Identity {
+                    category: "conference",
+                    type_: "muclight",
+                    name: Some("MUC Light"),
+                };
                 let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::RSM, LIGHT];
-                let features = [&features[..], archive_features(router.modules().has_archives)].concat();
+                let features = [
+                    &features[..],
+                    archive_features(router.modules().has_archives),
+                ]
+                .concat();
                 Ok(Reply::Element(info(&[identity], &features)))
             }
-            (ns::DISCO_ITEMS, Type::Get) => {
-                own_rooms(service, &seat.jid.bare(), Page::within(query, PAGE)?, router)
-                    .await
-                    .map_err(store_away)
-            }
+            (ns::DISCO_ITEMS, Type::Get) => own_rooms(
+                service,
+                &seat.jid.bare(),
+                Page::within(query, PAGE)?,
+                router,
+            )
+            .await
+            .map_err(store_away),
             (BLOCKING, Type::Get) => {
-                let blocked = router.store.items(own()?, BLOCKED).await.map_err(store_away)?;
+                let blocked = router
+                    .store
+                    .items(own()?, BLOCKED)
+                    .await
+                    .map_err(store_away)?;
                 let items = blocked.iter().filter_map(|(key, _)| key.split_once(' '));
-                let items =
-                    items.map(|(kind, jid)| Element::new(kind, BLOCKING).attr("action", "deny").text(jid));
-                Ok(Reply::Element(Element::new("query", BLOCKING).children(items)))
+                let items = items.map(|(kind, jid)| {
+                    Element::new(kind, BLOCKING)
+                        .attr("action", "deny")
+                        .text(jid)
+                });
+                Ok(Reply::Element(
+                    Element::new("query", BLOCKING).children(items),
+                ))
             }
             (BLOCKING, _) => block(own()?, query, router).await,
             (CREATE, Type::Set) => {
                 let room = BareJid::new(Some(&random_id()), service.domain());
                 let room = room.map_err(|_| StanzaError::jid_malformed())?;
-                self.ask(&room, seat, Action::Stanza(routed.stanza.clone().with_to(room.jid())), router).await
+                self.ask(
+                    &room,
+                    seat,
+                    Action::Stanza(routed.stanza.clone().with_to(room.jid())),
+                    router,
+                )
+                .await
             }
             _ => Err(StanzaError::bad_request()),
         }
@@ -75,11 +104,16 @@ impl Rooms {
 /// The answer to a XEP-0045 join, which names the service that the client should use.
 pub fn join_refusal(room: &BareJid, router: &Router) -> StanzaError {
     let service = room.domain();
-    let muc = service.split_once('.').map(|(_, host)| format!("{MUC_LABEL}.{host}"));
-    let hint =
-        muc.filter(|muc| router.has_rooms_at(muc)).map(|muc| format!("; use {muc}")).unwrap_or_default();
-    StanzaError::feature_not_implemented()
-        .with_text(format!("{service} is a MUC Light service, whose rooms cannot be joined{hint}"))
+    let muc = service
+        .split_once('.')
+        .map(|(_, host)| format!("{MUC_LABEL}.{host}"));
+    let hint = muc
+        .filter(|muc| router.has_rooms_at(muc))
+        .map(|muc| format!("; use {muc}"))
+        .unwrap_or_default();
+    StanzaError::feature_not_implemented().with_text(format!(
+        "{service} is a MUC Light service, whose rooms cannot be joined{hint}"
+    ))
 }
 
 /// False where the account has blocked the room, or the one who adds it.
@@ -89,10 +123,17 @@ pub async fn may_be_added(
     by: &BareJid,
     router: &Router,
 ) -> Result<bool, StoreError> {
-    let Some(account) = router.accounts.find(account).get().await? else { return Ok(true) };
+    let Some(account) = router.accounts.find(account).get().await? else {
+        return Ok(true);
+    };
     let keys = [format!("room {room}"), format!("user {by}")];
     Ok(!account.blocks(&by.jid())
-        && router.store.items(account.number, BLOCKED).await?.iter().all(|(key, _)| !keys.contains(key)))
+        && router
+            .store
+            .items(account.number, BLOCKED)
+            .await?
+            .iter()
+            .all(|(key, _)| !keys.contains(key)))
 }
 
 async fn own_rooms(
@@ -105,17 +146,22 @@ async fn own_rooms(
         .await?
         .into_iter()
         .filter(|(_, room, _)| room.domain() == service.domain());
-    let mut rooms: Vec<_> = rooms.map(|(number, room, _)| (room.to_string(), (number, room))).collect();
+    let mut rooms: Vec<_> = rooms
+        .map(|(number, room, _)| (room.to_string(), (number, room)))
+        .collect();
     rooms.sort();
     let has_set = page.is_asked_for || rooms.len() > page.max;
     let (rooms, set) = page.cut(rooms);
     let mut query = Element::new("query", ns::DISCO_ITEMS);
     for (number, room) in rooms {
-        let Some(record) = router.store.item(number, ROOM, "").await? else { continue };
+        let Some(record) = router.store.item(number, ROOM, "").await? else {
+            continue;
+        };
         let record: Record = decode(&record)?;
         let item = Element::new("item", ns::DISCO_ITEMS).attr("jid", room.as_str());
         query.push(
-            item.attr_opt("name", record.fields.get("roomname")).attr("version", record.version_text(number)),
+            item.attr_opt("name", record.fields.get("roomname"))
+                .attr("version", record.version_text(number)),
         );
     }
     Ok(Reply::Element(query.children(has_set.then_some(set))))
@@ -124,7 +170,11 @@ async fn own_rooms(
 /// The whole request is checked first, so that a refused one changes nothing.
 async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
     let change = |item: &Element| {
-        let key = format!("{} {}", item.name(), BareJid::parse(item.content().trim()).ok()?);
+        let key = format!(
+            "{} {}",
+            item.name(),
+            BareJid::parse(item.content().trim()).ok()?
+        );
         match (item.name(), item.attribute("action")?) {
             ("room" | "user", action @ ("deny" | "allow")) => Some((key, action == "deny")),
             _ => None,
@@ -134,10 +184,21 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
     let changes = changes.ok_or_else(|| {
         StanzaError::bad_request().with_text("an item is a room or a user, to deny or to allow")
     })?;
-    let (denied, allowed): (Vec<_>, Vec<_>) = changes.iter().partition(|(_, is_denied)| **is_denied);
-    let stored = router.store.items(owner, BLOCKED).await.map_err(store_away)?;
-    let kept = stored.iter().map(|(key, _)| key).filter(|key| !changes.contains_key(*key));
-    let bytes: usize = kept.chain(denied.iter().map(|(key, _)| *key)).map(String::len).sum();
+    let (denied, allowed): (Vec<_>, Vec<_>) =
+        changes.iter().partition(|(_, is_denied)| **is_denied);
+    let stored = router
+        .store
+        .items(owner, BLOCKED)
+        .await
+        .map_err(store_away)?;
+    let kept = stored
+        .iter()
+        .map(|(key, _)| key)
+        .filter(|key| !changes.contains_key(*key));
+    let bytes: usize = kept
+        .chain(denied.iter().map(|(key, _)| *key))
+        .map(String::len)
+        .sum();
     if bytes as u64 > BLOCKED_BYTES {
         return Err(StanzaError::not_acceptable()
             .with_text(format!("the block list has at most {BLOCKED_BYTES} bytes")));
@@ -149,19 +210,31 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .map(|(key, is_denied)| {
             let (collection, key) = (BLOCKED.to_owned(), key.clone());
             match is_denied {
-                true => {
-                    Write::SetItem { owner, collection, key, value: Bytes::new(), limit_bytes: BLOCKED_BYTES }
-                }
-                false => Write::RemoveItem { owner, collection, key },
+                true => Write::SetItem {
+                    owner,
+                    collection,
+                    key,
+                    value: Bytes::new(),
+                    limit_bytes: BLOCKED_BYTES,
+                },
+                false => Write::RemoveItem {
+                    owner,
+                    collection,
+                    key,
+                },
             }
         })
         .collect();
     for write in writes {
-        router.store.write(write).await.map_err(|error| match error {
-            StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
-            StoreError::InDoubt(_) => in_doubt(),
-            other => store_away(other),
-        })?;
+        router
+            .store
+            .write(write)
+            .await
+            .map_err(|error| match error {
+                StoreError::Full(why) => StanzaError::not_acceptable().with_text(why),
+                StoreError::InDoubt(_) => in_doubt(),
+                other => store_away(other),
+            })?;
     }
     Ok(Reply::Done)
 }

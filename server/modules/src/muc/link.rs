@@ -87,8 +87,19 @@ impl<T: Weighed> Link<T> {
                 bytes += item.bytes();
                 content.push(item);
             }
-            if let Some(refused) = send(self.node, Slice { token: self.token, number: self.sent, content }) {
-                return refused.content.into_iter().rev().for_each(|item| self.unsent.push_front(item));
+            if let Some(refused) = send(
+                self.node,
+                Slice {
+                    token: self.token,
+                    number: self.sent,
+                    content,
+                },
+            ) {
+                return refused
+                    .content
+                    .into_iter()
+                    .rev()
+                    .for_each(|item| self.unsent.push_front(item));
             }
             self.sent += 1;
             self.unsent_bytes -= bytes;
@@ -98,7 +109,11 @@ impl<T: Weighed> Link<T> {
 }
 
 pub fn boot_of(node: NodeId, router: &Router) -> Option<Boot> {
-    router.cluster.node(node).filter(|record| record.is_up).map(|record| record.boot)
+    router
+        .cluster
+        .node(node)
+        .filter(|record| record.is_up)
+        .map(|record| record.boot)
 }
 
 fn boots(other: NodeId, router: &Router) -> [Option<Boot>; 2] {
@@ -114,7 +129,11 @@ pub struct Inbox<T> {
 
 impl<T> Inbox<T> {
     pub fn new() -> Inbox<T> {
-        Inbox { waiting: Mutex::default(), has_cluster_changed: AtomicBool::new(false), wake: Notify::new() }
+        Inbox {
+            waiting: Mutex::default(),
+            has_cluster_changed: AtomicBool::new(false),
+            wake: Notify::new(),
+        }
     }
 
     /// For senders that have a bound of their own.

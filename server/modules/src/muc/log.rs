@@ -61,7 +61,11 @@ impl Mark {
 
     /// The number of which the message's stanza id is made. No store gives one with the highest bit.
     pub fn id(self) -> MessageId {
-        if self.unsaved == 0 { self.saved } else { MessageId(1 << 63 | self.unsaved) }
+        if self.unsaved == 0 {
+            self.saved
+        } else {
+            MessageId(1 << 63 | self.unsaved)
+        }
     }
 }
 
@@ -72,30 +76,60 @@ impl Message {
         affiliation: Affiliation,
         role: affiliation::Role,
     ) -> Draft {
-        let mut stanza = Stanza { to: self.stanza.from.as_ref().map(Jid::to_bare), ..self.stanza.clone() };
+        let mut stanza = Stanza {
+            to: self.stanza.from.as_ref().map(Jid::to_bare),
+            ..self.stanza.clone()
+        };
         let item = occupant::item(affiliation, role).attr("jid", self.sender.as_str());
-        stanza.payload.push(&Element::new("x", ns::MUC_USER).child(item));
+        stanza
+            .payload
+            .push(&Element::new("x", ns::MUC_USER).child(item));
         stanza.payload.push(
-            &Element::new("request", STORED).attr("id", format!("{}-{}", self.request.0, self.request.1)),
+            &Element::new("request", STORED)
+                .attr("id", format!("{}-{}", self.request.0, self.request.1)),
         );
         let mut bytes = Vec::new();
         stanza.write(&mut bytes);
-        let role = Role { archived: true, ..Role::default() };
-        let owner = Owner { account: room, role, peer: RemoteJidHash::of(&self.sender.bare()) };
-        Draft { time: self.time, owners: [owner].into_iter().collect(), stanza: bytes.into() }
+        let role = Role {
+            archived: true,
+            ..Role::default()
+        };
+        let owner = Owner {
+            account: room,
+            role,
+            peer: RemoteJidHash::of(&self.sender.bare()),
+        };
+        Draft {
+            time: self.time,
+            owners: [owner].into_iter().collect(),
+            stanza: bytes.into(),
+        }
     }
 
     /// A message of the archive, as it was sent.
     pub fn read(saved: &Saved, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
-        let sender =
-            Jid::parse(stanza.payload.get("x", ns::MUC_USER)?.elements().next()?.attribute("jid")?).ok()?;
+        let sender = Jid::parse(
+            stanza
+                .payload
+                .get("x", ns::MUC_USER)?
+                .elements()
+                .next()?
+                .attribute("jid")?,
+        )
+        .ok()?;
         let request = stanza.payload.get("request", STORED)?;
         let (node, number) = request.attribute("id")?.split_once('-')?;
         strip(&mut stanza, false);
         let stanza = router.with_stanza_id(&stanza, &stanza.from.as_ref()?.bare(), room, saved.id);
         let request = (node.parse().ok()?, number.parse().ok()?);
-        Some(Message { mark: Mark::of(saved.id), request, sender, time: saved.time, stanza })
+        Some(Message {
+            mark: Mark::of(saved.id),
+            request,
+            sender,
+            time: saved.time,
+            stanza,
+        })
     }
 
     pub(super) fn delayed(&self, room: &BareJid) -> Stanza {
@@ -104,26 +138,38 @@ impl Message {
 }
 
 pub(super) fn delay(room: &BareJid, time: Millis) -> Element {
-    Element::new("delay", ns::DELAY).attr("from", room.as_str()).attr("stamp", date::format_utc(time))
+    Element::new("delay", ns::DELAY)
+        .attr("from", room.as_str())
+        .attr("stamp", date::format_utc(time))
 }
 
 /// Makes a stored message fit for a reader.
 pub(super) fn strip(stanza: &mut Stanza, sees_real_jids: bool) {
     stanza.to = None;
-    stanza.payload.retain(|child| child.ns != STORED && (sees_real_jids || child.ns != ns::MUC_USER));
+    stanza
+        .payload
+        .retain(|child| child.ns != STORED && (sees_real_jids || child.ns != ns::MUC_USER));
 }
 
 impl Log {
     pub fn behind(floor: Mark) -> Log {
-        Log { floor, ..Log::default() }
+        Log {
+            floor,
+            ..Log::default()
+        }
     }
 
     pub fn newest(&self) -> Mark {
-        self.messages.back().map_or(self.floor, |message| message.mark)
+        self.messages
+            .back()
+            .map_or(self.floor, |message| message.mark)
     }
 
     pub fn after(&self, mark: Mark) -> impl Iterator<Item = &Arc<Message>> {
-        self.messages.range(self.messages.partition_point(|message| message.mark <= mark)..)
+        self.messages.range(
+            self.messages
+                .partition_point(|message| message.mark <= mark)..,
+        )
     }
 
     pub fn push(&mut self, message: Arc<Message>) {
@@ -133,7 +179,11 @@ impl Log {
     }
 
     pub fn replace(&mut self, tombstone: &Arc<Message>) {
-        if let Some(message) = self.messages.iter_mut().find(|message| message.mark == tombstone.mark) {
+        if let Some(message) = self
+            .messages
+            .iter_mut()
+            .find(|message| message.mark == tombstone.mark)
+        {
             self.bytes = self.bytes - message.stanza.bytes() + tombstone.stanza.bytes();
             *message = tombstone.clone();
         }
@@ -145,7 +195,9 @@ impl Log {
 
     /// Keeps the recent messages, and at least so many.
     pub fn trim(&mut self, count: u32, now: Millis) {
-        self.drop_while(|log, oldest| log.messages.len() > count as usize && oldest.time + RECENT < now);
+        self.drop_while(|log, oldest| {
+            log.messages.len() > count as usize && oldest.time + RECENT < now
+        });
         self.messages.shrink_to_fit();
     }
 

@@ -29,7 +29,11 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
     let (mut known, mut leader_heard) = (None, Instant::now());
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
         let cluster = &router.cluster;
-        let boots: Vec<_> = cluster.nodes().iter().map(|node| (*node, boot_of(*node, &router))).collect();
+        let boots: Vec<_> = cluster
+            .nodes()
+            .iter()
+            .map(|node| (*node, boot_of(*node, &router)))
+            .collect();
         let now = Some((boots, cluster.find(&CANDIDATES)));
         if known != now {
             known = now;
@@ -41,7 +45,9 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
             leader_heard = Instant::now() + pause;
         }
         let patience = Duration::from_millis(rooms.config.load().cluster.node_timeout_ms.into());
-        rooms.is_cut_off.store(leader_heard.elapsed() > patience, Ordering::Relaxed);
+        rooms
+            .is_cut_off
+            .store(leader_heard.elapsed() > patience, Ordering::Relaxed);
         let changed = rooms.cluster_changed.clone();
         drop((rooms, router));
         let _ = timeout(pause, changed.notified()).await;
@@ -51,8 +57,14 @@ pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
 
 impl Rooms {
     fn signal_cluster_change(&self) {
-        self.owned.lock().values().for_each(|inbox| inbox.signal_cluster_change());
-        self.replicas.lock().values().for_each(|replica| replica.inbox.signal_cluster_change());
+        self.owned
+            .lock()
+            .values()
+            .for_each(|inbox| inbox.signal_cluster_change());
+        self.replicas
+            .lock()
+            .values()
+            .for_each(|replica| replica.inbox.signal_cluster_change());
     }
 
     /// The last node stops: all occupants are told (XEP-0045 section 11.2).
@@ -63,24 +75,38 @@ impl Rooms {
     /// The domains are no longer served. Returns whether this node had a room to notify.
     pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
         let woken = timeout(WAKE_WITHIN, self.wake_rooms_with_guests(hosts, router)).await;
-        if let Err(error) = woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned()))) {
+        if let Err(error) =
+            woken.unwrap_or_else(|_| Err(StoreError::Unavailable("timed out".to_owned())))
+        {
             tracing::warn!(%error, "failed to load all rooms of a disabled domain; remote occupants may not be notified");
         }
-        self.shut_down_where(|host| hosts.iter().any(|closing| closing == host), router).await
+        self.shut_down_where(|host| hosts.iter().any(|closing| closing == host), router)
+            .await
     }
 
     /// Remote occupants stay in a room through a crash, after which it is not loaded until its next use.
-    async fn wake_rooms_with_guests(&self, hosts: &[String], router: &Arc<Router>) -> Result<(), StoreError> {
+    async fn wake_rooms_with_guests(
+        &self,
+        hosts: &[String],
+        router: &Arc<Router>,
+    ) -> Result<(), StoreError> {
         let config = self.config.load_full();
-        let domains: Vec<String> = hosts.iter().flat_map(|host| config.room_domains(host)).collect();
+        let domains: Vec<String> = hosts
+            .iter()
+            .flat_map(|host| config.room_domains(host))
+            .collect();
         for domain in domains {
             let mut records = Records::of(&*router.store, &domain);
             while let Some((number, room, _)) = records.next().await? {
                 let is_asleep_here = router.cluster.owner_node(&room) == router.node()
                     && !self.owned.lock().contains_key(&room);
-                if is_asleep_here && !is_light(&room) && !router.store.items(number, GUEST).await?.is_empty()
+                if is_asleep_here
+                    && !is_light(&room)
+                    && !router.store.items(number, GUEST).await?.is_empty()
                 {
-                    let _ = self.ask(&room, Seat::new(room.jid(), None), Action::Wake, router).await;
+                    let _ = self
+                        .ask(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .await;
                 }
             }
         }
@@ -91,9 +117,14 @@ impl Rooms {
     /// there was such a room.
     async fn shut_down_where(&self, is_host: impl Fn(&str) -> bool, router: &Arc<Router>) -> bool {
         let mut rooms: Vec<BareJid> = self.owned.lock().keys().cloned().collect();
-        rooms.retain(|room| room.domain().split_once('.').is_some_and(|(_, host)| is_host(host)));
-        let told =
-            rooms.iter().map(|room| self.ask(room, Seat::new(room.jid(), None), Action::Shutdown, router));
+        rooms.retain(|room| {
+            room.domain()
+                .split_once('.')
+                .is_some_and(|(_, host)| is_host(host))
+        });
+        let told = rooms
+            .iter()
+            .map(|room| self.ask(room, Seat::new(room.jid(), None), Action::Shutdown, router));
         let _ = timeout(FAREWELL, join_all(told)).await;
         !rooms.is_empty()
     }
@@ -111,15 +142,21 @@ impl Rooms {
     }
 
     /// Takes an account's affiliations, nicks and hats away. Its bans stay.
-    pub(super) async fn forget(&self, account: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
+    pub(super) async fn forget(
+        &self,
+        account: &BareJid,
+        router: &Arc<Router>,
+    ) -> Result<(), StoreError> {
         let mut after = AccountNumber(0);
         loop {
             let rooms = router.store.affiliations_of(account, after, 64).await?;
-            let Some((last, ..)) = rooms.last() else { return Ok(()) };
+            let Some((last, ..)) = rooms.last() else {
+                return Ok(());
+            };
             after = *last;
-            let asked = rooms
-                .iter()
-                .map(|(_, room, _)| self.ask(room, Seat::new(account.jid(), None), Action::Forget, router));
+            let asked = rooms.iter().map(|(_, room, _)| {
+                self.ask(room, Seat::new(account.jid(), None), Action::Forget, router)
+            });
             if let Some(error) = join_all(asked).await.into_iter().find_map(Result::err) {
                 return Err(StoreError::Unavailable(format!(
                     "{account} is still in a room: {}",
@@ -132,16 +169,24 @@ impl Rooms {
     /// Wakes the temporary rooms that a stop or a crash has left, and destroyed ones whose time is over.
     pub async fn sweep(&self, router: &Arc<Router>) -> Result<(), StoreError> {
         let config = self.config.load_full();
-        let domains: Vec<String> =
-            config.general.hosts.iter().flat_map(|host| config.room_domains(host)).collect();
+        let domains: Vec<String> = config
+            .general
+            .hosts
+            .iter()
+            .flat_map(|host| config.room_domains(host))
+            .collect();
         for domain in domains {
             let mut records = Records::of(&*router.store, &domain);
             while let Some((_, room, record)) = records.next().await? {
                 if record
                     .destroyed
-                    .map_or(!record.config.persistent, |destroyed| destroyed.until < router.now())
+                    .map_or(!record.config.persistent, |destroyed| {
+                        destroyed.until < router.now()
+                    })
                 {
-                    let _ = self.ask(&room, Seat::new(room.jid(), None), Action::Wake, router).await;
+                    let _ = self
+                        .ask(&room, Seat::new(room.jid(), None), Action::Wake, router)
+                        .await;
                 }
             }
         }
@@ -157,7 +202,10 @@ impl Rooms {
                 for claimed in router.store.claim_rooms(&[room]).await? {
                     router
                         .store
-                        .write(Write::Room(RoomWrite::Remove { fence: claimed.fence, jid: claimed.jid }))
+                        .write(Write::Room(RoomWrite::Remove {
+                            fence: claimed.fence,
+                            jid: claimed.jid,
+                        }))
                         .await?;
                 }
             }

@@ -102,7 +102,10 @@ impl Rooms {
             is_stopped: AtomicBool::new(false),
             reloads: AtomicU64::new(0),
         });
-        tokio::spawn(maintenance::watch_cluster(Arc::downgrade(&rooms), Arc::downgrade(router)));
+        tokio::spawn(maintenance::watch_cluster(
+            Arc::downgrade(&rooms),
+            Arc::downgrade(router),
+        ));
         rooms
     }
 
@@ -130,19 +133,37 @@ impl Rooms {
             _ if router.cluster.version() < WIRE_VERSION => {
                 "there are rooms once the server's upgrade is finished"
             }
-            _ if replicas.len() >= REPLICAS && !replicas.contains_key(room) => "too many rooms are in use",
+            _ if replicas.len() >= REPLICAS && !replicas.contains_key(room) => {
+                "too many rooms are in use"
+            }
             _ => {
-                return self.replica(&mut replicas, room, router).inbox.push(Event::Request(request, waiter));
+                return self
+                    .replica(&mut replicas, room, router)
+                    .inbox
+                    .push(Event::Request(request, waiter));
             }
         };
         drop(replicas);
         waiter.finish(Err(busy(refusal)), router);
     }
 
-    async fn ask(&self, room: &BareJid, from: Seat, action: Action, router: &Arc<Router>) -> Outcome {
+    async fn ask(
+        &self,
+        room: &BareJid,
+        from: Seat,
+        action: Action,
+        router: &Arc<Router>,
+    ) -> Outcome {
         let (waiter, outcome) = oneshot::channel();
-        self.submit(room, Request::new(from, action, router), Waiter::Task(waiter), router);
-        outcome.await.unwrap_or_else(|_| Err(busy("the server stops")))
+        self.submit(
+            room,
+            Request::new(from, action, router),
+            Waiter::Task(waiter),
+            router,
+        );
+        outcome
+            .await
+            .unwrap_or_else(|_| Err(busy("the server stops")))
     }
 
     /// It is begun if it is not there.
@@ -155,7 +176,8 @@ impl Rooms {
         if all.is_empty() {
             self.cluster_changed.notify_one();
         }
-        all.entry(room.clone()).or_insert_with(|| replica::spawn(self.shared(), router.clone(), room.clone()))
+        all.entry(room.clone())
+            .or_insert_with(|| replica::spawn(self.shared(), router.clone(), room.clone()))
     }
 
     /// Gives the message back if the node's link does not take it.
@@ -177,12 +199,12 @@ impl Rooms {
 
     fn receive(&self, from: NodeId, room: &BareJid, message: PeerMessage, router: &Arc<Router>) {
         let answer = match message {
-            PeerMessage::ToOwner(message) => {
-                self.receive_as_owner(from, room, message, router).map(PeerMessage::ToReplica)
-            }
-            PeerMessage::ToReplica(message) => {
-                self.receive_as_replica(from, room, message, router).map(PeerMessage::ToOwner)
-            }
+            PeerMessage::ToOwner(message) => self
+                .receive_as_owner(from, room, message, router)
+                .map(PeerMessage::ToReplica),
+            PeerMessage::ToReplica(message) => self
+                .receive_as_replica(from, room, message, router)
+                .map(PeerMessage::ToOwner),
         };
         if let Some(answer) = answer {
             self.send(from, room, answer, router);
@@ -204,14 +226,22 @@ impl Rooms {
             return Some(ToReplica::Detached(slice.token));
         }
         if !owned.contains_key(room) {
-            let ToOwner::Slice(slice) = &message else { return None };
-            if slice.number > 0 || self.is_stopped() || router.cluster.owner_node(room) != router.node() {
+            let ToOwner::Slice(slice) = &message else {
+                return None;
+            };
+            if slice.number > 0
+                || self.is_stopped()
+                || router.cluster.owner_node(room) != router.node()
+            {
                 return Some(ToReplica::Detached(slice.token));
             }
             if owned.is_empty() {
                 self.cluster_changed.notify_one();
             }
-            owned.insert(room.clone(), room::spawn(self.shared(), router.clone(), room.clone()));
+            owned.insert(
+                room.clone(),
+                room::spawn(self.shared(), router.clone(), room.clone()),
+            );
         }
         owned[room].push_if_room((from, message));
         None
@@ -233,7 +263,9 @@ impl Rooms {
             ToReplica::Slice(slice) => return Some(ToOwner::Absent(Some(slice.token))),
             ToReplica::Detached(_) => return None,
         }
-        self.replica(&mut replicas, room, router).inbox.push_if_room(Event::Owner(from, message));
+        self.replica(&mut replicas, room, router)
+            .inbox
+            .push_if_room(Event::Owner(from, message));
         None
     }
 }
@@ -249,7 +281,11 @@ fn is_light(room: &BareJid) -> bool {
 
 /// Clients look for these at the service as well as at each room, and ejabberd and MongooseIM list them there.
 fn archive_features(has_archive: bool) -> &'static [&'static str] {
-    if has_archive { &[ns::MAM, meerkat_services::archive::MAM_1, ns::MAM_EXTENDED] } else { &[] }
+    if has_archive {
+        &[ns::MAM, meerkat_services::archive::MAM_1, ns::MAM_EXTENDED]
+    } else {
+        &[]
+    }
 }
 
 /// With a text, since a server's stream would stand still for a plain [`wait`].

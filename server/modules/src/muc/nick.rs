@@ -11,7 +11,11 @@ const NICK_BYTES: usize = 128;
 pub fn key(name: &str) -> String {
     let mut folded = String::with_capacity(name.len());
     let name = conform_resource(name);
-    for letter in name.nfkc().flat_map(char::to_lowercase).filter(|letter| !is_invisible(*letter)) {
+    for letter in name
+        .nfkc()
+        .flat_map(char::to_lowercase)
+        .filter(|letter| !is_invisible(*letter))
+    {
         match letter.is_ascii() {
             true => folded.push(letter),
             false => folded.push_str(&look_of(letter)),
@@ -24,7 +28,12 @@ pub fn key(name: &str) -> String {
 fn look_of(letter: char) -> String {
     let [small, capital] = [letter.to_string(), letter.to_uppercase().to_string()]
         .map(|form| String::from_iter(skeleton(&form)));
-    (if capital.is_ascii() && !small.is_ascii() { capital } else { small }).to_ascii_lowercase()
+    (if capital.is_ascii() && !small.is_ascii() {
+        capital
+    } else {
+        small
+    })
+    .to_ascii_lowercase()
 }
 
 pub fn key_of(address: &Jid) -> String {
@@ -35,9 +44,13 @@ pub fn key_of(address: &Jid) -> String {
 /// stanza from an address that has one. The room reports the change with status 210 (XEP-0045 section 7.2.2).
 pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
     if nick.len() > NICK_BYTES {
-        return Err(StanzaError::not_acceptable().with_text(format!("a nick has at most {NICK_BYTES} bytes")));
+        return Err(StanzaError::not_acceptable()
+            .with_text(format!("a nick has at most {NICK_BYTES} bytes")));
     }
-    let address = room.with_resource(&conform_resource(nick)).ok().filter(|_| !key(nick).is_empty());
+    let address = room
+        .with_resource(&conform_resource(nick))
+        .ok()
+        .filter(|_| !key(nick).is_empty());
     address.ok_or_else(|| {
         StanzaError::jid_malformed().with_text("a nick is needed, of characters that can be seen")
     })
@@ -56,17 +69,30 @@ mod tests {
 
     #[test]
     fn names_that_look_alike_are_one() {
-        for name in
-            ["ROMEO", " romeo\u{a0}", "ｒｏｍｅｏ", "r\u{43e}me\u{3bf}", "ro\u{200d}meo", "𝐫omeo\u{2800}"]
-        {
+        for name in [
+            "ROMEO",
+            " romeo\u{a0}",
+            "ｒｏｍｅｏ",
+            "r\u{43e}me\u{3bf}",
+            "ro\u{200d}meo",
+            "𝐫omeo\u{2800}",
+        ] {
             assert_eq!(key(name), "romeo", "{name}");
         }
-        for name in ["\u{422}y\u{412}alt", "\u{3a4}y\u{392}alt", "\u{a4d4}yb\u{13aa}lt"] {
+        for name in [
+            "\u{422}y\u{412}alt",
+            "\u{3a4}y\u{392}alt",
+            "\u{a4d4}yb\u{13aa}lt",
+        ] {
             assert_eq!(key(name), "tybalt", "{name}");
         }
         assert_eq!(key("МАРИЯ"), key("мария"));
-        for (one, other) in [("user1", "userl"), ("rené", "rene"), ("🦊", "🐺"), ("罗密欧", "朱丽叶")]
-        {
+        for (one, other) in [
+            ("user1", "userl"),
+            ("rené", "rene"),
+            ("🦊", "🐺"),
+            ("罗密欧", "朱丽叶"),
+        ] {
             assert_ne!(key(one), key(other));
         }
     }

@@ -70,7 +70,10 @@ pub enum Reader {
 
 impl Seat {
     pub fn new(jid: Jid, session: Option<SessionId>) -> Seat {
-        Seat { jid, session: session.map(|id| (id.node.0, id.number)) }
+        Seat {
+            jid,
+            session: session.map(|id| (id.node.0, id.number)),
+        }
     }
 
     pub fn of(session: &Session) -> Seat {
@@ -78,7 +81,10 @@ impl Seat {
     }
 
     pub fn session(&self) -> Option<SessionId> {
-        self.session.map(|(node, number)| SessionId { node: NodeId(node), number })
+        self.session.map(|(node, number)| SessionId {
+            node: NodeId(node),
+            number,
+        })
     }
 
     pub fn node(&self) -> Option<NodeId> {
@@ -94,20 +100,32 @@ impl Clone for Cache {
 
 impl Note {
     pub fn with_code(code: u16) -> Note {
-        Note { codes: vec![code], ..Note::default() }
+        Note {
+            codes: vec![code],
+            ..Note::default()
+        }
     }
 
     pub fn answering(stanza: &Stanza) -> Note {
-        Note { id: stanza.id.as_deref().map(str::to_owned), ..Note::default() }
+        Note {
+            id: stanza.id.as_deref().map(str::to_owned),
+            ..Note::default()
+        }
     }
 
     /// Answers an available presence, with status 210 unless the occupant got exactly the nick that it requested (XEP-0045
     /// sections 7.2.2 and 7.6).
     pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
         // The client's reader marks a nick that was changed when its JID was parsed.
-        let is_changed = presence.to.as_ref().is_some_and(|requested| requested != address)
+        let is_changed = presence
+            .to
+            .as_ref()
+            .is_some_and(|requested| requested != address)
             || has_status(presence, NICK_CHANGED);
-        Note { codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(), ..Note::answering(presence) }
+        Note {
+            codes: is_changed.then_some(NICK_CHANGED).into_iter().collect(),
+            ..Note::answering(presence)
+        }
     }
 }
 
@@ -134,13 +152,20 @@ impl Occupant {
 
     /// Its presence for others.
     pub fn shown(&self, sees_real_jids: bool) -> Arc<Delivery> {
-        delivery(self.presence(Type::None, &Note::default(), Reader::Other { sees_real_jids }))
+        delivery(self.presence(
+            Type::None,
+            &Note::default(),
+            Reader::Other { sees_real_jids },
+        ))
     }
 
     pub fn shown_cached(&self, sees_real_jids: bool) -> Arc<Delivery> {
         let mut cached = self.cache.shown.lock();
         cached.take_if(|(has_real_jid, _)| *has_real_jid != sees_real_jids);
-        cached.get_or_insert_with(|| (sees_real_jids, self.shown(sees_real_jids))).1.clone()
+        cached
+            .get_or_insert_with(|| (sees_real_jids, self.shown(sees_real_jids)))
+            .1
+            .clone()
     }
 
     pub fn forget_shown(&self) {
@@ -161,22 +186,54 @@ impl Occupant {
     pub fn presence(&self, type_: Type, note: &Note, reader: Reader) -> Stanza {
         let ((seat, presence), is_own) = (self.newest(), reader == Reader::Own);
         let has_left = type_ == Type::Unavailable && note.new_nick.is_none();
-        let item = item(self.affiliation, if has_left { Role::None } else { self.role })
-            .attr_opt("jid", (reader != Reader::Other { sees_real_jids: false }).then_some(seat.jid.as_str()))
-            .attr_opt("nick", note.new_nick.as_ref())
-            .children(note.actor.iter().map(|nick| Element::new("actor", ns::MUC_USER).attr("nick", nick)))
-            .children(note.reason.iter().map(|reason| Element::new("reason", ns::MUC_USER).text(reason)));
-        let codes = note.codes.iter().copied().filter(|code| is_own || *code != NICK_CHANGED);
+        let item = item(
+            self.affiliation,
+            if has_left { Role::None } else { self.role },
+        )
+        .attr_opt(
+            "jid",
+            (reader
+                != Reader::Other {
+                    sees_real_jids: false,
+                })
+            .then_some(seat.jid.as_str()),
+        )
+        .attr_opt("nick", note.new_nick.as_ref())
+        .children(
+            note.actor
+                .iter()
+                .map(|nick| Element::new("actor", ns::MUC_USER).attr("nick", nick)),
+        )
+        .children(
+            note.reason
+                .iter()
+                .map(|reason| Element::new("reason", ns::MUC_USER).text(reason)),
+        );
+        let codes = note
+            .codes
+            .iter()
+            .copied()
+            .filter(|code| is_own || *code != NICK_CHANGED);
         let codes = is_own.then_some(110).into_iter().chain(codes);
         let x = Element::new("x", ns::MUC_USER)
             .child(item)
             .children(codes.map(status))
             .children(note.more.clone());
         // The status with which somebody came is not the one with which they are put out.
-        let mut stanza = if presence.type_ == type_ { presence.clone() } else { Stanza::presence(type_) };
+        let mut stanza = if presence.type_ == type_ {
+            presence.clone()
+        } else {
+            Stanza::presence(type_)
+        };
         stanza.id = note.id.as_deref().filter(|_| is_own).map(Into::into);
-        self.hats.iter().filter(|_| !has_left).for_each(|hats| stanza.payload.push(hats));
-        stanza.with_from(self.address.clone()).with_child(&x).with_child(&self.id_element())
+        self.hats
+            .iter()
+            .filter(|_| !has_left)
+            .for_each(|hats| stanza.payload.push(hats));
+        stanza
+            .with_from(self.address.clone())
+            .with_child(&x)
+            .with_child(&self.id_element())
     }
 }
 
@@ -186,7 +243,9 @@ pub fn delivery(stanza: Stanza) -> Arc<Delivery> {
 }
 
 pub fn item(affiliation: Affiliation, role: Role) -> Element {
-    Element::new("item", ns::MUC_USER).attr("affiliation", affiliation.as_str()).attr("role", role.as_str())
+    Element::new("item", ns::MUC_USER)
+        .attr("affiliation", affiliation.as_str())
+        .attr("role", role.as_str())
 }
 
 pub fn status(code: u16) -> Element {
@@ -195,9 +254,13 @@ pub fn status(code: u16) -> Element {
 
 pub fn has_status(presence: &Stanza, code: u16) -> bool {
     let is_code = |child: &Element| {
-        child.name() == "status" && child.attribute("code").and_then(|code| code.parse().ok()) == Some(code)
+        child.name() == "status"
+            && child.attribute("code").and_then(|code| code.parse().ok()) == Some(code)
     };
-    presence.payload.get("x", ns::MUC_USER).is_some_and(|x| x.elements().any(is_code))
+    presence
+        .payload
+        .get("x", ns::MUC_USER)
+        .is_some_and(|x| x.elements().any(is_code))
 }
 
 /// The end of an occupant of whom only the address is known.
@@ -211,7 +274,9 @@ pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
 /// XEP-0045 section 10.2.1.
 pub fn status_message(room: &BareJid, codes: Vec<u16>) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).children(codes.into_iter().map(status));
-    Stanza::message(Type::Groupchat).with_from(room.jid()).with_child(&x)
+    Stanza::message(Type::Groupchat)
+        .with_from(room.jid())
+        .with_child(&x)
 }
 
 /// XEP-0153 section 3.1. An empty hash means that there is no avatar.
@@ -220,7 +285,13 @@ pub fn avatar_update(hash: &str) -> Element {
 }
 
 pub fn avatar_hash(presence: &Stanza) -> Option<String> {
-    Some(presence.payload.get("x", ns::VCARD_UPDATE)?.find("photo", ns::VCARD_UPDATE)?.content())
+    Some(
+        presence
+            .payload
+            .get("x", ns::VCARD_UPDATE)?
+            .find("photo", ns::VCARD_UPDATE)?
+            .content(),
+    )
 }
 
 /// Puts a new hash into a presence, and returns whether that changed it. An empty `<photo/>` from the client is an opt-out
@@ -231,16 +302,25 @@ pub fn replace_avatar(presence: &mut Stanza, hash: &str, was_cleared: bool) -> b
     if has_opted_out || current.unwrap_or_default() == hash {
         return false;
     }
-    presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
+    presence
+        .payload
+        .retain(|child| child.ns != ns::VCARD_UPDATE);
     presence.payload.push(&avatar_update(hash));
     true
 }
 
 /// Removes the elements that only a room may add to presence (XEP-0045 section 17.3).
 pub fn without_forged(presence: &Stanza) -> Stanza {
-    let type_ = if presence.type_ == Type::Unavailable { Type::Unavailable } else { Type::None };
-    let mut kept =
-        Stanza { lang: presence.lang.clone(), payload: presence.payload.clone(), ..Stanza::presence(type_) };
+    let type_ = if presence.type_ == Type::Unavailable {
+        Type::Unavailable
+    } else {
+        Type::None
+    };
+    let mut kept = Stanza {
+        lang: presence.lang.clone(),
+        payload: presence.payload.clone(),
+        ..Stanza::presence(type_)
+    };
     kept.payload.retain(|child| {
         !matches!(
             child.ns,

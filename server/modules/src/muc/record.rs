@@ -120,7 +120,10 @@ pub async fn rooms_of(
     account: &BareJid,
 ) -> Result<Vec<(AccountNumber, BareJid, Member)>, StoreError> {
     let mut rooms = Vec::new();
-    for (number, room, value) in store.affiliations_of(account, AccountNumber(0), ROOMS_PER_ACCOUNT).await? {
+    for (number, room, value) in store
+        .affiliations_of(account, AccountNumber(0), ROOMS_PER_ACCOUNT)
+        .await?
+    {
         let member: Member = decode(&value)?;
         rooms.extend((member.affiliation >= Affiliation::Member).then_some((number, room, member)));
     }
@@ -137,14 +140,25 @@ pub struct Records<'a> {
 
 impl<'a> Records<'a> {
     pub fn of(store: &'a dyn Store, domain: &'a str) -> Records<'a> {
-        Records { store, domain, page: Vec::new().into_iter(), last: String::new() }
+        Records {
+            store,
+            domain,
+            page: Vec::new().into_iter(),
+            last: String::new(),
+        }
     }
 
     pub async fn next(&mut self) -> Result<Option<(AccountNumber, BareJid, Record)>, StoreError> {
         if self.page.len() == 0 {
-            self.page = self.store.rooms(self.domain, ROOM, &self.last, 200).await?.into_iter();
+            self.page = self
+                .store
+                .rooms(self.domain, ROOM, &self.last, 200)
+                .await?
+                .into_iter();
         }
-        let Some((number, room, value)) = self.page.next() else { return Ok(None) };
+        let Some((number, room, value)) = self.page.next() else {
+            return Ok(None);
+        };
         self.last = room.to_string();
         Ok(Some((number, room, decode(&value)?)))
     }

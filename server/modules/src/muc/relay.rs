@@ -11,9 +11,17 @@ use super::{Rooms, busy};
 
 impl Rooms {
     /// `from` is the requester's occupant JID, and `to` the real JID of the occupant that is asked.
-    pub(super) async fn relay(&self, routed: RoutedStanza, from: Jid, to: Jid, router: &Arc<Router>) {
+    pub(super) async fn relay(
+        &self,
+        routed: RoutedStanza,
+        from: Jid,
+        to: Jid,
+        router: &Arc<Router>,
+    ) {
         let Ok(permit) = self.relays.clone().try_acquire_owned() else {
-            return router.reply(&routed, Err(busy("too many requests wait for occupants"))).await;
+            return router
+                .reply(&routed, Err(busy("too many requests wait for occupants")))
+                .await;
         };
         let is_pep = reads_pep(&routed.stanza);
         let is_filtered =
@@ -21,10 +29,14 @@ impl Rooms {
         let router = router.clone();
         tokio::spawn(async move {
             let to = if is_pep { to.to_bare() } else { to };
-            let answer =
-                router.send_and_wait(routed.stanza.clone().with_from(from).with_to(to.clone())).await;
+            let answer = router
+                .send_and_wait(routed.stanza.clone().with_from(from).with_to(to.clone()))
+                .await;
             drop(permit);
-            let result = match answer.ok_or_else(StanzaError::remote_server_timeout).and_then(result_of) {
+            let result = match answer
+                .ok_or_else(StanzaError::remote_server_timeout)
+                .and_then(result_of)
+            {
                 Ok(Some(published)) if is_filtered => anonymized(published, &to).map(Some),
                 other => other,
             };
@@ -43,13 +55,22 @@ impl Rooms {
 fn reads_pep(iq: &Stanza) -> bool {
     let asks_for_items = |pubsub: Element| pubsub.find("items", ns::PUBSUB).is_some();
     iq.type_ == Type::Get
-        && (iq.payload.has_ns(ns::VCARD4) || iq.payload.get("pubsub", ns::PUBSUB).is_some_and(asks_for_items))
+        && (iq.payload.has_ns(ns::VCARD4)
+            || iq
+                .payload
+                .get("pubsub", ns::PUBSUB)
+                .is_some_and(asks_for_items))
 }
 
 fn result_of(answer: Stanza) -> IqResult {
     match answer.error() {
         // The text may name the other occupant's server.
-        Some(error) => Err(StanzaError { by: None, text: None, address: None, ..error }),
+        Some(error) => Err(StanzaError {
+            by: None,
+            text: None,
+            address: None,
+            ..error
+        }),
         None => Ok(answer.payload.first().map(|child| child.element())),
     }
 }
@@ -60,19 +81,29 @@ fn anonymized(answer: Element, account: &Jid) -> Result<Element, StanzaError> {
     let without_publisher = |item: &Element| {
         Element::new("item", ns::PUBSUB)
             .attr_opt("id", item.attribute("id"))
-            .children(item.elements().map(|payload| without_own_jid(payload, account)))
+            .children(
+                item.elements()
+                    .map(|payload| without_own_jid(payload, account)),
+            )
     };
     let answer = match answer.find("items", ns::PUBSUB) {
         Some(items) => Element::new("pubsub", ns::PUBSUB)
             .child(
                 Element::new("items", ns::PUBSUB)
                     .attr_opt("node", items.attribute("node"))
-                    .children(items.elements().map(without_publisher).filter(|item| !reveals(item, account))),
+                    .children(
+                        items
+                            .elements()
+                            .map(without_publisher)
+                            .filter(|item| !reveals(item, account)),
+                    ),
             )
             .children(answer.find("set", ns::RSM).cloned()),
         None => without_own_jid(&answer, account),
     };
-    Some(answer).filter(|answer| !reveals(answer, account)).ok_or_else(StanzaError::service_unavailable)
+    Some(answer)
+        .filter(|answer| !reveals(answer, account))
+        .ok_or_else(StanzaError::service_unavailable)
 }
 
 /// A vCard loses only the properties that name the account, so that its photo and its nickname are still shown.
@@ -80,7 +111,8 @@ fn without_own_jid(payload: &Element, account: &Jid) -> Element {
     if ![ns::VCARD, ns::VCARD4].contains(&payload.ns()) {
         return payload.clone();
     }
-    let is_kept = |property: &&Element| property.name() != "JABBERID" && !reveals(property, account);
+    let is_kept =
+        |property: &&Element| property.name() != "JABBERID" && !reveals(property, account);
     Element::new(payload.name(), payload.ns()).children(payload.elements().filter(is_kept).cloned())
 }
 
@@ -90,5 +122,8 @@ fn reveals(element: &Element, account: &Jid) -> bool {
     let is_in = |text: &str| text.to_lowercase().contains(account.as_str());
     let words = xml.split(|letter: char| letter.is_whitespace() || "<>'\"".contains(letter));
     is_in(&xml)
-        || words.filter(|word| word.contains('%')).filter_map(percent::decode).any(|word| is_in(&word))
+        || words
+            .filter(|word| word.contains('%'))
+            .filter_map(percent::decode)
+            .any(|word| is_in(&word))
 }

@@ -32,31 +32,49 @@ struct Membership {
 
 impl RemoteRooms {
     pub fn new(router: &Arc<Router>) -> RemoteRooms {
-        RemoteRooms { router: Arc::downgrade(router), joined: Mutex::default() }
+        RemoteRooms {
+            router: Arc::downgrade(router),
+            joined: Mutex::default(),
+        }
     }
 
     /// Only the room's self-presence proves a join. Presence to a room that refused it could count as a new join.
     pub fn record(&self, session: &Session, presence: &Stanza, most_rooms: usize) {
-        let Some(address) = presence.from.as_ref().filter(|_| has_status(presence, SELF_PRESENCE)) else {
+        let Some(address) = presence
+            .from
+            .as_ref()
+            .filter(|_| has_status(presence, SELF_PRESENCE))
+        else {
             return;
         };
         let room = address.bare();
         // A room may assign another nick than the one to which the presence was directed.
         let was_asked = || {
             session.has_directed(address)
-                || session.directed().iter().any(|to| to.bare_str() == room.as_str())
+                || session
+                    .directed()
+                    .iter()
+                    .any(|to| to.bare_str() == room.as_str())
         };
-        let is_joined = presence.type_ == Type::None && presence.bytes() <= PRESENCE_BYTES && was_asked();
+        let is_joined =
+            presence.type_ == Type::None && presence.bytes() <= PRESENCE_BYTES && was_asked();
         let mut all = self.joined.lock();
         let rooms = all.entry(session.id).or_default();
         let before = rooms.remove(&room);
         if is_joined && rooms.len() < most_rooms && session.ended().is_none() {
-            let mut presence =
-                without_forged(presence).with_from(session.jid.clone()).with_to(address.clone());
+            let mut presence = without_forged(presence)
+                .with_from(session.jid.clone())
+                .with_to(address.clone());
             presence.payload.retain(|child| child.ns != ns::DELAY);
             let was_cleared = before.is_some_and(|before| before.was_cleared)
                 && avatar_hash(&presence).as_deref() == Some("");
-            rooms.insert(room, Membership { presence, was_cleared });
+            rooms.insert(
+                room,
+                Membership {
+                    presence,
+                    was_cleared,
+                },
+            );
         }
         if rooms.is_empty() {
             all.remove(&session.id);
@@ -64,11 +82,20 @@ impl RemoteRooms {
     }
 
     pub fn change_avatar(&self, session: &Session, hash: &str) {
-        let (Some(router), Some(account)) = (self.router.upgrade(), session.info.load_full()) else { return };
+        let (Some(router), Some(account)) = (self.router.upgrade(), session.info.load_full())
+        else {
+            return;
+        };
         // The session may have left a room that has not confirmed it yet.
         let directed = session.directed();
         let mut updates = Vec::new();
-        for (room, membership) in self.joined.lock().get_mut(&session.id).into_iter().flatten() {
+        for (room, membership) in self
+            .joined
+            .lock()
+            .get_mut(&session.id)
+            .into_iter()
+            .flatten()
+        {
             if directed.iter().any(|to| to.bare_str() == room.as_str())
                 && !account.denies(session.jid.resource(), Traffic::PresenceOut, &room.jid())
                 && replace_avatar(&mut membership.presence, hash, membership.was_cleared)
@@ -77,7 +104,9 @@ impl RemoteRooms {
                 updates.push(membership.presence.clone());
             }
         }
-        updates.into_iter().for_each(|presence| router.notify_remote(presence));
+        updates
+            .into_iter()
+            .for_each(|presence| router.notify_remote(presence));
     }
 
     pub fn forget(&self, session: &Session) {

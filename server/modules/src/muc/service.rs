@@ -26,11 +26,19 @@ impl Module for Muc {
         host.on_sent_normal(self.rooms.clone());
         host.on_remote(self.rooms.clone());
         let on = &self.config.modules;
-        for (enabled, label, name) in
-            [(on.muc.enabled, MUC_LABEL, "Rooms"), (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light")]
-        {
+        for (enabled, label, name) in [
+            (on.muc.enabled, MUC_LABEL, "Rooms"),
+            (on.muc_light.enabled, MUC_LIGHT_LABEL, "MUC Light"),
+        ] {
             if enabled {
-                host.service(label, Service { name, has_rooms: true, ..Service::default() });
+                host.service(
+                    label,
+                    Service {
+                        name,
+                        has_rooms: true,
+                        ..Service::default()
+                    },
+                );
             }
         }
     }

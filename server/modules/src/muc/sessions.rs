@@ -22,7 +22,9 @@ const AVATAR_HASH_BYTES: usize = 128;
 
 impl OnAvatar for Rooms {
     fn on_avatar_change(&self, session: &Session, hash: Option<&str>) {
-        let hash = hash.filter(|hash| hash.len() <= AVATAR_HASH_BYTES).unwrap_or_default();
+        let hash = hash
+            .filter(|hash| hash.len() <= AVATAR_HASH_BYTES)
+            .unwrap_or_default();
         self.each_replica(session, |replica| replica.change_avatar(session, hash));
         self.remote.change_avatar(session, hash);
     }
@@ -30,7 +32,11 @@ impl OnAvatar for Rooms {
 
 impl OnRemote for Rooms {
     fn on_presence(&self, session: &Session, presence: &Stanza, _: &Router) {
-        self.remote.record(session, presence, self.config.load().modules.muc.rooms_per_session as usize);
+        self.remote.record(
+            session,
+            presence,
+            self.config.load().modules.muc.rooms_per_session as usize,
+        );
     }
 }
 
@@ -45,13 +51,19 @@ impl OnSession for Rooms {
 
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
         let (mut all, mut room_left) = (Vec::new(), CARRIED_BYTES);
-        self.each_replica(session, |replica| all.extend(replica.carry(session, &mut room_left)));
-        postcard::to_allocvec(&all).ok().filter(|_| !all.is_empty()).map(|bytes| STANDARD.encode(bytes))
+        self.each_replica(session, |replica| {
+            all.extend(replica.carry(session, &mut room_left))
+        });
+        postcard::to_allocvec(&all)
+            .ok()
+            .filter(|_| !all.is_empty())
+            .map(|bytes| STANDARD.encode(bytes))
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
-        let all =
-            known.and_then(|text| postcard::from_bytes::<Vec<Carried>>(&STANDARD.decode(text).ok()?).ok());
+        let all = known.and_then(|text| {
+            postcard::from_bytes::<Vec<Carried>>(&STANDARD.decode(text).ok()?).ok()
+        });
         for carried in all.unwrap_or_default() {
             let room = carried.own.address.bare();
             self.set_followed(session.id, &room, true);
@@ -77,7 +89,11 @@ impl Rooms {
     pub(super) fn set_followed(&self, session: SessionId, room: &BareJid, follows: bool) {
         let mut all = self.followed.lock();
         let rooms = all.entry(session).or_default();
-        _ = if follows { rooms.insert(room.clone()) } else { rooms.remove(room) };
+        _ = if follows {
+            rooms.insert(room.clone())
+        } else {
+            rooms.remove(room)
+        };
         if rooms.is_empty() {
             all.remove(&session);
         }
@@ -87,13 +103,19 @@ impl Rooms {
     pub(super) fn other_rooms_of(&self, seat: &Seat, room: &BareJid) -> usize {
         let all = self.followed.lock();
         let rooms = seat.session().and_then(|session| all.get(&session));
-        rooms.into_iter().flatten().filter(|other| *other != room && !is_light(other)).count()
+        rooms
+            .into_iter()
+            .flatten()
+            .filter(|other| *other != room && !is_light(other))
+            .count()
     }
 
     fn each_replica(&self, session: &Session, mut act: impl FnMut(&mut Replica)) {
         let rooms = self.followed.lock().get(&session.id).cloned();
         for room in rooms.unwrap_or_default() {
-            let Some(handle) = self.replicas.lock().get(&room).cloned() else { continue };
+            let Some(handle) = self.replicas.lock().get(&room).cloned() else {
+                continue;
+            };
             let mut replica = handle.state.lock();
             // The session's arrival may still be in the inbox.
             replica.read(&handle.inbox);

@@ -191,13 +191,21 @@ pub enum Reply {
 impl Request {
     pub fn new(from: Seat, action: Action, router: &Router) -> Request {
         let id = router.cluster.next_session();
-        Request { id: (id.node.0, id.number), from, time: router.now(), is_repeated: false, action }
+        Request {
+            id: (id.node.0, id.number),
+            from,
+            time: router.now(),
+            is_repeated: false,
+            action,
+        }
     }
 
     /// Whether a temporary error could make its sender do the same twice (delivery: unanswered-commit). Presence and
     /// queries are idempotent.
     pub fn may_have_taken_effect(&self) -> bool {
-        let (Action::Stanza(stanza) | Action::Command(stanza)) = &self.action else { return false };
+        let (Action::Stanza(stanza) | Action::Command(stanza)) = &self.action else {
+            return false;
+        };
         self.is_repeated && (stanza.kind == Kind::Message || stanza.type_ == Type::Set)
     }
 }
@@ -209,9 +217,15 @@ impl RoomState {
         let changes = [
             (self.configured != before.configured, 104),
             (is_logged != was_logged, if is_logged { 170 } else { 171 }),
-            (self.is_non_anonymous != before.is_non_anonymous, if self.is_non_anonymous { 172 } else { 173 }),
+            (
+                self.is_non_anonymous != before.is_non_anonymous,
+                if self.is_non_anonymous { 172 } else { 173 },
+            ),
         ];
-        changes.into_iter().filter_map(|(has_changed, code)| has_changed.then_some(code)).collect()
+        changes
+            .into_iter()
+            .filter_map(|(has_changed, code)| has_changed.then_some(code))
+            .collect()
     }
 }
 
@@ -229,7 +243,10 @@ impl Weighed for Stanza {
 
 impl Weighed for Occupant {
     fn bytes(&self) -> usize {
-        self.sessions.iter().map(|(_, presence)| presence.bytes()).sum()
+        self.sessions
+            .iter()
+            .map(|(_, presence)| presence.bytes())
+            .sum()
     }
 }
 
@@ -256,9 +273,18 @@ impl Weighed for Item {
 impl Weighed for Entry {
     fn bytes(&self) -> usize {
         match self {
-            Entry::Present { occupant, joiner: Some(joiner), .. } => {
+            Entry::Present {
+                occupant,
+                joiner: Some(joiner),
+                ..
+            } => {
                 occupant.bytes()
-                    + joiner.before.iter().chain(&joiner.history).map(Stanza::bytes).sum::<usize>()
+                    + joiner
+                        .before
+                        .iter()
+                        .chain(&joiner.history)
+                        .map(Stanza::bytes)
+                        .sum::<usize>()
             }
             Entry::Present { occupant, .. } | Entry::Left { occupant, .. } => occupant.bytes(),
             Entry::Message(message) | Entry::Retracted(message) => message.stanza.bytes(),
@@ -282,7 +308,10 @@ pub mod shared {
 
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-    pub fn serialize<T: Serialize, S: Serializer>(value: &Arc<T>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<T: Serialize, S: Serializer>(
+        value: &Arc<T>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         T::serialize(value, serializer)
     }
 

@@ -27,7 +27,10 @@ pub struct Offline {
 
 impl Offline {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Offline {
-        Offline { live, places: Arc::default() }
+        Offline {
+            live,
+            places: Arc::default(),
+        }
     }
 }
 
@@ -56,16 +59,22 @@ impl OnReceived for Offline {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        let Some(recipient) =
-            routed.recipient.as_ref().filter(|recipient| !recipient.is_guest() && is_queued(&routed.stanza))
+        let Some(recipient) = routed
+            .recipient
+            .as_ref()
+            .filter(|recipient| !recipient.is_guest() && is_queued(&routed.stanza))
         else {
             return Answer::Now(Verdict::Pass);
         };
         let (number, jid) = (recipient.number, recipient.jid.clone());
         routed.owner(number).role.waits = true;
         let entries = router.cluster.find(&jid);
-        let addressed = |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
-        match entries.iter().any(|e| e.presence == Presence::Willing || addressed(e)) {
+        let addressed =
+            |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
+        match entries
+            .iter()
+            .any(|e| e.presence == Presence::Willing || addressed(e))
+        {
             true => Answer::Now(Verdict::Pass),
             false => Answer::later(self.room(number, routed, router)),
         }
@@ -74,9 +83,18 @@ impl OnReceived for Offline {
 
 impl Offline {
     /// Section 2: what there is no room for is refused, and its sender knows.
-    async fn room(&self, owner: AccountNumber, routed: &mut RoutedStanza, router: &Router) -> Verdict {
+    async fn room(
+        &self,
+        owner: AccountNumber,
+        routed: &mut RoutedStanza,
+        router: &Router,
+    ) -> Verdict {
         let limit = u64::from(self.live.load().limits.offline_messages);
-        match self.places.take(owner, limit, || router.store.count_waiting(owner)).await {
+        match self
+            .places
+            .take(owner, limit, || router.store.count_waiting(owner))
+            .await
+        {
             Ok(Some(place)) => {
                 routed.reservation = Some(Box::new(place));
                 Verdict::Pass

@@ -56,9 +56,14 @@ pub async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let answer = match iq.query.ns() {
         ns::DISCO_ITEMS => Element::new("query", ns::DISCO_ITEMS).children(headers),
         _ => {
-            let identity = Identity { category: "automation", type_: "message-list", name: None };
+            let identity = Identity {
+                category: "automation",
+                type_: "message-list",
+                name: None,
+            };
             let count = forms::text_field("number_of_messages", "", count);
-            info(&[identity], &[FLEXIBLE_OFFLINE]).child(forms::form("result", FLEXIBLE_OFFLINE).child(count))
+            info(&[identity], &[FLEXIBLE_OFFLINE])
+                .child(forms::form("result", FLEXIBLE_OFFLINE).child(count))
         }
     };
     Ok(Some(answer.attr("node", FLEXIBLE_OFFLINE)))
@@ -67,7 +72,11 @@ pub async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
 /// Sections 2.4 to 2.7.
 pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let account = iq.own(StanzaError::forbidden())?;
-    let request = iq.query.elements().next().filter(|child| child.ns() == FLEXIBLE_OFFLINE);
+    let request = iq
+        .query
+        .elements()
+        .next()
+        .filter(|child| child.ns() == FLEXIBLE_OFFLINE);
     match (iq.query.name(), request.map(Element::name), iq.is_set) {
         ("offline", Some("item"), false) => {
             let ids = existing_items(iq, "view", router).await?;
@@ -75,7 +84,8 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         }
         ("offline", Some("item"), true) => {
             let ids = existing_items(iq, "remove", router).await?;
-            ids.into_iter().for_each(|id| router.store.acknowledged(account.number, id));
+            ids.into_iter()
+                .for_each(|id| router.store.acknowledged(account.number, id));
             Ok(None)
         }
         ("offline", Some("fetch"), _) => {
@@ -83,9 +93,10 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
             retrieval.session.set_retrieves_offline();
             retrieval.send(iq).await
         }
-        ("offline", Some("purge"), true) => {
-            purge(account, router).await.map(|()| None).map_err(|error| stanza_error(&error))
-        }
+        ("offline", Some("purge"), true) => purge(account, router)
+            .await
+            .map(|()| None)
+            .map_err(|error| stanza_error(&error)),
         _ => Err(StanzaError::bad_request()
             .with_text("expected fetch or view in an IQ get, or purge or remove in an IQ set")),
     }
@@ -95,7 +106,8 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
 async fn purge(account: &AccountInfo, router: &Router) -> Result<(), StoreError> {
     let mut cursor = OfflineCursor::open(account.jid.clone(), account.number, router).await?;
     while let Some(page) = cursor.next_page(router).await? {
-        page.iter().for_each(|saved| router.store.acknowledged(account.number, saved.id));
+        page.iter()
+            .for_each(|saved| router.store.acknowledged(account.number, saved.id));
     }
     Ok(())
 }
@@ -107,15 +119,18 @@ async fn existing_items(
     router: &Arc<Router>,
 ) -> Result<BTreeSet<MessageId>, StanzaError> {
     let mut retrieval = Retrieval::open(iq, None, router).await?;
-    let not_found = || StanzaError::item_not_found().with_text("there is no offline message with this node");
+    let not_found =
+        || StanzaError::item_not_found().with_text("there is no offline message with this node");
     let mut ids = BTreeSet::new();
     for item in iq.query.elements() {
         let is_item = item.is("item", FLEXIBLE_OFFLINE) && item.attribute("action") == Some(action);
         let node = item.attribute("node").filter(|_| is_item).ok_or_else(|| {
-            StanzaError::bad_request().with_text(format!("each item needs a node and the action {action}"))
+            StanzaError::bad_request()
+                .with_text(format!("each item needs a node and the action {action}"))
         })?;
-        let id =
-            node.split_once('/').and_then(|(_, id)| router.stanza_ids.decode(retrieval.account.number, id));
+        let id = node
+            .split_once('/')
+            .and_then(|(_, id)| router.stanza_ids.decode(retrieval.account.number, id));
         ids.insert(id.ok_or_else(not_found)?);
     }
     let mut missing = ids.clone();
@@ -137,31 +152,58 @@ impl Retrieval {
         let session = iq.session.ok_or_else(StanzaError::forbidden)?.clone();
         let cursor = OfflineCursor::open(account.jid.clone(), account.number, router).await;
         let cursor = cursor.map_err(|error| stanza_error(&error))?;
-        Ok(Retrieval { cursor, only, account, session, router: router.clone() })
+        Ok(Retrieval {
+            cursor,
+            only,
+            account,
+            session,
+            router: router.clone(),
+        })
     }
 
     async fn next_page(&mut self) -> Result<Option<Vec<OfflineMessage>>, StanzaError> {
-        let page = self.cursor.next_page(&self.router).await.map_err(|error| stanza_error(&error))?;
-        Ok(page.map(|page| page.iter().filter_map(|saved| self.message(saved)).collect()))
+        let page = self
+            .cursor
+            .next_page(&self.router)
+            .await
+            .map_err(|error| stanza_error(&error))?;
+        Ok(page.map(|page| {
+            page.iter()
+                .filter_map(|saved| self.message(saved))
+                .collect()
+        }))
     }
 
     fn message(&self, saved: &Saved) -> Option<OfflineMessage> {
-        if self.only.as_ref().is_some_and(|only| !only.contains(&saved.id)) {
+        if self
+            .only
+            .as_ref()
+            .is_some_and(|only| !only.contains(&saved.id))
+        {
             return None;
         }
-        let is_denied = |from| self.account.denies(self.session.jid.resource(), Traffic::Message, from);
+        let is_denied = |from| {
+            self.account
+                .denies(self.session.jid.resource(), Traffic::Message, from)
+        };
         let stanza = self.router.queued_stanza(&self.session, saved)?;
         if stanza.from.as_ref().is_some_and(is_denied) {
             return None;
         }
         // Section 2.3: clients may sort by the node, so it begins with the time.
         let id = self.router.stanza_ids.encode(self.account.number, saved.id);
-        Some(OfflineMessage { id: saved.id, node: format!("{}/{id}", date::format_utc(saved.time)), stanza })
+        Some(OfflineMessage {
+            id: saved.id,
+            node: format!("{}/{id}", date::format_utc(saved.time)),
+            stanza,
+        })
     }
 
     /// Sends the messages, and then the result. They stay in the queue (section 2.5).
     async fn send(mut self, iq: &Iq<'_>) -> IqResult {
-        let Some(mut rest) = self.send_until_full().await? else { return Ok(None) };
+        let Some(mut rest) = self.send_until_full().await? else {
+            return Ok(None);
+        };
         iq.answer_later(async move {
             loop {
                 rest.await;
@@ -177,13 +219,19 @@ impl Retrieval {
     /// Returns the future that sends the rest of the page for which the mailbox had no room.
     async fn send_until_full(&mut self) -> Result<Option<Fut<'static, ()>>, StanzaError> {
         while let Some(page) = self.next_page().await? {
-            let results = page.into_iter().map(|OfflineMessage { node, mut stanza, .. }| {
-                // A sender must not be able to name another message for the client to remove.
-                stanza.payload.retain(|child| child.ns != FLEXIBLE_OFFLINE);
-                let item = Element::new("item", FLEXIBLE_OFFLINE).attr("node", node);
-                stanza.payload.push(&Element::new("offline", FLEXIBLE_OFFLINE).child(item));
-                Arc::new(Delivery::result(stanza, self.router.now(), None))
-            });
+            let results = page.into_iter().map(
+                |OfflineMessage {
+                     node, mut stanza, ..
+                 }| {
+                    // A sender must not be able to name another message for the client to remove.
+                    stanza.payload.retain(|child| child.ns != FLEXIBLE_OFFLINE);
+                    let item = Element::new("item", FLEXIBLE_OFFLINE).attr("node", node);
+                    stanza
+                        .payload
+                        .push(&Element::new("offline", FLEXIBLE_OFFLINE).child(item));
+                    Arc::new(Delivery::result(stanza, self.router.now(), None))
+                },
+            );
             if let Some(rest) = put_results(&self.session, results.collect())? {
                 return Ok(Some(rest));
             }

@@ -21,7 +21,11 @@ async fn a_message_waits_and_is_given_with_its_time() {
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     assert_eq!(
-        romeo.send(&format!("<message to='{JULIET}' id='1'><body>x</body></message>")).await,
+        romeo
+            .send(&format!(
+                "<message to='{JULIET}' id='1'><body>x</body></message>"
+            ))
+            .await,
         Handled::AfterCommit
     );
     assert_eq!(romeo.received().await, [""; 0]);
@@ -33,7 +37,11 @@ async fn a_message_waits_and_is_given_with_its_time() {
     // Taken by one that ended without writing it, it waits again.
     juliet.end().await;
     let before = server.router.now();
-    romeo.send(&format!("<message to='{JULIET}' id='2'><body>y</body></message>")).await;
+    romeo
+        .send(&format!(
+            "<message to='{JULIET}' id='2'><body>y</body></message>"
+        ))
+        .await;
     let after = server.router.now();
     let mut juliet = server.bind(BALCONY).await;
     juliet.send("<presence/>").await;
@@ -43,7 +51,9 @@ async fn a_message_waits_and_is_given_with_its_time() {
     assert!(message.starts_with(start), "{message}");
     let stamp = message.split_once("<delay xmlns='urn:xmpp:delay' from='example.com' stamp='");
     let stamp = stamp.and_then(|(_, rest)| rest.split_once('\''));
-    let came = stamp.and_then(|(stamp, _)| xmpp_core::date::parse_utc(stamp)).expect("a delay with a time");
+    let came = stamp
+        .and_then(|(stamp, _)| xmpp_core::date::parse_utc(stamp))
+        .expect("a delay with a time");
     assert!((before..=after).contains(&came), "{message}");
 }
 
@@ -53,7 +63,9 @@ async fn the_quota() {
     let server = limited(2).await;
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
-    let send = |to: &str, body: &str| format!("<message type='chat' to='{to}'><body>{body}</body></message>");
+    let send = |to: &str, body: &str| {
+        format!("<message type='chat' to='{to}'><body>{body}</body></message>")
+    };
     for body in ["1", "2"] {
         romeo.send(&send(JULIET, body)).await;
     }
@@ -61,7 +73,14 @@ async fn the_quota() {
     romeo.send(&send(JULIET, "3")).await;
     romeo.send(&send(BALCONY, "4")).await;
     let refused = romeo.received().await;
-    assert_eq!(refused.iter().filter(|xml| xml.contains("<service-unavailable")).count(), 2, "{refused:?}");
+    assert_eq!(
+        refused
+            .iter()
+            .filter(|xml| xml.contains("<service-unavailable"))
+            .count(),
+        2,
+        "{refused:?}"
+    );
     assert_eq!(server.store.count_waiting(owner).await, Ok(2));
     // A session that is addressed is there, whether or not it takes what waits.
     let mut juliet = server.bind(BALCONY).await;
@@ -101,10 +120,20 @@ async fn the_quota_in_a_burst() {
     for n in 0..20 {
         senders.push(server.bind(&format!("romeo{n}@example.com/orchard")).await);
     }
-    let burst = |body: &str| format!("<message type='chat' to='{JULIET}'><body>{body}</body></message>");
-    let refused = |server: &TestServer| server.router.metrics.refusals.of(Bound::OfflineMessages).value();
+    let burst =
+        |body: &str| format!("<message type='chat' to='{JULIET}'><body>{body}</body></message>");
+    let refused = |server: &TestServer| {
+        server
+            .router
+            .metrics
+            .refusals
+            .of(Bound::OfflineMessages)
+            .value()
+    };
     // All of the first are on their way when the store fails: their places are free again.
-    server.store.fail_writes(StoreError::Unavailable("a test".to_owned()));
+    server
+        .store
+        .fail_writes(StoreError::Unavailable("a test".to_owned()));
     let others = senders.split_off(7);
     senders = all_send(senders, &burst("first")).await;
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
@@ -120,7 +149,13 @@ async fn the_quota_in_a_burst() {
     assert_eq!(refused(&server), 13);
     let mut told = 0;
     for sender in &mut senders {
-        told += usize::from(sender.received().await.concat().contains("<service-unavailable"));
+        told += usize::from(
+            sender
+                .received()
+                .await
+                .concat()
+                .contains("<service-unavailable"),
+        );
     }
     assert_eq!(told, 13);
 }
@@ -131,12 +166,30 @@ async fn what_is_not_kept() {
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     for (message, is_refused) in [
-        ("<message type='headline' to='juliet@example.com'><body>x</body></message>", false),
-        ("<message type='error' to='juliet@example.com'><body>x</body></message>", false),
-        ("<message type='groupchat' to='juliet@example.com'><body>x</body></message>", true),
-        ("<message to='juliet@example.com/gone'><body>x</body></message>", true),
-        ("<message to='nobody@example.com'><body>x</body></message>", true),
-        ("<message to='juliet@example.com'><body>x</body><no-store xmlns='urn:xmpp:hints'/></message>", true),
+        (
+            "<message type='headline' to='juliet@example.com'><body>x</body></message>",
+            false,
+        ),
+        (
+            "<message type='error' to='juliet@example.com'><body>x</body></message>",
+            false,
+        ),
+        (
+            "<message type='groupchat' to='juliet@example.com'><body>x</body></message>",
+            true,
+        ),
+        (
+            "<message to='juliet@example.com/gone'><body>x</body></message>",
+            true,
+        ),
+        (
+            "<message to='nobody@example.com'><body>x</body></message>",
+            true,
+        ),
+        (
+            "<message to='juliet@example.com'><body>x</body><no-store xmlns='urn:xmpp:hints'/></message>",
+            true,
+        ),
         (
             "<message type='chat' to='juliet@example.com'>\
           <paused xmlns='http://jabber.org/protocol/chatstates'/></message>",
@@ -144,7 +197,15 @@ async fn what_is_not_kept() {
         ),
     ] {
         romeo.send(message).await;
-        assert_eq!(romeo.received().await.concat().contains("<service-unavailable"), is_refused, "{message}");
+        assert_eq!(
+            romeo
+                .received()
+                .await
+                .concat()
+                .contains("<service-unavailable"),
+            is_refused,
+            "{message}"
+        );
     }
     assert_eq!(server.store.count_waiting(owner).await, Ok(0));
     assert_eq!(server.store.count_messages(), 0);
@@ -156,7 +217,9 @@ async fn saved_before_it_is_delivered() {
     let server = TestServer::new().await;
     let mut juliet = server.login(BALCONY).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
-    server.store.fail_writes(StoreError::Full("a test".to_owned()));
+    server
+        .store
+        .fail_writes(StoreError::Full("a test".to_owned()));
     let message = format!("<message type='chat' to='{JULIET}'><body>x</body></message>");
     romeo.send(&message).await;
     assert_eq!(juliet.received().await, [""; 0]);
@@ -195,8 +258,16 @@ async fn switched_off() {
     let server = TestServer::with(config, Save::Always).await;
     server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
-    romeo.send(&format!("<message to='{JULIET}'><body>x</body></message>")).await;
-    assert!(romeo.received().await.concat().contains("<service-unavailable"));
+    romeo
+        .send(&format!("<message to='{JULIET}'><body>x</body></message>"))
+        .await;
+    assert!(
+        romeo
+            .received()
+            .await
+            .concat()
+            .contains("<service-unavailable")
+    );
 }
 
 /// delivery: first-willing-session: the first willing session is replaced while it is about to be given what waits.
@@ -205,10 +276,17 @@ async fn the_next_willing_session_is_given_what_the_first_was_about_to_have() {
     let server = TestServer::new().await;
     server.account(JULIET).await;
     let romeo = server.login("romeo@example.com/orchard").await;
-    romeo.send(&format!("<message to='{JULIET}'><body>x</body></message>")).await;
-    let (first, mut next) = (server.bind(BALCONY).await, server.bind("juliet@example.com/phone").await);
+    romeo
+        .send(&format!("<message to='{JULIET}'><body>x</body></message>"))
+        .await;
+    let (first, mut next) = (
+        server.bind(BALCONY).await,
+        server.bind("juliet@example.com/phone").await,
+    );
     first.send("<presence/>").await;
-    server.store.fail_reads(StoreError::Unavailable("a test".into()));
+    server
+        .store
+        .fail_reads(StoreError::Unavailable("a test".into()));
     settle().await;
     server.store.heal();
     next.send("<presence/>").await;

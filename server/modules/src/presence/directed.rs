@@ -9,7 +9,13 @@ use xmpp_core::{Jid, Stanza, StanzaError, Type};
 use super::priority;
 
 /// Section 4.6.3. The router delivers it; here it is remembered, if no broadcast will reach the entity.
-pub fn sent(session: &Session, stanza: &Stanza, to: &Jid, limit: usize, router: &Router) -> Verdict {
+pub fn sent(
+    session: &Session,
+    stanza: &Stanza,
+    to: &Jid,
+    limit: usize,
+    router: &Router,
+) -> Verdict {
     if stanza.type_ == Type::Unavailable {
         session.set_directed(to, false, limit);
         return Verdict::Pass;
@@ -18,11 +24,18 @@ pub fn sent(session: &Session, stanza: &Stanza, to: &Jid, limit: usize, router: 
         return Verdict::Refuse(error);
     }
     let info = session.info.load();
-    let sees_anyway =
-        session.is_available() && info.as_deref().is_some_and(|info| info.shows_presence_to(&to.bare()));
-    let has_way = router.is_ours(to.domain()) || router.find_route(session.jid.domain(), to.domain()).is_ok();
+    let sees_anyway = session.is_available()
+        && info
+            .as_deref()
+            .is_some_and(|info| info.shows_presence_to(&to.bare()));
+    let has_way =
+        router.is_ours(to.domain()) || router.find_route(session.jid.domain(), to.domain()).is_ok();
     // Rooms know their sessions, and hear of each end by a hook.
-    if sees_anyway || !has_way || router.has_rooms_at(to.domain()) || session.set_directed(to, true, limit) {
+    if sees_anyway
+        || !has_way
+        || router.has_rooms_at(to.domain())
+        || session.set_directed(to, true, limit)
+    {
         return Verdict::Pass;
     }
     router.metrics.refused(Bound::DirectedPresences);
@@ -33,7 +46,9 @@ pub fn sent(session: &Session, stanza: &Stanza, to: &Jid, limit: usize, router: 
 
 /// Section 4.6.1: an entity that says that it is gone is told nothing more.
 pub fn arrived(routed: &RoutedStanza, router: &Router) {
-    let (Some(from), Some(to)) = (&routed.stanza.from, &routed.stanza.to) else { return };
+    let (Some(from), Some(to)) = (&routed.stanza.from, &routed.stanza.to) else {
+        return;
+    };
     if to.is_full() {
         router.forget_directed(to, from);
     }

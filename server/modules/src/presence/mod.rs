@@ -34,15 +34,23 @@ impl Module for PresenceModule {
 }
 
 impl OnSent for PresenceModule {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
-        let Some(session) = routed.session().cloned() else { return Answer::Now(Verdict::Pass) };
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        let Some(session) = routed.session().cloned() else {
+            return Answer::Now(Verdict::Pass);
+        };
         let stanza = &routed.stanza;
         match (stanza.kind, stanza.type_, &stanza.to) {
             (Kind::Presence, Type::None, None) => match priority(stanza) {
                 Ok(priority) => Answer::later(available(session, stanza, priority, router)),
                 Err(error) => Answer::Now(Verdict::Refuse(error)),
             },
-            (Kind::Presence, Type::Unavailable, None) => Answer::later(unavailable(session, stanza, router)),
+            (Kind::Presence, Type::Unavailable, None) => {
+                Answer::later(unavailable(session, stanza, router))
+            }
             (Kind::Presence, Type::None | Type::Unavailable, Some(to)) => {
                 let limit = self.live.load().limits.directed_presences as usize;
                 Answer::Now(directed::sent(&session, stanza, to, limit, router))
@@ -72,11 +80,19 @@ impl OnReceived for PresenceModule {
 }
 
 impl OnSession for PresenceModule {
-    fn on_bound<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_bound<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::later(router.refresh_session(session))
     }
 
-    fn on_ending<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ending<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         let stanza = unavailable_from(&session.jid);
         Answer::later(async move {
             withdraw(session, &stanza, router).await;
@@ -85,7 +101,12 @@ impl OnSession for PresenceModule {
 }
 
 /// Sections 4.2.2 and 4.4.2.
-async fn available(session: Arc<Session>, stanza: &Stanza, priority: i8, router: &Arc<Router>) -> Verdict {
+async fn available(
+    session: Arc<Session>,
+    stanza: &Stanza,
+    priority: i8,
+    router: &Arc<Router>,
+) -> Verdict {
     if session.info.load().is_none() {
         // Its account could not be read when it was bound, or when it changed.
         router.refresh_session(&session).await;
@@ -111,7 +132,10 @@ async fn available(session: Arc<Session>, stanza: &Stanza, priority: i8, router:
             };
         }
     };
-    let shown = OwnPresence { stanza: Arc::new(stanza.clone()), priority };
+    let shown = OwnPresence {
+        stanza: Arc::new(stanza.clone()),
+        priority,
+    };
     let is_shown = show(&session, shown, router);
     session.set_changes_presence(false);
     if is_shown && before.is_none() {
@@ -139,7 +163,10 @@ async fn reclassify(
     if was == is {
         return Ok(false);
     }
-    let first = router.cluster.presence(&session.jid, session.id, is).await?;
+    let first = router
+        .cluster
+        .presence(&session.jid, session.id, is)
+        .await?;
     if let Some(next) = first.next_willing {
         router.send_backlog_to(next);
     }
@@ -162,10 +189,19 @@ fn show(session: &Session, presence: OwnPresence, router: &Router) -> bool {
 /// Section 4.3.1: who has just become available is given the presence of its contacts, and of its own
 /// account's other resources.
 async fn look_around(session: &Session, router: &Router) {
-    let Some(info) = session.info.load_full() else { return };
-    let seen = info.contacts().iter().filter(|contact| contact.subscription.to()).map(|contact| &contact.jid);
-    let seen: Vec<BareJid> =
-        seen.filter(|contact| **contact != info.jid).chain([&info.jid]).cloned().collect();
+    let Some(info) = session.info.load_full() else {
+        return;
+    };
+    let seen = info
+        .contacts()
+        .iter()
+        .filter(|contact| contact.subscription.to())
+        .map(|contact| &contact.jid);
+    let seen: Vec<BareJid> = seen
+        .filter(|contact| **contact != info.jid)
+        .chain([&info.jid])
+        .cloned()
+        .collect();
     router.show_contacts(&seen, session, &info).await;
 }
 
@@ -186,45 +222,73 @@ async fn unavailable(session: Arc<Session>, stanza: &Stanza, router: &Arc<Router
 async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> Option<i8> {
     let info = session.info.load_full();
     // Who took its address over may have shown itself already: nobody is gone then (RFC 6120 section 7.7.2.2).
-    let successor = router.session_at(&session.jid).filter(|successor| successor.id != session.id);
+    let successor = router
+        .session_at(&session.jid)
+        .filter(|successor| successor.id != session.id);
     let (presence, directed) = {
         let _turn = session.presence_lock.lock();
-        let _its_turn = successor.as_ref().map(|successor| successor.presence_lock.lock());
+        let _its_turn = successor
+            .as_ref()
+            .map(|successor| successor.presence_lock.lock());
         let presence = session.presence();
         session.set_presence(None);
-        let is_shown = successor.as_ref().is_some_and(|successor| successor.is_available())
+        let is_shown = successor
+            .as_ref()
+            .is_some_and(|successor| successor.is_available())
             || router.record_if_shown_elsewhere(session);
         if presence.is_some() && !is_shown {
             router.broadcast(stanza, session, info.as_deref());
         }
         (presence, session.take_directed())
     };
-    router.modules().session.iter().for_each(|(_, hook)| hook.on_unavailable(session, stanza));
+    router
+        .modules()
+        .session
+        .iter()
+        .for_each(|(_, hook)| hook.on_unavailable(session, stanza));
     for to in directed {
-        let sees_anyway =
-            presence.is_some() && info.as_ref().is_some_and(|i| i.shows_presence_to(&to.bare()));
-        let sees_successor = successor.as_ref().is_some_and(|successor| successor.has_directed(&to));
-        let blocked =
-            info.as_ref().is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &to));
+        let sees_anyway = presence.is_some()
+            && info
+                .as_ref()
+                .is_some_and(|i| i.shows_presence_to(&to.bare()));
+        let sees_successor = successor
+            .as_ref()
+            .is_some_and(|successor| successor.has_directed(&to));
+        let blocked = info
+            .as_ref()
+            .is_some_and(|info| info.denies(session.jid.resource(), Traffic::Other, &to));
         if !sees_anyway && !sees_successor && !blocked {
-            Box::pin(router.send(Stanza { to: Some(to), ..stanza.clone() })).await;
+            Box::pin(router.send(Stanza {
+                to: Some(to),
+                ..stanza.clone()
+            }))
+            .await;
         }
     }
     presence.map(|presence| presence.priority)
 }
 
 fn class(priority: i8) -> Presence {
-    if priority < 0 { Presence::Present } else { Presence::Willing }
+    if priority < 0 {
+        Presence::Present
+    } else {
+        Presence::Willing
+    }
 }
 
 /// Section 4.7.2.3: at most one, and an integer from -128 to 127.
 fn priority(stanza: &Stanza) -> Result<i8, StanzaError> {
-    let mut priorities = stanza.payload.children().filter(|child| child.is("priority", ns::CLIENT));
+    let mut priorities = stanza
+        .payload
+        .children()
+        .filter(|child| child.is("priority", ns::CLIENT));
     match (priorities.next(), priorities.next()) {
         (None, _) => Ok(0),
         (Some(priority), None) => {
             let text = priority.element().content();
-            text.trim().parse().map_err(|_| StanzaError::bad_request().with_text("not a priority"))
+            text.trim()
+                .parse()
+                .map_err(|_| StanzaError::bad_request().with_text("not a priority"))
         }
         (Some(_), Some(_)) => Err(StanzaError::bad_request().with_text("more than one priority")),
     }

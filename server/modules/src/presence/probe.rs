@@ -30,15 +30,27 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
         answers.push(gone);
     }
     for answer in answers {
-        Box::pin(router.send(Stanza { to: Some(from.clone()), ..answer })).await;
+        Box::pin(router.send(Stanza {
+            to: Some(from.clone()),
+            ..answer
+        }))
+        .await;
     }
     Verdict::Done
 }
 
 /// Section 4.3.2, case 3: since when.
 async fn add_last_logout(gone: &mut Stanza, recipient: &AccountInfo, router: &Router) {
-    let Ok(Some((time, _))) = router.store.last_logout(recipient.number).await else { return };
-    let Ok(domain) = BareJid::new(None, recipient.jid.domain()) else { return };
+    let Ok(Some((time, _))) = router.store.last_logout(recipient.number).await else {
+        return;
+    };
+    let Ok(domain) = BareJid::new(None, recipient.jid.domain()) else {
+        return;
+    };
     let stamp = date::format_utc(time);
-    gone.payload.push(&Element::new("delay", ns::DELAY).attr("from", &domain).attr("stamp", stamp));
+    gone.payload.push(
+        &Element::new("delay", ns::DELAY)
+            .attr("from", &domain)
+            .attr("stamp", stamp),
+    );
 }

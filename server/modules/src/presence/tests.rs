@@ -10,12 +10,18 @@ const BALCONY: &str = "juliet@example.com/balcony";
 /// `type from show`, of each presence.
 async fn seen(client: &mut Client) -> Vec<String> {
     let stanzas = client.stanzas().await;
-    let seen = stanzas.iter().filter(|stanza| stanza.kind == xmpp_core::Kind::Presence).map(|stanza| {
-        let type_ = stanza.type_.as_str().unwrap_or("available");
-        let from = stanza.from.as_ref().map_or("", |from| from.as_str());
-        let show = stanza.payload.text_of("show", xmpp_core::ns::CLIENT).unwrap_or_default();
-        format!("{type_} {from} {show}").trim_end().to_owned()
-    });
+    let seen = stanzas
+        .iter()
+        .filter(|stanza| stanza.kind == xmpp_core::Kind::Presence)
+        .map(|stanza| {
+            let type_ = stanza.type_.as_str().unwrap_or("available");
+            let from = stanza.from.as_ref().map_or("", |from| from.as_str());
+            let show = stanza
+                .payload
+                .text_of("show", xmpp_core::ns::CLIENT)
+                .unwrap_or_default();
+            format!("{type_} {from} {show}").trim_end().to_owned()
+        });
     seen.collect()
 }
 
@@ -26,31 +32,53 @@ async fn initial_presence() {
     server.put_item(ROMEO, JULIET, Subscription::Both).await;
     server.put_item(JULIET, ROMEO, Subscription::Both).await;
     // Mercutio sees Romeo and is not seen by him; with Tybalt it is the other way round.
-    server.put_item(ROMEO, "mercutio@example.com", Subscription::From).await;
-    server.put_item("mercutio@example.com", ROMEO, Subscription::To).await;
-    server.put_item(ROMEO, "tybalt@example.net", Subscription::To).await;
-    server.put_item("tybalt@example.net", ROMEO, Subscription::From).await;
+    server
+        .put_item(ROMEO, "mercutio@example.com", Subscription::From)
+        .await;
+    server
+        .put_item("mercutio@example.com", ROMEO, Subscription::To)
+        .await;
+    server
+        .put_item(ROMEO, "tybalt@example.net", Subscription::To)
+        .await;
+    server
+        .put_item("tybalt@example.net", ROMEO, Subscription::From)
+        .await;
     let mut juliet = server.login(BALCONY).await;
     let mut chamber = server.bind("juliet@example.com/chamber").await;
     let mut mercutio = server.login("mercutio@example.com/street").await;
     let mut tybalt = server.login("tybalt@example.net/street").await;
     let mut garden = server.login("romeo@example.com/garden").await;
-    juliet.send("<presence><show>away</show><priority>-1</priority></presence>").await;
+    juliet
+        .send("<presence><show>away</show><priority>-1</priority></presence>")
+        .await;
     for client in [&mut juliet, &mut mercutio, &mut tybalt, &mut garden] {
         client.received().await;
     }
     let mut orchard = server.bind(ORCHARD).await;
-    orchard.send("<presence id='p'><show>chat</show></presence>").await;
+    orchard
+        .send("<presence id='p'><show>chat</show></presence>")
+        .await;
     assert_eq!(
         juliet.received().await,
         [
             "<presence from='romeo@example.com/orchard' to='juliet@example.com' id='p'><show>chat</show></presence>"
         ]
     );
-    assert_eq!(seen(&mut chamber).await, [""; 0], "connected and not available");
-    assert_eq!(seen(&mut mercutio).await, ["available romeo@example.com/orchard chat"]);
+    assert_eq!(
+        seen(&mut chamber).await,
+        [""; 0],
+        "connected and not available"
+    );
+    assert_eq!(
+        seen(&mut mercutio).await,
+        ["available romeo@example.com/orchard chat"]
+    );
     assert_eq!(seen(&mut tybalt).await, [""; 0]);
-    assert_eq!(seen(&mut garden).await, ["available romeo@example.com/orchard chat"]);
+    assert_eq!(
+        seen(&mut garden).await,
+        ["available romeo@example.com/orchard chat"]
+    );
     assert_eq!(
         seen(&mut orchard).await,
         [
@@ -62,8 +90,14 @@ async fn initial_presence() {
     );
     // Section 4.4.2: what comes later is only told.
     orchard.send("<presence><show>dnd</show></presence>").await;
-    assert_eq!(seen(&mut orchard).await, ["available romeo@example.com/orchard dnd"]);
-    assert_eq!(seen(&mut juliet).await, ["available romeo@example.com/orchard dnd"]);
+    assert_eq!(
+        seen(&mut orchard).await,
+        ["available romeo@example.com/orchard dnd"]
+    );
+    assert_eq!(
+        seen(&mut juliet).await,
+        ["available romeo@example.com/orchard dnd"]
+    );
 }
 
 /// Only the contact's own roster says who sees it (section 4.3.2).
@@ -74,7 +108,10 @@ async fn a_roster_that_claims_too_much_shows_nothing() {
     let _juliet = server.login(BALCONY).await;
     let mut romeo = server.bind(ORCHARD).await;
     romeo.send("<presence/>").await;
-    assert_eq!(seen(&mut romeo).await, ["available romeo@example.com/orchard"]);
+    assert_eq!(
+        seen(&mut romeo).await,
+        ["available romeo@example.com/orchard"]
+    );
 }
 
 /// Section 4.5.2: with what it says, or in the server's words, but once.
@@ -87,19 +124,32 @@ async fn unavailable_comes_once() {
     let mut orchard = server.login(ORCHARD).await;
     juliet.received().await;
     garden.received().await;
-    orchard.send("<presence type='unavailable'><status>bye</status></presence>").await;
+    orchard
+        .send("<presence type='unavailable'><status>bye</status></presence>")
+        .await;
     assert_eq!(
         juliet.received().await,
-        ["<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'>\
-          <status>bye</status></presence>"]
+        [
+            "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'>\
+          <status>bye</status></presence>"
+        ]
     );
-    assert_eq!(seen(&mut garden).await, ["unavailable romeo@example.com/orchard"]);
-    assert_eq!(seen(&mut orchard).await, ["unavailable romeo@example.com/orchard"]);
+    assert_eq!(
+        seen(&mut garden).await,
+        ["unavailable romeo@example.com/orchard"]
+    );
+    assert_eq!(
+        seen(&mut orchard).await,
+        ["unavailable romeo@example.com/orchard"]
+    );
     orchard.send("<presence type='unavailable'/>").await;
     orchard.end().await;
     assert_eq!(seen(&mut juliet).await, [""; 0]);
     garden.end().await;
-    assert_eq!(seen(&mut juliet).await, ["unavailable romeo@example.com/garden"]);
+    assert_eq!(
+        seen(&mut juliet).await,
+        ["unavailable romeo@example.com/garden"]
+    );
     // A session that never was available has nothing to take back.
     server.bind(ORCHARD).await.end().await;
     assert_eq!(seen(&mut juliet).await, [""; 0]);
@@ -132,15 +182,24 @@ async fn a_replaced_session_does_not_take_its_successor_along() {
         if shows_itself_first {
             new.send("<presence/>").await;
             old.end().await;
-            assert_eq!(seen(&mut juliet).await, ["available romeo@example.com/orchard"]);
+            assert_eq!(
+                seen(&mut juliet).await,
+                ["available romeo@example.com/orchard"]
+            );
         } else {
             old.end().await;
             new.send("<presence/>").await;
-            let expected = ["unavailable romeo@example.com/orchard", "available romeo@example.com/orchard"];
+            let expected = [
+                "unavailable romeo@example.com/orchard",
+                "available romeo@example.com/orchard",
+            ];
             assert_eq!(seen(&mut juliet).await, expected);
         }
         new.end().await;
-        assert_eq!(seen(&mut juliet).await, ["unavailable romeo@example.com/orchard"]);
+        assert_eq!(
+            seen(&mut juliet).await,
+            ["unavailable romeo@example.com/orchard"]
+        );
     }
 }
 
@@ -159,11 +218,28 @@ async fn priorities() {
         ("", false),
     ] {
         for to in ["", " to='juliet@example.com'"] {
-            romeo.send(&format!("<presence{to}><priority>{priority}</priority></presence>")).await;
-            let errors = romeo.stanzas().await.iter().filter_map(|stanza| stanza.error()).collect::<Vec<_>>();
-            let conditions: Vec<_> = errors.iter().map(|error| error.condition.as_str()).collect();
+            romeo
+                .send(&format!(
+                    "<presence{to}><priority>{priority}</priority></presence>"
+                ))
+                .await;
+            let errors = romeo
+                .stanzas()
+                .await
+                .iter()
+                .filter_map(|stanza| stanza.error())
+                .collect::<Vec<_>>();
+            let conditions: Vec<_> = errors
+                .iter()
+                .map(|error| error.condition.as_str())
+                .collect();
             assert_eq!(conditions.is_empty(), valid, "{priority}");
-            assert!(conditions.iter().all(|condition| *condition == "bad-request"), "{conditions:?}");
+            assert!(
+                conditions
+                    .iter()
+                    .all(|condition| *condition == "bad-request"),
+                "{conditions:?}"
+            );
         }
     }
     assert_eq!(romeo.session.presence().expect("presence").priority, 5);
@@ -184,24 +260,46 @@ async fn directed_presence() {
         }
         // To a bare address; to a full one, of a session that is not available itself; to a contact.
         for to in ["tybalt@example.net", "mercutio@example.com/street", JULIET] {
-            romeo.send(&format!("<presence to='{to}'><show>xa</show></presence>")).await;
+            romeo
+                .send(&format!("<presence to='{to}'><show>xa</show></presence>"))
+                .await;
         }
-        assert_eq!(seen(&mut tybalt).await, ["available romeo@example.com/orchard xa"]);
-        assert_eq!(seen(&mut mercutio).await, ["available romeo@example.com/orchard xa"]);
+        assert_eq!(
+            seen(&mut tybalt).await,
+            ["available romeo@example.com/orchard xa"]
+        );
+        assert_eq!(
+            seen(&mut mercutio).await,
+            ["available romeo@example.com/orchard xa"]
+        );
         romeo.send("<presence><show>dnd</show></presence>").await;
         assert_eq!(seen(&mut tybalt).await, [""; 0]);
-        romeo.send("<presence to='tybalt@example.net' type='unavailable'/>").await;
-        assert_eq!(seen(&mut tybalt).await, ["unavailable romeo@example.com/orchard"]);
+        romeo
+            .send("<presence to='tybalt@example.net' type='unavailable'/>")
+            .await;
+        assert_eq!(
+            seen(&mut tybalt).await,
+            ["unavailable romeo@example.com/orchard"]
+        );
         match before {
             true => romeo.send("<presence type='unavailable'/>").await,
             false => meerkat_router::Handled::Now,
         };
         romeo.received().await;
         romeo.end().await;
-        assert_eq!(seen(&mut mercutio).await, ["unavailable romeo@example.com/orchard"]);
+        assert_eq!(
+            seen(&mut mercutio).await,
+            ["unavailable romeo@example.com/orchard"]
+        );
         assert_eq!(seen(&mut tybalt).await, [""; 0], "it was told");
         let gone = seen(&mut juliet).await;
-        assert_eq!(gone.iter().filter(|seen| seen.starts_with("unavailable")).count(), 1, "{gone:?}");
+        assert_eq!(
+            gone.iter()
+                .filter(|seen| seen.starts_with("unavailable"))
+                .count(),
+            1,
+            "{gone:?}"
+        );
     }
 }
 
@@ -215,7 +313,12 @@ async fn who_cannot_be_told_of_the_end_is_not_told_of_the_beginning() {
     romeo.send("<presence to='juliet@example.com'/>").await;
     romeo.send("<presence to='juliet@example.com'/>").await;
     romeo.send("<presence to='tybalt@example.net'/>").await;
-    let errors: Vec<_> = romeo.stanzas().await.iter().filter_map(|stanza| stanza.error()).collect();
+    let errors: Vec<_> = romeo
+        .stanzas()
+        .await
+        .iter()
+        .filter_map(|stanza| stanza.error())
+        .collect();
     assert_eq!(errors.len(), 1);
     assert_eq!(errors[0].condition.as_str(), "resource-constraint");
     assert_eq!(seen(&mut tybalt).await, [""; 0]);
@@ -229,14 +332,18 @@ async fn probes() {
     let mut romeo = server.login(ORCHARD).await;
     let mut tybalt = server.login("tybalt@example.net/street").await;
     let juliet = server.login(BALCONY).await;
-    juliet.send("<presence id='j'><show>away</show></presence>").await;
+    juliet
+        .send("<presence id='j'><show>away</show></presence>")
+        .await;
     romeo.received().await;
     let probe = |to: &str| format!("<presence type='probe' id='p' to='{to}'/>");
     romeo.send(&probe(JULIET)).await;
     assert_eq!(
         romeo.received().await,
-        ["<presence from='juliet@example.com/balcony' to='romeo@example.com/orchard' id='j'>\
-          <show>away</show></presence>"]
+        [
+            "<presence from='juliet@example.com/balcony' to='romeo@example.com/orchard' id='j'>\
+          <show>away</show></presence>"
+        ]
     );
     // Of one resource only that it is there.
     romeo.send(&probe(BALCONY)).await;
@@ -251,13 +358,19 @@ async fn probes() {
     juliet.send("<presence to='tybalt@example.net'/>").await;
     tybalt.received().await;
     tybalt.send(&probe(BALCONY)).await;
-    assert_eq!(seen(&mut tybalt).await, ["available juliet@example.com/balcony"]);
+    assert_eq!(
+        seen(&mut tybalt).await,
+        ["available juliet@example.com/balcony"]
+    );
     tybalt.send(&probe(JULIET)).await;
     assert_eq!(seen(&mut tybalt).await, [""; 0]);
     // One's own account.
     romeo.send(&probe(ROMEO)).await;
     romeo.send("<presence type='probe'/>").await;
-    assert_eq!(seen(&mut romeo).await, ["available romeo@example.com/orchard"; 2]);
+    assert_eq!(
+        seen(&mut romeo).await,
+        ["available romeo@example.com/orchard"; 2]
+    );
     juliet.end().await;
     romeo.received().await;
     romeo.send(&probe(JULIET)).await;
@@ -274,7 +387,9 @@ async fn presence_of_strangers() {
     let tybalt = server.bind("tybalt@example.net/street").await;
     let mut juliet = server.login(BALCONY).await;
     let mut chamber = server.bind("juliet@example.com/chamber").await;
-    juliet.send("<presence><priority>-1</priority></presence>").await;
+    juliet
+        .send("<presence><priority>-1</priority></presence>")
+        .await;
     juliet.received().await;
     tybalt.send("<presence to='juliet@example.com'/>").await;
     assert_eq!(
@@ -282,9 +397,19 @@ async fn presence_of_strangers() {
         ["<presence from='tybalt@example.net/street' to='juliet@example.com'/>"]
     );
     assert_eq!(chamber.received().await, [""; 0]);
-    tybalt.send("<presence to='juliet@example.com/chamber' type='unavailable'/>").await;
-    assert_eq!(seen(&mut chamber).await, ["unavailable tybalt@example.net/street"]);
-    for to in ["juliet@example.com/nowhere", "nobody@example.com", "nobody@example.com/x", "example.com"] {
+    tybalt
+        .send("<presence to='juliet@example.com/chamber' type='unavailable'/>")
+        .await;
+    assert_eq!(
+        seen(&mut chamber).await,
+        ["unavailable tybalt@example.net/street"]
+    );
+    for to in [
+        "juliet@example.com/nowhere",
+        "nobody@example.com",
+        "nobody@example.com/x",
+        "example.com",
+    ] {
         tybalt.send(&format!("<presence to='{to}'/>")).await;
     }
     let mut tybalt = tybalt;
@@ -300,15 +425,23 @@ async fn an_error_makes_no_loop() {
     let mut juliet = server.login(BALCONY).await;
     romeo.received().await;
     let error = "<error type='cancel'><gone xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error>";
-    for to in
-        [format!(" to='{ORCHARD}'"), format!(" to='{ROMEO}'"), " to='romeo@example.com/x'".into(), "".into()]
-    {
-        juliet.send(&format!("<presence type='error'{to}>{error}</presence>")).await;
+    for to in [
+        format!(" to='{ORCHARD}'"),
+        format!(" to='{ROMEO}'"),
+        " to='romeo@example.com/x'".into(),
+        "".into(),
+    ] {
+        juliet
+            .send(&format!("<presence type='error'{to}>{error}</presence>"))
+            .await;
     }
     assert_eq!(seen(&mut romeo).await, ["error juliet@example.com/balcony"]);
     assert_eq!(juliet.received().await, [""; 0]);
     romeo.send("<presence><show>dnd</show></presence>").await;
-    assert_eq!(seen(&mut juliet).await, ["available romeo@example.com/orchard dnd"]);
+    assert_eq!(
+        seen(&mut juliet).await,
+        ["available romeo@example.com/orchard dnd"]
+    );
 }
 
 /// What waits goes to the first session that is willing, and to the next one when it is no more
@@ -319,15 +452,24 @@ async fn what_waits_is_for_who_is_willing() {
     server.account(JULIET).await;
     let romeo = server.bind(ORCHARD).await;
     for body in ["1", "2"] {
-        romeo.send(&format!("<message to='{JULIET}' type='chat'><body>{body}</body></message>")).await;
+        romeo
+            .send(&format!(
+                "<message to='{JULIET}' type='chat'><body>{body}</body></message>"
+            ))
+            .await;
     }
     let mut shy = server.bind("juliet@example.com/shy").await;
-    shy.send("<presence><priority>-1</priority></presence>").await;
+    shy.send("<presence><priority>-1</priority></presence>")
+        .await;
     let mut first = server.bind(BALCONY).await;
     assert!(!shy.received().await.concat().contains("body"));
     // What comes while the backlog is read stands behind it.
     first.send("<presence/>").await;
-    romeo.send(&format!("<message to='{JULIET}' type='chat'><body>3</body></message>")).await;
+    romeo
+        .send(&format!(
+            "<message to='{JULIET}' type='chat'><body>3</body></message>"
+        ))
+        .await;
     let bodies: Vec<_> = first
         .stanzas()
         .await
@@ -336,10 +478,20 @@ async fn what_waits_is_for_who_is_willing() {
         .collect();
     assert_eq!(bodies, ["1", "2", "3"]);
     shy.send("<presence/>").await;
-    assert!(!shy.received().await.concat().contains("body"), "taken by the first");
-    first.send("<presence><priority>-1</priority></presence>").await;
-    shy.send("<presence><priority>-1</priority></presence>").await;
-    romeo.send(&format!("<message to='{JULIET}' type='chat'><body>4</body></message>")).await;
+    assert!(
+        !shy.received().await.concat().contains("body"),
+        "taken by the first"
+    );
+    first
+        .send("<presence><priority>-1</priority></presence>")
+        .await;
+    shy.send("<presence><priority>-1</priority></presence>")
+        .await;
+    romeo
+        .send(&format!(
+            "<message to='{JULIET}' type='chat'><body>4</body></message>"
+        ))
+        .await;
     first.received().await;
     shy.received().await;
     shy.send("<presence/>").await;
@@ -360,7 +512,8 @@ async fn more_contacts_than_the_mailbox_holds() {
     let romeo = server.bind(ORCHARD).await;
     let (session, router) = (romeo.session.clone(), server.router.clone());
     let submitted = tokio::spawn(async move {
-        let presence = xmpp_core::Stanza::presence(xmpp_core::Type::None).with_from(session.jid.clone());
+        let presence =
+            xmpp_core::Stanza::presence(xmpp_core::Type::None).with_from(session.jid.clone());
         router.submit(&session, presence).await;
     });
     let mut romeo = romeo;

@@ -52,19 +52,33 @@ impl Rights {
     /// Items, events and metadata. The errors are those of section 6.5.9.
     pub fn check_read(&self) -> Result<(), StanzaError> {
         let (passes, condition, specific) = match (self.affiliation, self.access) {
-            (Affiliation::Outcast | Affiliation::PublishOnly, _) => return Err(StanzaError::forbidden()),
+            (Affiliation::Outcast | Affiliation::PublishOnly, _) => {
+                return Err(StanzaError::forbidden());
+            }
             (Affiliation::Owner | Affiliation::Publisher | Affiliation::Member, _)
             | (_, AccessModel::Open) => return Ok(()),
-            (_, AccessModel::Presence) => {
-                (self.sees_presence, Condition::NotAuthorized, "presence-subscription-required")
-            }
-            (_, AccessModel::Roster) => {
-                (self.sees_presence && self.is_in_groups, Condition::NotAuthorized, "not-in-roster-group")
-            }
-            (_, AccessModel::Authorize) => (self.is_subscribed, Condition::NotAuthorized, "not-subscribed"),
+            (_, AccessModel::Presence) => (
+                self.sees_presence,
+                Condition::NotAuthorized,
+                "presence-subscription-required",
+            ),
+            (_, AccessModel::Roster) => (
+                self.sees_presence && self.is_in_groups,
+                Condition::NotAuthorized,
+                "not-in-roster-group",
+            ),
+            (_, AccessModel::Authorize) => (
+                self.is_subscribed,
+                Condition::NotAuthorized,
+                "not-subscribed",
+            ),
             (_, AccessModel::Whitelist) => (false, Condition::NotAllowed, "closed-node"),
         };
-        if passes { Ok(()) } else { Err(error(condition, specific)) }
+        if passes {
+            Ok(())
+        } else {
+            Err(error(condition, specific))
+        }
     }
 
     pub fn may_read(&self) -> bool {
@@ -73,7 +87,11 @@ impl Rights {
 
     /// Whoever passes this and may not read needs an owner's approval.
     pub fn check_subscribe(&self) -> Result<(), StanzaError> {
-        Rights { is_subscribed: true, ..*self }.check_read()
+        Rights {
+            is_subscribed: true,
+            ..*self
+        }
+        .check_read()
     }
 
     /// New items, and changes of one's own.
@@ -88,7 +106,10 @@ impl Rights {
 
     /// Replace and retract the items of others.
     pub fn may_moderate(&self) -> bool {
-        matches!(self.affiliation, Affiliation::Owner | Affiliation::Publisher)
+        matches!(
+            self.affiliation,
+            Affiliation::Owner | Affiliation::Publisher
+        )
     }
 }
 
@@ -119,14 +140,22 @@ mod tests {
                     is_in_groups: who == 'g',
                     is_subscribed: who == 's',
                 };
-                "xcgs".chars().map(|who| if may(&rights(who)) { who } else { '-' }).collect()
+                "xcgs"
+                    .chars()
+                    .map(|who| if may(&rights(who)) { who } else { '-' })
+                    .collect()
             };
-            let reads =
-                AccessModel::ALL.iter().map(|access| cell(*access, PublishModel::Open, Rights::may_read));
+            let reads = AccessModel::ALL
+                .iter()
+                .map(|access| cell(*access, PublishModel::Open, Rights::may_read));
             let publishes = PublishModel::ALL
                 .iter()
                 .map(|publish| cell(AccessModel::Open, *publish, Rights::may_publish));
-            assert_eq!(reads.chain(publishes).collect::<Vec<_>>(), words[1..], "{affiliation}");
+            assert_eq!(
+                reads.chain(publishes).collect::<Vec<_>>(),
+                words[1..],
+                "{affiliation}"
+            );
         }
     }
 }

@@ -65,11 +65,19 @@ impl Cache {
     }
 
     pub fn put_node(&self, node: &Node) {
-        self.nodes.lock().put((node.at.service.clone(), node.at.name.clone()), node.clone(), node.weight());
+        self.nodes.lock().put(
+            (node.at.service.clone(), node.at.name.clone()),
+            node.clone(),
+            node.weight(),
+        );
     }
 
     /// Those who are sent events.
-    pub async fn subscribers(&self, node: &Node, router: &Router) -> Result<Subscribers, StoreError> {
+    pub async fn subscribers(
+        &self,
+        node: &Node,
+        router: &Router,
+    ) -> Result<Subscribers, StoreError> {
         if node.counters.subscribers == 0 {
             return Ok(Arc::default());
         }
@@ -81,18 +89,30 @@ impl Cache {
         {
             return Ok(known);
         }
-        let all = router.store.pubsub().subscriptions(node.at.number, None).await?;
-        let all: Subscribers =
-            all.into_iter().filter(|(_, state)| state == SUBSCRIBED).map(|(jid, _)| jid).collect();
+        let all = router
+            .store
+            .pubsub()
+            .subscriptions(node.at.number, None)
+            .await?;
+        let all: Subscribers = all
+            .into_iter()
+            .filter(|(_, state)| state == SUBSCRIBED)
+            .map(|(jid, _)| jid)
+            .collect();
         let bytes = all.iter().map(|jid| jid.as_str().len() + 64).sum();
-        self.subscribers.lock().put(node.at.number, (node.counters.audience, all.clone()), bytes);
+        self.subscribers
+            .lock()
+            .put(node.at.number, (node.counters.audience, all.clone()), bytes);
         Ok(all)
     }
 
     /// True: they are young enough to be sent.
     pub fn last_items(&self, account: &BareJid, router: &Router) -> Option<(LastItems, bool)> {
         let (items, read) = self.last.lock().items.get(account)?;
-        Some((items, read.elapsed() < LIFETIME || !router.store.is_shared() && router.is_alone()))
+        Some((
+            items,
+            read.elapsed() < LIFETIME || !router.store.is_shared() && router.is_alone(),
+        ))
     }
 
     /// Of the first of these accounts, as many as one read holds, and at least one.
@@ -120,10 +140,14 @@ impl Cache {
         }
         let mut last = self.last.lock();
         let remember = |account: &BareJid| {
-            let (items, bytes) =
-                found.remove(account).map(|(items, bytes)| (Arc::new(items), bytes)).unwrap_or_default();
-            if last.cleared <= began && last.last_event.get(&last.part_of(account)) <= Some(&began) {
-                last.items.put(account.clone(), (items.clone(), Instant::now()), bytes);
+            let (items, bytes) = found
+                .remove(account)
+                .map(|(items, bytes)| (Arc::new(items), bytes))
+                .unwrap_or_default();
+            if last.cleared <= began && last.last_event.get(&last.part_of(account)) <= Some(&began)
+            {
+                last.items
+                    .put(account.clone(), (items.clone(), Instant::now()), bytes);
             }
             items
         };
@@ -158,7 +182,10 @@ impl LastByAccount {
 
 impl<K: Hash + Eq, V, const BYTES: usize> Default for Weighed<K, V, BYTES> {
     fn default() -> Self {
-        Weighed { entries: LruCache::unbounded_with_hasher(RandomState::new()), bytes: 0 }
+        Weighed {
+            entries: LruCache::unbounded_with_hasher(RandomState::new()),
+            bytes: 0,
+        }
     }
 }
 
@@ -171,8 +198,10 @@ impl<K: Hash + Eq, V: Clone, const BYTES: usize> Weighed<K, V, BYTES> {
 
     fn put(&mut self, key: K, value: V, bytes: usize) {
         self.bytes += bytes + Self::ENTRY_BYTES;
-        self.bytes -=
-            self.entries.put(key, (value, bytes + Self::ENTRY_BYTES)).map_or(0, |(_, replaced)| replaced);
+        self.bytes -= self
+            .entries
+            .put(key, (value, bytes + Self::ENTRY_BYTES))
+            .map_or(0, |(_, replaced)| replaced);
         while self.bytes > BYTES
             && let Some((_, (_, evicted))) = self.entries.pop_lru()
         {

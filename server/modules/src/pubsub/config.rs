@@ -103,15 +103,23 @@ impl Field {
             Field::MaxItems => (Number, "1", "Most items"),
             Field::ItemExpire => (Number, MAX, "Seconds until an item expires"),
             Field::MaxPayloadSize => (Number, MAX, "Most bytes of a payload"),
-            Field::SendLast => {
-                (Choice(&[NEVER, "on_sub", ON_PRESENCE]), ON_PRESENCE, "When to send the last item")
-            }
+            Field::SendLast => (
+                Choice(&[NEVER, "on_sub", ON_PRESENCE]),
+                ON_PRESENCE,
+                "When to send the last item",
+            ),
             Field::DeliverNotifications => (Boolean, "1", "Send events"),
             Field::DeliverPayloads => (Boolean, "1", "Send payloads with events"),
-            Field::NotificationType => {
-                (Choice(&["headline", "normal"]), "headline", "Message type of events")
-            }
-            Field::ItemReply => (Choice(&["owner", "publisher", "none"]), "owner", "Whom an item names"),
+            Field::NotificationType => (
+                Choice(&["headline", "normal"]),
+                "headline",
+                "Message type of events",
+            ),
+            Field::ItemReply => (
+                Choice(&["owner", "publisher", "none"]),
+                "owner",
+                "Whom an item names",
+            ),
             Field::NotifyConfig => (Boolean, "0", "Tell changes of the configuration"),
             Field::NotifyDelete => (Boolean, "1", "Tell the node's deletion"),
             Field::NotifyRetract => (Boolean, "0", "Tell retractions"),
@@ -131,7 +139,9 @@ impl Field {
                 values.dedup();
                 Some(values.join("\n"))
             }
-            Syntax::Boolean => forms::parse_boolean(&text).map(|is_set| u8::from(is_set).to_string()),
+            Syntax::Boolean => {
+                forms::parse_boolean(&text).map(|is_set| u8::from(is_set).to_string())
+            }
             Syntax::Choice(words) => words.contains(&text.trim()).then(|| text.trim().to_owned()),
             Syntax::Number => {
                 let bound = match self {
@@ -144,7 +154,11 @@ impl Field {
                     "0" if self == Field::ItemExpire => u64::MAX,
                     digits => digits.parse().ok().filter(|number| *number > 0)?,
                 };
-                Some(if number >= bound.into() { MAX.to_owned() } else { number.to_string() })
+                Some(if number >= bound.into() {
+                    MAX.to_owned()
+                } else {
+                    number.to_string()
+                })
             }
         }
     }
@@ -162,22 +176,35 @@ impl NodeConfig {
         let retractions = (NotifyRetract, "1");
         let publishers = (ItemReply, "publisher");
         let values: &[(Field, &str)] = match name {
-            _ if name.starts_with("urn:xmpp:microblog:0:comments/") => {
-                &[open, (PublishModel, "open"), all, never, retractions, publishers]
-            }
+            _ if name.starts_with("urn:xmpp:microblog:0:comments/") => &[
+                open,
+                (PublishModel, "open"),
+                all,
+                never,
+                retractions,
+                publishers,
+            ],
             _ if !is_personal => &[open, all, (SendLast, "on_sub"), retractions, publishers],
             _ if name.starts_with("eu.siacs.conversations.axolotl.bundles:") => &[open, never],
-            "eu.siacs.conversations.axolotl.devicelist" | "urn:xmpp:omemo:2:devices" | ns::VCARD4_NODE => {
-                &[open]
-            }
+            "eu.siacs.conversations.axolotl.devicelist"
+            | "urn:xmpp:omemo:2:devices"
+            | ns::VCARD4_NODE => &[open],
             "urn:xmpp:omemo:2:bundles" => &[open, all, never],
             ns::AVATAR_DATA => &[never],
-            ns::BOOKMARKS | ns::DISPLAYED | "urn:xmpp:contacts" => &[private, all, never, retractions],
-            ns::BOOKMARKS_LEGACY | "storage:rosternotes" | "urn:xmpp:openpgp:0:secret-key" => &[private],
+            ns::BOOKMARKS | ns::DISPLAYED | "urn:xmpp:contacts" => {
+                &[private, all, never, retractions]
+            }
+            ns::BOOKMARKS_LEGACY | "storage:rosternotes" | "urn:xmpp:openpgp:0:secret-key" => {
+                &[private]
+            }
             "urn:xmpp:microblog:0" | "urn:xmpp:pubsub:subscription" => &[all, never, retractions],
             _ => &[],
         };
-        values.iter().fold(NodeConfig::default(), |config, (field, value)| config.with(*field, value))
+        values
+            .iter()
+            .fold(NodeConfig::default(), |config, (field, value)| {
+                config.with(*field, value)
+            })
     }
 
     pub fn with(mut self, field: Field, value: &str) -> NodeConfig {
@@ -189,7 +216,9 @@ impl NodeConfig {
     }
 
     pub fn text(&self, field: Field) -> &str {
-        self.fields.get(field.as_str()).map_or(field.about().1, String::as_str)
+        self.fields
+            .get(field.as_str())
+            .map_or(field.about().1, String::as_str)
     }
 
     pub fn is_set(&self, field: Field) -> bool {
@@ -202,7 +231,10 @@ impl NodeConfig {
     }
 
     pub fn first_difference(&self, other: &NodeConfig) -> Option<Field> {
-        Field::ALL.iter().copied().find(|field| self.text(*field) != other.text(*field))
+        Field::ALL
+            .iter()
+            .copied()
+            .find(|field| self.text(*field) != other.text(*field))
     }
 
     /// With the form inside this element over it. An unknown field is refused: it may have been meant to hide the node.
@@ -212,21 +244,34 @@ impl NodeConfig {
         is_personal: bool,
         limits: &Limits,
     ) -> Result<NodeConfig, StanzaError> {
-        let form = parent.and_then(Submitted::within).map(Submitted::normalized).transpose()?;
+        let form = parent
+            .and_then(Submitted::within)
+            .map(Submitted::normalized)
+            .transpose()?;
         let fields = form.iter().flat_map(Element::elements);
-        for (var, element) in fields
-            .filter_map(|field| Some((field.attribute("var").filter(|var| *var != "FORM_TYPE")?, field)))
-        {
+        for (var, element) in fields.filter_map(|field| {
+            Some((
+                field.attribute("var").filter(|var| *var != "FORM_TYPE")?,
+                field,
+            ))
+        }) {
             let name = var.strip_prefix("pubsub#").unwrap_or_default();
-            let values: Vec<_> =
-                element.elements().filter(|value| value.name() == "value").map(Element::content).collect();
-            let refusal = |why| StanzaError::not_acceptable().with_text(format!("{var:.100} {why}"));
+            let values: Vec<_> = element
+                .elements()
+                .filter(|value| value.name() == "value")
+                .map(Element::content)
+                .collect();
+            let refusal =
+                |why| StanzaError::not_acceptable().with_text(format!("{var:.100} {why}"));
             let Ok(field) = name.parse::<Field>() else {
                 let (_, taken) = NOT_BUILT
                     .iter()
                     .find(|(known, _)| *known == name)
                     .ok_or_else(|| refusal("is no option of a node"))?;
-                match values.iter().all(|value| value.is_empty() || taken.contains(&value.trim())) {
+                match values
+                    .iter()
+                    .all(|value| value.is_empty() || taken.contains(&value.trim()))
+                {
                     true => continue,
                     false if matches!(name, "node_type" | "collection" | "children") => {
                         return Err(unsupported("collections"));
@@ -236,12 +281,19 @@ impl NodeConfig {
             };
             self = match (field, field.normalize(values, limits)) {
                 (Field::AccessModel, model)
-                    if model.as_deref().is_none_or(|model| !access_models(is_personal).contains(&model)) =>
+                    if model
+                        .as_deref()
+                        .is_none_or(|model| !access_models(is_personal).contains(&model)) =>
                 {
                     let text = format!("{var} is one of {}", access_models(is_personal).join(", "));
-                    return Err(error(Condition::NotAcceptable, "unsupported-access-model").with_text(text));
+                    return Err(
+                        error(Condition::NotAcceptable, "unsupported-access-model").with_text(text)
+                    );
                 }
-                (_, value) => self.with(field, &value.ok_or_else(|| refusal("cannot have this value"))?),
+                (_, value) => self.with(
+                    field,
+                    &value.ok_or_else(|| refusal("cannot have this value"))?,
+                ),
             };
         }
         Ok(self)
@@ -275,8 +327,9 @@ impl NodeConfig {
 
     /// For readers, who are not to learn the names of roster groups.
     pub fn public_form(&self) -> Element {
-        let fields =
-            Field::ALL.iter().filter(|field| !matches!(field, Field::RosterGroups | Field::MaxPayloadSize));
+        let fields = Field::ALL
+            .iter()
+            .filter(|field| !matches!(field, Field::RosterGroups | Field::MaxPayloadSize));
         forms::form("result", FORM_TYPE).children(fields.map(|field| self.field(*field)))
     }
 
@@ -290,11 +343,19 @@ impl NodeConfig {
             Syntax::Texts => ("list-multi", text.lines().collect()),
             Syntax::Jids => ("jid-multi", text.lines().collect()),
         };
-        forms::field(type_, &format!("pubsub#{field}"), label)
-            .children(values.iter().filter(|value| !value.is_empty()).map(forms::value))
+        forms::field(type_, &format!("pubsub#{field}"), label).children(
+            values
+                .iter()
+                .filter(|value| !value.is_empty())
+                .map(forms::value),
+        )
     }
 }
 
 fn access_models(is_personal: bool) -> &'static [&'static str] {
-    if is_personal { AccessModel::WORDS } else { &AccessModel::WORDS[..3] }
+    if is_personal {
+        AccessModel::WORDS
+    } else {
+        &AccessModel::WORDS[..3]
+    }
 }

@@ -31,19 +31,28 @@ impl OnPubsub for PubsubHooks {
 
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>) {
         self.0.broadcast(
-            PeerMessage::Owe(viewer.jid(), account.clone(), Owed::LastItemsOf(account.clone())),
+            PeerMessage::Owe(
+                viewer.jid(),
+                account.clone(),
+                Owed::LastItemsOf(account.clone()),
+            ),
             router,
         );
     }
 }
 
 impl OnAccountRemoval for PubsubHooks {
-    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()> {
+    fn on_account_removal<'a>(
+        &'a self,
+        account: &'a BareJid,
+        router: &'a Arc<Router>,
+    ) -> StoreFut<'a, ()> {
         Box::pin(self.0.release(account, router))
     }
 
     fn on_account_removed(&self, account: &BareJid, router: &Arc<Router>) {
-        self.0.broadcast(PeerMessage::Forget(account.clone()), router);
+        self.0
+            .broadcast(PeerMessage::Forget(account.clone()), router);
     }
 }
 
@@ -51,8 +60,13 @@ impl Pubsub {
     /// Its own nodes go with its row. Those of the service stay if they have another owner, and so do its bans.
     async fn release(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
         let (store, limits) = (&*router.store, self.limits());
-        let Some(account) = store.account(jid).await? else { return Ok(()) };
-        for filter in [NodeFilter::RelatedTo(jid), NodeFilter::OfAccount(account.number)] {
+        let Some(account) = store.account(jid).await? else {
+            return Ok(());
+        };
+        for filter in [
+            NodeFilter::RelatedTo(jid),
+            NodeFilter::OfAccount(account.number),
+        ] {
             let mut nodes = Nodes::of(store, filter);
             while let Some(mut node) = nodes.next().await? {
                 if node.at.service == *jid {
@@ -65,10 +79,18 @@ impl Pubsub {
                     if node.at.account == Some(account.number) {
                         let mut config = NodeConfig::clone(&node.config);
                         config.creator = None;
-                        change = NodeChange { leaves_account: true, ..node.configure(config, &limits) };
+                        change = NodeChange {
+                            leaves_account: true,
+                            ..node.configure(config, &limits)
+                        };
                     }
-                    let subscriptions = store.pubsub().subscriptions(node.at.number, Some(jid)).await?;
-                    change.entities.extend(subscriptions.iter().map(|(jid, _)| subscriber(jid, None)));
+                    let subscriptions = store
+                        .pubsub()
+                        .subscriptions(node.at.number, Some(jid))
+                        .await?;
+                    change
+                        .entities
+                        .extend(subscriptions.iter().map(|(jid, _)| subscriber(jid, None)));
                     change.entities.extend(
                         (node.affiliation_of(jid) != Affiliation::Outcast)
                             .then(|| affiliate(jid, Affiliation::None)),
@@ -82,11 +104,20 @@ impl Pubsub {
 
     /// Removes the service's nodes of a domain that is no longer served.
     pub async fn remove_all_of(self: &Arc<Self>, host: &str, router: &Arc<Router>) -> Done {
-        let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else { return Ok(()) };
+        let Ok(service) = BareJid::new(None, &format!("{PUBSUB_LABEL}.{host}")) else {
+            return Ok(());
+        };
         let mut nodes = Nodes::of(&*router.store, NodeFilter::OfService(&service));
         while let Some(node) = nodes.next().await? {
-            self.apply(&node, NodeChange { removal: Removal::Node, ..node.change(&self.limits()) }, router)
-                .await?;
+            self.apply(
+                &node,
+                NodeChange {
+                    removal: Removal::Node,
+                    ..node.change(&self.limits())
+                },
+                router,
+            )
+            .await?;
         }
         Ok(())
     }
@@ -120,12 +151,24 @@ impl Pubsub {
         Ok(())
     }
 
-    async fn apply(self: &Arc<Self>, node: &Node, change: NodeChange, router: &Arc<Router>) -> Done {
+    async fn apply(
+        self: &Arc<Self>,
+        node: &Node,
+        change: NodeChange,
+        router: &Arc<Router>,
+    ) -> Done {
         let at = &node.at;
-        let mut request =
-            Request::new(self, at.service.clone(), router.accounts.find(&at.service).get().await?, router);
+        let mut request = Request::new(
+            self,
+            at.service.clone(),
+            router.accounts.find(&at.service).get().await?,
+            router,
+        );
         let failed = |_: StanzaError| {
-            StoreError::Unavailable(format!("the node {} of {} cannot be changed now", at.name, at.service))
+            StoreError::Unavailable(format!(
+                "the node {} of {} cannot be changed now",
+                at.name, at.service
+            ))
         };
         request.commit(node, change).await.map_err(failed)?;
         request.tell().await;

@@ -42,11 +42,24 @@ pub struct Pubsub {
 
 impl Pubsub {
     pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Arc<Pubsub> {
-        let capabilities = Arc::new(Capabilities::new(config.load().modules.caps.cached_hashes as usize));
+        let capabilities = Arc::new(Capabilities::new(
+            config.load().modules.caps.cached_hashes as usize,
+        ));
         let (cache, order, listeners, gaps) = Default::default();
         let publishes = Mutex::new(RateLimit::per(RATE_WINDOW));
-        let pubsub = Arc::new(Pubsub { config, capabilities, cache, order, listeners, gaps, publishes });
-        tokio::spawn(events::close_gaps(Arc::downgrade(&pubsub), Arc::downgrade(router)));
+        let pubsub = Arc::new(Pubsub {
+            config,
+            capabilities,
+            cache,
+            order,
+            listeners,
+            gaps,
+            publishes,
+        });
+        tokio::spawn(events::close_gaps(
+            Arc::downgrade(&pubsub),
+            Arc::downgrade(router),
+        ));
         pubsub
     }
 

@@ -48,20 +48,40 @@ pub struct Nodes<'a> {
 }
 
 impl Node {
-    pub async fn find(store: &dyn Store, service: &BareJid, name: &str) -> Result<Option<Node>, StoreError> {
-        Nodes::of(store, NodeFilter::Named(service, name)).next().await
+    pub async fn find(
+        store: &dyn Store,
+        service: &BareJid,
+        name: &str,
+    ) -> Result<Option<Node>, StoreError> {
+        Nodes::of(store, NodeFilter::Named(service, name))
+            .next()
+            .await
     }
 
     pub(super) fn parse(
-        StoredNode { at, counters, config, affiliations }: StoredNode,
+        StoredNode {
+            at,
+            counters,
+            config,
+            affiliations,
+        }: StoredNode,
     ) -> Result<Node, StoreError> {
         let damaged = |why| {
-            StoreError::Damaged(format!("the configuration of the node {} of {}: {why}", at.name, at.service))
+            StoreError::Damaged(format!(
+                "the configuration of the node {} of {}: {why}",
+                at.name, at.service
+            ))
         };
         let config = Arc::new(serde_json::from_str(&config).map_err(damaged)?);
-        let affiliations =
-            affiliations.into_iter().map(|(jid, word)| (jid, word.parse().unwrap_or(Affiliation::Outcast)));
-        Ok(Node { at, counters, config, affiliations: Arc::new(affiliations.collect()) })
+        let affiliations = affiliations
+            .into_iter()
+            .map(|(jid, word)| (jid, word.parse().unwrap_or(Affiliation::Outcast)));
+        Ok(Node {
+            at,
+            counters,
+            config,
+            affiliations: Arc::new(affiliations.collect()),
+        })
     }
 
     pub fn is_personal(&self) -> bool {
@@ -86,15 +106,20 @@ impl Node {
     /// A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
     fn bans_other_spelling_of(&self, jid: &BareJid) -> bool {
         !jid.as_str().is_ascii()
-            && self
-                .affiliations
-                .iter()
-                .any(|(other, affiliation)| *affiliation == Affiliation::Outcast && other.is_alike(jid))
+            && self.affiliations.iter().any(|(other, affiliation)| {
+                *affiliation == Affiliation::Outcast && other.is_alike(jid)
+            })
     }
 
     pub fn all_affiliations(&self) -> impl Iterator<Item = (&BareJid, Affiliation)> {
-        let own = self.is_personal().then_some((&self.at.service, Affiliation::Owner));
-        own.into_iter().chain(self.affiliations.iter().map(|(jid, affiliation)| (jid, *affiliation)))
+        let own = self
+            .is_personal()
+            .then_some((&self.at.service, Affiliation::Owner));
+        own.into_iter().chain(
+            self.affiliations
+                .iter()
+                .map(|(jid, affiliation)| (jid, *affiliation)),
+        )
     }
 
     pub fn owners(&self) -> impl Iterator<Item = &BareJid> {
@@ -105,14 +130,24 @@ impl Node {
 
     /// Each field of the configuration, by its name behind `pubsub#`.
     pub fn options(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        Field::ALL.iter().map(|field| (field.as_str(), self.config.text(*field)))
+        Field::ALL
+            .iter()
+            .map(|field| (field.as_str(), self.config.text(*field)))
     }
 
     /// The rights of somebody of whom nothing is known.
     pub(super) fn stranger(&self) -> Rights {
         Rights {
-            access: self.config.text(Field::AccessModel).parse().unwrap_or(AccessModel::Whitelist),
-            publish: self.config.text(Field::PublishModel).parse().unwrap_or(PublishModel::Publishers),
+            access: self
+                .config
+                .text(Field::AccessModel)
+                .parse()
+                .unwrap_or(AccessModel::Whitelist),
+            publish: self
+                .config
+                .text(Field::PublishModel)
+                .parse()
+                .unwrap_or(PublishModel::Publishers),
             affiliation: Affiliation::None,
             sees_presence: false,
             is_in_groups: false,
@@ -128,13 +163,24 @@ impl Node {
         let (stranger, mut in_groups) = (self.stranger(), HashSet::default());
         if let Some(owner) = owner.filter(|_| stranger.access == AccessModel::Roster) {
             let is_allowed = |group: &String| {
-                self.config.text(Field::RosterGroups).lines().any(|allowed| allowed == group)
+                self.config
+                    .text(Field::RosterGroups)
+                    .lines()
+                    .any(|allowed| allowed == group)
             };
             let contacts = store.roster(owner.number).await?.items.into_iter();
-            in_groups
-                .extend(contacts.filter(|item| item.groups.iter().any(is_allowed)).map(|item| item.contact));
+            in_groups.extend(
+                contacts
+                    .filter(|item| item.groups.iter().any(is_allowed))
+                    .map(|item| item.contact),
+            );
         }
-        Ok(Gate { node: self, owner, stranger, in_groups })
+        Ok(Gate {
+            node: self,
+            owner,
+            stranger,
+            in_groups,
+        })
     }
 
     /// The store is asked only where its answer matters.
@@ -144,12 +190,18 @@ impl Node {
         owner: Option<&AccountInfo>,
         store: &dyn Store,
     ) -> Result<Rights, StoreError> {
-        let mut rights =
-            self.gate(owner.filter(|owner| owner.jid != jid.bare()), store).await?.rights_of(jid, false);
+        let mut rights = self
+            .gate(owner.filter(|owner| owner.jid != jid.bare()), store)
+            .await?
+            .rights_of(jid, false);
         if !rights.may_moderate()
-            && (rights.access == AccessModel::Authorize || rights.publish == PublishModel::Subscribers)
+            && (rights.access == AccessModel::Authorize
+                || rights.publish == PublishModel::Subscribers)
         {
-            let own = store.pubsub().subscriptions(self.at.number, Some(&jid.bare())).await?;
+            let own = store
+                .pubsub()
+                .subscriptions(self.at.number, Some(&jid.bare()))
+                .await?;
             rights.is_subscribed = own.iter().any(|(_, state)| state != PENDING);
         }
         Ok(rights)
@@ -165,18 +217,27 @@ impl Node {
 
     /// A change that makes the node if it is new, and does nothing else yet.
     pub(super) fn change(&self, limits: &Limits) -> NodeChange {
-        let mut change = NodeChange::of(self.at.clone(), self.max_items().min(limits.items_per_node.into()));
+        let mut change = NodeChange::of(
+            self.at.clone(),
+            self.max_items().min(limits.items_per_node.into()),
+        );
         if self.at.number == 0 {
             change.config = Some(self.stored_config());
-            change.entities =
-                self.affiliations.iter().map(|(jid, affiliation)| affiliate(jid, *affiliation)).collect();
+            change.entities = self
+                .affiliations
+                .iter()
+                .map(|(jid, affiliation)| affiliate(jid, *affiliation))
+                .collect();
         }
         change
     }
 
     pub(super) fn configure(&mut self, config: NodeConfig, limits: &Limits) -> NodeChange {
         self.config = Arc::new(config);
-        NodeChange { config: Some(self.stored_config()), ..self.change(limits) }
+        NodeChange {
+            config: Some(self.stored_config()),
+            ..self.change(limits)
+        }
     }
 
     fn stored_config(&self) -> StoredConfig {
@@ -192,7 +253,10 @@ impl Node {
     /// Those that have not expired.
     pub fn items(&self, now: Millis) -> ItemFilter<'static> {
         let since = now.saturating_sub(self.config.number(Field::ItemExpire).saturating_mul(1_000));
-        ItemFilter { since, ..ItemFilter::all(self.at.number) }
+        ItemFilter {
+            since,
+            ..ItemFilter::all(self.at.number)
+        }
     }
 
     pub(super) async fn last_item(
@@ -200,7 +264,15 @@ impl Node {
         now: Millis,
         store: &dyn Store,
     ) -> Result<Option<PubsubItem>, StoreError> {
-        Ok(store.pubsub().find_items(ItemFilter { newest: true, limit: 1, ..self.items(now) }).await?.pop())
+        Ok(store
+            .pubsub()
+            .find_items(ItemFilter {
+                newest: true,
+                limit: 1,
+                ..self.items(now)
+            })
+            .await?
+            .pop())
     }
 
     /// As many as fit into so many bytes, and at least one. True: some were left out for that.
@@ -212,13 +284,21 @@ impl Node {
     ) -> Result<(Vec<PubsubItem>, bool), StoreError> {
         let mut is_cut = false;
         if self.counters.bytes > bytes && filter.limit > 1 {
-            let mut heads = store.pubsub().find_items(ItemFilter { with_payloads: false, ..filter }).await?;
+            let mut heads = store
+                .pubsub()
+                .find_items(ItemFilter {
+                    with_payloads: false,
+                    ..filter
+                })
+                .await?;
             if filter.newest {
                 heads.reverse();
             }
             let fitting = heads
                 .iter()
-                .scan(bytes, |left, item| left.checked_sub(item.bytes).map(|rest| *left = rest))
+                .scan(bytes, |left, item| {
+                    left.checked_sub(item.bytes).map(|rest| *left = rest)
+                })
                 .count()
                 .max(1);
             (filter.limit, is_cut) = (fitting as u64, fitting < heads.len());
@@ -250,13 +330,22 @@ impl Node {
 
 impl Gate<'_> {
     pub fn rights_of(&self, jid: &Jid, is_subscribed: bool) -> Rights {
-        self.rights(jid, self.owner.is_some_and(|owner| owner.shows_presence_to(&jid.bare())), is_subscribed)
+        self.rights(
+            jid,
+            self.owner
+                .is_some_and(|owner| owner.shows_presence_to(&jid.bare())),
+            is_subscribed,
+        )
     }
 
     pub fn rights(&self, jid: &Jid, sees_presence: bool, is_subscribed: bool) -> Rights {
         let bare = jid.bare();
         let is_blocked = self.owner.is_some_and(|owner| owner.blocks(jid));
-        let affiliation = if is_blocked { Affiliation::Outcast } else { self.node.affiliation_of(&bare) };
+        let affiliation = if is_blocked {
+            Affiliation::Outcast
+        } else {
+            self.node.affiliation_of(&bare)
+        };
         Rights {
             affiliation,
             sees_presence,
@@ -269,15 +358,26 @@ impl Gate<'_> {
 
 impl<'a> Nodes<'a> {
     pub fn of(store: &'a dyn Store, filter: NodeFilter<'a>) -> Nodes<'a> {
-        Nodes { store, filter, after: None, page: Default::default(), is_last_page: false }
+        Nodes {
+            store,
+            filter,
+            after: None,
+            page: Default::default(),
+            is_last_page: false,
+        }
     }
 
     pub async fn next(&mut self) -> Result<Option<Node>, StoreError> {
         if self.page.len() == 0 && !self.is_last_page {
-            let page =
-                self.store.pubsub().find_nodes(self.filter, self.after.as_ref(), NODES_AT_ONCE).await?;
-            (self.after, self.is_last_page) =
-                (page.last().map(|node| node.at.clone()), page.len() < NODES_AT_ONCE);
+            let page = self
+                .store
+                .pubsub()
+                .find_nodes(self.filter, self.after.as_ref(), NODES_AT_ONCE)
+                .await?;
+            (self.after, self.is_last_page) = (
+                page.last().map(|node| node.at.clone()),
+                page.len() < NODES_AT_ONCE,
+            );
             self.page = page.into_iter();
         }
         self.page.next().map(Node::parse).transpose()
@@ -297,5 +397,9 @@ pub(super) fn affiliate(jid: &BareJid, affiliation: Affiliation) -> Entity {
 }
 
 pub(super) fn subscriber(jid: &Jid, state: Option<&str>) -> Entity {
-    Entity { relation: Relation::Subscription, jid: jid.clone(), state: state.map(str::to_owned) }
+    Entity {
+        relation: Relation::Subscription,
+        jid: jid.clone(),
+        state: state.map(str::to_owned),
+    }
 }

@@ -32,8 +32,18 @@ impl Module for Pep {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         // Older clients look for it at the domain.
-        host.identity(Identity { category: "pubsub", type_: "pep", name: None }, Scope::Both);
-        FEATURES.iter().chain(&OWN_FEATURES).for_each(|feature| host.feature(feature, Scope::Account));
+        host.identity(
+            Identity {
+                category: "pubsub",
+                type_: "pep",
+                name: None,
+            },
+            Scope::Both,
+        );
+        FEATURES
+            .iter()
+            .chain(&OWN_FEATURES)
+            .for_each(|feature| host.feature(feature, Scope::Account));
         host.answer_iq(ns::PUBSUB, Scope::Account, self.clone());
         host.answer_iq(ns::PUBSUB_OWNER, Scope::Account, self.clone());
         host.on_sent(self.clone());
@@ -50,8 +60,16 @@ impl AnswerIq for Pep {
 }
 
 impl OnSent for Pep {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
-        match (routed.stanza.kind, routed.stanza.type_, &routed.sender_account) {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
+        match (
+            routed.stanza.kind,
+            routed.stanza.type_,
+            &routed.sender_account,
+        ) {
             (Kind::Presence, Type::None, Some(account)) => {
                 self.0.stamp_presence(&mut routed.stanza, account, router)
             }
@@ -66,9 +84,14 @@ impl OnReceived for Pep {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        match (routed.stanza.kind, &routed.recipient, &routed.sender_account) {
+        match (
+            routed.stanza.kind,
+            &routed.recipient,
+            &routed.sender_account,
+        ) {
             (Kind::Message, Some(account), Some(sender)) if account.number == sender.number => {
-                Request::answer_approval(&self.0, routed, router).unwrap_or(Answer::Now(Verdict::Pass))
+                Request::answer_approval(&self.0, routed, router)
+                    .unwrap_or(Answer::Now(Verdict::Pass))
             }
             _ => Answer::Now(Verdict::Pass),
         }
@@ -76,7 +99,13 @@ impl OnReceived for Pep {
 }
 
 impl OnRemote for Pep {
-    fn on_contact_presence(&self, contact: &Jid, account: &BareJid, presence: &Stanza, router: &Arc<Router>) {
+    fn on_contact_presence(
+        &self,
+        contact: &Jid,
+        account: &BareJid,
+        presence: &Stanza,
+        router: &Arc<Router>,
+    ) {
         self.0.hear_remote(contact, account, presence.type_, router);
     }
 
@@ -92,11 +121,19 @@ impl OnRemote for Pep {
 }
 
 impl OnSession for Pep {
-    fn on_bound<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_bound<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         self.0.load_avatar(session.jid.bare(), router)
     }
 
-    fn on_available<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_available<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         self.0.listen(session, router);
         Answer::Now(())
     }

@@ -6,7 +6,9 @@ use cluster::LostSession;
 use meerkat_config::PUBSUB_LABEL;
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Service};
-use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnReceived, OnSession, RoutedStanza, Verdict};
+use meerkat_router::hooks::{
+    Answer, AnswerIq, Iq, IqResult, OnReceived, OnSession, RoutedStanza, Verdict,
+};
 use meerkat_router::session::Session;
 use xmpp_core::ns;
 
@@ -29,8 +31,13 @@ impl Module for PubsubService {
         host.on_account_removal(Arc::new(PubsubHooks(self.pubsub.clone())));
         host.on_session(self.clone());
         if self.enabled {
-            let iq = [ns::PUBSUB, ns::PUBSUB_OWNER, ns::DISCO_INFO, ns::DISCO_ITEMS]
-                .map(|namespace| (namespace, self.clone() as _));
+            let iq = [
+                ns::PUBSUB,
+                ns::PUBSUB_OWNER,
+                ns::DISCO_INFO,
+                ns::DISCO_ITEMS,
+            ]
+            .map(|namespace| (namespace, self.clone() as _));
             host.service(
                 PUBSUB_LABEL,
                 Service {

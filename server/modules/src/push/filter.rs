@@ -14,8 +14,10 @@ use super::summary::{Excerpt, News, Topic};
 use crate::muc::record::{Member, rooms_of};
 
 /// Apps write both versions.
-const NOTIFICATION_SETTINGS: [&str; 2] =
-    ["urn:xmpp:notification-settings:1", "urn:xmpp:notification-settings:0"];
+const NOTIFICATION_SETTINGS: [&str; 2] = [
+    "urn:xmpp:notification-settings:1",
+    "urn:xmpp:notification-settings:0",
+];
 
 /// The filters of one registration.
 pub struct Filter<'a> {
@@ -44,23 +46,42 @@ impl Filter<'_> {
         Ok((!self.extensions.ignores_unknown || self.is_known(news, &peer)).then(|| news.clone()))
     }
 
-    async fn apply_to_groupchat(&self, news: &News, room: &BareJid) -> Result<Option<News>, StoreError> {
+    async fn apply_to_groupchat(
+        &self,
+        news: &News,
+        room: &BareJid,
+    ) -> Result<Option<News>, StoreError> {
         let by_rule = self.setting_of_device(news, room).await?;
         if by_rule == Notify::Never {
             return Ok(None);
         }
         let rule = self.rule_for(room);
         let bookmark = self.bookmark(room).await?;
-        match by_rule.min(bookmark.as_ref().and_then(setting_in).unwrap_or(Notify::Always)) {
+        match by_rule.min(
+            bookmark
+                .as_ref()
+                .and_then(setting_in)
+                .unwrap_or(Notify::Always),
+        ) {
             Notify::Never => Ok(None),
             Notify::OnMention if news.topic == Topic::Groupchat => {
-                let bookmarked =
-                    bookmark.and_then(|bookmark| Some(bookmark.find("nick", ns::BOOKMARKS)?.content()));
-                let nicks =
-                    [news.nick.as_deref(), rule.and_then(|rule| rule.nick.as_deref()), bookmarked.as_deref()];
-                let nicks: Vec<&str> = nicks.into_iter().flatten().filter(|nick| !nick.is_empty()).collect();
-                let mentions: Vec<_> =
-                    news.excerpts.iter().filter(|excerpt| self.is_mentioned(excerpt, news, &nicks)).collect();
+                let bookmarked = bookmark
+                    .and_then(|bookmark| Some(bookmark.find("nick", ns::BOOKMARKS)?.content()));
+                let nicks = [
+                    news.nick.as_deref(),
+                    rule.and_then(|rule| rule.nick.as_deref()),
+                    bookmarked.as_deref(),
+                ];
+                let nicks: Vec<&str> = nicks
+                    .into_iter()
+                    .flatten()
+                    .filter(|nick| !nick.is_empty())
+                    .collect();
+                let mentions: Vec<_> = news
+                    .excerpts
+                    .iter()
+                    .filter(|excerpt| self.is_mentioned(excerpt, news, &nicks))
+                    .collect();
                 Ok(mentions.last().map(|newest| News {
                     from: newest.from.clone(),
                     body: newest.body.clone(),
@@ -80,8 +101,10 @@ impl Filter<'_> {
         }
         let member = self.membership(room).await?;
         let switch = member.as_ref().and_then(|member| member.offline);
-        let is_from_stranger =
-            news.author.as_ref().is_some_and(|author| self.account.contact(&author.bare()).is_none());
+        let is_from_stranger = news
+            .author
+            .as_ref()
+            .is_some_and(|author| self.account.contact(&author.bare()).is_none());
         Ok(match (self.rule_for(room), switch) {
             // The room itself leaves out an absent member who has switched it off, but not a hibernating occupant.
             (_, Some(false)) if has_list => Notify::Never,
@@ -96,7 +119,11 @@ impl Filter<'_> {
     }
 
     fn rule_for(&self, room: &BareJid) -> Option<&RoomRule> {
-        self.extensions.rooms.iter().flatten().find(|rule| rule.room == *room)
+        self.extensions
+            .rooms
+            .iter()
+            .flatten()
+            .find(|rule| rule.room == *room)
     }
 
     /// An occupant of one of the user's rooms is no stranger, although no roster has it.
@@ -113,14 +140,23 @@ impl Filter<'_> {
 
     fn is_mentioned(&self, excerpt: &Excerpt, news: &News, nicks: &[&str]) -> bool {
         let is_own = |name: &String| {
-            let nick = name.strip_prefix(news.from.bare_str()).and_then(|rest| rest.strip_prefix('/'));
+            let nick = name
+                .strip_prefix(news.from.bare_str())
+                .and_then(|rest| rest.strip_prefix('/'));
             name == self.account.jid.as_str()
                 || Some(name) == news.occupant_id.as_ref()
-                || nick.is_some_and(|nick| nicks.iter().any(|own| own.to_lowercase() == nick.to_lowercase()))
+                || nick.is_some_and(|nick| {
+                    nicks
+                        .iter()
+                        .any(|own| own.to_lowercase() == nick.to_lowercase())
+                })
         };
         excerpt.may_mention_all
             || excerpt.mentioned.iter().any(is_own)
-            || excerpt.body.as_ref().is_some_and(|body| nicks.iter().any(|nick| has_word(body, nick)))
+            || excerpt
+                .body
+                .as_ref()
+                .is_some_and(|body| nicks.iter().any(|nick| has_word(body, nick)))
     }
 
     async fn is_muted_in_inbox(&self, peer: &BareJid) -> Result<bool, StoreError> {
@@ -139,14 +175,21 @@ impl Filter<'_> {
             return Ok(None);
         }
         let rooms = rooms_of(&*self.router.store, &self.account.jid).await?;
-        Ok(rooms.into_iter().find(|(_, jid, _)| jid == room).map(|(_, _, member)| member))
+        Ok(rooms
+            .into_iter()
+            .find(|(_, jid, _)| jid == room)
+            .map(|(_, _, member)| member))
     }
 
     /// The room's `<conference/>` (XEP-0402).
     async fn bookmark(&self, room: &BareJid) -> Result<Option<Element>, StoreError> {
         let store = self.router.store.pubsub();
-        let nodes = store.find_nodes(NodeFilter::Named(&self.account.jid, ns::BOOKMARKS), None, 1).await?;
-        let Some(node) = nodes.first() else { return Ok(None) };
+        let nodes = store
+            .find_nodes(NodeFilter::Named(&self.account.jid, ns::BOOKMARKS), None, 1)
+            .await?;
+        let Some(node) = nodes.first() else {
+            return Ok(None);
+        };
         let ids = [room.as_str().to_owned()];
         let filter = ItemFilter {
             node: node.at.number,
@@ -158,16 +201,24 @@ impl Filter<'_> {
             limit: 1,
             with_payloads: true,
         };
-        Ok(store.find_items(filter).await?.first().and_then(|item| Element::parse(&item.payload).ok()))
+        Ok(store
+            .find_items(filter)
+            .await?
+            .first()
+            .and_then(|item| Element::parse(&item.payload).ok()))
     }
 }
 
 /// XEP-0492 section 3: the most specific setting applies. A device with push notifications is taken to be a phone.
 fn setting_in(bookmark: &Element) -> Option<Notify> {
     let extensions = bookmark.find("extensions", ns::BOOKMARKS)?;
-    let settings = NOTIFICATION_SETTINGS.iter().find_map(|version| extensions.find("notify", version))?;
+    let settings = NOTIFICATION_SETTINGS
+        .iter()
+        .find_map(|version| extensions.find("notify", version))?;
     let ranked = settings.elements().filter_map(|setting| {
-        let type_ = setting.attribute("identity-type").or(setting.attribute("client-type"));
+        let type_ = setting
+            .attribute("identity-type")
+            .or(setting.attribute("client-type"));
         let rank = match (setting.attribute("identity-category"), type_) {
             (None | Some("client"), Some("phone")) => 2,
             (Some("client"), None) => 1,
@@ -190,8 +241,10 @@ fn has_word(text: &str, word: &str) -> bool {
     let (text, word) = (text.to_lowercase(), word.to_lowercase());
     let continues = |letter: char| letter.is_alphanumeric() && letter < '\u{E00}';
     text.match_indices(&word).any(|(at, _)| {
-        let (before, after) =
-            (text.get(..at).unwrap_or_default(), text.get(at + word.len()..).unwrap_or_default());
+        let (before, after) = (
+            text.get(..at).unwrap_or_default(),
+            text.get(at + word.len()..).unwrap_or_default(),
+        );
         !before.ends_with(continues) && !after.starts_with(continues)
     })
 }

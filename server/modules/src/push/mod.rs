@@ -80,30 +80,46 @@ impl Push {
         if router.metrics.push.due.value() > 0 {
             self.cancel_if_read(delivered, router);
         }
-        let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original) else { return };
+        let Some((account, original)) = delivered.recipient.with_push.zip(delivered.original)
+        else {
+            return;
+        };
         self.retractions.record(stanza, router.now());
-        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else { return };
+        let Some(mut news) = News::of(stanza, delivered.saved, delivered.time) else {
+            return;
+        };
         let local = |entry: &Entry| router.sessions.find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
             // Only the sessions that were given such a message will ever see it.
-            if forbids_storing(stanza) && !delivered.given.iter().any(|given| device.has_session(&given.jid))
+            if forbids_storing(stanza)
+                && !delivered
+                    .given
+                    .iter()
+                    .any(|given| device.has_session(&given.jid))
             {
                 continue;
             }
             if !own
                 .or(sessions.first())
-                .map_or(delivered.entered_here, |entry| entry.session.node == router.node())
+                .map_or(delivered.entered_here, |entry| {
+                    entry.session.node == router.node()
+                })
             {
                 continue;
             }
             if stanza.type_ == Type::Groupchat {
                 // A room of another server. The session's directed presence names its nick there.
-                let directed = own.and_then(local).map(|session| session.directed()).unwrap_or_default();
-                let address =
-                    directed.iter().find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
+                let directed = own
+                    .and_then(local)
+                    .map(|session| session.directed())
+                    .unwrap_or_default();
+                let address = directed
+                    .iter()
+                    .find(|to| to.is_full() && to.bare_str() == news.from.bare_str());
                 if address == Some(&news.from) {
-                    self.due.mark_read(&account.jid, &news.from.bare(), true, Read::All);
+                    self.due
+                        .mark_read(&account.jid, &news.from.bare(), true, Read::All);
                     continue;
                 }
                 news.nick = address.and_then(Jid::resource).map(str::to_owned);
@@ -112,7 +128,10 @@ impl Push {
             let given = own
                 .and_then(local)
                 .filter(|session| session.is_connected())
-                .map(|session| Unacknowledged { session, delivery: original.clone() });
+                .map(|session| Unacknowledged {
+                    session,
+                    delivery: original.clone(),
+                });
             if given.as_ref().is_none_or(Unacknowledged::is_open) {
                 self.add(account, device, &news, given, router);
             }
@@ -122,14 +141,26 @@ impl Push {
     /// The sender may have read the conversation in which its other devices are about to be notified.
     fn cancel_if_read(&self, delivered: &Delivered<'_>, router: &Router) {
         let stanza = delivered.stanza;
-        let Some(((id, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref()) else { return };
+        let Some(((id, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref()) else {
+            return;
+        };
         // Spares the messages of accounts without push the lock.
-        let lacks_push =
-            |session: Arc<Session>| session.info.load().as_ref().is_some_and(|own| own.push.is_empty());
+        let lacks_push = |session: Arc<Session>| {
+            session
+                .info
+                .load()
+                .as_ref()
+                .is_some_and(|own| own.push.is_empty())
+        };
         if !router.sessions.find(id).is_some_and(lacks_push)
             && let Some(read) = Read::of(stanza)
         {
-            self.due.mark_read(&reader.bare(), &peer.bare(), stanza.type_ == Type::Groupchat, read);
+            self.due.mark_read(
+                &reader.bare(),
+                &peer.bare(),
+                stanza.type_ == Type::Groupchat,
+                read,
+            );
         }
     }
 
@@ -143,7 +174,9 @@ impl Push {
     ) {
         self.retractions.record(message, router.now());
         let news = News::of(message, saved, router.now());
-        let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else { return };
+        let Some(news) = news.filter(|news| news.priority() > Priority::Silent) else {
+            return;
+        };
         let Ok(turn) = self.look_ups.clone().try_acquire_owned() else {
             router.metrics.refused(Bound::Due);
             return self.recovery.after_overflow();
@@ -157,8 +190,10 @@ impl Push {
                             !forbids_storing(&message)
                                 || session_of(device, &router.cluster.find(jid)).is_some()
                         };
-                        for device in
-                            account.push.iter().filter(|device| is_for(device, &message) && gets_it(device))
+                        for device in account
+                            .push
+                            .iter()
+                            .filter(|device| is_for(device, &message) && gets_it(device))
                         {
                             push.add_unless_connected(&account, device, &news, &router);
                         }
@@ -174,7 +209,11 @@ impl Push {
     /// Asks the app of a hibernating session to resume it, by a silent notification.
     pub fn keep_alive(self: &Arc<Self>, session: &Session, router: &Arc<Router>) {
         if let Ok(domain) = Jid::new(None, session.jid.domain(), None) {
-            self.add_for_hibernating(session, &News::new(domain, Topic::KeepAlive, router.now()), router);
+            self.add_for_hibernating(
+                session,
+                &News::new(domain, Topic::KeepAlive, router.now()),
+                router,
+            );
         }
     }
 
@@ -186,8 +225,14 @@ impl Push {
     }
 
     fn add_for_hibernating(self: &Arc<Self>, session: &Session, news: &News, router: &Arc<Router>) {
-        let Some(account) = session.info.load_full() else { return };
-        for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
+        let Some(account) = session.info.load_full() else {
+            return;
+        };
+        for device in account
+            .push
+            .iter()
+            .filter(|device| device.has_session(&session.jid))
+        {
             self.add(&account, device, news, None, router);
         }
     }
@@ -204,23 +249,50 @@ impl Push {
         let grace = match session_of(device, &sessions).map(|entry| entry.session) {
             // It may be connected now, and have left with the message when the grace period ends.
             Some(own) if own.node != router.node() => 0,
-            Some(own) if router.sessions.find(own).is_some_and(|own| own.is_connected()) => return false,
+            Some(own)
+                if router
+                    .sessions
+                    .find(own)
+                    .is_some_and(|own| own.is_connected()) =>
+            {
+                return false;
+            }
             own => self.grace(news, &sessions, own, router),
         };
-        self.add(account, device, &News { grace, ..news.clone() }, None, router);
+        self.add(
+            account,
+            device,
+            &News {
+                grace,
+                ..news.clone()
+            },
+            None,
+            router,
+        );
         true
     }
 
     /// The time that another active client of the account gets to show the message first.
-    fn grace(&self, news: &News, sessions: &[Entry], own: Option<SessionId>, router: &Router) -> Millis {
+    fn grace(
+        &self,
+        news: &News,
+        sessions: &[Entry],
+        own: Option<SessionId>,
+        router: &Router,
+    ) -> Millis {
         let mut others = sessions
             .iter()
             .filter(|entry| Some(entry.session) != own)
             .filter_map(|entry| router.sessions.find(entry.session));
         let waits = news.priority() < Priority::Call
-            && others
-                .any(|other| other.is_connected() && other.is_available() && !other.control.is_inactive());
-        if waits { Millis::from(self.config.load().modules.push.grace_seconds) * 1000 } else { 0 }
+            && others.any(|other| {
+                other.is_connected() && other.is_available() && !other.control.is_inactive()
+            });
+        if waits {
+            Millis::from(self.config.load().modules.push.grace_seconds) * 1000
+        } else {
+            0
+        }
     }
 
     fn is_full(&self, router: &Router) -> bool {
@@ -236,10 +308,18 @@ impl Push {
         router: &Arc<Router>,
     ) {
         // A local room has notified the member that it forwards a mention to.
-        let is_repeated = news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
+        let is_repeated =
+            news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
         let is_denied = news.is_denied_by(account);
         if news.from.bare() != account.jid && !is_denied && !account.banned && !is_repeated {
-            pending::add(self, &account.jid, device.registration, news.clone(), given, router);
+            pending::add(
+                self,
+                &account.jid,
+                device.registration,
+                news.clone(),
+                given,
+                router,
+            );
         }
     }
 }

@@ -62,7 +62,9 @@ pub fn add(
     given: Option<Unacknowledged>,
     router: &Arc<Router>,
 ) {
-    if news.topic == Topic::Update && (given.is_some() || !push.due.silent.lock().take(registration, 1)) {
+    if news.topic == Topic::Update
+        && (given.is_some() || !push.due.silent.lock().take(registration, 1))
+    {
         return;
     }
     let mut all = push.due.by_account.lock();
@@ -72,8 +74,17 @@ pub fn add(
             return push.recovery.after_overflow();
         }
         router.metrics.push.due.add(1);
-        let due = Due { registration, ..Due::default() };
-        tokio::spawn(run(push.clone(), account.clone(), registration, due.changed.clone(), router.clone()));
+        let due = Due {
+            registration,
+            ..Due::default()
+        };
+        tokio::spawn(run(
+            push.clone(),
+            account.clone(),
+            registration,
+            due.changed.clone(),
+            router.clone(),
+        ));
         all.entry(account.clone()).or_default().push(due);
     }
     if let Some(due) = find(&mut all, account, registration) {
@@ -99,9 +110,13 @@ async fn run(
         let silence = Millis::from(push.config.load().modules.push.unacknowledged_seconds) * 1000;
         match push.due.next(&account, registration, silence, router.now()) {
             Next::End => return router.metrics.push.due.add(-1),
-            Next::Wait(millis) => _ = timeout(Duration::from_millis(millis), changed.notified()).await,
+            Next::Wait(millis) => {
+                _ = timeout(Duration::from_millis(millis), changed.notified()).await
+            }
             Next::Send(news, given) => {
-                let sent = Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router)).await;
+                let sent =
+                    Box::pin(push.wake(&account, registration, &news, given.as_ref(), &router))
+                        .await;
                 let Err(TryAgain(shortest)) = sent else {
                     pause = FIRST_RETRY;
                     sleep(BETWEEN).await;
@@ -120,17 +135,31 @@ async fn run(
 
 impl Default for AllDue {
     fn default() -> AllDue {
-        AllDue { by_account: Mutex::default(), silent: RateLimit::per(SILENT_EVERY).into() }
+        AllDue {
+            by_account: Mutex::default(),
+            silent: RateLimit::per(SILENT_EVERY).into(),
+        }
     }
 }
 
 impl AllDue {
     /// A session of the account has lost its connection: there is no acknowledgement to wait for any more.
     pub fn hurry(&self, account: &BareJid) {
-        self.by_account.lock().get(account).into_iter().flatten().for_each(|due| due.changed.notify_one());
+        self.by_account
+            .lock()
+            .get(account)
+            .into_iter()
+            .flatten()
+            .for_each(|due| due.changed.notify_one());
     }
 
-    pub(super) fn mark_read(&self, account: &BareJid, peer: &BareJid, is_groupchat: bool, read: Read) {
+    pub(super) fn mark_read(
+        &self,
+        account: &BareJid,
+        peer: &BareJid,
+        is_groupchat: bool,
+        read: Read,
+    ) {
         let is_read = |news: &News| {
             !news.is_mixed
                 && news.from.bare_str() == peer.as_str()
@@ -151,7 +180,9 @@ impl AllDue {
 
     fn next(&self, account: &BareJid, registration: u64, silence: Millis, now: Millis) -> Next {
         let mut all = self.by_account.lock();
-        let Some(due) = find(&mut all, account, registration) else { return Next::End };
+        let Some(due) = find(&mut all, account, registration) else {
+            return Next::End;
+        };
         due.forget_acknowledged();
         due.news.retain(|news| news.time + DAY > now);
         let heard = due
@@ -160,12 +191,18 @@ impl AllDue {
             .filter(|given| given.session.is_connected())
             .map(|given| given.session.last_heard());
         let time = |news: &News| {
-            let silence = if news.priority() == Priority::Call { RINGING.min(silence) } else { silence };
-            heard.map_or(0, |heard| heard.max(news.time) + silence).max(if news.grace > 0 {
-                news.time + news.grace
+            let silence = if news.priority() == Priority::Call {
+                RINGING.min(silence)
             } else {
-                0
-            })
+                silence
+            };
+            heard
+                .map_or(0, |heard| heard.max(news.time) + silence)
+                .max(if news.grace > 0 {
+                    news.time + news.grace
+                } else {
+                    0
+                })
         };
         match due.news.iter().map(time).min() {
             Some(time) if time > now => Next::Wait(time - now),
@@ -179,19 +216,30 @@ impl AllDue {
         }
     }
 
-    fn put_back(&self, account: &BareJid, registration: u64, news: Vec<News>, given: Option<Unacknowledged>) {
+    fn put_back(
+        &self,
+        account: &BareJid,
+        registration: u64,
+        news: Vec<News>,
+        given: Option<Unacknowledged>,
+    ) {
         if let Some(due) = find(&mut self.by_account.lock(), account, registration) {
             if due.news.is_empty() {
                 due.given = given;
             }
-            std::mem::replace(&mut due.news, news).into_iter().for_each(|newer| due.join(newer));
+            std::mem::replace(&mut due.news, news)
+                .into_iter()
+                .for_each(|newer| due.join(newer));
         }
     }
 }
 
 impl Due {
     fn join(&mut self, newer: News) {
-        let same = self.news.iter().position(|news| news.is_same_conversation(&newer));
+        let same = self
+            .news
+            .iter()
+            .position(|news| news.is_same_conversation(&newer));
         let joined = match same.or((self.news.len() >= CONVERSATIONS).then_some(0)) {
             Some(at) => self.news.remove(at).join(newer),
             None => newer,
@@ -230,5 +278,7 @@ fn find<'a>(
     account: &BareJid,
     registration: u64,
 ) -> Option<&'a mut Due> {
-    all.get_mut(account)?.iter_mut().find(|due| due.registration == registration)
+    all.get_mut(account)?
+        .iter_mut()
+        .find(|due| due.registration == registration)
 }

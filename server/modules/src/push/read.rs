@@ -24,9 +24,21 @@ pub enum Read {
 
 impl MessageIds {
     pub fn of(message: &Stanza) -> MessageIds {
-        let stable = message.payload.children().filter(|child| child.ns == ns::STANZA_ID).take(STABLE_IDS);
+        let stable = message
+            .payload
+            .children()
+            .filter(|child| child.ns == ns::STANZA_ID)
+            .take(STABLE_IDS);
         let stable = stable.filter_map(|child| child.element().attribute("id").map(hash));
-        MessageIds(message.id.as_deref().map(hash).into_iter().chain(stable).collect())
+        MessageIds(
+            message
+                .id
+                .as_deref()
+                .map(hash)
+                .into_iter()
+                .chain(stable)
+                .collect(),
+        )
     }
 }
 
@@ -35,7 +47,12 @@ impl Read {
     pub fn of(message: &Stanza) -> Option<Read> {
         match Topic::of(message) {
             Some(topic) if topic.priority() > Priority::Silent => Some(Read::All),
-            _ => Some(Read::UpTo(hash(message.payload.get("displayed", ns::CHAT_MARKERS)?.attribute("id")?))),
+            _ => Some(Read::UpTo(hash(
+                message
+                    .payload
+                    .get("displayed", ns::CHAT_MARKERS)?
+                    .attribute("id")?,
+            ))),
         }
     }
 

@@ -69,7 +69,9 @@ impl Push {
         let mut after = AccountNumber(0);
         loop {
             let page = router.store.owners(COLLECTION, after, PAGE).await?;
-            let Some((last, _)) = page.last() else { return Ok(()) };
+            let Some((last, _)) = page.last() else {
+                return Ok(());
+            };
             after = *last;
             for (owner, jid) in page {
                 if (is_for_all || router.cluster.owner_node(&jid) == router.node())
@@ -87,17 +89,27 @@ impl Push {
         until: Millis,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        let Some(account) = router.accounts.find(jid).get().await? else { return Ok(()) };
-        for registration in PushRecord::read(&*router.store, account.number).await?.registrations {
+        let Some(account) = router.accounts.find(jid).get().await? else {
+            return Ok(());
+        };
+        for registration in PushRecord::read(&*router.store, account.number)
+            .await?
+            .registrations
+        {
             let mut after = registration.woken;
             while !self.due.has(jid, registration.device.registration) {
                 let page = router.store.waiting(account.number, after, PAGE).await?;
                 let Some(last) = page.last() else { break };
                 after = last.id;
-                let recent =
-                    page.iter().filter(|saved| saved.time <= until && saved.time + RECENT > router.now());
+                let recent = page
+                    .iter()
+                    .filter(|saved| saved.time <= until && saved.time + RECENT > router.now());
                 let all = recent.filter_map(|saved| {
-                    News::of(&Stanza::read(&saved.stanza).ok()?, Some(saved.id), saved.time)
+                    News::of(
+                        &Stanza::read(&saved.stanza).ok()?,
+                        Some(saved.id),
+                        saved.time,
+                    )
                 });
                 all.filter(|news| news.priority() > Priority::Silent)
                     .for_each(|news| self.add(&account, &registration.device, &news, None, router));

@@ -36,7 +36,12 @@ impl Retractions {
     }
 
     pub fn remove_text(&self, news: &mut News) {
-        if news.body.is_some() && self.0.lock().peek(&news.from.bare()).is_some_and(|time| *time >= news.time)
+        if news.body.is_some()
+            && self
+                .0
+                .lock()
+                .peek(&news.from.bare())
+                .is_some_and(|time| *time >= news.time)
         {
             news.body = None;
         }

@@ -58,7 +58,13 @@ pub struct TryAgain(pub Duration);
 
 impl Outcome {
     pub fn new(result: WakeUp, why: impl ToString) -> Outcome {
-        Outcome { result, why: why.to_string(), status: None, retry_after: FIRST_RETRY, is_rejection: false }
+        Outcome {
+            result,
+            why: why.to_string(),
+            status: None,
+            retry_after: FIRST_RETRY,
+            is_rejection: false,
+        }
     }
 }
 
@@ -77,33 +83,49 @@ impl Push {
         given: Option<&Unacknowledged>,
         router: &Arc<Router>,
     ) -> Result<(), TryAgain> {
-        let Some(account) = router.accounts.find(jid).get().await? else { return Ok(()) };
+        let Some(account) = router.accounts.find(jid).get().await? else {
+            return Ok(());
+        };
         let Some(device) = account.push.iter().find(|device| device.registration == id) else {
             return Ok(());
         };
         // A phone that is back, on whatever node, is left alone.
-        if let Some(session) = session_of(device, &router.cluster.find(jid)).map(|entry| entry.session)
+        if let Some(session) =
+            session_of(device, &router.cluster.find(jid)).map(|entry| entry.session)
             && given.is_none_or(|silent| silent.session.id != session)
             && router.is_connected(session).await
         {
             return Ok(());
         }
         let extensions = Extensions::read(&*router.store, account.number, id).await?;
-        let filter = Filter { account: &account, extensions: &extensions, router };
-        let Some((shown, summary)) = self.summarize(&filter, news).await? else { return Ok(()) };
+        let filter = Filter {
+            account: &account,
+            extensions: &extensions,
+            router,
+        };
+        let Some((shown, summary)) = self.summarize(&filter, news).await? else {
+            return Ok(());
+        };
         let record = PushRecord::read(&*router.store, account.number).await?;
-        let Some(registration) = record.registrations.iter().find(|known| known.device.registration == id)
+        let Some(registration) = record
+            .registrations
+            .iter()
+            .find(|known| known.device.registration == id)
         else {
             return Ok(());
         };
-        let outcome =
-            match record.endpoints.iter().find(|known| Some(&known.node) == registration.node.as_ref()) {
-                Some(node) => self.gateway.send(node, &summary, jid.domain()).await,
-                None => {
-                    let content = tigase::elements(&extensions, &shown, summary.count, summary.to_form());
-                    publish(registration, content, jid, router).await
-                }
-            };
+        let outcome = match record
+            .endpoints
+            .iter()
+            .find(|known| Some(&known.node) == registration.node.as_ref())
+        {
+            Some(node) => self.gateway.send(node, &summary, jid.domain()).await,
+            None => {
+                let content =
+                    tigase::elements(&extensions, &shown, summary.count, summary.to_form());
+                publish(registration, content, jid, router).await
+            }
+        };
         let newest = news.iter().map(|news| news.id).max().unwrap_or_default();
         let patience = Millis::from(self.config.load().modules.push.rejected_seconds) * 1000;
         conclude(outcome, &account, registration, newest, patience, router).await
@@ -115,23 +137,38 @@ impl Push {
         filter: &Filter<'_>,
         all: &[News],
     ) -> Result<Option<(News, Summary)>, StoreError> {
-        let Filter { account, router, .. } = filter;
+        let Filter {
+            account, router, ..
+        } = filter;
         let mut wanted = Vec::new();
         for news in all {
             wanted.extend(filter.apply(news).await?);
         }
         // Room messages are not in the offline queue.
-        let in_rooms: u64 = wanted.iter().filter(|news| news.is_groupchat()).map(|news| news.messages).sum();
-        let Some(mut news) = wanted.into_iter().reduce(News::join) else { return Ok(None) };
+        let in_rooms: u64 = wanted
+            .iter()
+            .filter(|news| news.is_groupchat())
+            .map(|news| news.messages)
+            .sum();
+        let Some(mut news) = wanted.into_iter().reduce(News::join) else {
+            return Ok(None);
+        };
         self.retractions.remove_text(&mut news);
         if news.topic == Topic::Call
-            && news.call.as_ref().is_some_and(|call| call.time + CALL_LIFETIME < router.now())
+            && news
+                .call
+                .as_ref()
+                .is_some_and(|call| call.time + CALL_LIFETIME < router.now())
         {
             news.topic = Topic::MissedCall;
         }
-        let count = (router.store.count_waiting(account.number).await? + in_rooms).max(news.messages);
+        let count =
+            (router.store.count_waiting(account.number).await? + in_rooms).max(news.messages);
         let (content, priority) = (self.config.load().modules.push.content, news.priority());
-        let body = news.body.as_deref().filter(|_| content == PushContent::Body);
+        let body = news
+            .body
+            .as_deref()
+            .filter(|_| content == PushContent::Body);
         let body = body.or((priority > Priority::Silent).then_some(NEW_MESSAGE));
         let summary = Summary {
             count,
@@ -145,14 +182,17 @@ impl Push {
 
 impl Summary {
     fn to_form(&self) -> Element {
-        let sender = self
-            .sender
-            .iter()
-            .map(|sender| forms::field("jid-single", "last-message-sender", "").child(forms::value(sender)));
+        let sender = self.sender.iter().map(|sender| {
+            forms::field("jid-single", "last-message-sender", "").child(forms::value(sender))
+        });
         forms::form("submit", "urn:xmpp:push:summary")
             .child(forms::text_field("message-count", "", self.count))
             .children(sender)
-            .children(self.body.iter().map(|body| forms::text_field("last-message-body", "", body)))
+            .children(
+                self.body
+                    .iter()
+                    .map(|body| forms::text_field("last-message-body", "", body)),
+            )
     }
 }
 
@@ -166,16 +206,33 @@ async fn conclude(
     patience: Millis,
     router: &Router,
 ) -> Result<(), TryAgain> {
-    let (jid, service, why, now) = (&account.jid, &registration.service, outcome.why.as_str(), router.now());
-    let is_dead =
-        outcome.is_rejection && registration.rejected_since.is_some_and(|since| since + patience <= now);
-    let result = if is_dead { WakeUp::Gone } else { outcome.result };
+    let (jid, service, why, now) = (
+        &account.jid,
+        &registration.service,
+        outcome.why.as_str(),
+        router.now(),
+    );
+    let is_dead = outcome.is_rejection
+        && registration
+            .rejected_since
+            .is_some_and(|since| since + patience <= now);
+    let result = if is_dead {
+        WakeUp::Gone
+    } else {
+        outcome.result
+    };
     router.metrics.push.wake_ups.of(result).add(1);
-    let is_it = |known: &Registration| known.device.registration == registration.device.registration;
+    let is_it =
+        |known: &Registration| known.device.registration == registration.device.registration;
     let (woken, rejected_since) = match result {
         WakeUp::Sent => (registration.woken.max(newest), None),
         WakeUp::Gone => (registration.woken, registration.rejected_since),
-        _ => (registration.woken, registration.rejected_since.or(outcome.is_rejection.then_some(now))),
+        _ => (
+            registration.woken,
+            registration
+                .rejected_since
+                .or(outcome.is_rejection.then_some(now)),
+        ),
     };
     if (woken, rejected_since) != (registration.woken, registration.rejected_since) {
         let update = |record: &mut PushRecord| {
@@ -192,7 +249,9 @@ async fn conclude(
             tracing::info!(%jid, %service, why, "a push service knows a device no more");
             change(router, jid, account.number, &|record| record.remove(is_it)).await?;
         }
-        WakeUp::Refused => tracing::warn!(%jid, %service, why, "a push service refuses this server"),
+        WakeUp::Refused => {
+            tracing::warn!(%jid, %service, why, "a push service refuses this server")
+        }
         WakeUp::Failed => {
             tracing::debug!(%jid, %service, why, "failed to send a push notification; retrying");
             return Err(TryAgain(outcome.retry_after));
@@ -208,14 +267,24 @@ async fn publish(
     account: &BareJid,
     router: &Arc<Router>,
 ) -> Outcome {
-    let item =
-        Element::new("item", ns::PUBSUB).child(Element::new("notification", ns::PUSH).children(content));
+    let item = Element::new("item", ns::PUBSUB)
+        .child(Element::new("notification", ns::PUSH).children(content));
     let query = Element::new("pubsub", ns::PUBSUB)
-        .child(Element::new("publish", ns::PUBSUB).attr_opt("node", registration.node.as_ref()).child(item))
+        .child(
+            Element::new("publish", ns::PUBSUB)
+                .attr_opt("node", registration.node.as_ref())
+                .child(item),
+        )
         .children(
-            registration.options.clone().map(|form| Element::new("publish-options", ns::PUBSUB).child(form)),
+            registration
+                .options
+                .clone()
+                .map(|form| Element::new("publish-options", ns::PUBSUB).child(form)),
         );
-    let iq = Stanza { from: Jid::new(None, account.domain(), None).ok(), ..Stanza::iq(Type::Set, "") };
+    let iq = Stanza {
+        from: Jid::new(None, account.domain(), None).ok(),
+        ..Stanza::iq(Type::Set, "")
+    };
     let error = match router
         .send_and_wait(iq.with_to(registration.service.clone()).with_child(&query))
         .await
@@ -239,6 +308,12 @@ async fn publish(
     };
     // An unreachable service has said nothing about the device.
     let is_rejection = error.type_ != ErrorType::Wait
-        && !matches!(error.condition, Condition::RemoteServerNotFound | Condition::RemoteServerTimeout);
-    Outcome { is_rejection, ..Outcome::new(result, error.condition.as_str()) }
+        && !matches!(
+            error.condition,
+            Condition::RemoteServerNotFound | Condition::RemoteServerTimeout
+        );
+    Outcome {
+        is_rejection,
+        ..Outcome::new(result, error.condition.as_str())
+    }
 }

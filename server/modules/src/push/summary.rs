@@ -115,17 +115,27 @@ impl Topic {
         }
         if stanza.kind == Kind::Iq {
             // A call or a file that is offered to one resource (XEP-0166 section 6.2).
-            let jingle = stanza.payload.get("jingle", JINGLE).filter(|_| stanza.type_ == Type::Set)?;
+            let jingle = stanza
+                .payload
+                .get("jingle", JINGLE)
+                .filter(|_| stanza.type_ == Type::Set)?;
             return (jingle.attribute("action") == Some("session-initiate")).then_some(Topic::Chat);
         }
         if matches!(stanza.type_, Type::Error | Type::Headline) {
             return None;
         }
-        let topic = stanza.payload.children().filter_map(|child| Topic::of_child(&child)).max()?;
+        let topic = stanza
+            .payload
+            .children()
+            .filter_map(|child| Topic::of_child(&child))
+            .max()?;
         // The body of a retraction or a reaction is only a fallback (XEP-0428).
         let is_update = topic == Topic::Chat
             && (may_be_retraction(stanza) || stanza.payload.has_ns(ns::REACTIONS))
-            && matches!(Reference::of(stanza), Some(Reference::Retraction(_) | Reference::Reaction(_)));
+            && matches!(
+                Reference::of(stanza),
+                Some(Reference::Retraction(_) | Reference::Reaction(_))
+            );
         let topic = if is_update { Topic::Update } else { topic };
         match stanza.type_ {
             // Markers and reactions of a whole room are not worth waking an app, and a room rings nobody.
@@ -138,13 +148,20 @@ impl Topic {
         match (child.ns, child.name) {
             // The service messages of MUC Light have an empty body.
             (ns::CLIENT, "body") => (!child.raw().ends_with(b"/>")).then_some(Topic::Chat),
-            (namespace, name) if SHOWN_WITHOUT_BODY.contains(&(namespace, name)) => Some(Topic::Chat),
+            (namespace, name) if SHOWN_WITHOUT_BODY.contains(&(namespace, name)) => {
+                Some(Topic::Chat)
+            }
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose") => Some(Topic::Call),
             (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "retract") => Some(Topic::MissedCall),
             (ns::CONFERENCE, _) => Some(Topic::Invitation),
-            (ns::MUC_USER, "x") => child.element().find("invite", ns::MUC_USER).map(|_| Topic::Invitation),
+            (ns::MUC_USER, "x") => child
+                .element()
+                .find("invite", ns::MUC_USER)
+                .map(|_| Topic::Invitation),
             (FORWARDED_MENTIONS, "mentions") => Some(Topic::ForwardedMention),
-            (ns::CHAT_MARKERS, "displayed") | (ns::REACTIONS | ns::RETRACTION, _) => Some(Topic::Update),
+            (ns::CHAT_MARKERS, "displayed") | (ns::REACTIONS | ns::RETRACTION, _) => {
+                Some(Topic::Update)
+            }
             _ => is_encryption(child).then_some(Topic::Chat),
         }
     }
@@ -181,17 +198,26 @@ impl News {
 
     pub fn of(stanza: &Stanza, id: Option<MessageId>, time: Millis) -> Option<News> {
         let topic = Topic::of(stanza)?;
-        let mut news = News { id: id.unwrap_or_default(), ..News::new(stanza.from.clone()?, topic, time) };
+        let mut news = News {
+            id: id.unwrap_or_default(),
+            ..News::new(stanza.from.clone()?, topic, time)
+        };
         news.ids = MessageIds::of(stanza);
         let is_encrypted = stanza.payload.children().any(|child| is_encryption(&child));
         if !is_encrypted
             && topic != Topic::Update
-            && let Some(body) = stanza.payload.text_of("body", ns::CLIENT).filter(|body| !body.is_empty())
+            && let Some(body) = stanza
+                .payload
+                .text_of("body", ns::CLIENT)
+                .filter(|body| !body.is_empty())
         {
             news.body = Some(truncated(&body, BODY_CHARACTERS).into());
         }
         match topic {
-            Topic::Groupchat => news.excerpts.push(Arc::new(Excerpt::of(stanza, &news, is_encrypted))),
+            Topic::Groupchat => {
+                news.excerpts
+                    .push(Arc::new(Excerpt::of(stanza, &news, is_encrypted)))
+            }
             Topic::Invitation => news.inviter = inviter(stanza),
             Topic::Call | Topic::MissedCall => news.call = Call::of(stanza, time).map(Arc::new),
             _ => {}
@@ -205,11 +231,17 @@ impl News {
 
     /// A private message comes from a room's JID too, but is another conversation.
     pub fn is_groupchat(&self) -> bool {
-        matches!(self.topic, Topic::Groupchat | Topic::Mention | Topic::ForwardedMention)
+        matches!(
+            self.topic,
+            Topic::Groupchat | Topic::Mention | Topic::ForwardedMention
+        )
     }
 
     pub fn is_denied_by(&self, account: &AccountInfo) -> bool {
-        self.author.iter().chain([&self.from]).any(|sender| account.denies(None, Traffic::Message, sender))
+        self.author
+            .iter()
+            .chain([&self.from])
+            .any(|sender| account.denies(None, Traffic::Message, sender))
     }
 
     pub fn is_same_conversation(&self, other: &News) -> bool {
@@ -226,31 +258,57 @@ impl News {
         let mut excerpts = std::mem::take(&mut self.excerpts);
         excerpts.append(&mut newer.excerpts);
         while excerpts.len() > EXCERPTS {
-            excerpts.remove(least_important(excerpts.iter().map(|excerpt| !excerpt.mentioned.is_empty())));
+            excerpts.remove(least_important(
+                excerpts.iter().map(|excerpt| !excerpt.mentioned.is_empty()),
+            ));
         }
         // A call that was hung up must not ring any more.
         let ends_call = is_same
             && newer.topic == Topic::MissedCall
             && self.call.as_ref().map(|call| &call.id) == newer.call.as_ref().map(|call| &call.id);
         // A later message must not hide a mention from the filter.
-        let hides_mention = is_same && newer.topic == Topic::Groupchat && self.topic > Topic::Groupchat;
+        let hides_mention =
+            is_same && newer.topic == Topic::Groupchat && self.topic > Topic::Groupchat;
         let is_newer_shown = ends_call || (newer.priority() >= self.priority() && !hides_mention);
-        let ids = if newer.priority() > Priority::Silent { &newer.ids } else { &self.ids }.clone();
+        let ids = if newer.priority() > Priority::Silent {
+            &newer.ids
+        } else {
+            &self.ids
+        }
+        .clone();
         let shown = if is_newer_shown { newer } else { self };
-        News { messages, id, ids, time, grace, is_mixed, excerpts, ..shown }
+        News {
+            messages,
+            id,
+            ids,
+            time,
+            grace,
+            is_mixed,
+            excerpts,
+            ..shown
+        }
     }
 }
 
 impl Call {
     fn of(stanza: &Stanza, time: Millis) -> Option<Call> {
         let action = stanza.payload.children().find(|child| {
-            matches!((child.ns, child.name), (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose" | "retract"))
+            matches!(
+                (child.ns, child.name),
+                (JINGLE_MESSAGE | JINGLE_MESSAGE_1, "propose" | "retract")
+            )
         })?;
         let action = action.element();
-        let is_offered =
-            |media: &&str| action.elements().any(|child| child.attribute("media") == Some(*media));
+        let is_offered = |media: &&str| {
+            action
+                .elements()
+                .any(|child| child.attribute("media") == Some(*media))
+        };
         Some(Call {
-            id: action.attribute("id").filter(|id| id.len() <= CALL_ID_BYTES)?.to_owned(),
+            id: action
+                .attribute("id")
+                .filter(|id| id.len() <= CALL_ID_BYTES)?
+                .to_owned(),
             media: ["audio", "video"].into_iter().filter(is_offered).collect(),
             time,
         })
@@ -268,15 +326,28 @@ impl Excerpt {
         let (mut mentioned, mut may_mention_all) = (Vec::new(), is_encrypted);
         for child in stanza.payload.children().filter(is_mention).take(MENTIONS) {
             let mention = child.element();
-            let uri = mention.attribute("uri").filter(|_| mention.attribute("type") == Some("mention"));
-            let jid =
-                mention.attribute("jid").or(mention.attribute("to")).and_then(|jid| Jid::parse(jid).ok());
+            let uri = mention
+                .attribute("uri")
+                .filter(|_| mention.attribute("type") == Some("mention"));
+            let jid = mention
+                .attribute("jid")
+                .or(mention.attribute("to"))
+                .and_then(|jid| Jid::parse(jid).ok());
             let jids = uri.into_iter().flat_map(xmpp_uri::readings).chain(jid);
             mentioned.extend(jids.map(|jid| jid.as_str().to_owned()));
-            mentioned.extend(mention.attribute("occupantid").map(|id| truncated(id, 128).to_owned()));
+            mentioned.extend(
+                mention
+                    .attribute("occupantid")
+                    .map(|id| truncated(id, 128).to_owned()),
+            );
             may_mention_all |= mention.attribute("mentions") == Some("urn:xmpp:mentions:0#channel");
         }
-        Excerpt { from: news.from.clone(), body: news.body.clone(), mentioned, may_mention_all }
+        Excerpt {
+            from: news.from.clone(),
+            body: news.body.clone(),
+            mentioned,
+            may_mention_all,
+        }
     }
 }
 
@@ -284,18 +355,31 @@ impl Excerpt {
 /// The newest always stays.
 pub fn least_important(has_mention: impl ExactSizeIterator<Item = bool>) -> usize {
     let older = has_mention.len().saturating_sub(1);
-    has_mention.take(older).position(|has_mention| !has_mention).unwrap_or(0)
+    has_mention
+        .take(older)
+        .position(|has_mention| !has_mention)
+        .unwrap_or(0)
 }
 
 pub fn truncated(text: &str, characters: usize) -> &str {
-    text.char_indices().nth(characters).and_then(|(end, _)| text.get(..end)).unwrap_or(text)
+    text.char_indices()
+        .nth(characters)
+        .and_then(|(end, _)| text.get(..end))
+        .unwrap_or(text)
 }
 
 fn inviter(stanza: &Stanza) -> Option<BareJid> {
     let x: Element = stanza.payload.get("x", ns::MUC_USER)?;
-    Some(Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?).ok()?.bare())
+    Some(
+        Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?)
+            .ok()?
+            .bare(),
+    )
 }
 
 fn is_encryption(child: &ChildRef) -> bool {
-    matches!(child.ns, ns::ENCRYPTION | ns::OMEMO | ns::OMEMO_LEGACY | ns::OPENPGP | "jabber:x:encrypted")
+    matches!(
+        child.ns,
+        ns::ENCRYPTION | ns::OMEMO | ns::OMEMO_LEGACY | ns::OPENPGP | "jabber:x:encrypted"
+    )
 }

@@ -19,19 +19,41 @@ async fn a_phone_that_has_just_left_is_woken_where_the_senders_table_is_behind()
         let mut phone = cluster.login(1, "juliet@example.com/phone").await;
         let romeo = cluster.login(2, "romeo@example.com/orchard").await;
         let enable = "<enable xmlns='urn:xmpp:push:0' jid='nurse@example.com/push' node='phone'/>";
-        phone.send(&format!("<iq type='set' id='enable'>{enable}</iq>")).await;
+        phone
+            .send(&format!("<iq type='set' id='enable'>{enable}</iq>"))
+            .await;
         if !was_available {
             phone.send("<presence type='unavailable'/>").await;
         }
         cluster.settle().await;
-        assert!(phone.received().await.concat().contains("id='enable' type='result'"));
+        assert!(
+            phone
+                .received()
+                .await
+                .concat()
+                .contains("id='enable' type='result'")
+        );
 
         // Romeo's node no longer hears the leader.
         cluster.network.cut_one_way(NodeId(1), NodeId(3));
         phone.end().await;
-        assert_eq!(cluster.nodes[2].router.cluster.find(&bare(JULIET)).len(), 1, "the table is behind");
-        romeo.send("<message to='juliet@example.com' type='chat'><body>But soft</body></message>").await;
+        assert_eq!(
+            cluster.nodes[2].router.cluster.find(&bare(JULIET)).len(),
+            1,
+            "the table is behind"
+        );
+        romeo
+            .send("<message to='juliet@example.com' type='chat'><body>But soft</body></message>")
+            .await;
         tokio::time::sleep(Duration::from_millis(200)).await;
-        assert_eq!(service.received().await.concat().matches("<publish node='phone'").count(), 1);
+        assert_eq!(
+            service
+                .received()
+                .await
+                .concat()
+                .matches("<publish node='phone'")
+                .count(),
+            1
+        );
     }
 }

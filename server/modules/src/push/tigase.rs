@@ -16,8 +16,15 @@ const PRIORITY: &str = "tigase:push:priority:0";
 const IGNORE_UNKNOWN: &str = "tigase:push:filter:ignore-unknown:0";
 const GROUPCHAT: &str = "tigase:push:filter:groupchat:0";
 const MUTED: &str = "tigase:push:filter:muted:0";
-pub const FEATURES: [&str; 7] =
-    [ENCRYPT, "tigase:push:encrypt:aes-128-gcm", JINGLE, PRIORITY, IGNORE_UNKNOWN, GROUPCHAT, MUTED];
+pub const FEATURES: [&str; 7] = [
+    ENCRYPT,
+    "tigase:push:encrypt:aes-128-gcm",
+    JINGLE,
+    PRIORITY,
+    IGNORE_UNKNOWN,
+    GROUPCHAT,
+    MUTED,
+];
 
 /// The limit of the encrypted payload in base64 unless the app names one. APNs takes 4,096 bytes in all.
 const PAYLOAD_BYTES: usize = 3_000;
@@ -30,46 +37,77 @@ pub fn read_extensions(enable: &Element) -> Result<Extensions, StanzaError> {
             .map(read_rule)
             .collect::<Result<Vec<_>, _>>()
     });
-    let muted = enable.find("muted", MUTED).into_iter().flat_map(Element::elements);
+    let muted = enable
+        .find("muted", MUTED)
+        .into_iter()
+        .flat_map(Element::elements);
     Ok(Extensions {
-        encryption: enable.find("encrypt", ENCRYPT).map(read_encryption).transpose()?,
+        encryption: enable
+            .find("encrypt", ENCRYPT)
+            .map(read_encryption)
+            .transpose()?,
         has_calls: enable.find("jingle", JINGLE).is_some(),
         has_priority: enable.find("priority", PRIORITY).is_some(),
         ignores_unknown: enable.find("ignore-unknown", IGNORE_UNKNOWN).is_some(),
-        muted: muted.filter(|item| item.is("item", MUTED)).map(read_jid).collect::<Result<_, _>>()?,
+        muted: muted
+            .filter(|item| item.is("item", MUTED))
+            .map(read_jid)
+            .collect::<Result<_, _>>()?,
         rooms: rooms.transpose()?,
     })
 }
 
 /// The children of `<notification/>`. The encrypted payload takes the place of `summary`.
-pub fn elements(extensions: &Extensions, news: &News, unread: u64, summary: Element) -> Vec<Element> {
+pub fn elements(
+    extensions: &Extensions,
+    news: &News,
+    unread: u64,
+    summary: Element,
+) -> Vec<Element> {
     if news.priority() == Priority::Silent {
         return vec![summary];
     }
-    let call = news.call.as_ref().filter(|_| extensions.has_calls && news.topic == Topic::Call);
+    let call = news
+        .call
+        .as_ref()
+        .filter(|_| extensions.has_calls && news.topic == Topic::Call);
     let mut elements = Vec::new();
     if let Some(encryption) = &extensions.encryption {
         // Siskin crashes at any other `type` than these three, and shows nothing useful without a `message`.
-        let mut payload = json!({ "unread": unread, "sender": news.from.bare_str(), "type": "chat" });
+        let mut payload =
+            json!({ "unread": unread, "sender": news.from.bare_str(), "type": "chat" });
         if let Some(call) = call {
             payload = json!({
                 "unread": unread, "sender": news.from.as_str(), "type": "call", "sid": call.id, "media": call.media,
             });
         } else if news.is_groupchat() {
-            (payload["type"], payload["nickname"]) = ("groupchat".into(), news.from.resource().into());
+            (payload["type"], payload["nickname"]) =
+                ("groupchat".into(), news.from.resource().into());
         }
-        let text = call.is_none().then(|| news.body.as_deref().unwrap_or(describe(news.topic)));
-        let encrypted =
-            encrypt(encryption, payload, text).map(|sealed| sealed.attr_opt("type", call.map(|_| "voip")));
+        let text = call
+            .is_none()
+            .then(|| news.body.as_deref().unwrap_or(describe(news.topic)));
+        let encrypted = encrypt(encryption, payload, text)
+            .map(|sealed| sealed.attr_opt("type", call.map(|_| "voip")));
         elements.push(encrypted.unwrap_or(summary));
     } else {
         elements.push(summary);
         elements.extend(call.map(|call| {
-            let media = call.media.iter().map(|media| Element::new("media", JINGLE).text(media));
-            Element::new("jingle", JINGLE).attr("action", "propose").attr("sid", &call.id).children(media)
+            let media = call
+                .media
+                .iter()
+                .map(|media| Element::new("media", JINGLE).text(media));
+            Element::new("jingle", JINGLE)
+                .attr("action", "propose")
+                .attr("sid", &call.id)
+                .children(media)
         }));
     }
-    elements.extend(extensions.has_priority.then(|| Element::new("priority", PRIORITY).text("high")));
+    elements.extend(
+        extensions
+            .has_priority
+            .then(|| Element::new("priority", PRIORITY).text("high")),
+    );
     elements
 }
 
@@ -94,16 +132,26 @@ fn read_rule(room: &Element) -> Result<RoomRule, StanzaError> {
         Some("always") => Notify::Always,
         Some("mentioned") => Notify::OnMention,
         Some("never") => Notify::Never,
-        _ => return Err(StanzaError::bad_request().with_text("allow must be always, mentioned or never")),
+        _ => {
+            return Err(
+                StanzaError::bad_request().with_text("allow must be always, mentioned or never")
+            );
+        }
     };
     let nick = room.attribute("nick").map(str::to_owned);
-    Ok(RoomRule { room: read_jid(room)?, notify, nick, until_switched_on: false })
+    Ok(RoomRule {
+        room: read_jid(room)?,
+        notify,
+        nick,
+        until_switched_on: false,
+    })
 }
 
 fn read_jid(item: &Element) -> Result<BareJid, StanzaError> {
     let jid = Jid::parse(item.attribute("jid").unwrap_or_default());
-    jid.map(|jid| jid.bare())
-        .map_err(|error| StanzaError::jid_malformed().with_text(format!("invalid JID in a filter: {error}")))
+    jid.map(|jid| jid.bare()).map_err(|error| {
+        StanzaError::jid_malformed().with_text(format!("invalid JID in a filter: {error}"))
+    })
 }
 
 /// The text for a stanza without a readable body.
@@ -134,10 +182,18 @@ fn encrypt(encryption: &Encryption, mut payload: Value, text: Option<&str>) -> O
     };
     let iv: [u8; 12] = rand::random();
     let nonce = Nonce::assume_unique_for_key(iv);
-    cipher(&encryption.key)?.seal_in_place_append_tag(nonce, Aad::empty(), &mut bytes).ok()?;
-    Some(Element::new("encrypted", ENCRYPT).attr("iv", STANDARD.encode(iv)).text(&STANDARD.encode(bytes)))
+    cipher(&encryption.key)?
+        .seal_in_place_append_tag(nonce, Aad::empty(), &mut bytes)
+        .ok()?;
+    Some(
+        Element::new("encrypted", ENCRYPT)
+            .attr("iv", STANDARD.encode(iv))
+            .text(&STANDARD.encode(bytes)),
+    )
 }
 
 fn cipher(key: &str) -> Option<LessSafeKey> {
-    Some(LessSafeKey::new(UnboundKey::new(&AES_128_GCM, &STANDARD.decode(key).ok()?).ok()?))
+    Some(LessSafeKey::new(
+        UnboundKey::new(&AES_128_GCM, &STANDARD.decode(key).ok()?).ok()?,
+    ))
 }

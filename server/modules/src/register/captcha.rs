@@ -33,7 +33,11 @@ pub fn challenge() -> (String, [Element; 2], Element) {
     let media = Element::new("media", MEDIA)
         .attr("width", WIDTH.to_string())
         .attr("height", HEIGHT.to_string())
-        .child(Element::new("uri", MEDIA).attr("type", "image/png").text(&format!("cid:{id}")));
+        .child(
+            Element::new("uri", MEDIA)
+                .attr("type", "image/png")
+                .text(&format!("cid:{id}")),
+        );
     let fields = [
         forms::field("hidden", "challenge", "").child(forms::value(&id)),
         forms::field("text-single", "ocr", "The six digits of the picture")
@@ -49,7 +53,10 @@ pub fn challenge() -> (String, [Element; 2], Element) {
 }
 
 pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError> {
-    let why = match (digits, Submitted::within(query).and_then(|form| form.text("ocr"))) {
+    let why = match (
+        digits,
+        Submitted::within(query).and_then(|form| form.text("ocr")),
+    ) {
         (Some(digits), Some(read)) if read.replace(' ', "") == digits => return Ok(()),
         (Some(_), Some(_)) => "these are not the digits of the captcha; ask for a new form",
         _ => "each try needs a new form, and the digits of its captcha",
@@ -65,10 +72,13 @@ fn draw(digits: &str) -> Vec<u8> {
         for part in (0..steps as u32).map(|step| step as f32 / steps) {
             let x = from.0 + (to.0 - from.0) * part;
             let y = from.1 + (to.1 - from.1) * part;
-            let (x, y) =
-                ((x + 2.0 * (y / 7.0 + phase).sin()) as usize, (y + 4.0 * (x / 13.0 + phase).sin()) as usize);
+            let (x, y) = (
+                (x + 2.0 * (y / 7.0 + phase).sin()) as usize,
+                (y + 4.0 * (x / 13.0 + phase).sin()) as usize,
+            );
             (0..pen * pen).for_each(|dot| {
-                pixels[(y + dot / pen).min(HEIGHT - 1) * WIDTH + (x + dot % pen).min(WIDTH - 1)] = 40
+                pixels[(y + dot / pen).min(HEIGHT - 1) * WIDTH + (x + dot % pen).min(WIDTH - 1)] =
+                    40
             });
         }
     };
@@ -88,14 +98,20 @@ fn draw(digits: &str) -> Vec<u8> {
             .for_each(|two| line(point(two), point(&two[2..]), 3));
     }
     for pen in [1, 1, 2] {
-        line((0.0, random_range(10.0..70.0)), (WIDTH as f32, random_range(10.0..70.0)), pen);
+        line(
+            (0.0, random_range(10.0..70.0)),
+            (WIDTH as f32, random_range(10.0..70.0)),
+            pen,
+        );
     }
     pixels
 }
 
 fn encode(pixels: &[u8]) -> Result<Vec<u8>, png::EncodingError> {
     let mut file = Vec::new();
-    png::Encoder::new(&mut file, WIDTH as u32, HEIGHT as u32).write_header()?.write_image_data(pixels)?;
+    png::Encoder::new(&mut file, WIDTH as u32, HEIGHT as u32)
+        .write_header()?
+        .write_image_data(pixels)?;
     Ok(file)
 }
 
@@ -107,11 +123,17 @@ mod tests {
     fn only_the_digits_of_the_open_challenge_are_taken() {
         let answer = |read: &str| {
             Element::new("query", xmpp_core::ns::REGISTER).child(
-                forms::form("submit", xmpp_core::ns::REGISTER).child(forms::text_field("ocr", "", read)),
+                forms::form("submit", xmpp_core::ns::REGISTER)
+                    .child(forms::text_field("ocr", "", read)),
             )
         };
         let (digits, _, picture) = challenge();
-        assert!(STANDARD.decode(picture.content()).unwrap().starts_with(b"\x89PNG"));
+        assert!(
+            STANDARD
+                .decode(picture.content())
+                .unwrap()
+                .starts_with(b"\x89PNG")
+        );
         assert!(check(Some(digits.clone()), &answer(&digits)).is_ok());
         assert!(check(None, &answer(&digits)).is_err());
         assert!(check(Some(digits), &answer("12345")).is_err());

@@ -31,15 +31,22 @@ pub fn read(form: &Element) -> Result<Request, StanzaError> {
         None | Some(ns::REGISTER | "jabber:iq:register:changepassword" | "urn:xmpp:captcha") => {}
         Some(_) => return Err(StanzaError::not_acceptable()),
     }
-    Ok(Request::account(value(form, "username"), value(form, "password")))
+    Ok(Request::account(
+        value(form, "username"),
+        value(form, "password"),
+    ))
 }
 
 fn field(var: &str, type_: &str) -> Element {
-    Element::new("field", ns::DATA_FORMS).attr("type", type_).attr("var", var)
+    Element::new("field", ns::DATA_FORMS)
+        .attr("type", type_)
+        .attr("var", var)
 }
 
 fn value(form: &Element, var: &str) -> Option<String> {
-    let mut fields = form.elements().filter(|element| element.is("field", ns::DATA_FORMS));
+    let mut fields = form
+        .elements()
+        .filter(|element| element.is("field", ns::DATA_FORMS));
     let field = fields.find(|field| field.attribute("var") == Some(var))?;
     field.find("value", ns::DATA_FORMS).map(Element::content)
 }

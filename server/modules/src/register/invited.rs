@@ -18,9 +18,15 @@ impl Register {
             .attribute("token")
             .filter(|_| registrant.is_set)
             .ok_or_else(StanzaError::bad_request)?;
-        let invite = self.invites.find(token).await.map_err(|error| stanza_error(&error))?;
+        let invite = self
+            .invites
+            .find(token)
+            .await
+            .map_err(|error| stanza_error(&error))?;
         let invite = invite.filter(|invite| {
-            invite.registers && invite.domain == registrant.domain && self.live.load().modules.invites.enabled
+            invite.registers
+                && invite.domain == registrant.domain
+                && self.live.load().modules.invites.enabled
         });
         let invite = invite.ok_or_else(|| {
             StanzaError::item_not_found()
@@ -39,9 +45,8 @@ impl Register {
         router: &Arc<Router>,
     ) -> Result<(), StanzaError> {
         if let Some(name) = invite.username.as_ref().filter(|_| !invite.reserves(jid)) {
-            return Err(
-                StanzaError::not_acceptable().with_text(format!("the invitation is for the name {name}"))
-            );
+            return Err(StanzaError::not_acceptable()
+                .with_text(format!("the invitation is for the name {name}")));
         }
         let invites = self.invites.clone();
         let directory = self.directory.clone();
@@ -50,7 +55,11 @@ impl Register {
         let password = password.to_owned();
         // In a task of its own: the stream may end in the middle.
         let made = tokio::spawn(async move {
-            if !invites.change_uses(&token, -1).await.map_err(|error| stanza_error(&error))? {
+            if !invites
+                .change_uses(&token, -1)
+                .await
+                .map_err(|error| stanza_error(&error))?
+            {
                 return Err(StanzaError::not_allowed().with_text("the invitation is used up"));
             }
             let made = directory.create(&own, &password).await;
@@ -59,7 +68,8 @@ impl Register {
             }
             made.map_err(|error| refusal(&error))
         });
-        made.await.map_err(|_| StanzaError::internal_server_error())??;
+        made.await
+            .map_err(|_| StanzaError::internal_server_error())??;
         if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
             // Approved ahead, so that neither is asked.
             for verb in [Verb::Subscribed, Verb::Subscribe] {

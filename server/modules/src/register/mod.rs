@@ -57,9 +57,18 @@ enum Request {
 }
 
 impl Register {
-    pub fn new(live: Arc<ArcSwap<Config>>, directory: Arc<Directory>, invites: Arc<Invites>) -> Register {
+    pub fn new(
+        live: Arc<ArcSwap<Config>>,
+        directory: Arc<Directory>,
+        invites: Arc<Invites>,
+    ) -> Register {
         let counts = Mutex::new(LruCache::with_hasher(ADDRESSES, RandomState::new()));
-        Register { live, directory, invites, counts }
+        Register {
+            live,
+            directory,
+            invites,
+            counts,
+        }
     }
 }
 
@@ -83,12 +92,17 @@ impl Module for Register {
 
 /// Before authentication (section 3.1).
 impl RegisterAccount for Register {
-    fn register<'a>(&'a self, mut registrant: Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult> {
+    fn register<'a>(
+        &'a self,
+        mut registrant: Registrant<'a>,
+        router: &'a Arc<Router>,
+    ) -> Fut<'a, IqResult> {
         Box::pin(async move {
             if registrant.query.is("preauth", ns::PREAUTH) {
                 return self.preauthorize(&mut registrant).await;
             }
-            let (config, is_invited) = (self.live.load_full(), registrant.state.invitation.is_some());
+            let (config, is_invited) =
+                (self.live.load_full(), registrant.state.invitation.is_some());
             let settings = &config.modules.register;
             if !(is_invited || (settings.enabled && settings.open)) {
                 return Err(StanzaError::service_unavailable());
@@ -110,24 +124,44 @@ impl RegisterAccount for Register {
 }
 
 impl Register {
-    async fn make(&self, registrant: &Registrant<'_>, router: &Arc<Router>) -> Result<(), StanzaError> {
+    async fn make(
+        &self,
+        registrant: &Registrant<'_>,
+        router: &Arc<Router>,
+    ) -> Result<(), StanzaError> {
         let (username, password) = match Request::read(&registrant.query)? {
             // Section 3.2: there is nobody yet who could be removed.
             Request::Remove => return Err(StanzaError::unexpected_request()),
-            Request::Account { username: Some(username), password: Some(password) } => (username, password),
+            Request::Account {
+                username: Some(username),
+                password: Some(password),
+            } => (username, password),
             // Section 3.1: MUST.
             Request::Account { .. } => return Err(StanzaError::not_acceptable()),
         };
-        let jid = self.directory.address(&username, registrant.domain).map_err(|error| refusal(&error))?;
+        let jid = self
+            .directory
+            .address(&username, registrant.domain)
+            .map_err(|error| refusal(&error))?;
         let invitation = registrant.state.invitation.as_ref();
         if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
-            && self.invites.is_reserved(&jid).await.map_err(|error| stanza_error(&error))?
+            && self
+                .invites
+                .is_reserved(&jid)
+                .await
+                .map_err(|error| stanza_error(&error))?
         {
             return Err(StanzaError::conflict());
         }
         match invitation {
-            Some(invitation) => self.make_invited(&jid, &password, invitation, router).await?,
-            None => self.make_counted(&jid, &password, registrant.address, router).await?,
+            Some(invitation) => {
+                self.make_invited(&jid, &password, invitation, router)
+                    .await?
+            }
+            None => {
+                self.make_counted(&jid, &password, registrant.address, router)
+                    .await?
+            }
         }
         tracing::info!(%jid, address = %registrant.address, "registered in band");
         self.welcome(&jid, router).await;
@@ -157,16 +191,28 @@ impl Register {
     fn count_try(&self, address: IpAddr, now: Millis) -> Result<(), StanzaError> {
         let config = self.live.load();
         let settings = &config.modules.register;
-        let Limit::AtMost(most) = settings.registrations_per_address else { return Ok(()) };
+        let Limit::AtMost(most) = settings.registrations_per_address else {
+            return Ok(());
+        };
         let window = u64::from(settings.registrations_per_address_seconds) * 1000;
         let mut counts = self.counts.lock();
-        let count = counts.get_or_insert_mut(network(address), || Count { since: now, made: 0, tried: 0 });
+        let count = counts.get_or_insert_mut(network(address), || Count {
+            since: now,
+            made: 0,
+            tried: 0,
+        });
         if now.saturating_sub(count.since) >= window {
-            *count = Count { since: now, made: 0, tried: 0 };
+            *count = Count {
+                since: now,
+                made: 0,
+                tried: 0,
+            };
         }
         if count.made >= most || count.tried >= most.saturating_mul(TRIES_PER_ACCOUNT) {
             let error = StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait);
-            return Err(error.with_text("too many accounts are made from your address; try again later"));
+            return Err(
+                error.with_text("too many accounts are made from your address; try again later")
+            );
         }
         count.made += 1;
         count.tried += 1;
@@ -185,9 +231,18 @@ impl Register {
         if text.is_empty() {
             return;
         }
-        let Ok(domain) = Jid::new(None, jid.domain(), None) else { return };
+        let Ok(domain) = Jid::new(None, jid.domain(), None) else {
+            return;
+        };
         let body = Element::new("body", ns::CLIENT).text(&text);
-        router.send(Stanza::message(Type::None).with_from(domain).with_to(jid.jid()).with_child(&body)).await;
+        router
+            .send(
+                Stanza::message(Type::None)
+                    .with_from(domain)
+                    .with_to(jid.jid())
+                    .with_child(&body),
+            )
+            .await;
     }
 }
 
@@ -213,9 +268,10 @@ impl AnswerIq for Register {
                 Answer::Now(Err(StanzaError::not_allowed().with_text(why)))
             }
             Ok(Request::Remove) => Answer::later(self.remove(jid, iq, router)),
-            Ok(Request::Account { username: Some(username), password: Some(password) }) => {
-                Answer::later(self.change_password(jid, username, password))
-            }
+            Ok(Request::Account {
+                username: Some(username),
+                password: Some(password),
+            }) => Answer::later(self.change_password(jid, username, password)),
             // Section 3.3: a password is never changed to nothing.
             Ok(Request::Account { .. }) => Answer::Now(Err(StanzaError::bad_request())),
         }
@@ -246,7 +302,11 @@ impl Register {
             }
         };
         // The engine's own answer comes when the session has ended.
-        self.directory.remove_and(&jid, answer).await.map(|()| None).map_err(|error| refusal(&error))
+        self.directory
+            .remove_and(&jid, answer)
+            .await
+            .map(|()| None)
+            .map_err(|error| refusal(&error))
     }
 }
 
@@ -258,7 +318,11 @@ impl Request {
         if query.find("remove", ns::REGISTER).is_some() {
             // Section 3.2: it is the only child.
             let alone = query.elements().count() == 1;
-            return if alone { Ok(Request::Remove) } else { Err(StanzaError::bad_request()) };
+            return if alone {
+                Ok(Request::Remove)
+            } else {
+                Err(StanzaError::bad_request())
+            };
         }
         // Section 4: the form goes before the fields.
         if let Some(form) = xmpp_core::forms::Submitted::within(query) {
@@ -270,7 +334,10 @@ impl Request {
 
     fn account(username: Option<String>, password: Option<String>) -> Request {
         let given = |text: Option<String>| text.filter(|text| !text.is_empty());
-        Request::Account { username: given(username), password: given(password) }
+        Request::Account {
+            username: given(username),
+            password: given(password),
+        }
     }
 }
 

@@ -18,15 +18,19 @@ fn query(inside: &str) -> String {
 }
 
 fn wanted(username: &str, password: &str) -> String {
-    query(&format!("<username>{username}</username><password>{password}</password>"))
+    query(&format!(
+        "<username>{username}</username><password>{password}</password>"
+    ))
 }
 
 /// A stanza before authentication; what the stream would write.
 async fn early(server: &TestServer, from: &str, xml: &str) -> Option<String> {
     let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
     let address = from.parse().expect("an address");
-    let reply =
-        server.router.answer_before_login(&stanza, "example.com", address, &mut Default::default()).await?;
+    let reply = server
+        .router
+        .answer_before_login(&stanza, "example.com", address, &mut Default::default())
+        .await?;
     let mut xml = Vec::new();
     reply.write(&mut xml);
     String::from_utf8(xml).ok()
@@ -37,7 +41,10 @@ async fn set(server: &TestServer, from: &str, query: &str) -> String {
     let reply = early(server, from, &iq).await.expect("an answer");
     let reply = Stanza::read(reply.as_bytes()).expect("a stanza");
     assert_eq!(reply.id.as_deref(), Some("r"));
-    reply.error().map(|error| error.condition.as_str().to_owned()).unwrap_or_default()
+    reply
+        .error()
+        .map(|error| error.condition.as_str().to_owned())
+        .unwrap_or_default()
 }
 
 /// Section 3.1.
@@ -56,9 +63,24 @@ async fn who_has_no_account_makes_one() {
          <field type='text-private' var='password' label='Password'><required/></field></x></query></iq>"
     );
     assert_eq!(set(&server, HERE, &wanted("Romeo", "wherefore")).await, "");
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "wherefore").await, Ok(true));
-    assert_eq!(set(&server, HERE, &wanted("romeo", "therefore")).await, "conflict");
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "wherefore").await, Ok(true));
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "wherefore")
+            .await,
+        Ok(true)
+    );
+    assert_eq!(
+        set(&server, HERE, &wanted("romeo", "therefore")).await,
+        "conflict"
+    );
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "wherefore")
+            .await,
+        Ok(true)
+    );
 }
 
 /// Section 4.
@@ -67,16 +89,43 @@ async fn a_form_says_the_same_as_the_fields() {
     let server = open().await;
     let form = |type_: &str, form_type: &str, username: &str| {
         let field = |var, value| format!("<field var='{var}'><value>{value}</value></field>");
-        let fields = [("FORM_TYPE", form_type), ("username", username), ("password", "p")];
+        let fields = [
+            ("FORM_TYPE", form_type),
+            ("username", username),
+            ("password", "p"),
+        ];
         let fields: String = fields.map(|(var, value)| field(var, value)).concat();
-        query(&format!("<x xmlns='jabber:x:data' type='{type_}'>{fields}</x>"))
+        query(&format!(
+            "<x xmlns='jabber:x:data' type='{type_}'>{fields}</x>"
+        ))
     };
-    assert_eq!(set(&server, HERE, &form("submit", ns::REGISTER, "Romeo")).await, "");
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "p").await, Ok(true));
-    assert_eq!(set(&server, HERE, &form("submit", ns::REGISTER, "romeo")).await, "conflict");
-    assert_eq!(set(&server, HERE, &form("submit", ns::REGISTER, "")).await, "not-acceptable");
-    assert_eq!(set(&server, HERE, &form("submit", "urn:example:else", "b")).await, "not-acceptable");
-    assert_eq!(set(&server, HERE, &form("cancel", ns::REGISTER, "b")).await, "bad-request");
+    assert_eq!(
+        set(&server, HERE, &form("submit", ns::REGISTER, "Romeo")).await,
+        ""
+    );
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "p")
+            .await,
+        Ok(true)
+    );
+    assert_eq!(
+        set(&server, HERE, &form("submit", ns::REGISTER, "romeo")).await,
+        "conflict"
+    );
+    assert_eq!(
+        set(&server, HERE, &form("submit", ns::REGISTER, "")).await,
+        "not-acceptable"
+    );
+    assert_eq!(
+        set(&server, HERE, &form("submit", "urn:example:else", "b")).await,
+        "not-acceptable"
+    );
+    assert_eq!(
+        set(&server, HERE, &form("cancel", ns::REGISTER, "b")).await,
+        "bad-request"
+    );
     assert_eq!(server.directory.count("example.com").await, Ok(1));
 }
 
@@ -92,10 +141,20 @@ async fn what_is_not_complete_or_no_name_makes_none() {
         wanted("romeo@example.com", "wherefore"),
         query(""),
     ] {
-        assert_eq!(set(&server, HERE, &refused).await, "not-acceptable", "{refused}");
+        assert_eq!(
+            set(&server, HERE, &refused).await,
+            "not-acceptable",
+            "{refused}"
+        );
     }
-    assert_eq!(set(&server, HERE, &query("<remove/>")).await, "unexpected-request");
-    assert_eq!(set(&server, HERE, &query("<remove/><username/>")).await, "bad-request");
+    assert_eq!(
+        set(&server, HERE, &query("<remove/>")).await,
+        "unexpected-request"
+    );
+    assert_eq!(
+        set(&server, HERE, &query("<remove/><username/>")).await,
+        "bad-request"
+    );
     assert_eq!(server.directory.count("example.com").await, Ok(0));
 }
 
@@ -113,7 +172,10 @@ async fn only_registration_is_answered_before_authentication() {
         assert_eq!(early(&server, HERE, other).await, None, "{other}");
     }
     let off = TestServer::new().await;
-    assert_eq!(set(&off, HERE, &wanted("romeo", "wherefore")).await, "service-unavailable");
+    assert_eq!(
+        set(&off, HERE, &wanted("romeo", "wherefore")).await,
+        "service-unavailable"
+    );
     let uninviting = TestServer::configured(|config| config.modules.invites.enabled = false).await;
     assert!(uninviting.router.modules().register.is_none());
 }
@@ -130,15 +192,24 @@ async fn an_address_makes_so_many_accounts_in_a_while() {
     // A name that is taken costs none of them.
     assert_eq!(set(&server, HERE, &wanted("a", "p")).await, "conflict");
     assert_eq!(set(&server, HERE, &wanted("b", "p")).await, "");
-    assert_eq!(set(&server, HERE, &wanted("c", "p")).await, "resource-constraint");
-    assert_eq!(set(&server, "::ffff:192.0.2.1", &wanted("c", "p")).await, "resource-constraint");
+    assert_eq!(
+        set(&server, HERE, &wanted("c", "p")).await,
+        "resource-constraint"
+    );
+    assert_eq!(
+        set(&server, "::ffff:192.0.2.1", &wanted("c", "p")).await,
+        "resource-constraint"
+    );
     assert_eq!(set(&server, "192.0.2.2", &wanted("c", "p")).await, "");
     tokio::time::advance(Duration::from_secs(600)).await;
     assert_eq!(set(&server, HERE, &wanted("d", "p")).await, "");
 
     assert_eq!(set(&server, "2001:db8::1", &wanted("e", "p")).await, "");
     assert_eq!(set(&server, "2001:db8::2", &wanted("f", "p")).await, "");
-    assert_eq!(set(&server, "2001:db8::3", &wanted("g", "p")).await, "resource-constraint");
+    assert_eq!(
+        set(&server, "2001:db8::3", &wanted("g", "p")).await,
+        "resource-constraint"
+    );
     assert_eq!(set(&server, "2001:db8:0:1::1", &wanted("g", "p")).await, "");
 }
 
@@ -154,8 +225,14 @@ async fn tries_have_a_bound_too() {
     for _ in 0..TRIES_PER_ACCOUNT {
         assert_eq!(set(&server, HERE, &wanted("romeo", "p")).await, "conflict");
     }
-    assert_eq!(set(&server, HERE, &wanted("romeo", "p")).await, "resource-constraint");
-    assert_eq!(set(&server, HERE, &wanted("free", "p")).await, "resource-constraint");
+    assert_eq!(
+        set(&server, HERE, &wanted("romeo", "p")).await,
+        "resource-constraint"
+    );
+    assert_eq!(
+        set(&server, HERE, &wanted("free", "p")).await,
+        "resource-constraint"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -166,7 +243,10 @@ async fn without_a_limit_there_is_none() {
     })
     .await;
     for number in 0..30 {
-        assert_eq!(set(&server, HERE, &wanted(&format!("user{number}"), "p")).await, "");
+        assert_eq!(
+            set(&server, HERE, &wanted(&format!("user{number}"), "p")).await,
+            ""
+        );
     }
 }
 
@@ -190,20 +270,64 @@ async fn who_has_an_account_is_told_so() {
 #[tokio::test(start_paused = true)]
 async fn a_password_is_changed_by_its_owner() {
     let server = open().await;
-    server.directory.create(&jid("romeo@example.com"), "wherefore").await.expect("made");
-    server.directory.create(&jid("juliet@example.com"), "art thou").await.expect("made");
+    server
+        .directory
+        .create(&jid("romeo@example.com"), "wherefore")
+        .await
+        .expect("made");
+    server
+        .directory
+        .create(&jid("juliet@example.com"), "art thou")
+        .await
+        .expect("made");
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let to = Some("example.com");
-    assert_eq!(romeo.ask("set", to, &wanted("ROMEO", "therefore")).await, "");
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "therefore").await, Ok(true));
+    assert_eq!(
+        romeo.ask("set", to, &wanted("ROMEO", "therefore")).await,
+        ""
+    );
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "therefore")
+            .await,
+        Ok(true)
+    );
 
-    assert_eq!(romeo.ask("set", to, &wanted("juliet", "mine")).await, "cancel not-allowed");
-    assert_eq!(romeo.ask("set", to, &wanted("paris", "mine")).await, "cancel not-allowed");
-    assert_eq!(romeo.ask("set", to, &wanted("romeo", "")).await, "modify bad-request");
-    assert_eq!(romeo.ask("set", to, &query("<password>x</password>")).await, "modify bad-request");
-    assert_eq!(romeo.ask("set", to, &wanted("romeo", "a\u{7f}")).await, "modify not-acceptable");
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "therefore").await, Ok(true));
-    assert_eq!(server.directory.check_password(&jid("juliet@example.com"), "art thou").await, Ok(true));
+    assert_eq!(
+        romeo.ask("set", to, &wanted("juliet", "mine")).await,
+        "cancel not-allowed"
+    );
+    assert_eq!(
+        romeo.ask("set", to, &wanted("paris", "mine")).await,
+        "cancel not-allowed"
+    );
+    assert_eq!(
+        romeo.ask("set", to, &wanted("romeo", "")).await,
+        "modify bad-request"
+    );
+    assert_eq!(
+        romeo.ask("set", to, &query("<password>x</password>")).await,
+        "modify bad-request"
+    );
+    assert_eq!(
+        romeo.ask("set", to, &wanted("romeo", "a\u{7f}")).await,
+        "modify not-acceptable"
+    );
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "therefore")
+            .await,
+        Ok(true)
+    );
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("juliet@example.com"), "art thou")
+            .await,
+        Ok(true)
+    );
 }
 
 /// Section 3.2.
@@ -214,12 +338,18 @@ async fn an_account_is_removed_by_its_owner() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let other = server.bind("romeo@example.com/street").await;
     let to = Some("example.com");
-    assert_eq!(romeo.ask("set", to, &query("<remove/><username/>")).await, "modify bad-request");
+    assert_eq!(
+        romeo.ask("set", to, &query("<remove/><username/>")).await,
+        "modify bad-request"
+    );
     assert_eq!(romeo.ask("set", None, &query("<remove/>")).await, "");
     for session in [&romeo.session, &other.session] {
         assert_eq!(session.ended(), Some(meerkat_router::session::End::Removed));
     }
-    assert_eq!(server.directory.find(&jid("romeo@example.com")).await, Ok(None));
+    assert_eq!(
+        server.directory.find(&jid("romeo@example.com")).await,
+        Ok(None)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -227,8 +357,12 @@ async fn a_store_that_is_away_removes_nothing() {
     let server = open().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
-    server.store.fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
-    let answer = romeo.ask("set", Some("example.com"), &query("<remove/>")).await;
+    server
+        .store
+        .fail_writes(meerkat_storage::StoreError::Unavailable("away".to_owned()));
+    let answer = romeo
+        .ask("set", Some("example.com"), &query("<remove/>"))
+        .await;
     assert_eq!(answer, "wait resource-constraint");
     assert_eq!(romeo.session.ended(), None);
 }
@@ -244,7 +378,12 @@ async fn a_welcome_waits_for_who_has_registered() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     romeo.send("<presence/>").await;
     let received = romeo.received().await;
-    let welcome = received.iter().find(|stanza| stanza.contains("Welcome to fair Verona"));
+    let welcome = received
+        .iter()
+        .find(|stanza| stanza.contains("Welcome to fair Verona"));
     let welcome = welcome.unwrap_or_else(|| panic!("no welcome: {received:?}"));
-    assert!(welcome.starts_with("<message from='example.com' to='romeo@example.com'"), "{welcome}");
+    assert!(
+        welcome.starts_with("<message from='example.com' to='romeo@example.com'"),
+        "{welcome}"
+    );
 }

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_config::{Config, Limits};
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::account_changes::{item_element, push_payload, removed_element, roster_element};
+use meerkat_router::account_changes::{
+    item_element, push_payload, removed_element, roster_element,
+};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{Answer, AnswerIq, Iq, IqResult, OnSession, Target};
 use meerkat_router::session::{Put, Session, Wants};
@@ -36,12 +38,21 @@ impl Module for RosterModule {
 }
 
 impl OnSession for RosterModule {
-    fn on_missed_push<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
-        let Some(now) = session.info.load_full() else { return Answer::Now(()) };
+    fn on_missed_push<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
+        let Some(now) = session.info.load_full() else {
+            return Answer::Now(());
+        };
         if !session.misses_roster() || !session.begin_list_again(Wants::Roster) {
             return Answer::Now(());
         }
-        let told = RosterVersion { counter: session.pushed_roster(), ..now.roster };
+        let told = RosterVersion {
+            counter: session.pushed_roster(),
+            ..now.roster
+        };
         Answer::later(async move {
             let news = news_since(session, router, now.number, told).await;
             catch_up(session, router, now.number, news).await;
@@ -61,7 +72,9 @@ impl AnswerIq for RosterModule {
             Target::Own(account) => account,
             // Section 2.3.3: only the account itself. Of one that is not there nothing is said.
             // The same for both, so that it does not show whose account exists.
-            Target::Other { .. } | Target::Nobody(_) => return Answer::Now(Err(StanzaError::forbidden())),
+            Target::Other { .. } | Target::Nobody(_) => {
+                return Answer::Now(Err(StanzaError::forbidden()));
+            }
             Target::Server(_) | Target::Service(_) => {
                 return Answer::Now(Err(StanzaError::service_unavailable()));
             }
@@ -85,7 +98,10 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
         Err(error) => (Err(stanza_error(&error)), None),
     };
     if let Some(session) = iq.session {
-        let told = RosterVersion { counter: session.pushed_roster(), ..account.roster };
+        let told = RosterVersion {
+            counter: session.pushed_roster(),
+            ..account.roster
+        };
         let news = news.unwrap_or_else(|| News::of(Vec::new(), told));
         let (session, router, owner) = (session.clone(), router.clone(), account.number);
         iq.then(async move { catch_up(&session, &router, owner, news).await });
@@ -105,7 +121,11 @@ async fn read(
         return Ok((None, News::of(changes, known)));
     }
     let roster = router.store.roster(owner).await?;
-    let items = roster.items.iter().filter(|item| item.listed).map(item_element);
+    let items = roster
+        .items
+        .iter()
+        .filter(|item| item.listed)
+        .map(item_element);
     let answer = roster_element(roster.version).children(items);
     Ok((Some(answer), News::of(Vec::new(), roster.version)))
 }
@@ -137,7 +157,12 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
 }
 
 /// Where it cannot be read now, the client is told later.
-async fn news_since(session: &Session, router: &Router, owner: AccountNumber, told: RosterVersion) -> News {
+async fn news_since(
+    session: &Session,
+    router: &Router,
+    owner: AccountNumber,
+    told: RosterVersion,
+) -> News {
     let news = match router.store.roster_since(owner, told).await {
         Ok(Some(changes)) => Ok(News::of(changes, told)),
         Ok(None) => router.store.roster(owner).await.map(News::of_all),
@@ -162,8 +187,13 @@ impl News {
     /// version that it is told is that of no roster, with which all of it is read.
     fn of_all(roster: Roster) -> News {
         let listed = roster.items.into_iter().filter(|item| item.listed);
-        let changes = listed.map(|item| RosterChange::Put(item, RosterVersion::default())).collect();
-        News { changes, version: roster.version }
+        let changes = listed
+            .map(|item| RosterChange::Put(item, RosterVersion::default()))
+            .collect();
+        News {
+            changes,
+            version: roster.version,
+        }
     }
 }
 
@@ -172,19 +202,37 @@ impl RosterModule {
         let change = parse(&iq.query, &self.live.load().limits, &router.metrics)?;
         let own = account.jid.clone();
         let done = match change {
-            Change::Set { contact, name, groups } => {
+            Change::Set {
+                contact,
+                name,
+                groups,
+            } => {
                 let limit = self.live.load().limits.roster_items;
                 let known = account.contact(&contact);
                 let before = known.map_or(Subscription::None, |known| known.subscription);
-                match self.gateway_subscription(iq, &contact, router)?.filter(|wanted| *wanted != before) {
+                match self
+                    .gateway_subscription(iq, &contact, router)?
+                    .filter(|wanted| *wanted != before)
+                {
                     Some(subscription) => {
                         let ask = known.is_some_and(|known| known.ask);
-                        let item = RosterItem { name, groups, subscription, ask, ..RosterItem::new(contact) };
+                        let item = RosterItem {
+                            name,
+                            groups,
+                            subscription,
+                            ask,
+                            ..RosterItem::new(contact)
+                        };
                         put_item(account, item, before, limit, router).await
                     }
                     None => {
-                        let write =
-                            Write::SetRosterItem { owner: account.number, contact, name, groups, limit };
+                        let write = Write::SetRosterItem {
+                            owner: account.number,
+                            contact,
+                            name,
+                            groups,
+                            limit,
+                        };
                         router.change_rosters(&[own], write).await.map(drop)
                     }
                 }
@@ -192,7 +240,11 @@ impl RosterModule {
             Change::Remove(contact) => {
                 let contact_is_local = router.is_served(contact.domain());
                 let accounts = [own.clone(), contact.clone()];
-                let write = Write::RemoveRosterItem { owner: own, contact, contact_is_local };
+                let write = Write::RemoveRosterItem {
+                    owner: own,
+                    contact,
+                    contact_is_local,
+                };
                 router.change_rosters(&accounts, write).await.map(drop)
             }
         };
@@ -216,16 +268,28 @@ impl RosterModule {
         router: &Router,
     ) -> Result<Option<Subscription>, StanzaError> {
         let config = self.live.load();
-        let component = config.component(contact.domain()).filter(|_| !router.is_served(contact.domain()));
+        let component = config
+            .component(contact.domain())
+            .filter(|_| !router.is_served(contact.domain()));
         if component.is_none_or(|component| component.name.as_str() != iq.from.bare_str()) {
             return Ok(None);
         }
         let item = iq.query.find("item", ns::ROSTER);
-        let Some(value) = item.and_then(|item| item.attribute("subscription")) else { return Ok(None) };
-        let all = [Subscription::None, Subscription::To, Subscription::From, Subscription::Both];
-        let subscription = all.into_iter().find(|subscription| subscription.as_str() == value);
+        let Some(value) = item.and_then(|item| item.attribute("subscription")) else {
+            return Ok(None);
+        };
+        let all = [
+            Subscription::None,
+            Subscription::To,
+            Subscription::From,
+            Subscription::Both,
+        ];
+        let subscription = all
+            .into_iter()
+            .find(|subscription| subscription.as_str() == value);
         subscription.map(Some).ok_or_else(|| {
-            StanzaError::bad_request().with_text("the subscription must be none, to, from, both or remove")
+            StanzaError::bad_request()
+                .with_text("the subscription must be none, to, from, both or remove")
         })
     }
 }
@@ -245,8 +309,14 @@ async fn put_item(
         (true, false) => Some(Effect::SendUnavailable { from, to }),
         _ => None,
     };
-    let write = Write::PutRosterItem { owner: account.number, item, limit };
-    router.change_rosters(std::slice::from_ref(&account.jid), write).await?;
+    let write = Write::PutRosterItem {
+        owner: account.number,
+        item,
+        limit,
+    };
+    router
+        .change_rosters(std::slice::from_ref(&account.jid), write)
+        .await?;
     router.apply_effects(effect.into_iter().collect()).await;
     Ok(())
 }
@@ -254,22 +324,35 @@ async fn put_item(
 /// What a client wants of its roster.
 #[derive(Debug, PartialEq)]
 enum Change {
-    Set { contact: BareJid, name: String, groups: Vec<String> },
+    Set {
+        contact: BareJid,
+        name: String,
+        groups: Vec<String>,
+    },
     Remove(BareJid),
 }
 
 /// Sections 2.1.5 and 2.3.3. `ask`, `approved` and any other `subscription` are not the client's to set.
 fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, StanzaError> {
-    let mut items = query.elements().filter(|element| element.is("item", ns::ROSTER));
-    let (Some(item), None) = (items.next(), items.next()) else { return Err(StanzaError::bad_request()) };
+    let mut items = query
+        .elements()
+        .filter(|element| element.is("item", ns::ROSTER));
+    let (Some(item), None) = (items.next(), items.next()) else {
+        return Err(StanzaError::bad_request());
+    };
     let jid = item.attribute("jid").ok_or_else(StanzaError::bad_request)?;
-    let contact = Jid::parse(jid).map_err(|_| StanzaError::jid_malformed())?.bare();
+    let contact = Jid::parse(jid)
+        .map_err(|_| StanzaError::jid_malformed())?
+        .bare();
     if item.attribute("subscription") == Some("remove") {
         return Ok(Change::Remove(contact));
     }
     let name = item.attribute("name").unwrap_or_default().to_owned();
     let mut groups: Vec<String> = Vec::new();
-    for group in item.elements().filter(|element| element.is("group", ns::ROSTER)) {
+    for group in item
+        .elements()
+        .filter(|element| element.is("group", ns::ROSTER))
+    {
         let group = group.content();
         if group.is_empty() {
             return Err(StanzaError::not_acceptable().with_text("a group has a name"));
@@ -279,11 +362,18 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         }
         groups.push(group);
     }
-    let longest = groups.iter().map(String::len).chain([name.len()]).max().unwrap_or_default();
+    let longest = groups
+        .iter()
+        .map(String::len)
+        .chain([name.len()])
+        .max()
+        .unwrap_or_default();
     if longest > limits.roster_name_bytes as usize {
         metrics.refused(Bound::RosterNameBytes);
-        let text =
-            format!("the name of an item or of a group has at most {} bytes", limits.roster_name_bytes);
+        let text = format!(
+            "the name of an item or of a group has at most {} bytes",
+            limits.roster_name_bytes
+        );
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     if groups.len() > limits.roster_item_groups as usize {
@@ -291,7 +381,11 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
         let text = format!("an item is in at most {} groups", limits.roster_item_groups);
         return Err(StanzaError::not_acceptable().with_text(text));
     }
-    Ok(Change::Set { contact, name, groups })
+    Ok(Change::Set {
+        contact,
+        name,
+        groups,
+    })
 }
 
 #[cfg(test)]

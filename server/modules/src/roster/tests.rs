@@ -12,8 +12,14 @@ async fn set(client: &Client, item: &str) {
 /// The error that answered the last set: condition and type.
 async fn error(client: &mut Client) -> (String, String) {
     let stanzas = client.stanzas().await;
-    let error = stanzas.last().and_then(|stanza| stanza.error()).expect("an error");
-    (error.condition.as_str().to_owned(), error.type_.as_str().to_owned())
+    let error = stanzas
+        .last()
+        .and_then(|stanza| stanza.error())
+        .expect("an error");
+    (
+        error.condition.as_str().to_owned(),
+        error.type_.as_str().to_owned(),
+    )
 }
 
 fn push(to: &str, ver: u64, item: &str) -> String {
@@ -42,12 +48,20 @@ async fn a_change_is_pushed_to_interested_resources_and_to_nobody_else() {
     set(&orchard, item).await;
     let pushed = "<item jid='nurse@example.com' name='Nurse' subscription='none'>\
                   <group>Servants</group><group>Kind</group></item>";
-    let ids: Vec<_> = orchard.stanzas().await.iter().map(|stanza| stanza.id.clone()).collect();
+    let ids: Vec<_> = orchard
+        .stanzas()
+        .await
+        .iter()
+        .map(|stanza| stanza.id.clone())
+        .collect();
     let garden_push = garden.stanzas().await;
     assert_eq!(ids.len(), 2, "a push, then the result");
     assert_eq!(ids[1].as_deref(), Some("s"));
     assert_ne!(ids[0], garden_push[0].id, "an id of its own for each");
-    assert_eq!(crate::testing::text(&garden_push[0]), push("romeo@example.com/garden", 1, pushed));
+    assert_eq!(
+        crate::testing::text(&garden_push[0]),
+        push("romeo@example.com/garden", 1, pushed)
+    );
     assert_eq!(garden_push.len(), 1);
     assert!(hall.received().await.is_empty() && juliet.received().await.is_empty());
 }
@@ -57,7 +71,9 @@ async fn a_change_is_pushed_to_interested_resources_and_to_nobody_else() {
 async fn a_set_replaces_name_and_groups_and_keeps_the_subscription() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
-    server.put_item("romeo@example.com", "nurse@example.com", Subscription::To).await;
+    server
+        .put_item("romeo@example.com", "nurse@example.com", Subscription::To)
+        .await;
     set(
         &romeo,
         "<item jid='nurse@example.com' name='N' ask='subscribe' approved='true' subscription='both'>\
@@ -88,15 +104,32 @@ async fn what_a_set_may_not_be() {
         ("<item jid='a@b'/><item jid='c@d'/>", "bad-request"),
         ("<item/>", "bad-request"),
         ("<item jid='a@@b'/>", "jid-malformed"),
-        ("<item jid='a@b'><group>g</group><group>g</group></item>", "bad-request"),
+        (
+            "<item jid='a@b'><group>g</group><group>g</group></item>",
+            "bad-request",
+        ),
         ("<item jid='a@b'><group/></item>", "not-acceptable"),
-        (&format!("<item jid='a@b' name='{long}'/>"), "not-acceptable"),
-        (&format!("<item jid='a@b'><group>{long}</group></item>"), "not-acceptable"),
+        (
+            &format!("<item jid='a@b' name='{long}'/>"),
+            "not-acceptable",
+        ),
+        (
+            &format!("<item jid='a@b'><group>{long}</group></item>"),
+            "not-acceptable",
+        ),
     ] {
         set(&romeo, item).await;
-        assert_eq!(error(&mut romeo).await, (condition.to_owned(), "modify".to_owned()), "{item}");
+        assert_eq!(
+            error(&mut romeo).await,
+            (condition.to_owned(), "modify".to_owned()),
+            "{item}"
+        );
     }
-    set(&romeo, "<item jid='nobody@example.com' subscription='remove'/>").await;
+    set(
+        &romeo,
+        "<item jid='nobody@example.com' subscription='remove'/>",
+    )
+    .await;
     assert_eq!(error(&mut romeo).await.0, "item-not-found");
     for (to, condition) in [
         // The same for both, so that it does not show whose account exists.
@@ -123,13 +156,26 @@ async fn a_roster_has_a_limit() {
     let mut romeo = server.login("romeo@example.com/orchard").await;
     for contact in ["a@example.com", "b@example.com", "a@example.com"] {
         set(&romeo, &format!("<item jid='{contact}'/>")).await;
-        assert_eq!(romeo.stanzas().await.last().unwrap().error(), None, "{contact}");
+        assert_eq!(
+            romeo.stanzas().await.last().unwrap().error(),
+            None,
+            "{contact}"
+        );
     }
     set(&romeo, "<item jid='c@example.com'/>").await;
-    assert_eq!(error(&mut romeo).await, ("resource-constraint".to_owned(), "wait".to_owned()));
-    set(&romeo, "<item jid='a@example.com'><group>g</group><group>h</group></item>").await;
+    assert_eq!(
+        error(&mut romeo).await,
+        ("resource-constraint".to_owned(), "wait".to_owned())
+    );
+    set(
+        &romeo,
+        "<item jid='a@example.com'><group>g</group><group>h</group></item>",
+    )
+    .await;
     assert_eq!(error(&mut romeo).await.0, "not-acceptable");
-    romeo.send("<presence type='subscribe' to='c@example.com'/>").await;
+    romeo
+        .send("<presence type='subscribe' to='c@example.com'/>")
+        .await;
     assert_eq!(error(&mut romeo).await.0, "resource-constraint");
 }
 
@@ -137,11 +183,17 @@ async fn a_roster_has_a_limit() {
 #[tokio::test(start_paused = true)]
 async fn a_removal_ends_the_subscription() {
     let server = TestServer::new().await;
-    server.befriend("romeo@example.com", "juliet@example.com").await;
+    server
+        .befriend("romeo@example.com", "juliet@example.com")
+        .await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     let mut juliet = server.login("juliet@example.com/balcony").await;
     romeo.received().await;
-    set(&romeo, "<item jid='juliet@example.com' subscription='remove'/>").await;
+    set(
+        &romeo,
+        "<item jid='juliet@example.com' subscription='remove'/>",
+    )
+    .await;
     assert_eq!(
         romeo.received().await,
         [
@@ -194,7 +246,11 @@ async fn versions() {
         content => format!("<iq to='{to}' id='g' type='result'>{content}</iq>"),
     };
     let c = push(to, 3, "<item jid='c@example.com' subscription='none'/>");
-    let a = push(to, 4, "<item jid='a@example.com' name='A' subscription='none'/>");
+    let a = push(
+        to,
+        4,
+        "<item jid='a@example.com' name='A' subscription='none'/>",
+    );
     let b = push(to, 5, "<item jid='b@example.com' subscription='remove'/>");
     for (ver, expected) in [
         ("", vec![result(full)]),
@@ -205,7 +261,8 @@ async fn versions() {
         ("e-4", vec![result(""), b.clone()]),
         ("e-2", vec![result(""), c, a, b]),
     ] {
-        let xml = format!("<iq type='get' id='g'><query xmlns='jabber:iq:roster' ver='{ver}'/></iq>");
+        let xml =
+            format!("<iq type='get' id='g'><query xmlns='jabber:iq:roster' ver='{ver}'/></iq>");
         romeo.send(&xml).await;
         assert_eq!(romeo.received().await, expected, "ver={ver:?}");
     }
@@ -217,7 +274,9 @@ async fn a_request_is_no_item() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     let juliet = server.login("juliet@example.com/balcony").await;
-    juliet.send("<presence type='subscribe' to='romeo@example.com'/>").await;
+    juliet
+        .send("<presence type='subscribe' to='romeo@example.com'/>")
+        .await;
     assert_eq!(
         romeo.received().await,
         ["<presence from='juliet@example.com' to='romeo@example.com' type='subscribe'/>"]
@@ -235,13 +294,23 @@ async fn a_request_is_no_item() {
 async fn a_store_that_is_away_is_waited_for() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
-    server.store.fail_writes(StoreError::Unavailable("a test".to_owned()));
+    server
+        .store
+        .fail_writes(StoreError::Unavailable("a test".to_owned()));
     set(&romeo, "<item jid='a@example.com'/>").await;
-    assert_eq!(error(&mut romeo).await, ("resource-constraint".to_owned(), "wait".to_owned()));
+    assert_eq!(
+        error(&mut romeo).await,
+        ("resource-constraint".to_owned(), "wait".to_owned())
+    );
     server.store.heal();
-    server.store.fail_reads(StoreError::Unavailable("a test".to_owned()));
+    server
+        .store
+        .fail_reads(StoreError::Unavailable("a test".to_owned()));
     romeo.send(GET).await;
-    assert_eq!(error(&mut romeo).await, ("resource-constraint".to_owned(), "wait".to_owned()));
+    assert_eq!(
+        error(&mut romeo).await,
+        ("resource-constraint".to_owned(), "wait".to_owned())
+    );
     server.store.heal();
     set(&romeo, "<item jid='a@example.com'/>").await;
     assert_eq!(romeo.received().await.len(), 2, "it is still interested");
@@ -253,7 +322,9 @@ async fn a_change_while_the_roster_is_read_comes_behind_it() {
     let server = TestServer::new().await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let owner = server.account("romeo@example.com").await;
-    romeo.session.begin_list(meerkat_router::session::Wants::Roster);
+    romeo
+        .session
+        .begin_list(meerkat_router::session::Wants::Roster);
     let write = Write::SetRosterItem {
         owner,
         contact: bare("a@example.com"),
@@ -262,11 +333,25 @@ async fn a_change_while_the_roster_is_read_comes_behind_it() {
         limit: 10,
     };
     let before = server.store.roster(owner).await.unwrap().version;
-    server.router.change_rosters(&[bare("romeo@example.com")], write).await.unwrap();
+    server
+        .router
+        .change_rosters(&[bare("romeo@example.com")], write)
+        .await
+        .unwrap();
     assert!(romeo.received().await.is_empty());
-    super::catch_up(&romeo.session, &server.router, owner, super::News::of(Vec::new(), before)).await;
+    super::catch_up(
+        &romeo.session,
+        &server.router,
+        owner,
+        super::News::of(Vec::new(), before),
+    )
+    .await;
     assert_eq!(
         romeo.received().await,
-        [push("romeo@example.com/orchard", 1, "<item jid='a@example.com' subscription='none'/>")]
+        [push(
+            "romeo@example.com/orchard",
+            1,
+            "<item jid='a@example.com' subscription='none'/>"
+        )]
     );
 }

@@ -40,7 +40,11 @@ impl Module for SubscriptionModule {
 }
 
 impl OnSent for SubscriptionModule {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         match verb(&routed.stanza) {
             Some(verb) => Answer::later(self.send(verb, routed, router)),
             None => Answer::Now(Verdict::Pass),
@@ -64,7 +68,11 @@ impl OnReceived for SubscriptionModule {
 
 /// Section 3.1.3: a request comes again with each login, until it is answered.
 impl OnSession for SubscriptionModule {
-    fn on_available<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_available<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         let info = session.info.load();
         match info.as_deref().is_some_and(|info| info.requests > 0) {
             true => Answer::later(give_requests(session, router)),
@@ -76,7 +84,10 @@ impl OnSession for SubscriptionModule {
 impl SubscriptionModule {
     fn limits(&self) -> RosterLimits {
         let limits = &self.live.load().limits;
-        RosterLimits { items: limits.roster_items, requests: limits.subscription_requests }
+        RosterLimits {
+            items: limits.roster_items,
+            requests: limits.subscription_requests,
+        }
     }
 
     async fn send(&self, verb: Verb, routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
@@ -93,7 +104,11 @@ impl SubscriptionModule {
             }
         }
         // Section 8.5.3.2.2: of all four only a request may miss its resource.
-        if verb != Verb::Subscribe && to.is_full() && to_is_served && router.session_at(to).is_none() {
+        if verb != Verb::Subscribe
+            && to.is_full()
+            && to_is_served
+            && router.session_at(to).is_none()
+        {
             return Verdict::Done;
         }
         let (sender, recipient) = (from.bare(), to.bare());
@@ -107,7 +122,11 @@ impl SubscriptionModule {
                 Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
                 Err(_) => return Verdict::Refuse(wait()),
             };
-        if let Some(invites) = self.invites.as_ref().filter(|_| verb == Verb::Subscribe && to_is_local) {
+        if let Some(invites) = self
+            .invites
+            .as_ref()
+            .filter(|_| verb == Verb::Subscribe && to_is_local)
+        {
             Box::pin(invites.approve(stanza, router)).await;
         }
         let write = Write::Subscribe {
@@ -154,7 +173,9 @@ async fn give_requests(session: &Session, router: &Router) {
                     return;
                 }
             }
-            Err(error) => tracing::error!(jid = %session.jid, %from, ?error, "a kept request cannot be read"),
+            Err(error) => {
+                tracing::error!(jid = %session.jid, %from, ?error, "a kept request cannot be read")
+            }
         }
     }
 }
@@ -172,7 +193,11 @@ fn verb(stanza: &Stanza) -> Option<Verb> {
 /// The presence as it is delivered, and kept if it is a request: whole (RFC 6120 section 8.4), and from bare JID to bare
 /// JID (section 3.1.2).
 fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
-    let presence = Stanza { from: Some(from.jid()), to: Some(to.jid()), ..stanza.clone() };
+    let presence = Stanza {
+        from: Some(from.jid()),
+        to: Some(to.jid()),
+        ..stanza.clone()
+    };
     let mut bytes = Vec::with_capacity(presence.payload.len_bytes() + 200);
     presence.write(&mut bytes);
     if verb == Verb::Subscribe && bytes.len() > REQUEST_MAX_BYTES {

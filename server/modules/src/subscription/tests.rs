@@ -20,18 +20,35 @@ async fn told(client: &mut Client) -> Vec<String> {
         if let Some(query) = stanza.payload.get("query", xmpp_core::ns::ROSTER) {
             let item = query.elements().next().expect("an item");
             let attribute = |name| item.attribute(name).unwrap_or_default();
-            let ask = if attribute("ask").is_empty() { "" } else { " ask" };
-            let approved = if attribute("approved").is_empty() { "" } else { " approved" };
-            told.push(format!("push {} {}{ask}{approved}", attribute("jid"), attribute("subscription")));
+            let ask = if attribute("ask").is_empty() {
+                ""
+            } else {
+                " ask"
+            };
+            let approved = if attribute("approved").is_empty() {
+                ""
+            } else {
+                " approved"
+            };
+            told.push(format!(
+                "push {} {}{ask}{approved}",
+                attribute("jid"),
+                attribute("subscription")
+            ));
         } else {
-            told.push(format!("{} {from}", stanza.type_.as_str().unwrap_or("available")));
+            told.push(format!(
+                "{} {from}",
+                stanza.type_.as_str().unwrap_or("available")
+            ));
         }
     }
     told
 }
 
 async fn send(client: &Client, type_: &str, to: &str) {
-    client.send(&format!("<presence type='{type_}' to='{to}'/>")).await;
+    client
+        .send(&format!("<presence type='{type_}' to='{to}'/>"))
+        .await;
 }
 
 /// Sections 3.1 to 3.3, from beginning to end.
@@ -46,8 +63,10 @@ async fn a_subscription_is_asked_for_granted_and_ended() {
     assert_eq!(told(&mut romeo).await, ["push juliet@example.com none ask"]);
     assert_eq!(
         juliet.received().await,
-        ["<presence from='romeo@example.com' to='juliet@example.com' id='r' type='subscribe'>\
-          <status>hi</status></presence>"]
+        [
+            "<presence from='romeo@example.com' to='juliet@example.com' id='r' type='subscribe'>\
+          <status>hi</status></presence>"
+        ]
     );
     // Asked again, nothing comes again.
     send(&romeo, "subscribe", JULIET).await;
@@ -63,7 +82,10 @@ async fn a_subscription_is_asked_for_granted_and_ended() {
         ]
     );
     send(&juliet, "subscribed", ROMEO).await;
-    assert!(romeo.received().await.is_empty() && juliet.received().await.is_empty(), "not routed again");
+    assert!(
+        romeo.received().await.is_empty() && juliet.received().await.is_empty(),
+        "not routed again"
+    );
     // Who is subscribed already is answered by the server (section 3.1.3, case 2).
     send(&romeo, "subscribe", JULIET).await;
     assert_eq!(told(&mut juliet).await, [""; 0]);
@@ -92,9 +114,15 @@ async fn who_unsubscribes_sees_the_contact_go() {
     send(&romeo, "unsubscribe", JULIET).await;
     assert_eq!(
         told(&mut romeo).await,
-        ["push juliet@example.com from", "unavailable juliet@example.com/balcony"]
+        [
+            "push juliet@example.com from",
+            "unavailable juliet@example.com/balcony"
+        ]
     );
-    assert_eq!(told(&mut juliet).await, ["unsubscribe romeo@example.com", "push romeo@example.com to"]);
+    assert_eq!(
+        told(&mut juliet).await,
+        ["unsubscribe romeo@example.com", "push romeo@example.com to"]
+    );
 }
 
 /// Section 3.1.3, case 4: kept whole, given once at each login, until it is answered.
@@ -104,20 +132,41 @@ async fn a_request_waits_for_its_answer() {
     server.account(JULIET).await;
     let romeo = server.login(ORCHARD).await;
     send(&romeo, "subscribe", JULIET).await;
-    romeo.send("<presence type='subscribe' to='juliet@example.com'><status>please</status></presence>").await;
+    romeo
+        .send(
+            "<presence type='subscribe' to='juliet@example.com'><status>please</status></presence>",
+        )
+        .await;
     for resource in ["balcony", "chamber"] {
         let mut juliet = server.bind(&format!("{JULIET}/{resource}")).await;
-        assert!(juliet.received().await.is_empty(), "not before it is available");
-        juliet.send("<presence><priority>-1</priority></presence>").await;
+        assert!(
+            juliet.received().await.is_empty(),
+            "not before it is available"
+        );
+        juliet
+            .send("<presence><priority>-1</priority></presence>")
+            .await;
         let received = juliet.received().await;
-        let requests: Vec<_> = received.iter().filter(|xml| xml.contains("subscribe")).collect();
+        let requests: Vec<_> = received
+            .iter()
+            .filter(|xml| xml.contains("subscribe"))
+            .collect();
         assert_eq!(
             requests,
-            ["<presence from='romeo@example.com' to='juliet@example.com' type='subscribe'>\
-              <status>please</status></presence>"]
+            [
+                "<presence from='romeo@example.com' to='juliet@example.com' type='subscribe'>\
+              <status>please</status></presence>"
+            ]
         );
         juliet.send("<presence/>").await;
-        assert!(!juliet.received().await.iter().any(|xml| xml.contains("subscribe")), "once for a login");
+        assert!(
+            !juliet
+                .received()
+                .await
+                .iter()
+                .any(|xml| xml.contains("subscribe")),
+            "once for a login"
+        );
         juliet.end().await;
     }
     let juliet = server.login(BALCONY).await;
@@ -125,7 +174,10 @@ async fn a_request_waits_for_its_answer() {
     juliet.end().await;
     let mut juliet = server.bind(BALCONY).await;
     juliet.send("<presence/>").await;
-    assert_eq!(told(&mut juliet).await, ["available juliet@example.com/balcony"]);
+    assert_eq!(
+        told(&mut juliet).await,
+        ["available juliet@example.com/balcony"]
+    );
 }
 
 /// Section 3.4.
@@ -134,10 +186,16 @@ async fn what_was_approved_beforehand_is_granted_at_once() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&juliet, "subscribed", ROMEO).await;
-    assert_eq!(told(&mut juliet).await, ["push romeo@example.com none approved"]);
+    assert_eq!(
+        told(&mut juliet).await,
+        ["push romeo@example.com none approved"]
+    );
     assert!(romeo.received().await.is_empty());
     send(&romeo, "subscribe", JULIET).await;
-    assert_eq!(told(&mut juliet).await, ["push romeo@example.com from approved"]);
+    assert_eq!(
+        told(&mut juliet).await,
+        ["push romeo@example.com from approved"]
+    );
     assert_eq!(
         told(&mut romeo).await,
         [
@@ -157,9 +215,13 @@ async fn who_is_told() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     let mut hidden = server.bind("juliet@example.com/hidden").await;
-    hidden.send("<iq type='get' id='r'><query xmlns='jabber:iq:roster'/></iq>").await;
+    hidden
+        .send("<iq type='get' id='r'><query xmlns='jabber:iq:roster'/></iq>")
+        .await;
     let mut present = server.bind("juliet@example.com/present").await;
-    present.send("<presence><priority>-5</priority></presence>").await;
+    present
+        .send("<presence><priority>-5</priority></presence>")
+        .await;
     for client in [&mut hidden, &mut present, &mut juliet] {
         client.received().await;
     }
@@ -171,7 +233,13 @@ async fn who_is_told() {
     assert_eq!(told(&mut present).await, [""; 0]);
     romeo.received().await;
     send(&romeo, "unsubscribe", JULIET).await;
-    assert_eq!(told(&mut hidden).await, ["unsubscribe romeo@example.com", "push romeo@example.com none"]);
+    assert_eq!(
+        told(&mut hidden).await,
+        [
+            "unsubscribe romeo@example.com",
+            "push romeo@example.com none"
+        ]
+    );
     assert_eq!(told(&mut present).await, [""; 0]);
 }
 
@@ -181,7 +249,11 @@ async fn what_reaches_nobody() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&romeo, "subscribe", "nobody@example.com").await;
-    assert_eq!(told(&mut romeo).await, ["push nobody@example.com none ask"], "as if somebody were there");
+    assert_eq!(
+        told(&mut romeo).await,
+        ["push nobody@example.com none ask"],
+        "as if somebody were there"
+    );
     send(&romeo, "subscribe", "somebody@elsewhere.example").await;
     let error = romeo.stanzas().await.remove(0).error().expect("an error");
     assert_eq!(error.condition.as_str(), "remote-server-not-found");
@@ -202,7 +274,9 @@ async fn a_request_has_a_size() {
     let (mut romeo, mut juliet) = pair(&server).await;
     let status = "x".repeat(super::REQUEST_MAX_BYTES);
     romeo
-        .send(&format!("<presence type='subscribe' to='{JULIET}'><status>{status}</status></presence>"))
+        .send(&format!(
+            "<presence type='subscribe' to='{JULIET}'><status>{status}</status></presence>"
+        ))
         .await;
     assert_eq!(told(&mut romeo).await, ["error juliet@example.com"]);
     assert!(juliet.received().await.is_empty());
@@ -215,7 +289,11 @@ async fn an_account_that_is_removed_is_gone_for_its_contacts() {
     server.befriend(ROMEO, JULIET).await;
     let (romeo, mut juliet) = pair(&server).await;
     juliet.received().await;
-    server.directory.remove(&crate::testing::bare(ROMEO)).await.expect("removed");
+    server
+        .directory
+        .remove(&crate::testing::bare(ROMEO))
+        .await
+        .expect("removed");
     romeo.end().await;
     assert_eq!(
         told(&mut juliet).await,
@@ -236,11 +314,19 @@ async fn a_subscription_reads_nothing() {
     let server = TestServer::new().await;
     for number in 0..200 {
         for own in [ROMEO, JULIET] {
-            server.put_item(own, &format!("contact{number}@example.net"), Subscription::Both).await;
+            server
+                .put_item(
+                    own,
+                    &format!("contact{number}@example.net"),
+                    Subscription::Both,
+                )
+                .await;
         }
     }
     let (mut romeo, mut juliet) = pair(&server).await;
-    server.store.fail_reads(StoreError::Unavailable("nothing is to be read".into()));
+    server
+        .store
+        .fail_reads(StoreError::Unavailable("nothing is to be read".into()));
     for (one, other) in [(&romeo, &juliet), (&juliet, &romeo)] {
         send(one, "subscribe", other.session.jid.bare_str()).await;
         send(other, "subscribed", one.session.jid.bare_str()).await;
@@ -262,7 +348,10 @@ async fn a_subscription_reads_nothing() {
     );
     // Both know it.
     romeo.send("<presence><show>away</show></presence>").await;
-    assert_eq!(told(&mut juliet).await, ["available romeo@example.com/orchard"]);
+    assert_eq!(
+        told(&mut juliet).await,
+        ["available romeo@example.com/orchard"]
+    );
 }
 
 /// Rows of rosters that are read for a subscription between people on two nodes, with so many contacts each.
@@ -277,15 +366,25 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
             };
             cluster
                 .store
-                .write(Write::PutRosterItem { owner, item, limit: u32::MAX })
+                .write(Write::PutRosterItem {
+                    owner,
+                    item,
+                    limit: u32::MAX,
+                })
                 .await
                 .expect("a roster");
         }
     }
-    let (mut romeo, mut juliet) = (cluster.login(0, ORCHARD).await, cluster.login(1, BALCONY).await);
+    let (mut romeo, mut juliet) = (
+        cluster.login(0, ORCHARD).await,
+        cluster.login(1, BALCONY).await,
+    );
     // Each node has heard of the other's account before.
     for (one, other) in [(&romeo, JULIET), (&juliet, ROMEO)] {
-        one.send(&format!("<message to='{other}' type='headline'><body>hi</body></message>")).await;
+        one.send(&format!(
+            "<message to='{other}' type='headline'><body>hi</body></message>"
+        ))
+        .await;
     }
     cluster.settle().await;
     romeo.received().await;
@@ -296,7 +395,11 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
     assert_eq!(told(&mut juliet).await, ["subscribe romeo@example.com"]);
     send(&juliet, "subscribed", ROMEO).await;
     cluster.settle().await;
-    assert!(told(&mut romeo).await.contains(&"available juliet@example.com/balcony".to_owned()));
+    assert!(
+        told(&mut romeo)
+            .await
+            .contains(&"available juliet@example.com/balcony".to_owned())
+    );
     cluster.store.count_roster_rows() - before
 }
 
@@ -310,25 +413,42 @@ async fn long_rosters_are_not_read_by_other_nodes() {
 
 /// All that is known of an account's roster.
 fn known(info: &AccountInfo) -> (u32, RosterVersion, Vec<Contact>) {
-    (info.requests, info.roster, info.contacts().iter().cloned().collect())
+    (
+        info.requests,
+        info.roster,
+        info.contacts().iter().cloned().collect(),
+    )
 }
 
 /// Whatever is done to rosters, what is remembered afterwards is what would be read.
 #[tokio::test(start_paused = true)]
 async fn what_is_remembered_is_what_would_be_read() {
     let server = TestServer::new().await;
-    let names = ["romeo@example.com", "juliet@example.com", "nurse@example.com", "paris@example.net"];
+    let names = [
+        "romeo@example.com",
+        "juliet@example.com",
+        "nurse@example.com",
+        "paris@example.net",
+    ];
     let mut clients = Vec::new();
     for name in names {
         clients.push(server.login(&format!("{name}/here")).await);
     }
     // One of them is long enough to be read by its changes.
     for number in 0..60 {
-        server.put_item(names[0], &format!("contact{number}@example.net"), Subscription::Both).await;
+        server
+            .put_item(
+                names[0],
+                &format!("contact{number}@example.net"),
+                Subscription::Both,
+            )
+            .await;
     }
     let mut chance = 1_u64;
     let mut below = |bound: usize| {
-        chance = chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        chance = chance
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
         (chance >> 33) as usize % bound
     };
     for step in 0..300 {
@@ -343,16 +463,25 @@ async fn what_is_remembered_is_what_would_be_read() {
                 send(&clients[own], type_, other).await;
             }
             8..11 => {
-                let remove = if action == 10 { " subscription='remove'" } else { "" };
+                let remove = if action == 10 {
+                    " subscription='remove'"
+                } else {
+                    ""
+                };
                 let item = format!("<item jid='{other}' name='{step}'{remove}/>");
                 let query = format!("<query xmlns='jabber:iq:roster'>{item}</query>");
-                clients[own].send(&format!("<iq type='set' id='s'>{query}</iq>")).await;
+                clients[own]
+                    .send(&format!("<iq type='set' id='s'>{query}</iq>"))
+                    .await;
             }
             _ => server.put_item(names[own], other, Subscription::From).await,
         }
         for (name, client) in names.iter().zip(&mut clients) {
             client.received().await;
-            let read = Accounts::new(server.store.clone(), 1, None).find(&bare(name)).get().await;
+            let read = Accounts::new(server.store.clone(), 1, None)
+                .find(&bare(name))
+                .get()
+                .await;
             let read = read.expect("a store").expect("an account");
             let remembered = client.session.info.load_full().expect("an account");
             assert_eq!(known(&remembered), known(&read), "{name}, step {step}");

@@ -55,14 +55,27 @@ impl TestServer {
     }
 
     pub async fn with(config: Config, save: meerkat_router::Save) -> TestServer {
-        TestServer::on(config, save, Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))), |_| {})
-            .await
+        TestServer::on(
+            config,
+            save,
+            Arc::new(Memory::new()),
+            Arc::new(SingleNode::new(Boot(1))),
+            |_| {},
+        )
+        .await
     }
 
     /// With hooks of the test's own beside those of the modules.
     pub async fn hooked(add: impl FnOnce(&mut ModuleRegistry)) -> TestServer {
         let (store, cluster) = (Arc::new(Memory::new()), Arc::new(SingleNode::new(Boot(1))));
-        TestServer::on(Config::default(), meerkat_router::Save::Always, store, cluster, add).await
+        TestServer::on(
+            Config::default(),
+            meerkat_router::Save::Always,
+            store,
+            cluster,
+            add,
+        )
+        .await
     }
 
     /// One node of several, which share the store.
@@ -77,7 +90,10 @@ impl TestServer {
         config.modules.mam.enabled = false;
         // Nobody guesses these passwords, and each round costs time.
         config.auth.scram_iterations = 1;
-        let domain = meerkat_router::Domain { save, strict_iq: false };
+        let domain = meerkat_router::Domain {
+            save,
+            strict_iq: false,
+        };
         let by_name = ["example.com", "example.net"].map(|name| (name.to_owned(), domain.clone()));
         let domains = Domains {
             default: "example.com".to_owned(),
@@ -97,7 +113,11 @@ impl TestServer {
         let config = Arc::new(config);
         router.routes.config.store(config.clone());
         let live = Arc::new(ArcSwap::new(config.clone()));
-        let directory = Arc::new(Directory::new(&router, Arc::new(Passwords::new(1, 64)), live.clone()));
+        let directory = Arc::new(Directory::new(
+            &router,
+            Arc::new(Passwords::new(1, 64)),
+            live.clone(),
+        ));
         let uploads = Uploads::new(
             store.clone(),
             BlobStores::new(Arc::new(Disk::new("/nonexistent")), vec![], &Arc::default()),
@@ -107,10 +127,16 @@ impl TestServer {
             directory.removals.clone(),
         );
         let uploads = Arc::new(uploads);
-        let gateway =
-            Gateway::new(&config.modules.push, &webpush::new_key(), router.clock).expect("no files");
+        let gateway = Gateway::new(&config.modules.push, &webpush::new_key(), router.clock)
+            .expect("no files");
         let parts = Parts {
-            devices: Arc::new(Devices::new(&router, directory.clone(), live.clone(), &[7; 32], &[8; 32])),
+            devices: Arc::new(Devices::new(
+                &router,
+                directory.clone(),
+                live.clone(),
+                &[7; 32],
+                &[8; 32],
+            )),
             invites: Arc::new(Invites::new(&router, live.clone(), uploads.clone())),
             push: Arc::new(Push::new(live.clone(), gateway)),
             proxy: Arc::new(Proxy::new(live.clone(), router.metrics.clone())),
@@ -123,10 +149,16 @@ impl TestServer {
             pubsub: crate::pubsub::Pubsub::start(&router, live.clone()),
             events: None,
         };
-        let mut modules = crate::install(&parts).expect("modules that do not contradict each other");
+        let mut modules =
+            crate::install(&parts).expect("modules that do not contradict each other");
         add_hooks(&mut modules);
         router.set_modules(modules);
-        TestServer { router, store, directory, live }
+        TestServer {
+            router,
+            store,
+            directory,
+            live,
+        }
     }
 
     /// The account's number; it is made if it is not there.
@@ -135,8 +167,12 @@ impl TestServer {
         if let Some(account) = self.store.account(&jid).await.expect("a store") {
             return account.number;
         }
-        let write =
-            Write::CreateAccount { jid: jid.clone(), secrets: Vec::new(), time: 0, roster_epoch: 0xe };
+        let write = Write::CreateAccount {
+            jid: jid.clone(),
+            secrets: Vec::new(),
+            time: 0,
+            roster_epoch: 0xe,
+        };
         let change = self.router.accounts.begin(std::slice::from_ref(&jid)).await;
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
@@ -153,7 +189,9 @@ impl TestServer {
 
     /// None: there is no majority of nodes.
     pub async fn try_bind(&self, jid: &str) -> Option<Client> {
-        let account = self.account(Jid::parse(jid).expect("an address").bare_str()).await;
+        let account = self
+            .account(Jid::parse(jid).expect("an address").bare_str())
+            .await;
         let session = session(jid, &*self.router.cluster, account);
         self.router.sessions.insert(session.clone());
         let Ok(opened) = self.router.cluster.open(&session.jid, session.id).await else {
@@ -161,18 +199,25 @@ impl TestServer {
             return None;
         };
         if let Some(old) = opened.replaced {
-            self.router.end_session(old, End::Replaced, Duration::from_millis(300)).await;
+            self.router
+                .end_session(old, End::Replaced, Duration::from_millis(300))
+                .await;
         }
         for (_, hook) in &self.router.modules().session {
             hook.on_bound(&session, &self.router).get().await;
         }
-        Some(Client { session, router: self.router.clone() })
+        Some(Client {
+            session,
+            router: self.router.clone(),
+        })
     }
 
     /// A session that is available and interested in its roster; what it was told so far is gone.
     pub async fn login(&self, jid: &str) -> Client {
         let mut client = self.bind(jid).await;
-        client.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq>").await;
+        client
+            .send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq>")
+            .await;
         client.send("<presence/>").await;
         client.received().await;
         client
@@ -186,9 +231,19 @@ impl TestServer {
 
     pub async fn put_item(&self, owner: &str, contact: &str, subscription: Subscription) {
         let number = self.account(owner).await;
-        let item = RosterItem { subscription, ..RosterItem::new(bare(contact)) };
-        let write = Write::PutRosterItem { owner: number, item, limit: 10_000 };
-        self.router.change_rosters(&[bare(owner)], write).await.expect("a roster");
+        let item = RosterItem {
+            subscription,
+            ..RosterItem::new(bare(contact))
+        };
+        let write = Write::PutRosterItem {
+            owner: number,
+            item,
+            limit: 10_000,
+        };
+        self.router
+            .change_rosters(&[bare(owner)], write)
+            .await
+            .expect("a roster");
     }
 }
 
@@ -235,9 +290,14 @@ impl Client {
     /// error. Its envelope is checked.
     pub async fn ask(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
         let to_attribute = to.map(|to| format!(" to='{to}'")).unwrap_or_default();
-        self.send(&format!("<iq id='asked' type='{type_}'{to_attribute}>{child}</iq>")).await;
+        self.send(&format!(
+            "<iq id='asked' type='{type_}'{to_attribute}>{child}</iq>"
+        ))
+        .await;
         let stanzas = self.stanzas().await;
-        let [answer] = stanzas.as_slice() else { panic!("not one answer to {child}: {stanzas:?}") };
+        let [answer] = stanzas.as_slice() else {
+            panic!("not one answer to {child}: {stanzas:?}")
+        };
         assert_eq!(answer.id.as_deref(), Some("asked"));
         assert_eq!(answer.to.as_ref(), Some(&self.session.jid));
         assert_eq!(answer.from.as_ref().map(Jid::as_str), to);
@@ -249,20 +309,29 @@ impl Client {
 
     /// Another hand on the same session.
     pub fn again(&self) -> Client {
-        Client { session: self.session.clone(), router: self.router.clone() }
+        Client {
+            session: self.session.clone(),
+            router: self.router.clone(),
+        }
     }
 
     /// Its connection is gone, for good.
     pub async fn end(self) {
         self.session.end(End::Lost);
         let left = std::iter::from_fn(|| self.session.take()).collect();
-        self.router.close_session(&self.session, End::Lost, left).await;
+        self.router
+            .close_session(&self.session, End::Lost, left)
+            .await;
     }
 }
 
 pub fn text(stanza: &Stanza) -> String {
     let mut stanza = stanza.clone();
-    if stanza.id.as_deref().is_some_and(|id| id.starts_with("push-")) {
+    if stanza
+        .id
+        .as_deref()
+        .is_some_and(|id| id.starts_with("push-"))
+    {
         stanza.id = Some("push".into());
     }
     let mut xml = Vec::new();
@@ -273,8 +342,20 @@ pub fn text(stanza: &Stanza) -> String {
 fn session(jid: &str, cluster: &dyn Cluster, account: AccountNumber) -> Arc<Session> {
     let jid = Jid::parse(jid).expect("an address");
     let address = ([127, 0, 0, 1], 0).into();
-    let peer = ClientConnection { address, encrypted: true, local_origin: None, mechanism: "PLAIN" };
-    Session::new(jid, cluster.next_session(), account, 0, peer, MailboxBounds::new(4096, 1 << 20))
+    let peer = ClientConnection {
+        address,
+        encrypted: true,
+        local_origin: None,
+        mechanism: "PLAIN",
+    };
+    Session::new(
+        jid,
+        cluster.next_session(),
+        account,
+        0,
+        peer,
+        MailboxBounds::new(4096, 1 << 20),
+    )
 }
 
 pub fn bare(jid: &str) -> BareJid {

@@ -50,8 +50,14 @@ impl TestCluster {
         save: meerkat_router::Save,
         configure: impl Fn(&mut Config),
     ) -> TestCluster {
-        TestCluster::on(MemoryNetwork::new(u64::from(count), Weather::calm()), count, save, configure, READS)
-            .await
+        TestCluster::on(
+            MemoryNetwork::new(u64::from(count), Weather::calm()),
+            count,
+            save,
+            configure,
+            READS,
+        )
+        .await
     }
 
     async fn on(
@@ -84,7 +90,10 @@ impl TestCluster {
                     assert!(member.join(by, Duration::from_secs(10)).await, "{id} joins");
                 }
             }
-            assert!(member.is_up_within(Duration::from_secs(10)).await, "{id} is up");
+            assert!(
+                member.is_up_within(Duration::from_secs(10)).await,
+                "{id} is up"
+            );
             let server = cluster.server(&member, &arrivals).await;
             cluster.nodes.push(server);
             cluster.members.push(member);
@@ -95,8 +104,14 @@ impl TestCluster {
     }
 
     async fn server(&self, member: &Arc<Member>, arrivals: &PeerReceiver) -> TestServer {
-        let server =
-            TestServer::on(self.config.clone(), self.save, self.store.clone(), member.clone(), |_| {}).await;
+        let server = TestServer::on(
+            self.config.clone(),
+            self.save,
+            self.store.clone(),
+            member.clone(),
+            |_| {},
+        )
+        .await;
         arrivals.attach(&server.router);
         server
     }
@@ -120,7 +135,9 @@ impl TestCluster {
         let all = 0..self.nodes.len();
         let (side, other): (Vec<NodeId>, Vec<NodeId>) = (
             side.iter().map(|node| node_id(*node)).collect(),
-            all.filter(|node| !side.contains(node)).map(node_id).collect(),
+            all.filter(|node| !side.contains(node))
+                .map(node_id)
+                .collect(),
         );
         self.network.partition(&side, &other);
     }
@@ -135,7 +152,10 @@ impl TestCluster {
         let arrivals = Arc::new(PeerReceiver::default());
         let parts = MemberParts {
             id,
-            peer: cluster::NodeAddress { name: format!("meerkat@meerkat-{}", id.0), address: String::new() },
+            peer: cluster::NodeAddress {
+                name: format!("meerkat@meerkat-{}", id.0),
+                address: String::new(),
+            },
             disk: cluster::Disk::Memory(self.disks[id.0 as usize - 1].clone()),
             transport: Arc::new(self.network.transport(id)),
             sender: Arc::new(self.network.message_sender(id)),

@@ -14,28 +14,68 @@ fn jid(text: &str) -> BareJid {
 #[tokio::test(start_paused = true)]
 async fn an_account_has_its_password() {
     let server = TestServer::new().await;
-    let romeo = server.directory.address("Romeo", "EXAMPLE.COM").expect("an address");
+    let romeo = server
+        .directory
+        .address("Romeo", "EXAMPLE.COM")
+        .expect("an address");
     assert_eq!(romeo, jid("romeo@example.com"));
-    server.directory.create(&romeo, "wherefore").await.expect("made");
-    assert_eq!(server.directory.check_password(&romeo, "wherefore").await, Ok(true));
-    assert_eq!(server.directory.check_password(&romeo, "therefore").await, Ok(false));
+    server
+        .directory
+        .create(&romeo, "wherefore")
+        .await
+        .expect("made");
+    assert_eq!(
+        server.directory.check_password(&romeo, "wherefore").await,
+        Ok(true)
+    );
+    assert_eq!(
+        server.directory.check_password(&romeo, "therefore").await,
+        Ok(false)
+    );
 
-    server.directory.change_password(&romeo, "therefore").await.expect("changed");
-    assert_eq!(server.directory.check_password(&romeo, "wherefore").await, Ok(false));
-    assert_eq!(server.directory.check_password(&romeo, "therefore").await, Ok(true));
-    assert_eq!(server.directory.create(&romeo, "again").await, Err(DirectoryError::Exists(romeo)));
+    server
+        .directory
+        .change_password(&romeo, "therefore")
+        .await
+        .expect("changed");
+    assert_eq!(
+        server.directory.check_password(&romeo, "wherefore").await,
+        Ok(false)
+    );
+    assert_eq!(
+        server.directory.check_password(&romeo, "therefore").await,
+        Ok(true)
+    );
+    assert_eq!(
+        server.directory.create(&romeo, "again").await,
+        Err(DirectoryError::Exists(romeo))
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
     let server = TestServer::new().await;
     for name in ["romeo@example.com", "juliet@example.com"] {
-        server.directory.create(&jid(name), "one password").await.expect("made");
+        server
+            .directory
+            .create(&jid(name), "one password")
+            .await
+            .expect("made");
     }
     let mut salts = Vec::new();
     for name in ["romeo@example.com", "juliet@example.com"] {
-        let secrets = server.router.store.secrets(&jid(name)).await.expect("reads").expect("there").by_hash;
-        assert_eq!(secrets.iter().map(|secret| secret.hash).collect::<Vec<_>>(), ScramHash::ALL);
+        let secrets = server
+            .router
+            .store
+            .secrets(&jid(name))
+            .await
+            .expect("reads")
+            .expect("there")
+            .by_hash;
+        assert_eq!(
+            secrets.iter().map(|secret| secret.hash).collect::<Vec<_>>(),
+            ScramHash::ALL
+        );
         salts.extend(secrets.into_iter().map(|secret| secret.salt));
     }
     salts.sort();
@@ -44,8 +84,22 @@ async fn each_hash_has_a_salt_of_its_own_and_no_account_an_epoch_of_another() {
 
     let mut epochs = Vec::new();
     for name in ["romeo@example.com", "juliet@example.com"] {
-        let account = server.directory.find(&jid(name)).await.expect("reads").expect("there");
-        epochs.push(server.router.store.roster(account.number).await.expect("reads").version.epoch);
+        let account = server
+            .directory
+            .find(&jid(name))
+            .await
+            .expect("reads")
+            .expect("there");
+        epochs.push(
+            server
+                .router
+                .store
+                .roster(account.number)
+                .await
+                .expect("reads")
+                .version
+                .epoch,
+        );
     }
     assert_ne!(epochs[0], epochs[1]);
 }
@@ -57,16 +111,32 @@ async fn secrets_are_of_the_configured_hashes() {
         config.auth.mechanisms = vec![Offered::ScramSha1, Offered::Plain];
     })
     .await;
-    server.directory.create(&jid("romeo@example.com"), "wherefore").await.expect("made");
-    let secrets =
-        server.router.store.secrets(&jid("romeo@example.com")).await.expect("reads").expect("there");
+    server
+        .directory
+        .create(&jid("romeo@example.com"), "wherefore")
+        .await
+        .expect("made");
+    let secrets = server
+        .router
+        .store
+        .secrets(&jid("romeo@example.com"))
+        .await
+        .expect("reads")
+        .expect("there");
     let mut hashes: Vec<ScramHash> = secrets.by_hash.iter().map(|secret| secret.hash).collect();
     hashes.sort_unstable();
     assert_eq!(hashes, [ScramHash::Sha1, ScramHash::Sha256]);
 }
 
 async fn secrets(server: &TestServer, account: &BareJid) -> Vec<ScramSecret> {
-    server.router.store.secrets(account).await.expect("reads").expect("there").by_hash
+    server
+        .router
+        .store
+        .secrets(account)
+        .await
+        .expect("reads")
+        .expect("there")
+        .by_hash
 }
 
 /// RFC 5802 section 2.2 and RFC 8265 section 4.2.
@@ -75,13 +145,36 @@ async fn a_password_has_keys_of_both_its_forms() {
     let server = TestServer::new().await;
     let romeo = jid("romeo@example.com");
     server.directory.create(&romeo, "m²").await.expect("made");
-    assert!(secrets(&server, &romeo).await.iter().all(|secret| secret.saslprep.is_some()));
-    assert_eq!(server.directory.check_password(&romeo, "m²").await, Ok(true));
-    assert_eq!(server.directory.check_password(&romeo, "m2").await, Ok(true));
+    assert!(
+        secrets(&server, &romeo)
+            .await
+            .iter()
+            .all(|secret| secret.saslprep.is_some())
+    );
+    assert_eq!(
+        server.directory.check_password(&romeo, "m²").await,
+        Ok(true)
+    );
+    assert_eq!(
+        server.directory.check_password(&romeo, "m2").await,
+        Ok(true)
+    );
 
-    server.directory.change_password(&romeo, "pencil").await.expect("changed");
-    assert!(secrets(&server, &romeo).await.iter().all(|secret| secret.saslprep.is_none()));
-    assert_eq!(server.directory.check_password(&romeo, "m2").await, Ok(false));
+    server
+        .directory
+        .change_password(&romeo, "pencil")
+        .await
+        .expect("changed");
+    assert!(
+        secrets(&server, &romeo)
+            .await
+            .iter()
+            .all(|secret| secret.saslprep.is_none())
+    );
+    assert_eq!(
+        server.directory.check_password(&romeo, "m2").await,
+        Ok(false)
+    );
 }
 
 /// An account of the first release has keys of one form, and one of another server may have them for one hash.
@@ -90,8 +183,12 @@ async fn keys_that_are_missing_are_made_when_the_password_is_shown() {
     let server = TestServer::new().await;
     for (name, kept) in [("romeo@example.com", "m²"), ("juliet@example.com", "m2")] {
         let account = jid(name);
-        let old = ScramSecret::derive(ScramHash::Sha1, kept, b"another salt", 7).expect("a fair password");
-        let old = ScramSecret { saslprep: None, ..old };
+        let old = ScramSecret::derive(ScramHash::Sha1, kept, b"another salt", 7)
+            .expect("a fair password");
+        let old = ScramSecret {
+            saslprep: None,
+            ..old
+        };
         let write = Write::CreateAccount {
             jid: account.clone(),
             secrets: vec![old.clone()],
@@ -99,23 +196,48 @@ async fn keys_that_are_missing_are_made_when_the_password_is_shown() {
             roster_epoch: 0,
         };
         server.router.store.write(write).await.expect("made");
-        server.directory.complete_secrets(&account, "m³").await.expect("looked at");
+        server
+            .directory
+            .complete_secrets(&account, "m³")
+            .await
+            .expect("looked at");
         let kept = secrets(&server, &account).await;
         assert_eq!(kept, std::slice::from_ref(&old), "that is not its password");
 
-        server.directory.complete_secrets(&account, "m²").await.expect("completed");
+        server
+            .directory
+            .complete_secrets(&account, "m²")
+            .await
+            .expect("completed");
         let completed = secrets(&server, &account).await;
         let mut hashes: Vec<ScramHash> = completed.iter().map(|secret| secret.hash).collect();
         hashes.sort_unstable();
-        assert_eq!(hashes, [ScramHash::Sha1, ScramHash::Sha256, ScramHash::Sha512]);
+        assert_eq!(
+            hashes,
+            [ScramHash::Sha1, ScramHash::Sha256, ScramHash::Sha512]
+        );
         for secret in &completed {
-            assert!(secret.saslprep.is_some() && secret.verify_password("m²"), "{secret:?}");
+            assert!(
+                secret.saslprep.is_some() && secret.verify_password("m²"),
+                "{secret:?}"
+            );
         }
-        let same = completed.iter().find(|secret| secret.hash == ScramHash::Sha1).expect("it is still there");
+        let same = completed
+            .iter()
+            .find(|secret| secret.hash == ScramHash::Sha1)
+            .expect("it is still there");
         assert_eq!((&same.salt, same.iterations), (&old.salt, old.iterations));
 
-        server.directory.complete_secrets(&account, "m²").await.expect("looked at");
-        assert_eq!(secrets(&server, &account).await, completed, "nothing was missing any more");
+        server
+            .directory
+            .complete_secrets(&account, "m²")
+            .await
+            .expect("looked at");
+        assert_eq!(
+            secrets(&server, &account).await,
+            completed,
+            "nothing was missing any more"
+        );
     }
 }
 
@@ -124,16 +246,31 @@ async fn what_cannot_be_an_account_is_refused() {
     let server = TestServer::new().await;
     let elsewhere = jid("romeo@elsewhere.example");
     let create = server.directory.create(&elsewhere, "wherefore").await;
-    assert_eq!(create, Err(DirectoryError::NotServed("elsewhere.example".to_owned())));
-    let domain = server.directory.create(&jid("example.com"), "wherefore").await;
-    assert_eq!(domain, Err(DirectoryError::NoAddress("example.com".to_owned())));
+    assert_eq!(
+        create,
+        Err(DirectoryError::NotServed("elsewhere.example".to_owned()))
+    );
+    let domain = server
+        .directory
+        .create(&jid("example.com"), "wherefore")
+        .await;
+    assert_eq!(
+        domain,
+        Err(DirectoryError::NoAddress("example.com".to_owned()))
+    );
     for bad in ["", "a\u{7}b"] {
-        let create = server.directory.create(&jid("romeo@example.com"), bad).await;
+        let create = server
+            .directory
+            .create(&jid("romeo@example.com"), bad)
+            .await;
         assert_eq!(create, Err(DirectoryError::BadPassword), "{bad:?}");
     }
     for bad in ["", "a b", "a@b", "a/b"] {
         let address = server.directory.address(bad, "example.com");
-        assert_eq!(address, Err(DirectoryError::NoAddress(format!("{bad}@example.com"))));
+        assert_eq!(
+            address,
+            Err(DirectoryError::NoAddress(format!("{bad}@example.com")))
+        );
     }
     assert_eq!(server.directory.count("example.com").await, Ok(0));
     assert!(server.directory.count("elsewhere.example").await.is_err());
@@ -144,7 +281,10 @@ async fn what_is_not_there_is_missing() {
     let server = TestServer::new().await;
     let nobody = jid("nobody@example.com");
     let missing = || Err(DirectoryError::Missing(nobody.clone()));
-    assert_eq!(server.directory.change_password(&nobody, "x").await, missing());
+    assert_eq!(
+        server.directory.change_password(&nobody, "x").await,
+        missing()
+    );
     assert_eq!(server.directory.remove(&nobody).await, missing());
     assert_eq!(server.directory.ban(&nobody, "why").await, missing());
     assert_eq!(server.directory.unban(&nobody).await, missing());
@@ -158,12 +298,26 @@ async fn a_removed_account_is_forgotten_and_its_sessions_end() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let romeo = server.bind("romeo@example.com/orchard").await;
-    let known = server.router.accounts.find(&jid("romeo@example.com")).get().await;
+    let known = server
+        .router
+        .accounts
+        .find(&jid("romeo@example.com"))
+        .get()
+        .await;
     assert!(known.expect("reads").is_some());
 
-    server.directory.remove(&jid("romeo@example.com")).await.expect("removed");
+    server
+        .directory
+        .remove(&jid("romeo@example.com"))
+        .await
+        .expect("removed");
     assert_eq!(romeo.session.ended(), Some(End::Removed));
-    let known = server.router.accounts.find(&jid("romeo@example.com")).get().await;
+    let known = server
+        .router
+        .accounts
+        .find(&jid("romeo@example.com"))
+        .get()
+        .await;
     assert!(known.expect("reads").is_none());
 }
 
@@ -171,12 +325,23 @@ async fn a_removed_account_is_forgotten_and_its_sessions_end() {
 #[tokio::test(start_paused = true)]
 async fn contacts_of_a_removed_account_see_it_go() {
     let server = TestServer::new().await;
-    server.befriend("romeo@example.com", "juliet@example.com").await;
+    server
+        .befriend("romeo@example.com", "juliet@example.com")
+        .await;
     let _romeo = server.login("romeo@example.com/orchard").await;
     let mut juliet = server.login("juliet@example.com/balcony").await;
-    server.directory.remove(&jid("romeo@example.com")).await.expect("removed");
+    server
+        .directory
+        .remove(&jid("romeo@example.com"))
+        .await
+        .expect("removed");
     let received = juliet.received().await;
-    let told = |what: &str| received.iter().filter(|stanza| stanza.contains(what)).count();
+    let told = |what: &str| {
+        received
+            .iter()
+            .filter(|stanza| stanza.contains(what))
+            .count()
+    };
     assert_eq!(told("from='romeo@example.com/orchard'"), 1, "{received:?}");
     assert_eq!(told("type='unavailable'"), 1, "{received:?}");
     assert_eq!(told("type='unsubscribed'"), 1, "{received:?}");
@@ -187,12 +352,20 @@ async fn contacts_of_a_removed_account_see_it_go() {
 #[tokio::test(start_paused = true)]
 async fn a_removal_waits_for_its_turn_with_the_contacts() {
     let server = TestServer::new().await;
-    server.befriend("romeo@example.com", "juliet@example.com").await;
-    let turn = server.router.lock_accounts(&[jid("juliet@example.com")]).await;
+    server
+        .befriend("romeo@example.com", "juliet@example.com")
+        .await;
+    let turn = server
+        .router
+        .lock_accounts(&[jid("juliet@example.com")])
+        .await;
     let directory = server.directory.clone();
     let removal = tokio::spawn(async move { directory.remove(&jid("romeo@example.com")).await });
     tokio::time::sleep(std::time::Duration::from_secs(60)).await;
-    assert!(!removal.is_finished(), "a change of a contact's roster is under way");
+    assert!(
+        !removal.is_finished(),
+        "a change of a contact's roster is under way"
+    );
     drop(turn);
     assert_eq!(removal.await.expect("no panic"), Ok(()));
 }
@@ -202,12 +375,30 @@ async fn a_ban_ends_the_sessions_and_keeps_the_account() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let romeo = server.bind("romeo@example.com/orchard").await;
-    server.directory.ban(&jid("romeo@example.com"), "banished").await.expect("banned");
+    server
+        .directory
+        .ban(&jid("romeo@example.com"), "banished")
+        .await
+        .expect("banned");
     assert_eq!(romeo.session.ended(), Some(End::Kicked));
-    let account = server.directory.find(&jid("romeo@example.com")).await.expect("reads").expect("there");
+    let account = server
+        .directory
+        .find(&jid("romeo@example.com"))
+        .await
+        .expect("reads")
+        .expect("there");
     assert_eq!(account.banned.as_deref(), Some("banished"));
-    server.directory.unban(&jid("romeo@example.com")).await.expect("lifted");
-    let account = server.directory.find(&jid("romeo@example.com")).await.expect("reads").expect("there");
+    server
+        .directory
+        .unban(&jid("romeo@example.com"))
+        .await
+        .expect("lifted");
+    let account = server
+        .directory
+        .find(&jid("romeo@example.com"))
+        .await
+        .expect("reads")
+        .expect("there");
     assert_eq!(account.banned, None);
 }
 
@@ -219,18 +410,40 @@ async fn an_import_tries_every_row() {
                nurse,elsewhere.example,z\npeter@example.com,\n";
     let imported = server.directory.import(csv).await;
     assert_eq!(imported.created, 2);
-    let refused: Vec<(usize, String)> =
-        imported.refused.iter().map(|refused| (refused.line, refused.why.to_string())).collect();
+    let refused: Vec<(usize, String)> = imported
+        .refused
+        .iter()
+        .map(|refused| (refused.line, refused.why.to_string()))
+        .collect();
     let expected = [
         (3, "the account tybalt@example.com exists already"),
-        (6, "a row is jid,password or user,domain,password; this one has 1 fields"),
+        (
+            6,
+            "a row is jid,password or user,domain,password; this one has 1 fields",
+        ),
         (7, "this server does not serve its domain"),
-        (8, "a password has at least one character, and no control characters"),
+        (
+            8,
+            "a password has at least one character, and no control characters",
+        ),
     ];
     assert_eq!(refused, expected.map(|(line, why)| (line, why.to_owned())));
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "a,b").await, Ok(true));
-    let accounts = server.directory.list("example.com", None, 10).await.expect("reads");
-    let names: Vec<&str> = accounts.iter().filter_map(|account| account.jid.local()).collect();
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "a,b")
+            .await,
+        Ok(true)
+    );
+    let accounts = server
+        .directory
+        .list("example.com", None, 10)
+        .await
+        .expect("reads");
+    let names: Vec<&str> = accounts
+        .iter()
+        .filter_map(|account| account.jid.local())
+        .collect();
     assert_eq!(names, ["juliet", "romeo", "tybalt"]);
 }
 
@@ -245,37 +458,77 @@ async fn accounts_come_with_keys_of_another_server() {
         "romeo,example.com,,{KEYS}\njuliet@example.com,,ignored,{KEYS}\nnurse,example.com,secret,\n\
          peter,example.com,,hunter2\nparis,example.com,,\nromeo,example.com,,{KEYS}\n"
     );
-    let imported = server.directory.import_part(ListPart { csv: &csv, first_line: 2, has_keys: true }).await;
+    let imported = server
+        .directory
+        .import_part(ListPart {
+            csv: &csv,
+            first_line: 2,
+            has_keys: true,
+        })
+        .await;
     assert_eq!(imported.created, 3);
-    let refused: Vec<(usize, String)> =
-        imported.refused.iter().map(|refused| (refused.line, refused.why.to_string())).collect();
-    assert_eq!(refused.iter().map(|refused| refused.0).collect::<Vec<_>>(), [5, 6, 7]);
+    let refused: Vec<(usize, String)> = imported
+        .refused
+        .iter()
+        .map(|refused| (refused.line, refused.why.to_string()))
+        .collect();
+    assert_eq!(
+        refused.iter().map(|refused| refused.0).collect::<Vec<_>>(),
+        [5, 6, 7]
+    );
     assert!(
         refused[0].1.starts_with("its keys are damaged") && !refused[0].1.contains("hunter2"),
         "{refused:?}"
     );
-    assert_eq!(refused[1].1, "a password has at least one character, and no control characters");
+    assert_eq!(
+        refused[1].1,
+        "a password has at least one character, and no control characters"
+    );
     assert_eq!(refused[2].1, "the account romeo@example.com exists already");
     // Who chooses these mechanisms cannot log in to the two that have keys for SHA-1.
     let missing: Vec<(ScramHash, usize)> = imported.without_keys.into_iter().collect();
     assert_eq!(missing, [(ScramHash::Sha256, 2), (ScramHash::Sha512, 2)]);
-    for (name, password) in [("romeo", "pencil"), ("juliet", "pencil"), ("nurse", "secret")] {
+    for (name, password) in [
+        ("romeo", "pencil"),
+        ("juliet", "pencil"),
+        ("nurse", "secret"),
+    ] {
         let account = jid(&format!("{name}@example.com"));
-        assert_eq!(server.directory.check_password(&account, password).await, Ok(true), "{name}");
-        assert_eq!(server.directory.check_password(&account, "ignored").await, Ok(false), "{name}");
+        assert_eq!(
+            server.directory.check_password(&account, password).await,
+            Ok(true),
+            "{name}"
+        );
+        assert_eq!(
+            server.directory.check_password(&account, "ignored").await,
+            Ok(false),
+            "{name}"
+        );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn of_two_rows_for_one_account_the_first_counts() {
     let server = TestServer::new().await;
-    let others: String = (0..20).map(|n| format!("nurse{n}@example.com,x\n")).collect();
+    let others: String = (0..20)
+        .map(|n| format!("nurse{n}@example.com,x\n"))
+        .collect();
     let csv = format!("romeo@example.com,\nromeo@example.com,a\n{others}Romeo@example.com,b\n");
     let imported = server.directory.import(&csv).await;
-    let refused: Vec<usize> = imported.refused.iter().map(|refused| refused.line).collect();
+    let refused: Vec<usize> = imported
+        .refused
+        .iter()
+        .map(|refused| refused.line)
+        .collect();
     // Without a password nothing can be made.
     assert_eq!((imported.created, refused), (21, vec![1, 23]));
-    assert_eq!(server.directory.check_password(&jid("romeo@example.com"), "a").await, Ok(true));
+    assert_eq!(
+        server
+            .directory
+            .check_password(&jid("romeo@example.com"), "a")
+            .await,
+        Ok(true)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -283,8 +536,15 @@ async fn a_store_that_is_away_makes_nothing() {
     let server = TestServer::new().await;
     let away = StoreError::Unavailable("away".to_owned());
     server.store.fail_writes(away.clone());
-    let create = server.directory.create(&jid("romeo@example.com"), "wherefore").await;
+    let create = server
+        .directory
+        .create(&jid("romeo@example.com"), "wherefore")
+        .await;
     assert_eq!(create, Err(DirectoryError::Store(away)));
     server.store.heal();
-    server.directory.create(&jid("romeo@example.com"), "wherefore").await.expect("made");
+    server
+        .directory
+        .create(&jid("romeo@example.com"), "wherefore")
+        .await
+        .expect("made");
 }

@@ -17,7 +17,11 @@ use crate::testing::{TestCluster, TestServer, settle};
 struct Notes(Mutex<Vec<String>>);
 
 impl OnReceived for Notes {
-    fn on_received<'a>(&'a self, routed: &'a mut RoutedStanza, _: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_received<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        _: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         let id = routed.stanza.id.as_deref().unwrap_or("end").to_owned();
         Answer::later(async move {
             if id == "slow" {
@@ -31,7 +35,10 @@ impl OnReceived for Notes {
 
 async fn with_notes() -> (TestServer, Arc<Notes>) {
     let notes = Arc::new(Notes::default());
-    (TestServer::hooked(|modules| modules.received.insert(0, ("notes", notes.clone()))).await, notes)
+    (
+        TestServer::hooked(|modules| modules.received.insert(0, ("notes", notes.clone()))).await,
+        notes,
+    )
 }
 
 fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
@@ -51,10 +58,16 @@ async fn a_slow_stanza_holds_up_its_own_lane_and_h_and_nothing_else() {
         );
     }
     settle().await;
-    assert_eq!((notes.0.lock()[0].as_str(), inbound.handled()), ("other", 0));
+    assert_eq!(
+        (notes.0.lock()[0].as_str(), inbound.handled()),
+        ("other", 0)
+    );
     tokio::time::sleep(Duration::from_secs(2)).await;
     notes.0.lock().retain(|id| id != "other");
-    assert_eq!((notes.0.lock().join(" ").as_str(), inbound.handled()), ("slow behind", 10));
+    assert_eq!(
+        (notes.0.lock().join(" ").as_str(), inbound.handled()),
+        ("slow behind", 10)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -70,7 +83,10 @@ async fn a_busy_room_does_not_end_a_session_that_reads_its_backlog() {
             "<message type='groupchat' from='hall@far.example/a' to='juliet@example.com/balcony'/>",
         );
     }
-    assert_eq!((juliet.stanzas().await.len(), juliet.session.ended()), (2000, None));
+    assert_eq!(
+        (juliet.stanzas().await.len(), juliet.session.ended()),
+        (2000, None)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -95,9 +111,21 @@ async fn the_sweep_opens_a_route_for_which_something_waits_and_removes_an_unused
     let _ = tokio::time::timeout(Duration::from_secs(200), router.clone().sweep_routes()).await;
     assert_eq!(opened.try_recv().unwrap().address, used);
     assert!(
-        server.store.account(&used.bare()).await.unwrap().is_some_and(|account| account.banned.is_none())
+        server
+            .store
+            .account(&used.bare())
+            .await
+            .unwrap()
+            .is_some_and(|account| account.banned.is_none())
     );
-    assert!(server.store.account(&unused.bare()).await.unwrap().is_none());
+    assert!(
+        server
+            .store
+            .account(&unused.bare())
+            .await
+            .unwrap()
+            .is_none()
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -105,7 +133,11 @@ async fn a_cluster_with_older_nodes_has_no_routes_and_says_why() {
     let cluster = TestCluster::reading(2, WIRE_VERSION - 1).await;
     let _opened = cluster.nodes[0].router.routes.federate();
     let mut juliet = cluster.login(0, "juliet@example.com/a").await;
-    juliet.send("<message to='a@far.example'><body>a</body></message>").await;
+    juliet
+        .send("<message to='a@far.example'><body>a</body></message>")
+        .await;
     let answer = &juliet.stanzas().await[0];
-    assert!(answer.type_ == Type::Error && answer.error().unwrap().text.unwrap().contains("upgrade"));
+    assert!(
+        answer.type_ == Type::Error && answer.error().unwrap().text.unwrap().contains("upgrade")
+    );
 }

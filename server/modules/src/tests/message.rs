@@ -25,11 +25,19 @@ impl Scene {
         for (resource, priority) in resources {
             let client = server.bind(&format!("juliet@example.com/{resource}")).await;
             if let Some(priority) = priority {
-                client.send(&format!("<presence><priority>{priority}</priority></presence>")).await;
+                client
+                    .send(&format!(
+                        "<presence><priority>{priority}</priority></presence>"
+                    ))
+                    .await;
             }
             present.push((resource.to_string(), client));
         }
-        Scene { server, sender, present }
+        Scene {
+            server,
+            sender,
+            present,
+        }
     }
 
     async fn outcome(&mut self, type_: &str, to: &str) -> String {
@@ -37,7 +45,11 @@ impl Scene {
             client.received().await;
         }
         let saved = self.server.store.count_messages();
-        self.sender.send(&format!("<message type='{type_}' to='{to}'><body>x</body></message>")).await;
+        self.sender
+            .send(&format!(
+                "<message type='{type_}' to='{to}'><body>x</body></message>"
+            ))
+            .await;
         if !self.sender.received().await.is_empty() {
             return "E".to_owned();
         }
@@ -45,7 +57,11 @@ impl Scene {
         let mut got = Vec::new();
         for (resource, client) in &mut self.present {
             for message in client.stanzas().await {
-                assert_eq!(message.to.as_ref().map(|to| to.as_str()), Some(to), "`to` is not rewritten");
+                assert_eq!(
+                    message.to.as_ref().map(|to| to.as_str()),
+                    Some(to),
+                    "`to` is not rewritten"
+                );
                 got.push(resource.as_str());
             }
         }
@@ -89,7 +105,11 @@ async fn the_table_of_delivery() {
     for (resources, to, outcomes) in rows {
         for (type_, outcome) in TYPES.iter().zip(outcomes) {
             let mut scene = Scene::new(resources).await;
-            assert_eq!(scene.outcome(type_, to).await, *outcome, "{type_} to {to} of {resources:?}");
+            assert_eq!(
+                scene.outcome(type_, to).await,
+                *outcome,
+                "{type_} to {to} of {resources:?}"
+            );
         }
     }
 }
@@ -99,7 +119,9 @@ async fn the_table_of_delivery() {
 async fn without_an_address() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
-    romeo.send("<message type='chat'><body>x</body></message>").await;
+    romeo
+        .send("<message type='chat'><body>x</body></message>")
+        .await;
     assert!(romeo.received().await.concat().contains("<body>x</body>"));
     romeo.send("<message type='error'/>").await;
     assert!(romeo.received().await.is_empty());
@@ -118,10 +140,17 @@ async fn other_domains_are_out_of_reach() {
         romeo.send(stanza).await;
         let received = romeo.received().await;
         assert_eq!(received.len(), 1, "{stanza}");
-        assert!(received[0].contains("<remote-server-not-found"), "{received:?}");
+        assert!(
+            received[0].contains("<remote-server-not-found"),
+            "{received:?}"
+        );
     }
-    romeo.send("<message type='error' to='a@elsewhere.example'/>").await;
-    romeo.send("<iq type='result' id='1' to='a@elsewhere.example'/>").await;
+    romeo
+        .send("<message type='error' to='a@elsewhere.example'/>")
+        .await;
+    romeo
+        .send("<iq type='result' id='1' to='a@elsewhere.example'/>")
+        .await;
     assert!(romeo.received().await.is_empty());
 }
 
@@ -132,12 +161,18 @@ async fn the_operator_waits_for_the_save() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;
-        let xml = format!("<message from='{from}' to='juliet@example.com'><body>x</body></message>");
+        let xml =
+            format!("<message from='{from}' to='juliet@example.com'><body>x</body></message>");
         let message = Stanza::read(xml.as_bytes()).unwrap();
         server.store.delay(Duration::from_secs(3));
-        assert_eq!(server.router.submit_as_operator(message.clone()).await, Ok(()));
+        assert_eq!(
+            server.router.submit_as_operator(message.clone()).await,
+            Ok(())
+        );
         assert_eq!(server.store.count_messages(), 1);
-        server.store.fail_writes(StoreError::Unavailable("away".to_owned()));
+        server
+            .store
+            .fail_writes(StoreError::Unavailable("away".to_owned()));
         assert_eq!(server.router.submit_as_operator(message).await, Err(wait()));
     }
 }

@@ -35,8 +35,17 @@ impl Module for Upload {
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         let answered = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD];
-        let iq = answered.map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>)).into();
-        host.service("upload", Service { name: NAME, iq, ..Service::default() });
+        let iq = answered
+            .map(|ns| (ns, self.clone() as Arc<dyn AnswerIq>))
+            .into();
+        host.service(
+            "upload",
+            Service {
+                name: NAME,
+                iq,
+                ..Service::default()
+            },
+        );
     }
 }
 
@@ -50,7 +59,9 @@ impl AnswerIq for Upload {
         }
         match iq.query.ns() {
             ns::UPLOAD => Answer::later(self.slot(iq, domain, router)),
-            _ if iq.query.attribute("node").is_some() => Answer::Now(Err(StanzaError::item_not_found())),
+            _ if iq.query.attribute("node").is_some() => {
+                Answer::Now(Err(StanzaError::item_not_found()))
+            }
             ns::DISCO_INFO => Answer::Now(Ok(Some(self.info()))),
             _ => Answer::Now(Ok(Some(Element::new("query", ns::DISCO_ITEMS)))),
         }
@@ -60,12 +71,20 @@ impl AnswerIq for Upload {
 impl Upload {
     /// Section 3.
     fn info(&self) -> Element {
-        let identity = Identity { category: "store", type_: "file", name: Some(NAME) };
-        let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD].into_iter().chain(PURPOSES);
+        let identity = Identity {
+            category: "store",
+            type_: "file",
+            name: Some(NAME),
+        };
+        let features = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::UPLOAD]
+            .into_iter()
+            .chain(PURPOSES);
         let most = self.live.load().modules.upload.max_file_bytes.to_string();
         let field = |var: &str, value: &str| {
             let value = Element::new("value", ns::DATA_FORMS).text(value);
-            Element::new("field", ns::DATA_FORMS).attr("var", var).child(value)
+            Element::new("field", ns::DATA_FORMS)
+                .attr("var", var)
+                .child(value)
         };
         let form = Element::new("x", ns::DATA_FORMS)
             .attr("type", "result")
@@ -79,11 +98,18 @@ impl Upload {
         let (owner, terms) = self.owner(&iq.from.bare(), domain, router).await?;
         let request = request::read(&iq.query)?;
         let slot = match request::is_for_profile(&iq.query) {
-            true => self.uploads.grant_profile(owner, domain, request, terms).await,
+            true => {
+                self.uploads
+                    .grant_profile(owner, domain, request, terms)
+                    .await
+            }
             false => self.uploads.grant_on(owner, domain, request, terms).await,
         };
         let slot = slot.map_err(|error| refusal(&error, router))?;
-        let slot = match iq.session.and_then(|session| session.client.lock().local_origin) {
+        let slot = match iq
+            .session
+            .and_then(|session| session.client.lock().local_origin)
+        {
             Some(origin) => self.uploads.for_local_page(slot, domain, origin),
             None => slot,
         };
@@ -101,21 +127,41 @@ impl Upload {
         let terms = Terms::of(&config.modules.upload);
         let forbidden = |text: &str| StanzaError::forbidden().with_text(text);
         // Only the component itself has the right: the other addresses of a gateway stand for strangers.
-        let component =
-            config.components_of(domain).find(|component| component.name.as_str() == requester.as_str());
+        let component = config
+            .components_of(domain)
+            .find(|component| component.name.as_str() == requester.as_str());
         if let Some(component) = component {
             let owner = component_owner(requester).filter(|_| component.privileges.upload);
-            let owner = owner.ok_or_else(|| forbidden("privileges.upload is not granted for this domain"))?;
-            let owner = router.reserved_account(&owner).await.map_err(|error| stanza_error(&error))?;
-            let (files_per_day, bytes_per_day) =
-                (component.upload_files_per_day, component.upload_bytes_per_day);
-            return Ok((owner, Terms { files_per_day, bytes_per_day, ..terms }));
+            let owner = owner
+                .ok_or_else(|| forbidden("privileges.upload is not granted for this domain"))?;
+            let owner = router
+                .reserved_account(&owner)
+                .await
+                .map_err(|error| stanza_error(&error))?;
+            let (files_per_day, bytes_per_day) = (
+                component.upload_files_per_day,
+                component.upload_bytes_per_day,
+            );
+            return Ok((
+                owner,
+                Terms {
+                    files_per_day,
+                    bytes_per_day,
+                    ..terms
+                },
+            ));
         }
         let account = match requester.domain() == domain {
-            true => router.accounts.find(requester).get().await.map_err(|error| stanza_error(&error))?,
+            true => router
+                .accounts
+                .find(requester)
+                .get()
+                .await
+                .map_err(|error| stanza_error(&error))?,
             false => None,
         };
-        let account = account.ok_or_else(|| forbidden("Only accounts of this domain may upload files"))?;
+        let account =
+            account.ok_or_else(|| forbidden("Only accounts of this domain may upload files"))?;
         Ok((account.number, terms))
     }
 }
@@ -143,21 +189,30 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
             let size = Element::new("max-file-size", ns::UPLOAD).text(&most);
             StanzaError::not_acceptable()
                 .with_type(ErrorType::Modify)
-                .with_text(format!("File too large. The maximum file size is {most} bytes"))
+                .with_text(format!(
+                    "File too large. The maximum file size is {most} bytes"
+                ))
                 .with_extra(Element::new("file-too-large", ns::UPLOAD).child(size))
         }
-        SlotError::BadTitle => bad("This name cannot be kept: at most 255 bytes, no path, nothing invisible"),
+        SlotError::BadTitle => {
+            bad("This name cannot be kept: at most 255 bytes, no path, nothing invisible")
+        }
         SlotError::BadMediaType => bad("The content-type is none"),
         SlotError::Quota { by_count, retry } => {
-            router.metrics.refused(if *by_count { Bound::FilesPerDay } else { Bound::BytesPerDay });
+            router.metrics.refused(if *by_count {
+                Bound::FilesPerDay
+            } else {
+                Bound::BytesPerDay
+            });
             let error = StanzaError::new(Condition::ResourceConstraint)
                 .with_type(ErrorType::Wait)
-                .with_text("Quota reached. This account has uploaded as much as it may within a day");
+                .with_text(
+                    "Quota reached. This account has uploaded as much as it may within a day",
+                );
             match retry {
                 None => error,
-                Some(time) => {
-                    error.with_extra(Element::new("retry", ns::UPLOAD).attr("stamp", format_utc(*time)))
-                }
+                Some(time) => error
+                    .with_extra(Element::new("retry", ns::UPLOAD).attr("stamp", format_utc(*time))),
             }
         }
         SlotError::Store(error) => stanza_error(error),

@@ -10,13 +10,18 @@ pub fn read(request: &Element) -> Result<SlotRequest, StanzaError> {
         return Err(StanzaError::feature_not_implemented());
     }
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
-    let title = request.attribute("filename").ok_or_else(|| bad("A file has a filename"))?;
+    let title = request
+        .attribute("filename")
+        .ok_or_else(|| bad("A file has a filename"))?;
     let size = request.attribute("size").and_then(|size| size.parse().ok());
     Ok(SlotRequest {
         title: title.to_owned(),
         size: size.ok_or_else(|| bad("A file has a size, in bytes"))?,
         // An empty one says nothing; some clients send it.
-        media_type: request.attribute("content-type").filter(|text| !text.is_empty()).map(str::to_owned),
+        media_type: request
+            .attribute("content-type")
+            .filter(|text| !text.is_empty())
+            .map(str::to_owned),
         until: until(request)?,
     })
 }
@@ -26,20 +31,29 @@ pub fn is_for_profile(request: &Element) -> bool {
 }
 
 fn purpose(request: &Element) -> Option<&Element> {
-    request.elements().find(|element| element.ns() == ns::UPLOAD_PURPOSE)
+    request
+        .elements()
+        .find(|element| element.ns() == ns::UPLOAD_PURPOSE)
 }
 
 /// What it is for. Without a word it is a message's; a purpose with other promises than ours is refused.
 fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
-    let Some(purpose) = purpose(request) else { return Ok(None) };
+    let Some(purpose) = purpose(request) else {
+        return Ok(None);
+    };
     match purpose.name() {
         "message" | "profile" => Ok(None),
         "ephemeral" => {
             let until = purpose.attribute("expire-before").and_then(parse_utc);
-            let bad =
-                || StanzaError::bad_request().with_text("An ephemeral file has a time to expire before");
+            let bad = || {
+                StanzaError::bad_request()
+                    .with_text("An ephemeral file has a time to expire before")
+            };
             until.map(Some).ok_or_else(bad)
         }
-        _ => Err(StanzaError::feature_not_implemented().with_text("Files are not kept for this purpose")),
+        _ => {
+            Err(StanzaError::feature_not_implemented()
+                .with_text("Files are not kept for this purpose"))
+        }
     }
 }

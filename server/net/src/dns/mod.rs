@@ -69,11 +69,14 @@ impl Dns {
 
     /// IPv6 and IPv4 in turn (RFC 8305 section 4). One family is enough where the other's question fails.
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
-        let (six, four) =
-            tokio::join!(self.records(host, RecordType::AAAA), self.records(host, RecordType::A));
+        let (six, four) = tokio::join!(
+            self.records(host, RecordType::AAAA),
+            self.records(host, RecordType::A)
+        );
         let families = [&six, &four].into_iter().flatten();
-        let mut found: Vec<_> =
-            families.flat_map(|records| records.iter().filter_map(RData::ip_addr).enumerate()).collect();
+        let mut found: Vec<_> = families
+            .flat_map(|records| records.iter().filter_map(RData::ip_addr).enumerate())
+            .collect();
         if found.is_empty() {
             six.and(four)?;
         }
@@ -90,22 +93,40 @@ impl Dns {
         port: u16,
         key_hash: &[u8],
     ) -> bool {
-        let targets = self.validated(&format!("{service}._tcp.{domain}"), RecordType::SRV).await;
+        let targets = self
+            .validated(&format!("{service}._tcp.{domain}"), RecordType::SRV)
+            .await;
         if host != domain
-            && !targets.iter().filter_map(as_srv).any(|srv| srv.host == host && srv.port == port)
+            && !targets
+                .iter()
+                .filter_map(as_srv)
+                .any(|srv| srv.host == host && srv.port == port)
         {
             return false;
         }
-        self.validated(&format!("_{port}._tcp.{host}"), RecordType::TLSA).await.iter().any(|record| {
-            let RData::TLSA(tlsa) = record else { return false };
-            [u8::from(tlsa.cert_usage), tlsa.selector.into(), tlsa.matching.into()] == [3, 1, 1]
-                && tlsa.cert_data == key_hash
-        })
+        self.validated(&format!("_{port}._tcp.{host}"), RecordType::TLSA)
+            .await
+            .iter()
+            .any(|record| {
+                let RData::TLSA(tlsa) = record else {
+                    return false;
+                };
+                [
+                    u8::from(tlsa.cert_usage),
+                    tlsa.selector.into(),
+                    tlsa.matching.into(),
+                ] == [3, 1, 1]
+                    && tlsa.cert_data == key_hash
+            })
     }
 
     async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
         match self.resolver.lookup(format!("{name}."), kind).await {
-            Ok(found) => Ok(found.answers().iter().map(|record| record.data.clone()).collect()),
+            Ok(found) => Ok(found
+                .answers()
+                .iter()
+                .map(|record| record.data.clone())
+                .collect()),
             Err(error) if error.is_no_records_found() => Ok(Vec::new()),
             Err(error) => Err(error),
         }
@@ -115,17 +136,35 @@ impl Dns {
     async fn validated(&self, name: &str, kind: RecordType) -> Vec<RData> {
         let exchange = async {
             let mut query = Message::query();
-            (query.metadata.recursion_desired, query.metadata.authentic_data) = (true, true);
-            query.queries.push(Query::query(Name::from_ascii(format!("{name}.")).ok()?, kind));
+            (
+                query.metadata.recursion_desired,
+                query.metadata.authentic_data,
+            ) = (true, true);
+            query.queries.push(Query::query(
+                Name::from_ascii(format!("{name}.")).ok()?,
+                kind,
+            ));
             let query = query.to_vec().ok()?;
             let mut stream = TcpStream::connect(self.validator?).await.ok()?;
-            stream.write_all(&[&(query.len() as u16).to_be_bytes()[..], &query].concat()).await.ok()?;
+            stream
+                .write_all(&[&(query.len() as u16).to_be_bytes()[..], &query].concat())
+                .await
+                .ok()?;
             let mut answer = vec![0; stream.read_u16().await.ok()?.into()];
             stream.read_exact(&mut answer).await.ok()?;
-            Message::from_vec(&answer).ok().filter(|answer| answer.metadata.authentic_data)
+            Message::from_vec(&answer)
+                .ok()
+                .filter(|answer| answer.metadata.authentic_data)
         };
-        let answer = tokio::time::timeout(PATIENCE, exchange).await.ok().flatten();
-        answer.into_iter().flat_map(|answer| answer.answers).map(|record| record.data).collect()
+        let answer = tokio::time::timeout(PATIENCE, exchange)
+            .await
+            .ok()
+            .flatten();
+        answer
+            .into_iter()
+            .flat_map(|answer| answer.answers)
+            .map(|record| record.data)
+            .collect()
     }
 }
 
@@ -137,38 +176,61 @@ pub fn dane_resolver(config: &Config) -> Option<SocketAddr> {
         if servers.is_empty() {
             servers = trusted_servers(&std::fs::read_to_string("/etc/resolv.conf").ok()?);
         }
-        servers.into_iter().find(|server| server.ip().is_loopback() && server.ip() != DOCKER_RESOLVER)
+        servers
+            .into_iter()
+            .find(|server| server.ip().is_loopback() && server.ip() != DOCKER_RESOLVER)
     })
 }
 
 /// The name servers of a resolv.conf(5) that has `options trust-ad`.
 fn trusted_servers(resolv_conf: &str) -> Vec<SocketAddr> {
     let values = |keyword: &str| -> Vec<&str> {
-        let lines = resolv_conf.lines().map(|line| line.split(['#', ';']).next().unwrap_or_default());
+        let lines = resolv_conf
+            .lines()
+            .map(|line| line.split(['#', ';']).next().unwrap_or_default());
         let lines = lines.map(str::split_whitespace);
-        lines.filter_map(|mut words| (words.next() == Some(keyword)).then_some(words)).flatten().collect()
+        lines
+            .filter_map(|mut words| (words.next() == Some(keyword)).then_some(words))
+            .flatten()
+            .collect()
     };
     if !values("options").contains(&"trust-ad") {
         return Vec::new();
     }
-    values("nameserver").into_iter().filter_map(|ip| Some(SocketAddr::new(ip.parse().ok()?, 53))).collect()
+    values("nameserver")
+        .into_iter()
+        .filter_map(|ip| Some(SocketAddr::new(ip.parse().ok()?, 53)))
+        .collect()
 }
 
 fn as_srv(record: &RData) -> Option<Srv> {
     let RData::SRV(srv) = record else { return None };
-    let host = srv.target.to_ascii().trim_end_matches('.').to_ascii_lowercase();
-    Some(Srv { priority: srv.priority, weight: srv.weight, host, port: srv.port })
+    let host = srv
+        .target
+        .to_ascii()
+        .trim_end_matches('.')
+        .to_ascii_lowercase();
+    Some(Srv {
+        priority: srv.priority,
+        weight: srv.weight,
+        host,
+        port: srv.port,
+    })
 }
 
-fn resolver(name_servers: &[SocketAddr], hosts_file: ResolveHosts) -> Result<TokioResolver, DnsError> {
+fn resolver(
+    name_servers: &[SocketAddr],
+    hosts_file: ResolveHosts,
+) -> Result<TokioResolver, DnsError> {
     let mut builder = if name_servers.is_empty() {
         TokioResolver::builder_tokio()?
     } else {
         let server = |address: &SocketAddr| {
-            let connections = [ConnectionConfig::udp(), ConnectionConfig::tcp()].map(|mut connection| {
-                connection.port = address.port();
-                connection
-            });
+            let connections =
+                [ConnectionConfig::udp(), ConnectionConfig::tcp()].map(|mut connection| {
+                    connection.port = address.port();
+                    connection
+                });
             NameServerConfig::new(address.ip(), true, connections.to_vec())
         };
         let servers = name_servers.iter().map(server).collect();
@@ -187,13 +249,16 @@ fn resolver(name_servers: &[SocketAddr], hosts_file: ResolveHosts) -> Result<Tok
 
 /// May a name that a stranger has given lead to this address?
 pub fn is_public(address: IpAddr) -> bool {
-    let inner =
-        |high: u16, low: u16| is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into());
+    let inner = |high: u16, low: u16| {
+        is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into())
+    };
     match address.to_canonical() {
         IpAddr::V4(v4) => {
             // This network, the shared space of RFC 6598, protocol assignments, multicast and beyond.
-            let is_special =
-                matches!(v4.octets(), [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]);
+            let is_special = matches!(
+                v4.octets(),
+                [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]
+            );
             !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
         }
         IpAddr::V6(v6) => match v6.segments() {

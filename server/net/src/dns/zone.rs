@@ -24,15 +24,23 @@ pub struct Zone {
 
 impl Zone {
     pub fn new(config: &Config) -> Zone {
-        Zone { configured: config.general.name_servers.clone() }
+        Zone {
+            configured: config.general.name_servers.clone(),
+        }
     }
 
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
         let host = &self.canonical_name(host).await;
-        let (four, six) =
-            tokio::join!(self.records(host, RecordType::A), self.records(host, RecordType::AAAA));
-        let found: Vec<_> =
-            [&four, &six].into_iter().flatten().flatten().filter_map(RData::ip_addr).collect();
+        let (four, six) = tokio::join!(
+            self.records(host, RecordType::A),
+            self.records(host, RecordType::AAAA)
+        );
+        let found: Vec<_> = [&four, &six]
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(RData::ip_addr)
+            .collect();
         if found.is_empty() {
             four.and(six)?;
         }
@@ -40,7 +48,12 @@ impl Zone {
     }
 
     pub async fn srv(&self, name: &str) -> Result<Vec<Srv>, DnsError> {
-        Ok(self.records(name, RecordType::SRV).await?.iter().filter_map(as_srv).collect())
+        Ok(self
+            .records(name, RecordType::SRV)
+            .await?
+            .iter()
+            .filter_map(as_srv)
+            .collect())
     }
 
     /// Follows CNAME records. The zone's own servers would refuse to follow one into another zone.
@@ -59,26 +72,37 @@ impl Zone {
 
     /// Whether every name server has this TXT record.
     pub async fn has_text(&self, name: &str, text: &str) -> Result<bool, DnsError> {
-        let matches =
-            |record: &RData| matches!(record, RData::TXT(txt) if txt.txt_data.concat() == text.as_bytes());
-        Ok(self.answers(name, RecordType::TXT).await?.iter().all(|answer| answer.iter().any(matches)))
+        let matches = |record: &RData| matches!(record, RData::TXT(txt) if txt.txt_data.concat() == text.as_bytes());
+        Ok(self
+            .answers(name, RecordType::TXT)
+            .await?
+            .iter()
+            .all(|answer| answer.iter().any(matches)))
     }
 
     /// Empty until every name server has the name.
     async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
         let mut answers = self.answers(name, kind).await?;
-        Ok(if answers.iter().any(Vec::is_empty) { Vec::new() } else { answers.swap_remove(0) })
+        Ok(if answers.iter().any(Vec::is_empty) {
+            Vec::new()
+        } else {
+            answers.swap_remove(0)
+        })
     }
 
     /// One answer per name server; at least one.
     async fn answers(&self, name: &str, kind: RecordType) -> Result<Vec<Vec<RData>>, DnsError> {
         // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a loopback address.
-        let dns = Dns { resolver: resolver(&self.configured, ResolveHosts::Never)?, validator: None };
+        let dns = Dns {
+            resolver: resolver(&self.configured, ResolveHosts::Never)?,
+            validator: None,
+        };
         if self.configured.is_empty() {
             // From the top, so that the resolver is not asked for a name that does not exist yet.
             for zone in ancestors(name) {
                 let servers = name_servers(&dns, zone).await;
-                let asked = join_all(servers.into_iter().map(|server| ask(server, name, kind))).await;
+                let asked =
+                    join_all(servers.into_iter().map(|server| ask(server, name, kind))).await;
                 let answers: Vec<_> = asked.into_iter().flatten().collect();
                 if !answers.is_empty() {
                     return Ok(answers);
@@ -91,7 +115,10 @@ impl Zone {
 
 /// `example.org`, `chat.example.org` and so on down to the name itself.
 fn ancestors(name: &str) -> impl Iterator<Item = &str> {
-    name.rmatch_indices('.').skip(1).map(move |(at, _)| &name[at + 1..]).chain([name])
+    name.rmatch_indices('.')
+        .skip(1)
+        .map(move |(at, _)| &name[at + 1..])
+        .chain([name])
 }
 
 /// One address of each name server. IPv4 comes first, since many hosts have no IPv6 route.
@@ -103,16 +130,28 @@ async fn name_servers(dns: &Dns, zone: &str) -> Vec<IpAddr> {
     });
     let hosts: Vec<_> = hosts.take(MAX_SERVERS).collect();
     let addresses = join_all(hosts.iter().map(|host| dns.addresses(host))).await;
-    addresses.into_iter().flatten().filter_map(|all| all.into_iter().min_by_key(IpAddr::is_ipv6)).collect()
+    addresses
+        .into_iter()
+        .flatten()
+        .filter_map(|all| all.into_iter().min_by_key(IpAddr::is_ipv6))
+        .collect()
 }
 
 /// Returns `None` if the server is unreachable, or refers to another zone.
 async fn ask(server: IpAddr, name: &str, kind: RecordType) -> Option<Vec<RData>> {
     let resolver = resolver(&[SocketAddr::new(server, 53)], ResolveHosts::Never).ok()?;
     match resolver.lookup(format!("{name}."), kind).await {
-        Ok(found) => Some(found.answers().iter().map(|record| record.data.clone()).collect()),
+        Ok(found) => Some(
+            found
+                .answers()
+                .iter()
+                .map(|record| record.data.clone())
+                .collect(),
+        ),
         // RFC 2308 section 3: an authoritative negative answer has the SOA record, and a referral does not.
-        Err(DnsError::Dns(Response::NoRecordsFound(negative))) if negative.soa.is_some() => Some(Vec::new()),
+        Err(DnsError::Dns(Response::NoRecordsFound(negative))) if negative.soa.is_some() => {
+            Some(Vec::new())
+        }
         Err(_) => None,
     }
 }
@@ -124,7 +163,17 @@ mod tests {
     #[test]
     fn zones_are_tried_from_below_the_top_level_domain() {
         let zones: Vec<_> = ancestors("_acme-challenge.chat.example.org").collect();
-        assert_eq!(zones, ["example.org", "chat.example.org", "_acme-challenge.chat.example.org"]);
-        assert_eq!(ancestors("example.org").collect::<Vec<_>>(), ["example.org"]);
+        assert_eq!(
+            zones,
+            [
+                "example.org",
+                "chat.example.org",
+                "_acme-challenge.chat.example.org"
+            ]
+        );
+        assert_eq!(
+            ancestors("example.org").collect::<Vec<_>>(),
+            ["example.org"]
+        );
     }
 }

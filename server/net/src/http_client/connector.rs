@@ -33,13 +33,19 @@ pub struct Connector {
 
 impl Connector {
     pub fn new(reach: Reach, limit: Duration) -> Connector {
-        Connector { reach, limit, proxy: Arc::new(ProxySettings::from_environment()) }
+        Connector {
+            reach,
+            limit,
+            proxy: Arc::new(ProxySettings::from_environment()),
+        }
     }
 
     async fn connect(self, url: Uri) -> io::Result<Stream> {
         let is_https = url.scheme_str() == Some("https");
-        let (host, port) =
-            (url.host().unwrap_or_default(), url.port_u16().unwrap_or(if is_https { 443 } else { 80 }));
+        let (host, port) = (
+            url.host().unwrap_or_default(),
+            url.port_u16().unwrap_or(if is_https { 443 } else { 80 }),
+        );
         if is_https && let Some(proxy) = self.proxy.proxy_for(host, port)? {
             return self.tunnel(proxy, host, port).await;
         }
@@ -52,13 +58,21 @@ impl Connector {
         // The proxy must not resolve a name that a user chose: it might get a private address.
         let checked = match self.reach {
             Reach::Any => None,
-            Reach::Public => self.resolve(host).await?.into_iter().min_by_key(SocketAddr::is_ipv6),
+            Reach::Public => self
+                .resolve(host)
+                .await?
+                .into_iter()
+                .min_by_key(SocketAddr::is_ipv6),
         };
         let target = match checked {
             Some(address) => format!("https://{}", SocketAddr::new(address.ip(), port)),
             None => format!("https://{host}:{port}"),
         };
-        let direct = Connector { reach: Reach::Any, limit: self.limit, proxy: Arc::default() };
+        let direct = Connector {
+            reach: Reach::Any,
+            limit: self.limit,
+            proxy: Arc::default(),
+        };
         let headers = HeaderMap::from_iter([(USER_AGENT, HeaderValue::from_static(PRODUCT))]);
         let mut tunnel = Tunnel::new(proxy.url.clone(), direct).with_headers(headers);
         if let Some(authorization) = proxy.authorization {
@@ -89,6 +103,8 @@ impl Service<Uri> for Connector {
 
     fn call(&mut self, url: Uri) -> Self::Future {
         let connector = self.clone();
-        Box::pin(async move { tokio::time::timeout(connector.limit, connector.connect(url)).await? })
+        Box::pin(
+            async move { tokio::time::timeout(connector.limit, connector.connect(url)).await? },
+        )
     }
 }

@@ -23,7 +23,10 @@ pub async fn connect(addresses: Vec<SocketAddr>, port: u16) -> io::Result<TcpStr
         *count += 1;
     }
     ordered.sort_by_key(|(rank, _)| *rank);
-    let attempts = ordered.into_iter().take(MAX_ADDRESSES).map(|(_, address)| TcpStream::connect(address));
+    let attempts = ordered
+        .into_iter()
+        .take(MAX_ADDRESSES)
+        .map(|(_, address)| TcpStream::connect(address));
     let attempts: Vec<_> = attempts.collect();
     let stream = race(attempts).await?;
     stream.set_nodelay(true)?;

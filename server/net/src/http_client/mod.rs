@@ -79,9 +79,17 @@ impl HttpClient {
         authorities: Option<&Path>,
         limit: Duration,
     ) -> Result<HttpClient, HttpError> {
-        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
-        let connector = tls.enable_all_versions().wrap_connector(Connector::new(reach, limit));
-        Ok(HttpClient { client: builder(limit).build(connector), http2: None, limit })
+        let tls = HttpsConnectorBuilder::new()
+            .with_tls_config(tls_config(authorities)?)
+            .https_or_http();
+        let connector = tls
+            .enable_all_versions()
+            .wrap_connector(Connector::new(reach, limit));
+        Ok(HttpClient {
+            client: builder(limit).build(connector),
+            http2: None,
+            limit,
+        })
     }
 
     /// Like [`HttpClient::reaching`], for services that penalise frequent reconnects, such as APNs. Concurrent requests to
@@ -92,17 +100,31 @@ impl HttpClient {
         authorities: Option<&Path>,
         limit: Duration,
     ) -> Result<HttpClient, HttpError> {
-        let tls = HttpsConnectorBuilder::new().with_tls_config(tls_config(authorities)?).https_or_http();
-        let connector = tls.enable_http2().wrap_connector(Connector::new(reach, limit));
-        let http2 =
-            builder(limit).http2_only(true).pool_idle_timeout(HTTP2_IDLE_TIMEOUT).build(connector.clone());
-        Ok(HttpClient { client: builder(limit).build(connector), http2: Some(http2), limit })
+        let tls = HttpsConnectorBuilder::new()
+            .with_tls_config(tls_config(authorities)?)
+            .https_or_http();
+        let connector = tls
+            .enable_http2()
+            .wrap_connector(Connector::new(reach, limit));
+        let http2 = builder(limit)
+            .http2_only(true)
+            .pool_idle_timeout(HTTP2_IDLE_TIMEOUT)
+            .build(connector.clone());
+        Ok(HttpClient {
+            client: builder(limit).build(connector),
+            http2: Some(http2),
+            limit,
+        })
     }
 
     /// Gives the body of a successful answer.
     pub async fn send(&self, head: request::Builder, body: Bytes) -> Result<Bytes, HttpError> {
         let (status, body) = self.exchange(head, body, LARGEST_ANSWER_BYTES).await?;
-        if status.is_success() { body } else { Err(HttpError::Status(status)) }
+        if status.is_success() {
+            body
+        } else {
+            Err(HttpError::Status(status))
+        }
     }
 
     /// No redirect is followed. The status counts also where the body cannot be read.
@@ -124,15 +146,30 @@ impl HttpClient {
         answer_bytes: usize,
     ) -> Result<(response::Parts, Result<Bytes, HttpError>), HttpError> {
         let mut request = head.body(Body::from(body)).map_err(transport)?;
-        request.headers_mut().entry(USER_AGENT).or_insert(HeaderValue::from_static(PRODUCT));
+        request
+            .headers_mut()
+            .entry(USER_AGENT)
+            .or_insert(HeaderValue::from_static(PRODUCT));
         let is_https = request.uri().scheme_str() == Some("https");
-        let client = self.http2.as_ref().filter(|_| is_https).unwrap_or(&self.client);
+        let client = self
+            .http2
+            .as_ref()
+            .filter(|_| is_https)
+            .unwrap_or(&self.client);
         let exchange = async {
-            let (head, body) = client.request(request).await.map_err(transport)?.into_parts();
-            let body = axum::body::to_bytes(Body::new(body), answer_bytes).await.map_err(transport);
+            let (head, body) = client
+                .request(request)
+                .await
+                .map_err(transport)?
+                .into_parts();
+            let body = axum::body::to_bytes(Body::new(body), answer_bytes)
+                .await
+                .map_err(transport);
             Ok((head, body))
         };
-        tokio::time::timeout(self.limit, exchange).await.map_err(|_| HttpError::Timeout(self.limit))?
+        tokio::time::timeout(self.limit, exchange)
+            .await
+            .map_err(|_| HttpError::Timeout(self.limit))?
     }
 }
 
@@ -152,9 +189,14 @@ impl Reach {
     /// `PermissionDenied`: it has none that may be called.
     pub async fn addresses(self, host: &str) -> io::Result<Vec<SocketAddr>> {
         let found = tokio::net::lookup_host((host.trim_matches(['[', ']']), 0)).await?;
-        let allowed: Vec<_> = found.filter(|address| self == Reach::Any || is_public(address.ip())).collect();
+        let allowed: Vec<_> = found
+            .filter(|address| self == Reach::Any || is_public(address.ip()))
+            .collect();
         if allowed.is_empty() {
-            Err(io::Error::new(io::ErrorKind::PermissionDenied, "the host has no public address"))
+            Err(io::Error::new(
+                io::ErrorKind::PermissionDenied,
+                "the host has no public address",
+            ))
         } else {
             Ok(allowed)
         }
@@ -164,15 +206,25 @@ impl Reach {
 /// Trusts the CAs of a PEM file, or else the system's. A server may also present a certificate of that file as its own.
 pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let tls = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
+    let tls =
+        ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
     let tls = tls.map_err(transport)?;
     let Some(file) = authorities else {
-        return Ok(tls.with_root_certificates(crate::tls::system_roots()).with_no_client_auth());
+        return Ok(tls
+            .with_root_certificates(crate::tls::system_roots())
+            .with_no_client_auth());
     };
-    let unusable = |why: String| HttpError::Authorities { file: file.into(), why };
+    let unusable = |why: String| HttpError::Authorities {
+        file: file.into(),
+        why,
+    };
     let roots = crate::tls::read_roots(file).map_err(unusable)?;
-    let verifier = PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
-    Ok(tls.dangerous().with_custom_certificate_verifier(Arc::new(verifier)).with_no_client_auth())
+    let verifier =
+        PinningVerifier::new(roots, provider).map_err(|error| unusable(error.to_string()))?;
+    Ok(tls
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(verifier))
+        .with_no_client_auth())
 }
 
 /// The value of an `Authorization` header for `USER:PASSWORD` (RFC 7617).

@@ -29,11 +29,19 @@ impl ProxySettings {
         let variable = |name: &str| {
             let spellings = [name.to_lowercase(), name.to_owned()];
             let mut values = spellings.iter().filter_map(|name| std::env::var(name).ok());
-            values.find(|value| !value.trim().is_empty()).unwrap_or_default()
+            values
+                .find(|value| !value.trim().is_empty())
+                .unwrap_or_default()
         };
         // A proxy outside the cluster cannot reach the Kubernetes API, and few NO_PROXY lists name its address.
-        let exceptions = format!("{},{}", variable("NO_PROXY"), variable("KUBERNETES_SERVICE_HOST"));
-        let exceptions = exceptions.split([',', ' ']).filter(|entry| !entry.is_empty());
+        let exceptions = format!(
+            "{},{}",
+            variable("NO_PROXY"),
+            variable("KUBERNETES_SERVICE_HOST")
+        );
+        let exceptions = exceptions
+            .split([',', ' '])
+            .filter(|entry| !entry.is_empty());
         ProxySettings {
             url: variable("HTTPS_PROXY").trim().to_owned(),
             exceptions: exceptions.map(str::to_lowercase).collect(),
@@ -45,7 +53,8 @@ impl ProxySettings {
         if self.url.is_empty() || self.is_exempt(&host.to_lowercase(), port) {
             return Ok(None);
         }
-        let invalid = || io::Error::other("HTTPS_PROXY must have the form http://[USER:PASSWORD@]HOST:PORT");
+        let invalid =
+            || io::Error::other("HTTPS_PROXY must have the form http://[USER:PASSWORD@]HOST:PORT");
         Proxy::parse(&self.url).map(Some).ok_or_else(invalid)
     }
 
@@ -84,6 +93,9 @@ impl Proxy {
             }
             None => (None, rest),
         };
-        Some(Proxy { url: format!("http://{authority}").parse().ok()?, authorization })
+        Some(Proxy {
+            url: format!("http://{authority}").parse().ok()?,
+            authorization,
+        })
     }
 }

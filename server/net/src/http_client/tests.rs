@@ -25,21 +25,36 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     std::fs::write(ca.path(), identity.cert.pem()).unwrap();
     let key = PrivateKeyDer::Pkcs8(identity.signing_key.serialize_der().into());
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let tls =
-        rustls::ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions().unwrap();
-    let mut tls = tls.with_no_client_auth().with_single_cert(vec![identity.cert.der().clone()], key).unwrap();
+    let tls = rustls::ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .unwrap();
+    let mut tls = tls
+        .with_no_client_auth()
+        .with_single_cert(vec![identity.cert.der().clone()], key)
+        .unwrap();
     tls.alpn_protocols = vec![b"h2".to_vec()];
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("https://{}/", listener.local_addr().unwrap());
     let connections = Arc::new(AtomicUsize::new(0));
-    tokio::spawn(throttle(listener, TlsAcceptor::from(Arc::new(tls)), connections.clone()));
+    tokio::spawn(throttle(
+        listener,
+        TlsAcceptor::from(Arc::new(tls)),
+        connections.clone(),
+    ));
 
-    let client =
-        Arc::new(HttpClient::http2_only(Reach::Any, Some(ca.path()), Duration::from_secs(30)).unwrap());
+    let client = Arc::new(
+        HttpClient::http2_only(Reach::Any, Some(ca.path()), Duration::from_secs(30)).unwrap(),
+    );
     let mut burst = JoinSet::new();
     for _ in 0..40 {
         let (client, request) = (client.clone(), Request::post(&url));
-        burst.spawn(async move { client.exchange_with_headers(request, Bytes::new(), 100).await.unwrap().0 });
+        burst.spawn(async move {
+            client
+                .exchange_with_headers(request, Bytes::new(), 100)
+                .await
+                .unwrap()
+                .0
+        });
     }
     for head in burst.join_all().await {
         assert_eq!(head.status, StatusCode::TOO_MANY_REQUESTS);
@@ -49,7 +64,12 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     tokio::time::pause();
     tokio::time::advance(Duration::from_secs(3600)).await;
     tokio::time::resume();
-    client.exchange(Request::post(&url), Bytes::new(), 100).await.unwrap().1.unwrap();
+    client
+        .exchange(Request::post(&url), Bytes::new(), 100)
+        .await
+        .unwrap()
+        .1
+        .unwrap();
     assert_eq!(connections.load(Ordering::Relaxed), 1);
 }
 
@@ -60,7 +80,11 @@ async fn throttle(listener: TcpListener, tls: TlsAcceptor, connections: Arc<Atom
         let stream = TokioIo::new(tls.accept(stream).await.unwrap());
         let service = service_fn(|_| async {
             Ok::<_, Infallible>(
-                Response::builder().status(429).header(RETRY_AFTER, "60").body(String::new()).unwrap(),
+                Response::builder()
+                    .status(429)
+                    .header(RETRY_AFTER, "60")
+                    .body(String::new())
+                    .unwrap(),
             )
         });
         tokio::spawn(http2::Builder::new(TokioExecutor::new()).serve_connection(stream, service));

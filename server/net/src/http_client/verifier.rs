@@ -21,9 +21,13 @@ pub struct PinningVerifier {
 }
 
 impl PinningVerifier {
-    pub fn new(roots: RootCertStore, provider: Arc<CryptoProvider>) -> Result<Self, VerifierBuilderError> {
+    pub fn new(
+        roots: RootCertStore,
+        provider: Arc<CryptoProvider>,
+    ) -> Result<Self, VerifierBuilderError> {
         let roots = Arc::new(roots);
-        let webpki = WebPkiServerVerifier::builder_with_provider(roots.clone(), provider).build()?;
+        let webpki =
+            WebPkiServerVerifier::builder_with_provider(roots.clone(), provider).build()?;
         Ok(PinningVerifier { roots, webpki })
     }
 }
@@ -37,7 +41,10 @@ impl ServerCertVerifier for PinningVerifier {
         ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        match self.webpki.verify_server_cert(end_entity, intermediates, name, ocsp, now) {
+        match self
+            .webpki
+            .verify_server_cert(end_entity, intermediates, name, ocsp, now)
+        {
             Err(_) if is_pinned(&self.roots, end_entity) => verify_pinned(end_entity, name, now),
             verified => verified,
         }
@@ -49,7 +56,8 @@ impl ServerCertVerifier for PinningVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.webpki.verify_tls12_signature(message, certificate, signature)
+        self.webpki
+            .verify_tls12_signature(message, certificate, signature)
     }
 
     fn verify_tls13_signature(
@@ -58,7 +66,8 @@ impl ServerCertVerifier for PinningVerifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.webpki.verify_tls13_signature(message, certificate, signature)
+        self.webpki
+            .verify_tls13_signature(message, certificate, signature)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -83,10 +92,11 @@ fn verify_pinned(
     }
     // `openssl req -x509` adds no subjectAltName by default; the common name counts only then (RFC 6125 section 6.4.4).
     let is_common_name = matches!(certificate.subject_alternative_name(), Ok(None))
-        && certificate
-            .subject()
-            .iter_common_name()
-            .any(|common| common.as_str().is_ok_and(|common| common.eq_ignore_ascii_case(&name.to_str())));
+        && certificate.subject().iter_common_name().any(|common| {
+            common
+                .as_str()
+                .is_ok_and(|common| common.eq_ignore_ascii_case(&name.to_str()))
+        });
     if !is_common_name {
         verify_server_name(&ParsedCertificate::try_from(der)?, name)?;
     }

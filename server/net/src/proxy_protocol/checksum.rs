@@ -9,7 +9,9 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
     let mut rest = values;
     while let [kind, high, low, after @ ..] = rest {
         let length = usize::from(u16::from_be_bytes([*high, *low]));
-        let (value, next) = after.split_at_checked(length).ok_or(ProxyError::Malformed)?;
+        let (value, next) = after
+            .split_at_checked(length)
+            .ok_or(ProxyError::Malformed)?;
         if *kind == TYPE_CRC32C {
             let claimed: [u8; 4] = value.try_into().map_err(|_| ProxyError::Malformed)?;
             let at = header.len() - after.len();
@@ -24,13 +26,23 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
         }
         rest = next;
     }
-    if rest.is_empty() { Ok(()) } else { Err(ProxyError::Malformed) }
+    if rest.is_empty() {
+        Ok(())
+    } else {
+        Err(ProxyError::Malformed)
+    }
 }
 
 /// RFC 9260 appendix A, bit by bit: a header is short, and comes once per connection.
 fn crc32c(bytes: impl Iterator<Item = u8>) -> u32 {
     const POLYNOMIAL: u32 = 0x82F6_3B78;
-    let step = |crc: u32, _| if crc & 1 == 1 { crc >> 1 ^ POLYNOMIAL } else { crc >> 1 };
+    let step = |crc: u32, _| {
+        if crc & 1 == 1 {
+            crc >> 1 ^ POLYNOMIAL
+        } else {
+            crc >> 1
+        }
+    };
     !bytes.fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(byte), step))
 }
 

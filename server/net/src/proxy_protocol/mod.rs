@@ -76,7 +76,9 @@ impl fmt::Display for ProxyError {
             }
             ProxyError::Missing => "the connection of a proxy began without a PROXY header",
             ProxyError::TooLong => "the PROXY header is too long",
-            ProxyError::Unsupported => "the PROXY header speaks of something that is no TCP connection",
+            ProxyError::Unsupported => {
+                "the PROXY header speaks of something that is no TCP connection"
+            }
             ProxyError::Malformed => "the PROXY header is malformed",
             ProxyError::Checksum => "the PROXY header has a wrong checksum",
         })
@@ -102,7 +104,9 @@ pub async fn receive(
     if !proxies.iter().any(|proxy| proxy.contains(peer.ip())) {
         return Ok((stream, peer));
     }
-    let source = timeout(HEADER_WAIT, read_header(&mut stream)).await.map_err(|_| ProxyError::TimedOut)??;
+    let source = timeout(HEADER_WAIT, read_header(&mut stream))
+        .await
+        .map_err(|_| ProxyError::TimedOut)??;
     Ok((stream, source.unwrap_or(peer)))
 }
 
@@ -120,11 +124,20 @@ async fn read_header(stream: &mut TcpStream) -> Result<Option<SocketAddr>, Proxy
             return Err(ProxyError::Missing);
         }
     }
-    if begin == *SIGNATURE_V2 { read_v2(stream).await } else { read_v1(stream, &begin).await }
+    if begin == *SIGNATURE_V2 {
+        read_v2(stream).await
+    } else {
+        read_v1(stream, &begin).await
+    }
 }
 
 fn may_begin(bytes: &[u8]) -> bool {
-    let agree = |signature: &[u8]| bytes.iter().zip(signature).all(|(byte, wanted)| byte == wanted);
+    let agree = |signature: &[u8]| {
+        bytes
+            .iter()
+            .zip(signature)
+            .all(|(byte, wanted)| byte == wanted)
+    };
     agree(SIGNATURE_V1) || agree(SIGNATURE_V2)
 }
 
@@ -139,7 +152,10 @@ async fn read_v1(stream: &mut TcpStream, begin: &[u8]) -> Result<Option<SocketAd
         }
         let length = stream.peek(&mut seen[..room]).await?;
         let seen = &mut seen[..length];
-        let take = seen.iter().position(|byte| *byte == b'\n').map_or(length, |end| end + 1);
+        let take = seen
+            .iter()
+            .position(|byte| *byte == b'\n')
+            .map_or(length, |end| end + 1);
         if take == 0 {
             return Err(ProxyError::Closed);
         }
@@ -171,10 +187,20 @@ fn parse_v1(line: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
     match words[..] {
         // Section 2.1: whatever follows is ignored.
         [_, "UNKNOWN", ..] => Ok(None),
-        [_, family, source, destination, source_port, destination_port] => {
+        [
+            _,
+            family,
+            source,
+            destination,
+            source_port,
+            destination_port,
+        ] => {
             address(family, destination)?;
             port(destination_port)?;
-            Ok(Some(SocketAddr::new(address(family, source)?, port(source_port)?)))
+            Ok(Some(SocketAddr::new(
+                address(family, source)?,
+                port(source_port)?,
+            )))
         }
         _ => Err(ProxyError::Malformed),
     }
@@ -182,16 +208,26 @@ fn parse_v1(line: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
 
 fn address(family: &str, text: &str) -> Result<IpAddr, ProxyError> {
     match family {
-        "TCP4" => text.parse().map(IpAddr::V4).map_err(|_| ProxyError::Malformed),
-        "TCP6" => text.parse().map(IpAddr::V6).map_err(|_| ProxyError::Malformed),
+        "TCP4" => text
+            .parse()
+            .map(IpAddr::V4)
+            .map_err(|_| ProxyError::Malformed),
+        "TCP6" => text
+            .parse()
+            .map(IpAddr::V6)
+            .map_err(|_| ProxyError::Malformed),
         _ => Err(ProxyError::Unsupported),
     }
 }
 
 /// Section 2.1: decimal, without leading zeros or signs.
 fn port(text: &str) -> Result<u16, ProxyError> {
-    let is_plain = text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
-    text.parse().ok().filter(|_| is_plain).ok_or(ProxyError::Malformed)
+    let is_plain =
+        text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
+    text.parse()
+        .ok()
+        .filter(|_| is_plain)
+        .ok_or(ProxyError::Malformed)
 }
 
 /// A whole header, of which signature and length are right.
@@ -208,14 +244,23 @@ fn parse_v2(header: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
     let (source, values) = match family {
         0x00 => return Ok(None),
         0x11 => {
-            let (addresses, values) = rest.split_first_chunk::<12>().ok_or(ProxyError::Malformed)?;
+            let (addresses, values) = rest
+                .split_first_chunk::<12>()
+                .ok_or(ProxyError::Malformed)?;
             let [a, b, c, d, _, _, _, _, port_high, port_low, _, _] = *addresses;
             let source = IpAddr::from(Ipv4Addr::new(a, b, c, d));
-            (Some((source, u16::from_be_bytes([port_high, port_low]))), values)
+            (
+                Some((source, u16::from_be_bytes([port_high, port_low]))),
+                values,
+            )
         }
         0x21 => {
-            let (addresses, values) = rest.split_first_chunk::<36>().ok_or(ProxyError::Malformed)?;
-            let (source, rest) = addresses.split_first_chunk::<16>().ok_or(ProxyError::Malformed)?;
+            let (addresses, values) = rest
+                .split_first_chunk::<36>()
+                .ok_or(ProxyError::Malformed)?;
+            let (source, rest) = addresses
+                .split_first_chunk::<16>()
+                .ok_or(ProxyError::Malformed)?;
             let port = u16::from_be_bytes([rest[16], rest[17]]);
             (Some((IpAddr::from(Ipv6Addr::from(*source)), port)), values)
         }

@@ -9,8 +9,17 @@ use super::*;
 const STREAM: &[u8] = b"<?xml version='1.0'?><stream:stream to='montague.example'>";
 
 fn v2(command: u8, family: u8, addresses: &[u8], values: &[u8]) -> Vec<u8> {
-    let length = u16::try_from(addresses.len() + values.len()).unwrap().to_be_bytes();
-    [&SIGNATURE_V2[..], &[command, family], &length, addresses, values].concat()
+    let length = u16::try_from(addresses.len() + values.len())
+        .unwrap()
+        .to_be_bytes();
+    [
+        &SIGNATURE_V2[..],
+        &[command, family],
+        &length,
+        addresses,
+        values,
+    ]
+    .concat()
 }
 
 const ADDRESSES_V4: [u8; 12] = [192, 0, 2, 7, 198, 51, 100, 1, 0x9C, 0x40, 0x14, 0x66];
@@ -64,7 +73,12 @@ fn all_good() -> Vec<(Vec<u8>, Option<&'static str>)> {
 
 /// The checksum was computed elsewhere, by a table.
 fn with_checksum() -> Vec<u8> {
-    v2(0x21, 0x11, &ADDRESSES_V4, &[0x03, 0, 4, 0x1B, 0x61, 0xBC, 0x24, 0x04, 0, 1, 0])
+    v2(
+        0x21,
+        0x11,
+        &ADDRESSES_V4,
+        &[0x03, 0, 4, 0x1B, 0x61, 0xBC, 0x24, 0x04, 0, 1, 0],
+    )
 }
 
 fn named() -> Vec<Network> {
@@ -79,7 +93,10 @@ struct Ends {
 
 async fn ends() -> Ends {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (near, far) = tokio::join!(TcpStream::connect(listener.local_addr().unwrap()), listener.accept());
+    let (near, far) = tokio::join!(
+        TcpStream::connect(listener.local_addr().unwrap()),
+        listener.accept()
+    );
     let (far, peer) = far.unwrap();
     let near = near.unwrap();
     near.set_nodelay(true).unwrap();
@@ -88,7 +105,11 @@ async fn ends() -> Ends {
 
 /// Sends the pieces one after the other, and returns what the server made of them and what was left.
 async fn send(pieces: &[&[u8]]) -> (Result<Option<SocketAddr>, ProxyError>, Vec<u8>) {
-    let Ends { mut near, far, peer } = ends().await;
+    let Ends {
+        mut near,
+        far,
+        peer,
+    } = ends().await;
     let write = async {
         for piece in pieces {
             near.write_all(piece).await.unwrap();
@@ -126,7 +147,12 @@ async fn a_header_may_be_cut_anywhere() {
         let expected: Option<SocketAddr> = source.map(|source| source.parse().unwrap());
         for cut in 1..=header.len() {
             let (received, rest) = send(&[&whole[..cut], &whole[cut..]]).await;
-            assert_eq!(received.unwrap(), expected, "{} at {cut}", header.escape_ascii());
+            assert_eq!(
+                received.unwrap(),
+                expected,
+                "{} at {cut}",
+                header.escape_ascii()
+            );
             assert_eq!(rest, STREAM);
         }
         let bytes: Vec<&[u8]> = whole.chunks(1).collect();
@@ -141,7 +167,11 @@ async fn a_header_that_ends_early_is_refused() {
     for (header, _) in all_good() {
         for end in 0..header.len() {
             let (received, _) = send(&[&header[..end]]).await;
-            assert!(matches!(received, Err(ProxyError::Closed)), "{} at {end}", header.escape_ascii());
+            assert!(
+                matches!(received, Err(ProxyError::Closed)),
+                "{} at {end}",
+                header.escape_ascii()
+            );
         }
     }
 }
@@ -149,28 +179,75 @@ async fn a_header_that_ends_early_is_refused() {
 #[tokio::test(start_paused = true)]
 async fn a_wrong_header_is_refused() {
     use ProxyError::*;
-    let long = [b"PROXY UNKNOWN ".to_vec(), vec![b'x'; 200], b"\r\n".to_vec()].concat();
+    let long = [
+        b"PROXY UNKNOWN ".to_vec(),
+        vec![b'x'; 200],
+        b"\r\n".to_vec(),
+    ]
+    .concat();
     let mut checksum = with_checksum();
     checksum[20] ^= 1;
     let wrong: Vec<(Vec<u8>, ProxyError)> = vec![
         (STREAM.to_vec(), Missing),
         (b"GET / HTTP/1.1\r\n\r\n".to_vec(), Missing),
-        (b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\x00".to_vec(), Missing),
+        (
+            b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\x00".to_vec(),
+            Missing,
+        ),
         (b"\r\n\r\n\0\r\nQUIX\n".to_vec(), Missing),
-        (b"proxy TCP4 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(), Missing),
+        (
+            b"proxy TCP4 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(),
+            Missing,
+        ),
         (long, TooLong),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 40000 5222\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 40000\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 40000 5222 1\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4  192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.007 198.51.100.1 40000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 040000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 +4000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 192.0.2.7 198.51.100.1 65536 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP4 2001:db8::7 2001:db8::1 40000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY TCP6 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(), Malformed),
-        (b"PROXY UDP4 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(), Unsupported),
-        (b"PROXY TCP4 \xff\xfe 198.51.100.1 40000 5222\r\n".to_vec(), Malformed),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 40000 5222\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 40000\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 40000 5222 1\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4  192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.007 198.51.100.1 40000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 040000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 +4000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 192.0.2.7 198.51.100.1 65536 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP4 2001:db8::7 2001:db8::1 40000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY TCP6 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(),
+            Malformed,
+        ),
+        (
+            b"PROXY UDP4 192.0.2.7 198.51.100.1 40000 5222\r\n".to_vec(),
+            Unsupported,
+        ),
+        (
+            b"PROXY TCP4 \xff\xfe 198.51.100.1 40000 5222\r\n".to_vec(),
+            Malformed,
+        ),
         (v2(0x11, 0x11, &ADDRESSES_V4, &[]), Unsupported),
         (v2(0x22, 0x11, &ADDRESSES_V4, &[]), Unsupported),
         (v2(0x21, 0x12, &ADDRESSES_V4, &[]), Unsupported),
@@ -180,23 +257,37 @@ async fn a_wrong_header_is_refused() {
         (v2(0x21, 0x31, &[0; 215], &[]), Malformed),
         (v2(0x21, 0x11, &ADDRESSES_V4, &[0x04]), Malformed),
         (v2(0x21, 0x11, &ADDRESSES_V4, &[0x04, 0, 1]), Malformed),
-        (v2(0x21, 0x11, &ADDRESSES_V4, &[0x03, 0, 3, 1, 2, 3]), Malformed),
+        (
+            v2(0x21, 0x11, &ADDRESSES_V4, &[0x03, 0, 3, 1, 2, 3]),
+            Malformed,
+        ),
         (v2(0x21, 0x00, &[0; REST_MAX_BYTES + 1], &[]), TooLong),
         (checksum, Checksum),
     ];
     for (header, expected) in wrong {
         let (received, _) = send(&[&header]).await;
         let error = received.unwrap_err();
-        assert_eq!(error.to_string(), expected.to_string(), "{}", header.escape_ascii());
+        assert_eq!(
+            error.to_string(),
+            expected.to_string(),
+            "{}",
+            header.escape_ascii()
+        );
     }
 }
 
 #[tokio::test]
 async fn one_who_is_not_named_is_neither_believed_nor_asked() {
-    let Ends { mut near, far, peer } = ends().await;
+    let Ends {
+        mut near,
+        far,
+        peer,
+    } = ends().await;
     let (header, _) = all_good().swap_remove(0);
     near.write_all(&header).await.unwrap();
-    let (mut stream, source) = receive(far, peer, &["10.0.0.0/8".parse().unwrap()]).await.unwrap();
+    let (mut stream, source) = receive(far, peer, &["10.0.0.0/8".parse().unwrap()])
+        .await
+        .unwrap();
     assert_eq!(source, peer);
     let mut seen = vec![0; header.len()];
     stream.read_exact(&mut seen).await.unwrap();
@@ -205,14 +296,24 @@ async fn one_who_is_not_named_is_neither_believed_nor_asked() {
 
 #[tokio::test(start_paused = true)]
 async fn a_silent_proxy_is_not_waited_for() {
-    for beginning in
-        [&b""[..], b"PROXY TCP4 192.0.2.7", &SIGNATURE_V2[..], &v2(0x21, 0x11, &ADDRESSES_V4, &[])[..27]]
-    {
-        let Ends { mut near, far, peer } = ends().await;
+    for beginning in [
+        &b""[..],
+        b"PROXY TCP4 192.0.2.7",
+        &SIGNATURE_V2[..],
+        &v2(0x21, 0x11, &ADDRESSES_V4, &[])[..27],
+    ] {
+        let Ends {
+            mut near,
+            far,
+            peer,
+        } = ends().await;
         near.write_all(beginning).await.unwrap();
         let started = Instant::now();
         let received = receive(far, peer, &named()).await;
-        assert!(matches!(received, Err(ProxyError::TimedOut)), "{received:?}");
+        assert!(
+            matches!(received, Err(ProxyError::TimedOut)),
+            "{received:?}"
+        );
         assert_eq!(started.elapsed().as_secs(), HEADER_WAIT.as_secs());
     }
 }

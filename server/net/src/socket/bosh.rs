@@ -64,8 +64,14 @@ impl Unpolled {
 
     pub(crate) fn try_flush(&self) -> io::Result<()> {
         match &*self.state.lock() {
-            State { bytes, is_under_way: false, .. } if bytes.is_empty() => Ok(()),
-            State { is_closed: true, .. } => Err(ErrorKind::BrokenPipe.into()),
+            State {
+                bytes,
+                is_under_way: false,
+                ..
+            } if bytes.is_empty() => Ok(()),
+            State {
+                is_closed: true, ..
+            } => Err(ErrorKind::BrokenPipe.into()),
             _ => Err(ErrorKind::WouldBlock.into()),
         }
     }

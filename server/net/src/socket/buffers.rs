@@ -23,7 +23,10 @@ pub fn write_buffer() -> WriteBuffer {
 }
 
 pub fn read_buffer() -> ReadBuffer {
-    let buffer = READ.lock().pop().unwrap_or_else(|| Box::new([0; READ_BYTES]));
+    let buffer = READ
+        .lock()
+        .pop()
+        .unwrap_or_else(|| Box::new([0; READ_BYTES]));
     ReadBuffer(Some(buffer))
 }
 

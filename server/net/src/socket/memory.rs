@@ -30,9 +30,20 @@ struct Direction {
 
 /// Two ends; `peer` is the address that the server's end (the first) sees.
 pub fn pair(peer: SocketAddr) -> (MemorySocket, MemorySocket) {
-    let (up, down) = (Arc::new(Direction::default()), Arc::new(Direction::default()));
-    let server = MemorySocket { incoming: up.clone(), outgoing: down.clone(), peer };
-    let client = MemorySocket { incoming: down, outgoing: up, peer };
+    let (up, down) = (
+        Arc::new(Direction::default()),
+        Arc::new(Direction::default()),
+    );
+    let server = MemorySocket {
+        incoming: up.clone(),
+        outgoing: down.clone(),
+        peer,
+    };
+    let client = MemorySocket {
+        incoming: down,
+        outgoing: up,
+        peer,
+    };
     (server, client)
 }
 
@@ -72,7 +83,11 @@ impl MemorySocket {
     pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut bytes = self.incoming.bytes.lock();
         if bytes.0.is_empty() {
-            return if bytes.1 { Ok(0) } else { Err(io::ErrorKind::WouldBlock.into()) };
+            return if bytes.1 {
+                Ok(0)
+            } else {
+                Err(io::ErrorKind::WouldBlock.into())
+            };
         }
         let read = bytes.0.read(buffer)?;
         drop(bytes);

@@ -124,7 +124,9 @@ impl Socket {
                 match (write_tls(stream, &mut connection), taken) {
                     (Ok(()), taken) if taken > 0 => Ok(taken),
                     (Ok(()), _) => Err(io::ErrorKind::WouldBlock.into()),
-                    (Err(e), taken) if e.kind() == io::ErrorKind::WouldBlock && taken > 0 => Ok(taken),
+                    (Err(e), taken) if e.kind() == io::ErrorKind::WouldBlock && taken > 0 => {
+                        Ok(taken)
+                    }
                     (Err(e), _) => Err(e),
                 }
             }
@@ -247,7 +249,11 @@ fn read_plain(stream: &TcpStream, buffer: &mut [u8]) -> io::Result<usize> {
     last.map_or(read, Ok)
 }
 
-fn read_tls(stream: &TcpStream, connection: &mut Connection, buffer: &mut [u8]) -> io::Result<usize> {
+fn read_tls(
+    stream: &TcpStream,
+    connection: &mut Connection,
+    buffer: &mut [u8],
+) -> io::Result<usize> {
     loop {
         match connection.reader().read(buffer) {
             Err(e) if e.kind() == io::ErrorKind::WouldBlock => {}
@@ -339,7 +345,10 @@ mod tests {
 
     async fn sockets() -> (TcpStream, Socket) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let (near, far) = tokio::join!(TcpStream::connect(listener.local_addr().unwrap()), listener.accept());
+        let (near, far) = tokio::join!(
+            TcpStream::connect(listener.local_addr().unwrap()),
+            listener.accept()
+        );
         (near.unwrap(), Socket::Plain(far.unwrap().0))
     }
 }

@@ -57,8 +57,16 @@ struct Outgoing {
 
 impl WebSocket {
     pub fn over(below: Socket, ping_every: Duration) -> Socket {
-        let outgoing = Mutex::new(Outgoing { unsent: Vec::new(), next_ping: Instant::now() + ping_every });
-        Socket::WebSocket(Box::new(WebSocket { below, incoming: Mutex::default(), outgoing, ping_every }))
+        let outgoing = Mutex::new(Outgoing {
+            unsent: Vec::new(),
+            next_ping: Instant::now() + ping_every,
+        });
+        Socket::WebSocket(Box::new(WebSocket {
+            below,
+            incoming: Mutex::default(),
+            outgoing,
+            ping_every,
+        }))
     }
 
     pub fn next_ping(&self) -> Instant {
@@ -76,9 +84,16 @@ impl WebSocket {
         let mut incoming = self.incoming.lock();
         for _ in 0..EMPTY_READS {
             // The first byte is room for the boundary of a message whose header came earlier.
-            let read = if incoming.closure.is_none() { self.below.try_read(&mut buffer[1..])? } else { 0 };
+            let read = if incoming.closure.is_none() {
+                self.below.try_read(&mut buffer[1..])?
+            } else {
+                0
+            };
             let kept = incoming.unframe(&mut buffer[..=read]);
-            incoming.ping.take().inspect(|ping| self.send_control(PONG, ping));
+            incoming
+                .ping
+                .take()
+                .inspect(|ping| self.send_control(PONG, ping));
             if kept > 0 || read == 0 {
                 return Ok(kept);
             }
@@ -101,8 +116,10 @@ impl WebSocket {
     pub(crate) fn send(&self, mut frames: &[u8]) -> io::Result<()> {
         let unsent = &mut self.outgoing.lock().unsent;
         let mut earlier = &unsent[..];
-        let sent =
-            self.below.try_write_all(&mut earlier).and_then(|()| self.below.try_write_all(&mut frames));
+        let sent = self
+            .below
+            .try_write_all(&mut earlier)
+            .and_then(|()| self.below.try_write_all(&mut frames));
         *unsent = [earlier, frames].concat();
         sent
     }
@@ -162,7 +179,9 @@ impl Incoming {
     fn read_header(&mut self, byte: u8) -> Result<(), Closure> {
         self.header[self.header_bytes] = byte;
         self.header_bytes += 1;
-        let [first, second, ref rest @ ..] = self.header[..self.header_bytes] else { return Ok(()) };
+        let [first, second, ref rest @ ..] = self.header[..self.header_bytes] else {
+            return Ok(());
+        };
         let (is_final, short) = (first & 0x80 != 0, second & 0x7F);
         let is_in_message = match (first & 0x7F, self.is_in_message) {
             _ if second & 0x80 == 0 => return Err((1002, "a client's frames are masked")),
@@ -176,8 +195,14 @@ impl Incoming {
             127 => 8,
             _ => 0,
         };
-        if let Some((long, mask)) = rest.split_last_chunk().filter(|(long, _)| long.len() == length_bytes) {
-            let length = long.iter().map(|byte| u64::from(*byte)).reduce(|length, byte| length << 8 | byte);
+        if let Some((long, mask)) = rest
+            .split_last_chunk()
+            .filter(|(long, _)| long.len() == length_bytes)
+        {
+            let length = long
+                .iter()
+                .map(|byte| u64::from(*byte))
+                .reduce(|length, byte| length << 8 | byte);
             (self.payload, self.is_in_message) =
                 (Some((length.unwrap_or(short.into()), *mask)), is_in_message);
         }
@@ -188,8 +213,12 @@ impl Incoming {
 fn unmask(bytes: &mut [u8], mask: &mut [u8; 4]) {
     let (words, rest) = bytes.as_chunks_mut();
     let key = u32::from_ne_bytes(*mask);
-    words.iter_mut().for_each(|word| *word = (u32::from_ne_bytes(*word) ^ key).to_ne_bytes());
-    rest.iter_mut().zip(*mask).for_each(|(byte, key)| *byte ^= key);
+    words
+        .iter_mut()
+        .for_each(|word| *word = (u32::from_ne_bytes(*word) ^ key).to_ne_bytes());
+    rest.iter_mut()
+        .zip(*mask)
+        .for_each(|(byte, key)| *byte ^= key);
     mask.rotate_left(rest.len());
 }
 
@@ -213,9 +242,17 @@ mod tests {
     #[test]
     fn frames_are_read_however_they_are_cut() {
         let long = [0x81, 0xFF, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, b'!'];
-        let frames =
-            [&[TEXT][..], &HELLO, &[0x80 | PING], &HELLO, &[0x80], &HELLO, &long, &[0x81, 0x80, 1, 2, 3, 4]]
-                .concat();
+        let frames = [
+            &[TEXT][..],
+            &HELLO,
+            &[0x80 | PING],
+            &HELLO,
+            &[0x80],
+            &HELLO,
+            &long,
+            &[0x81, 0x80, 1, 2, 3, 4],
+        ]
+        .concat();
         for size in 1..=frames.len() {
             let (mut incoming, mut text) = (Incoming::default(), Vec::new());
             for mut buffer in frames.chunks(size).map(|chunk| [&[0], chunk].concat()) {
@@ -223,15 +260,22 @@ mod tests {
                 text.extend_from_slice(&buffer[..kept]);
             }
             assert_eq!(text, b"HelloHello\x1e!\x1e\x1e");
-            assert_eq!((incoming.ping, incoming.closure), (Some(b"Hello".to_vec()), None));
+            assert_eq!(
+                (incoming.ping, incoming.closure),
+                (Some(b"Hello".to_vec()), None)
+            );
         }
     }
 
     #[test]
     fn a_faulty_header_closes_with_its_status() {
-        for (first, second, status) in
-            [(0x81, 5, 1002), (0x82, 0x85, 1003), (0xC1, 0x85, 1002), (0x80, 0x85, 1002), (0x89, 0xFE, 1002)]
-        {
+        for (first, second, status) in [
+            (0x81, 5, 1002),
+            (0x82, 0x85, 1003),
+            (0xC1, 0x85, 1002),
+            (0x80, 0x85, 1002),
+            (0x89, 0xFE, 1002),
+        ] {
             let mut incoming = Incoming::default();
             incoming.unframe(&mut [0, first, second]);
             assert_eq!(incoming.closure.map(|closure| closure.0), Some(status));

@@ -59,11 +59,17 @@ impl Tls {
             let info = info(stream.get_ref().1, &identity)?;
             Ok((stream, info))
         };
-        timeout(within, Box::pin(shake_hands)).await.unwrap_or(Err(AcceptError::TimedOut))
+        timeout(within, Box::pin(shake_hands))
+            .await
+            .unwrap_or(Err(AcceptError::TimedOut))
     }
 
     /// The host that the client named, and what it is shown.
-    fn identity(&self, hello: &ClientHello<'_>, to: Option<&str>) -> (Option<String>, Arc<Identity>) {
+    fn identity(
+        &self,
+        hello: &ClientHello<'_>,
+        to: Option<&str>,
+    ) -> (Option<String>, Arc<Identity>) {
         let can_use = |certificate: &Certificate| self.maker.can_use(hello, certificate);
         let choice = self.choice.load();
         let identity = choice.choose(hello.server_name(), to, can_use).clone();
@@ -78,22 +84,43 @@ impl Tls {
     ) -> Result<Accepted, AcceptError> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
         let (sni, identity) = self.identity(&start.client_hello(), to);
-        let config = if direct { &identity.direct } else { &identity.starttls };
+        let config = if direct {
+            &identity.direct
+        } else {
+            &identity.starttls
+        };
         let (socket, connection) = start.into_stream(config.clone()).await?.into_inner();
 
         let info = info(&connection, &identity)?;
-        Ok(Accepted { socket, connection, info, sni })
+        Ok(Accepted {
+            socket,
+            connection,
+            info,
+            sni,
+        })
     }
 }
 
 fn info(connection: &ServerConnection, identity: &Identity) -> Result<TlsInfo, AcceptError> {
     let version_1_3 = connection.protocol_version() == Some(ProtocolVersion::TLSv1_3);
     // On TLS 1.2 it is defined with the extended master secret only, and no mechanism uses it there.
-    let exporter = if version_1_3 { exporter(connection)? } else { None };
+    let exporter = if version_1_3 {
+        exporter(connection)?
+    } else {
+        None
+    };
     let server_end_point = identity.certificate.end_point.clone();
-    Ok(TlsInfo { ends_at_proxy: false, version_1_3, exporter, server_end_point })
+    Ok(TlsInfo {
+        ends_at_proxy: false,
+        version_1_3,
+        exporter,
+        server_end_point,
+    })
 }
 
 fn exporter(connection: &ServerConnection) -> Result<Option<[u8; 32]>, AcceptError> {
-    connection.export_keying_material([0; 32], EXPORTER_LABEL, None).map(Some).map_err(AcceptError::Refused)
+    connection
+        .export_keying_material([0; 32], EXPORTER_LABEL, None)
+        .map(Some)
+        .map_err(AcceptError::Refused)
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{
-    CryptoProvider, verify_tls12_signature, verify_tls13_signature, verify_tls13_signature_with_raw_key,
+    CryptoProvider, verify_tls12_signature, verify_tls13_signature,
+    verify_tls13_signature_with_raw_key,
 };
 use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::server::ParsedCertificate;
@@ -107,9 +108,14 @@ impl AnyCertificate {
             return verify_tls12_signature(message, certificate, signed, supported);
         }
         let key = public_key(certificate)?;
-        let key_algorithm = content(key.raw).and_then(content).ok_or(CertificateError::BadEncoding)?;
+        let key_algorithm = content(key.raw)
+            .and_then(content)
+            .ok_or(CertificateError::BadEncoding)?;
         // In TLS 1.2 a scheme does not name the curve, so several algorithms are candidates.
-        let schemes = supported.mapping.iter().filter(|(scheme, _)| *scheme == signed.scheme);
+        let schemes = supported
+            .mapping
+            .iter()
+            .filter(|(scheme, _)| *scheme == signed.scheme);
         let algorithm = schemes
             .flat_map(|(_, algorithms)| algorithms.iter())
             .find(|algorithm| *algorithm.public_key_alg_id() == *key_algorithm)
@@ -136,8 +142,8 @@ impl AnyCertificate {
 }
 
 fn public_key(certificate: &[u8]) -> Result<SubjectPublicKeyInfo<'_>, CertificateError> {
-    let (_, parsed) =
-        x509_parser::parse_x509_certificate(certificate).map_err(|_| CertificateError::BadEncoding)?;
+    let (_, parsed) = x509_parser::parse_x509_certificate(certificate)
+        .map_err(|_| CertificateError::BadEncoding)?;
     Ok(parsed.tbs_certificate.subject_pki)
 }
 

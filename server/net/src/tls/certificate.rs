@@ -41,7 +41,9 @@ impl Certificate {
     pub fn covers(&self, host: &str) -> bool {
         let host = ascii(host);
         let parent = host.split_once('.').map(|(_, parent)| parent);
-        self.names.iter().any(|name| *name == host || parent.is_some() && name.strip_prefix("*.") == parent)
+        self.names
+            .iter()
+            .any(|name| *name == host || parent.is_some() && name.strip_prefix("*.") == parent)
     }
 }
 
@@ -67,11 +69,17 @@ impl PairFiles {
         key: Result<Vec<u8>, CertificateFault>,
         provider: &CryptoProvider,
     ) -> Result<Certificate, CertificateError> {
-        let chain =
-            chain.and_then(|text| pem::certificates(&text)).map_err(|fault| self.certificate_error(fault))?;
-        let parsed = chain.first().ok_or(CertificateFault::NoCertificate).and_then(Parsed::new);
+        let chain = chain
+            .and_then(|text| pem::certificates(&text))
+            .map_err(|fault| self.certificate_error(fault))?;
+        let parsed = chain
+            .first()
+            .ok_or(CertificateFault::NoCertificate)
+            .and_then(Parsed::new);
         let parsed = parsed.map_err(|fault| self.certificate_error(fault))?;
-        let key = key.and_then(|text| pem::private_key(&text)).map_err(|fault| self.key_error(fault))?;
+        let key = key
+            .and_then(|text| pem::private_key(&text))
+            .map_err(|fault| self.key_error(fault))?;
         let key = provider
             .key_provider
             .load_private_key(key)
@@ -82,7 +90,9 @@ impl PairFiles {
             Ok(()) | Err(Error::InconsistentKeys(InconsistentKeys::Unknown)) => {}
             Err(Error::InconsistentKeys(_)) => {
                 let has_key = |der: &CertificateDer<'static>| {
-                    CertifiedKey::new(vec![der.clone()], certified.key.clone()).keys_match().is_ok()
+                    CertifiedKey::new(vec![der.clone()], certified.key.clone())
+                        .keys_match()
+                        .is_ok()
                 };
                 if let Some(at) = certified.cert.iter().position(has_key) {
                     return Err(self.certificate_error(CertificateFault::WrongOrder(at + 1)));
@@ -91,20 +101,42 @@ impl PairFiles {
                 return Err(self.key_error(CertificateFault::OtherKey { certificate }));
             }
             Err(error) => {
-                return Err(self.certificate_error(CertificateFault::BadCertificate(error.to_string())));
+                return Err(
+                    self.certificate_error(CertificateFault::BadCertificate(error.to_string()))
+                );
             }
         }
-        let Parsed { names, valid, fingerprint, end_point } = parsed;
+        let Parsed {
+            names,
+            valid,
+            fingerprint,
+            end_point,
+        } = parsed;
         let file = self.certificate.clone();
-        Ok(Certificate { file, certified: Arc::new(certified), names, valid, fingerprint, end_point })
+        Ok(Certificate {
+            file,
+            certified: Arc::new(certified),
+            names,
+            valid,
+            fingerprint,
+            end_point,
+        })
     }
 
     pub fn certificate_error(&self, fault: CertificateFault) -> CertificateError {
-        CertificateError { key: format!("{}.certificate", self.table), file: self.certificate.clone(), fault }
+        CertificateError {
+            key: format!("{}.certificate", self.table),
+            file: self.certificate.clone(),
+            fault,
+        }
     }
 
     fn key_error(&self, fault: CertificateFault) -> CertificateError {
-        CertificateError { key: format!("{}.key", self.table), file: self.key.clone(), fault }
+        CertificateError {
+            key: format!("{}.key", self.table),
+            file: self.key.clone(),
+            fault,
+        }
     }
 }
 
@@ -130,7 +162,10 @@ impl Parsed {
         fingerprint.copy_from_slice(digest::digest(&digest::SHA256, der).as_ref());
         Ok(Parsed {
             names: names(&certificate),
-            valid: (validity.not_before.timestamp(), validity.not_after.timestamp()),
+            valid: (
+                validity.not_before.timestamp(),
+                validity.not_after.timestamp(),
+            ),
             fingerprint,
             end_point: binding_hash(&certificate.signature_algorithm)
                 .map(|hash| digest::digest(hash, der).as_ref().to_vec()),
@@ -139,7 +174,9 @@ impl Parsed {
 }
 
 pub(super) fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
-    let Ok(Some(extension)) = certificate.subject_alternative_name() else { return Vec::new() };
+    let Ok(Some(extension)) = certificate.subject_alternative_name() else {
+        return Vec::new();
+    };
     let names = extension.value.general_names.iter();
     names
         .filter_map(|name| match name {
@@ -154,13 +191,18 @@ fn address(octets: &[u8]) -> Option<String> {
     if let Ok(v4) = <[u8; 4]>::try_from(octets) {
         return Some(std::net::Ipv4Addr::from(v4).to_string());
     }
-    <[u8; 16]>::try_from(octets).ok().map(|v6| std::net::Ipv6Addr::from(v6).to_string())
+    <[u8; 16]>::try_from(octets)
+        .ok()
+        .map(|v6| std::net::Ipv6Addr::from(v6).to_string())
 }
 
 /// The hash of `tls-server-end-point`, by the algorithm with which the certificate is signed: SHA-256 in place of
 /// MD5 and SHA-1, undefined where there is no single hash (RFC 5929 section 4.1).
-pub(super) fn binding_hash(algorithm: &AlgorithmIdentifier<'_>) -> Option<&'static digest::Algorithm> {
-    if let Ok(SignatureAlgorithm::RSASSA_PSS(parameters)) = SignatureAlgorithm::try_from(algorithm) {
+pub(super) fn binding_hash(
+    algorithm: &AlgorithmIdentifier<'_>,
+) -> Option<&'static digest::Algorithm> {
+    if let Ok(SignatureAlgorithm::RSASSA_PSS(parameters)) = SignatureAlgorithm::try_from(algorithm)
+    {
         let hash = parameters.hash_algorithm_oid().to_id_string();
         // The mask's hash is a second one if it differs.
         let mask = parameters.mask_gen_algorithm().ok()?.hash.to_id_string();
@@ -168,7 +210,9 @@ pub(super) fn binding_hash(algorithm: &AlgorithmIdentifier<'_>) -> Option<&'stat
     }
     match algorithm.algorithm.to_id_string().as_str() {
         // MD5 and SHA-1 with RSA, SHA-1 with ECDSA.
-        "1.2.840.113549.1.1.4" | "1.2.840.113549.1.1.5" | "1.2.840.10045.4.1" => Some(&digest::SHA256),
+        "1.2.840.113549.1.1.4" | "1.2.840.113549.1.1.5" | "1.2.840.10045.4.1" => {
+            Some(&digest::SHA256)
+        }
         "1.2.840.113549.1.1.14" | "1.2.840.10045.4.3.1" => Some(&digest::SHA224),
         "1.2.840.113549.1.1.11" | "1.2.840.10045.4.3.2" => Some(&digest::SHA256),
         "1.2.840.113549.1.1.12" | "1.2.840.10045.4.3.3" => Some(&digest::SHA384),

@@ -41,7 +41,10 @@ pub fn examine(
     // The running server reports on the certificates that it orders.
     let is_ordered = |host: &Domain| settings.acme.enabled && is_public_name(host);
     if configured.is_empty() {
-        return (!hosts.iter().all(is_ordered)).then(|| own(data_dir, now, &provider)).into_iter().collect();
+        return (!hosts.iter().all(is_ordered))
+            .then(|| own(data_dir, now, &provider))
+            .into_iter()
+            .collect();
     }
     let mut findings = Vec::new();
     let mut certificates = Vec::new();
@@ -60,7 +63,11 @@ pub fn examine(
     }
     let roots = system_roots();
     for host in hosts {
-        if is_ordered(host) && !certificates.iter().any(|certificate| is_for(certificate, host)) {
+        if is_ordered(host)
+            && !certificates
+                .iter()
+                .any(|certificate| is_for(certificate, host))
+        {
             continue;
         }
         findings.push(names(host, &certificates));
@@ -84,7 +91,8 @@ fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
             Err(error) => format!("{error}: the next start makes another"),
         }
     } else {
-        "none is configured: the first start makes one that is signed by the server itself".to_owned()
+        "none is configured: the first start makes one that is signed by the server itself"
+            .to_owned()
     };
     Finding::warning("certificate", seen, advice)
 }
@@ -108,22 +116,35 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
     }
     let lifetime = certificate.valid.1 - certificate.valid.0;
     match days_left(certificate, now) {
-        gone if gone < 0 => {
-            Finding::failed("certificate", format!("{file} ({names}) has expired {} days ago", -gone), advice)
-        }
+        gone if gone < 0 => Finding::failed(
+            "certificate",
+            format!("{file} ({names}) has expired {} days ago", -gone),
+            advice,
+        ),
         few if few < SOON_DAYS && certificate.valid.1 - seconds < lifetime / SOON_SHARE => {
-            Finding::warning("certificate", format!("{file} ({names}) expires in {few} days"), advice)
+            Finding::warning(
+                "certificate",
+                format!("{file} ({names}) expires in {few} days"),
+                advice,
+            )
         }
-        days => Finding::ok("certificate", format!("{file} ({names}): its key fits, {days} days left")),
+        days => Finding::ok(
+            "certificate",
+            format!("{file} ({names}): its key fits, {days} days left"),
+        ),
     }
 }
 
 /// Is one of them for this host (RFC 6120 section 13.7.1)?
 fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
     let check = format!("certificate {host}");
-    let mut fitting = certificates.iter().filter(|certificate| is_for(certificate, host));
+    let mut fitting = certificates
+        .iter()
+        .filter(|certificate| is_for(certificate, host));
     match fitting.next() {
-        Some(certificate) => Finding::ok(check, format!("{} is for it", certificate.file.display())),
+        Some(certificate) => {
+            Finding::ok(check, format!("{} is for it", certificate.file.display()))
+        }
         None => Finding::failed(
             check,
             "no certificate has its name: clients that look at it refuse the connection",
@@ -134,9 +155,14 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
 
 /// Checks the name as clients do. [`Certificate::covers`] only selects a certificate, and is more lenient.
 fn is_for(certificate: &Certificate, host: &Domain) -> bool {
-    let Ok(name) = ServerName::try_from(ascii(host.as_str()).into_owned()) else { return false };
-    let Some(parsed) =
-        certificate.certified.cert.first().and_then(|der| ParsedCertificate::try_from(der).ok())
+    let Ok(name) = ServerName::try_from(ascii(host.as_str()).into_owned()) else {
+        return false;
+    };
+    let Some(parsed) = certificate
+        .certified
+        .cert
+        .first()
+        .and_then(|der| ParsedCertificate::try_from(der).ok())
     else {
         return false;
     };
@@ -151,17 +177,22 @@ fn chain(
     now: Duration,
     provider: &CryptoProvider,
 ) -> Option<Finding> {
-    let certificate = certificates.iter().find(|certificate| is_for(certificate, host))?;
+    let certificate = certificates
+        .iter()
+        .find(|certificate| is_for(certificate, host))?;
     let (leaf, intermediates) = certificate.certified.cert.split_first()?;
     let parsed = ParsedCertificate::try_from(leaf).ok()?;
     let now = UnixTime::since_unix_epoch(now);
     let algorithms = provider.signature_verification_algorithms.all;
-    let verified = verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, algorithms);
+    let verified =
+        verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, algorithms);
     let error = match verified {
         Ok(()) => return None,
         // That it has expired is said already.
         Err(rustls::Error::InvalidCertificate(rustls::CertificateError::Expired)) => return None,
-        Err(rustls::Error::InvalidCertificate(rustls::CertificateError::ExpiredContext { .. })) => {
+        Err(rustls::Error::InvalidCertificate(rustls::CertificateError::ExpiredContext {
+            ..
+        })) => {
             return None;
         }
         Err(error) => error,

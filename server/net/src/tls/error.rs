@@ -32,7 +32,11 @@ pub enum CertificateFault {
     /// DER or PKCS #12.
     Binary,
     /// A PEM section holds certificates in a format that this command converts.
-    Unsupported { label: String, line: usize, converter: &'static str },
+    Unsupported {
+        label: String,
+        line: usize,
+        converter: &'static str,
+    },
     /// The key belongs to the certificate at this position of the chain, counted from 1.
     WrongOrder(usize),
     /// A PEM section is cut off or garbled.
@@ -62,9 +66,19 @@ impl fmt::Display for CertificateFault {
             Unreadable(error) => write!(f, "cannot be read: {error}"),
             Unwritable(error) => write!(f, "cannot be written: {error}"),
             TooLarge(limit) => write!(f, "is larger than {limit} bytes"),
-            Binary => write!(f, "is binary (DER or PKCS #12); convert it to PEM with openssl"),
-            Unsupported { label, line, converter } => {
-                write!(f, "has an unsupported {label} section at line {line}; convert it with `{converter}`")
+            Binary => write!(
+                f,
+                "is binary (DER or PKCS #12); convert it to PEM with openssl"
+            ),
+            Unsupported {
+                label,
+                line,
+                converter,
+            } => {
+                write!(
+                    f,
+                    "has an unsupported {label} section at line {line}; convert it with `{converter}`"
+                )
             }
             WrongOrder(position) => {
                 write!(
@@ -76,13 +90,23 @@ impl fmt::Display for CertificateFault {
             NoCertificate => write!(f, "holds no certificate in PEM"),
             NoKey => write!(f, "holds no private key in PEM"),
             EncryptedKey => write!(f, "holds a key with a passphrase; give it without one"),
-            BadCertificate(reason) => write!(f, "holds a certificate that cannot be used: {reason}"),
+            BadCertificate(reason) => {
+                write!(f, "holds a certificate that cannot be used: {reason}")
+            }
             BadKey(reason) => write!(f, "holds a private key that cannot be used: {reason}"),
             OtherKey { certificate } => {
-                write!(f, "holds a key that does not belong to the certificate in {}", certificate.display())
+                write!(
+                    f,
+                    "holds a key that does not belong to the certificate in {}",
+                    certificate.display()
+                )
             }
             DropsDomain { domain, names } => {
-                write!(f, "is for {}, and would leave {domain} without a certificate", names.join(", "))
+                write!(
+                    f,
+                    "is for {}, and would leave {domain} without a certificate",
+                    names.join(", ")
+                )
             }
             NotSigned(reason) => write!(f, "cannot be made: {reason}"),
         }
@@ -120,8 +144,13 @@ impl fmt::Display for AcceptError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             AcceptError::TimedOut => write!(f, "the TLS handshake took too long"),
-            AcceptError::Closed => write!(f, "the client closed the connection during the TLS handshake"),
-            AcceptError::Io(error) => write!(f, "the connection broke during the TLS handshake: {error}"),
+            AcceptError::Closed => write!(
+                f,
+                "the client closed the connection during the TLS handshake"
+            ),
+            AcceptError::Io(error) => {
+                write!(f, "the connection broke during the TLS handshake: {error}")
+            }
             AcceptError::Refused(error) => write!(f, "the TLS handshake failed: {error}"),
         }
     }

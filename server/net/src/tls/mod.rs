@@ -113,7 +113,9 @@ impl Tls {
     ) -> Result<Tls, Vec<CertificateError>> {
         let maker = Maker::new(settings, ticket_secret);
         let (watched, errors) = Watched::read(settings, hosts, data_dir, &maker, None);
-        let Some(choice) = watched.choice().filter(|_| errors.is_empty()) else { return Err(errors) };
+        let Some(choice) = watched.choice().filter(|_| errors.is_empty()) else {
+            return Err(errors);
+        };
         warn(&watched, &choice);
         Ok(Tls {
             maker,
@@ -126,9 +128,14 @@ impl Tls {
 
     /// Takes up a changed configuration, and reads all files again. A pair that cannot be used is refused with a line
     /// in the log, and returned; where it was good before, what it was stays. Reads files: not for the reactor.
-    pub fn reload(&self, settings: &meerkat_config::Tls, hosts: &[Domain]) -> Vec<CertificateError> {
+    pub fn reload(
+        &self,
+        settings: &meerkat_config::Tls,
+        hosts: &[Domain],
+    ) -> Vec<CertificateError> {
         let mut watched = self.watched.lock();
-        let (read, errors) = Watched::read(settings, hosts, &self.data_dir, &self.maker, Some(&watched));
+        let (read, errors) =
+            Watched::read(settings, hosts, &self.data_dir, &self.maker, Some(&watched));
         refuse(&errors);
         if let Some(choice) = read.choice() {
             *watched = read;
@@ -156,7 +163,10 @@ impl Tls {
 
     pub fn certificates(&self) -> Vec<CertificateStatus> {
         let entries = self.watched.lock().entries();
-        entries.iter().map(|entry| CertificateStatus::of(&entry.identity.certificate, entry.source)).collect()
+        entries
+            .iter()
+            .map(|entry| CertificateStatus::of(&entry.identity.certificate, entry.source))
+            .collect()
     }
 
     /// Checks a chain and its key, both PEM.
@@ -173,7 +183,10 @@ impl Tls {
             table: "domain".into(),
         };
         let certificate = files.parse(Ok(chain.into()), Ok(key.into()), &self.maker.provider)?;
-        Ok(StoredIdentity { domain: domain.to_owned(), identity: Arc::new(self.maker.identity(certificate)) })
+        Ok(StoredIdentity {
+            domain: domain.to_owned(),
+            identity: Arc::new(self.maker.identity(certificate)),
+        })
     }
 
     /// These are in force from the next reload on.
@@ -199,7 +212,9 @@ impl Tls {
     async fn look_aside(self: &Arc<Self>, patience: Patience) -> bool {
         let tls = self.clone();
         // Only a runtime that ends gives no answer.
-        tokio::task::spawn_blocking(move || tls.look(patience)).await.unwrap_or(true)
+        tokio::task::spawn_blocking(move || tls.look(patience))
+            .await
+            .unwrap_or(true)
     }
 
     /// Takes up changed files. False when there is something that should be looked at once more.
@@ -219,7 +234,10 @@ impl Tls {
         let before = self.choice.load();
         for identity in &choice.identities {
             let certificate = &identity.certificate;
-            let mut known = before.identities.iter().map(|identity| identity.certificate.fingerprint);
+            let mut known = before
+                .identities
+                .iter()
+                .map(|identity| identity.certificate.fingerprint);
             if !known.any(|fingerprint| fingerprint == certificate.fingerprint) {
                 tracing::info!(file = %certificate.file.display(), "a new certificate is in use");
             }

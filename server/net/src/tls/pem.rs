@@ -61,7 +61,11 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Certific
         }
     }
     if certificates.is_empty() {
-        return Err(if is_binary(pem) { CertificateFault::Binary } else { CertificateFault::NoCertificate });
+        return Err(if is_binary(pem) {
+            CertificateFault::Binary
+        } else {
+            CertificateFault::NoCertificate
+        });
     }
     Ok(certificates)
 }
@@ -69,9 +73,15 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Certific
 /// The first private key of a PEM text.
 pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFault> {
     let text = ascii_text(pem);
-    let Some(section) = sections(&text)?.into_iter().find(|section| section.label.ends_with("PRIVATE KEY"))
+    let Some(section) = sections(&text)?
+        .into_iter()
+        .find(|section| section.label.ends_with("PRIVATE KEY"))
     else {
-        return Err(if is_binary(pem) { CertificateFault::Binary } else { CertificateFault::NoKey });
+        return Err(if is_binary(pem) {
+            CertificateFault::Binary
+        } else {
+            CertificateFault::NoKey
+        });
     };
     match section.label {
         "ENCRYPTED PRIVATE KEY" => Err(CertificateFault::EncryptedKey),
@@ -80,14 +90,20 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFaul
         "PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs8(section.decode()?.into())),
         "RSA PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs1(section.decode()?.into())),
         "EC PRIVATE KEY" => Ok(PrivateKeyDer::Sec1(section.decode()?.into())),
-        _ => Err(CertificateFault::BadKey(format!("its type {} is not supported", section.label))),
+        _ => Err(CertificateFault::BadKey(format!(
+            "its type {} is not supported",
+            section.label
+        ))),
     }
 }
 
 /// The wanted content of a PEM text, in the strict format of RFC 7468 section 3.
 pub fn clean(pem: &[u8], content: PemContent) -> Result<String, CertificateFault> {
     if content == PemContent::Certificates {
-        return Ok(certificates(pem)?.iter().map(|der| encode("CERTIFICATE", der)).collect());
+        return Ok(certificates(pem)?
+            .iter()
+            .map(|der| encode("CERTIFICATE", der))
+            .collect());
     }
     let key = private_key(pem)?;
     let label = match key {
@@ -103,14 +119,21 @@ pub(super) fn read(file: &Path, max_bytes: u64) -> Result<Vec<u8>, CertificateFa
     File::open(file)
         .and_then(|file| file.take(max_bytes + 1).read_to_end(&mut bytes))
         .map_err(CertificateFault::Unreadable)?;
-    if bytes.len() as u64 > max_bytes { Err(CertificateFault::TooLarge(max_bytes)) } else { Ok(bytes) }
+    if bytes.len() as u64 > max_bytes {
+        Err(CertificateFault::TooLarge(max_bytes))
+    } else {
+        Ok(bytes)
+    }
 }
 
 /// PEM is ASCII. Dropping all other bytes removes byte order marks, no-break spaces and the zeros of UTF-16, also where
 /// files in different encodings were joined.
 fn ascii_text(bytes: &[u8]) -> String {
-    let text: String =
-        bytes.iter().filter(|byte| matches!(**byte, 1..=0x7f)).map(|byte| char::from(*byte)).collect();
+    let text: String = bytes
+        .iter()
+        .filter(|byte| matches!(**byte, 1..=0x7f))
+        .map(|byte| char::from(*byte))
+        .collect();
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
@@ -128,8 +151,10 @@ fn sections(text: &str) -> Result<Vec<Section<'_>>, CertificateFault> {
             rest = begun;
             continue;
         }
-        let damaged = |what: &str| CertificateFault::NotPem(format!("the section at line {line} {what}"));
-        let (label, begun) = split_label(begun).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
+        let damaged =
+            |what: &str| CertificateFault::NotPem(format!("the section at line {line} {what}"));
+        let (label, begun) =
+            split_label(begun).ok_or_else(|| damaged("has a damaged BEGIN line"))?;
         let (body, ended) = begun
             .split_once(END)
             .filter(|(body, _)| !body.contains(BEGIN))
@@ -159,7 +184,9 @@ fn split_label(text: &str) -> Option<(&str, &str)> {
 fn is_mentioned(before: &str, after: &str) -> bool {
     let body = after.split(DASHES).nth(1).unwrap_or_default();
     !last_line(before).is_empty()
-        && body.split(|character| !is_base64(character)).all(|word| word.len() <= WORD_MAX_BYTES)
+        && body
+            .split(|character| !is_base64(character))
+            .all(|word| word.len() <= WORD_MAX_BYTES)
 }
 
 fn last_line(text: &str) -> &str {
@@ -194,7 +221,10 @@ fn check_between_sections(text: &str, first_line: usize) -> Result<(), Certifica
 
 fn encode(label: &str, der: &[u8]) -> String {
     let lines: Vec<String> = der.chunks(48).map(|chunk| STANDARD.encode(chunk)).collect();
-    format!("{BEGIN} {label}{DASHES}\n{}\n{END} {label}{DASHES}\n", lines.join("\n"))
+    format!(
+        "{BEGIN} {label}{DASHES}\n{}\n{END} {label}{DASHES}\n",
+        lines.join("\n")
+    )
 }
 
 impl Section<'_> {
@@ -202,7 +232,10 @@ impl Section<'_> {
         let der = self.decode()?;
         // A lost or repeated line is still valid base64.
         if !Any::from_der(&der).is_ok_and(|(rest, _)| rest.is_empty()) {
-            let reason = format!("the one at line {} has the wrong length; is a line missing?", self.line);
+            let reason = format!(
+                "the one at line {} has the wrong length; is a line missing?",
+                self.line
+            );
             return Err(CertificateFault::BadCertificate(reason));
         }
         Ok(der.into())
@@ -211,16 +244,22 @@ impl Section<'_> {
     fn decode(&self) -> Result<Vec<u8>, CertificateFault> {
         let mut base64 = self.body.replace("\\n", "").replace("\\r", "");
         base64.retain(|character| !character.is_ascii_whitespace());
-        STANDARD_NO_PAD.decode(base64.trim_end_matches('=')).map_err(|_| {
-            let what = match base64.chars().find(|character| !is_base64(*character)) {
-                Some(character) => format!("contains {character:?}, which is not base64"),
-                None => "has missing or extra characters".to_owned(),
-            };
-            CertificateFault::NotPem(format!("the section at line {} {what}", self.line))
-        })
+        STANDARD_NO_PAD
+            .decode(base64.trim_end_matches('='))
+            .map_err(|_| {
+                let what = match base64.chars().find(|character| !is_base64(*character)) {
+                    Some(character) => format!("contains {character:?}, which is not base64"),
+                    None => "has missing or extra characters".to_owned(),
+                };
+                CertificateFault::NotPem(format!("the section at line {} {what}", self.line))
+            })
     }
 
     fn unsupported(&self, converter: &'static str) -> CertificateFault {
-        CertificateFault::Unsupported { label: self.label.to_owned(), line: self.line, converter }
+        CertificateFault::Unsupported {
+            label: self.label.to_owned(),
+            line: self.line,
+            converter,
+        }
     }
 }

@@ -26,14 +26,19 @@ impl Tls {
     ) -> io::Result<(TcpStream, Connection)> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
         let hello = start.client_hello();
-        let own = self.own_certificate(to.or(hello.server_name()), |own| self.maker.can_use(&hello, own));
+        let own = self.own_certificate(to.or(hello.server_name()), |own| {
+            self.maker.can_use(&hello, own)
+        });
         let mut config = ServerConfig::builder_with_provider(self.maker.provider.clone())
             .with_protocol_versions(self.maker.versions)
             .map_err(io::Error::other)?
             .with_client_cert_verifier(Arc::new(AnyCertificate(self.maker.provider.clone())))
             .with_cert_resolver(own);
-        (config.session_storage, config.send_tls13_tickets) = (Arc::new(NoServerSessionStorage {}), 0);
-        config.alpn_protocols.extend(to.is_none().then(|| ALPN_SERVER.to_vec()));
+        (config.session_storage, config.send_tls13_tickets) =
+            (Arc::new(NoServerSessionStorage {}), 0);
+        config
+            .alpn_protocols
+            .extend(to.is_none().then(|| ALPN_SERVER.to_vec()));
         let (socket, connection) = start.into_stream(Arc::new(config)).await?.into_inner();
         Ok((socket, connection.into()))
     }
@@ -50,16 +55,22 @@ impl Tls {
             .with_protocol_versions(self.maker.versions)
             .map_err(io::Error::other)?
             .dangerous()
-            .with_custom_certificate_verifier(Arc::new(AnyCertificate(self.maker.provider.clone())));
+            .with_custom_certificate_verifier(Arc::new(AnyCertificate(
+                self.maker.provider.clone(),
+            )));
         let mut config = match ours {
             Some(_) => config.with_client_cert_resolver(self.own_certificate(ours, |_| true)),
             None => config.with_no_client_auth(),
         };
         config.resumption = Resumption::disabled();
-        config.alpn_protocols.extend(is_direct.then(|| ALPN_SERVER.to_vec()));
+        config
+            .alpn_protocols
+            .extend(is_direct.then(|| ALPN_SERVER.to_vec()));
         let name = ServerName::try_from(ascii(theirs).into_owned()).map_err(io::Error::other)?;
-        let (socket, connection) =
-            TlsConnector::from(Arc::new(config)).connect(name, socket).await?.into_inner();
+        let (socket, connection) = TlsConnector::from(Arc::new(config))
+            .connect(name, socket)
+            .await?
+            .into_inner();
         Ok((socket, connection.into()))
     }
 
@@ -70,6 +81,14 @@ impl Tls {
         can_use: impl Fn(&Certificate) -> bool,
     ) -> Arc<SingleCertAndKey> {
         let parent = domain.and_then(|domain| Some(domain.split_once('.')?.1));
-        Arc::new(self.choice.load().choose(domain, parent, can_use).certificate.certified.clone().into())
+        Arc::new(
+            self.choice
+                .load()
+                .choose(domain, parent, can_use)
+                .certificate
+                .certified
+                .clone()
+                .into(),
+        )
     }
 }

@@ -58,13 +58,19 @@ impl Maker {
         let mut https = starttls.clone();
         https.alpn_protocols = vec![ALPN_HTTP.to_vec()];
         let [starttls, direct, https] = [starttls, direct, https].map(Arc::new);
-        Identity { certificate, starttls, direct, https }
+        Identity {
+            certificate,
+            starttls,
+            direct,
+            https,
+        }
     }
 
     /// Has the client a signature scheme for the certificate's key, and before TLS 1.3 a cipher suite?
     pub fn can_use(&self, hello: &ClientHello<'_>, certificate: &Certificate) -> bool {
         let key = &certificate.certified.key;
-        let offered = |suite: &&SupportedCipherSuite| hello.cipher_suites().contains(&suite.suite());
+        let offered =
+            |suite: &&SupportedCipherSuite| hello.cipher_suites().contains(&suite.suite());
         let mut suites = self.provider.cipher_suites.iter().filter(offered);
         key.choose_scheme(hello.signature_schemes()).is_some()
             && suites.any(|suite| suite.usable_for_signature_algorithm(key.algorithm()))
@@ -75,7 +81,9 @@ impl Maker {
             .with_protocol_versions(self.versions)
             .expect("aws-lc-rs has cipher suites for both versions")
             .with_no_client_auth()
-            .with_cert_resolver(Arc::new(SingleCertAndKey::from(certificate.certified.clone())));
+            .with_cert_resolver(Arc::new(SingleCertAndKey::from(
+                certificate.certified.clone(),
+            )));
         // Sessions are in the clients' tickets, and nothing is kept here.
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
@@ -122,7 +130,10 @@ impl Choice {
     /// `identities` each with the hosts that the configuration gives it. `None` when there are none.
     pub fn new(identities: Vec<(Arc<Identity>, Vec<String>)>, served: &[String]) -> Option<Choice> {
         let first = identities.first()?.0.clone();
-        let default = Candidates { claim: Claim::Other, indexes: vec![0] };
+        let default = Candidates {
+            claim: Claim::Other,
+            indexes: vec![0],
+        };
         let (mut by_name, mut by_wildcard) = (HashMap::new(), HashMap::new());
         for (index, (_, hosts)) in identities.iter().enumerate() {
             for host in hosts {
@@ -142,8 +153,17 @@ impl Choice {
                 }
             }
         }
-        let identities = identities.into_iter().map(|(identity, _)| identity).collect();
-        let mut choice = Choice { identities, by_name, by_wildcard, default, first };
+        let identities = identities
+            .into_iter()
+            .map(|(identity, _)| identity)
+            .collect();
+        let mut choice = Choice {
+            identities,
+            by_name,
+            by_wildcard,
+            default,
+            first,
+        };
         if let Some(default) = served.first().and_then(|host| choice.candidates(host)) {
             choice.default = default.clone();
         }
@@ -159,10 +179,17 @@ impl Choice {
         can_use: impl Fn(&Certificate) -> bool,
     ) -> &Arc<Identity> {
         let by_sni = sni.and_then(|name| self.candidates(name));
-        let candidates = by_sni.or_else(|| self.candidates(to?)).unwrap_or(&self.default);
-        let mut all = candidates.indexes.iter().filter_map(|index| self.identities.get(*index));
+        let candidates = by_sni
+            .or_else(|| self.candidates(to?))
+            .unwrap_or(&self.default);
+        let mut all = candidates
+            .indexes
+            .iter()
+            .filter_map(|index| self.identities.get(*index));
         let first = all.clone().next();
-        all.find(|identity| can_use(&identity.certificate)).or(first).unwrap_or(&self.first)
+        all.find(|identity| can_use(&identity.certificate))
+            .or(first)
+            .unwrap_or(&self.first)
     }
 
     /// Was an identity made for the host?
@@ -179,7 +206,10 @@ impl Choice {
 }
 
 fn claim(names: &mut HashMap<String, Candidates>, name: &str, claim: Claim, index: usize) {
-    let candidates = names.entry(name.to_owned()).or_insert(Candidates { claim, indexes: Vec::new() });
+    let candidates = names.entry(name.to_owned()).or_insert(Candidates {
+        claim,
+        indexes: Vec::new(),
+    });
     if candidates.claim == claim && !candidates.indexes.contains(&index) {
         candidates.indexes.push(index);
     }
@@ -189,10 +219,16 @@ fn claim(names: &mut HashMap<String, Candidates>, name: &str, claim: Claim, inde
 /// brackets.
 pub fn ascii(host: &str) -> Cow<'_, str> {
     let host = host.strip_suffix('.').unwrap_or(host);
-    if let Some(address) = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+    if let Some(address) = host
+        .strip_prefix('[')
+        .and_then(|rest| rest.strip_suffix(']'))
+    {
         return Cow::Borrowed(address);
     }
-    if host.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase()) {
+    if host
+        .bytes()
+        .all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase())
+    {
         return Cow::Borrowed(host);
     }
     idna::domain_to_ascii(host).map_or(Cow::Borrowed(host), Cow::Owned)

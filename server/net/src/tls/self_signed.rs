@@ -47,7 +47,10 @@ pub fn ensure(
     now: u64,
 ) -> Result<bool, CertificateError> {
     let files = files(data_dir);
-    if files.load(provider).is_ok_and(|certificate| serves(&certificate, hosts, now)) {
+    if files
+        .load(provider)
+        .is_ok_and(|certificate| serves(&certificate, hosts, now))
+    {
         return Ok(false);
     }
     let error = |file: &Path, fault| CertificateError {
@@ -55,8 +58,12 @@ pub fn ensure(
         file: file.to_owned(),
         fault,
     };
-    let (certificate, key) = sign(hosts, now)
-        .map_err(|reason| error(&files.certificate, CertificateFault::NotSigned(reason.to_string())))?;
+    let (certificate, key) = sign(hosts, now).map_err(|reason| {
+        error(
+            &files.certificate,
+            CertificateFault::NotSigned(reason.to_string()),
+        )
+    })?;
     let unwritable = |file: &Path, fault| error(file, CertificateFault::Unwritable(fault));
     if let Some(folder) = files.key.parent() {
         DirBuilder::new()
@@ -66,7 +73,8 @@ pub fn ensure(
             .map_err(|fault| unwritable(folder, fault))?;
     }
     // A crash between the two leaves a pair that does not fit, and the next start makes another.
-    atomic_file::write(&files.key, key.as_bytes(), 0o600).map_err(|fault| unwritable(&files.key, fault))?;
+    atomic_file::write(&files.key, key.as_bytes(), 0o600)
+        .map_err(|fault| unwritable(&files.key, fault))?;
     atomic_file::write(&files.certificate, certificate.as_bytes(), 0o644)
         .map_err(|fault| unwritable(&files.certificate, fault))?;
     Ok(true)
@@ -81,7 +89,9 @@ fn sign(hosts: &[String], now: u64) -> Result<(String, String), rcgen::Error> {
     };
     parameters.not_before = day(-(BACKDATED_DAYS as i64));
     parameters.not_after = day(VALID_DAYS as i64);
-    parameters.distinguished_name.push(DnType::CommonName, "Meerkat, self-signed");
+    parameters
+        .distinguished_name
+        .push(DnType::CommonName, "Meerkat, self-signed");
     parameters.is_ca = IsCa::ExplicitNoCa;
     parameters.use_authority_key_identifier_extension = true;
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];

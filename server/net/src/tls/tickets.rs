@@ -37,7 +37,10 @@ pub struct Tickets {
 impl Tickets {
     pub fn new(secret: &[u8; 32], fingerprint: [u8; 32]) -> Tickets {
         let salt = hkdf::Salt::new(hkdf::HKDF_SHA256, b"meerkat tls tickets 1");
-        Tickets { keys: salt.extract(secret), fingerprint }
+        Tickets {
+            keys: salt.extract(secret),
+            fingerprint,
+        }
     }
 
     fn seal(&self, now: Duration, state: &[u8]) -> Option<Vec<u8>> {
@@ -46,7 +49,11 @@ impl Tickets {
         rand::fill(&mut nonce).ok()?;
         let mut sealed = state.to_vec();
         self.key(period)?
-            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(period), &mut sealed)
+            .seal_in_place_append_tag(
+                Nonce::assume_unique_for_key(nonce),
+                Aad::from(period),
+                &mut sealed,
+            )
             .ok()?;
         Some([&period[..], &nonce, &sealed].concat())
     }
@@ -64,8 +71,11 @@ impl Tickets {
         }
         let mut sealed = sealed.to_vec();
         let nonce = Nonce::assume_unique_for_key(*nonce);
-        let length =
-            self.key(*period_bytes)?.open_in_place(nonce, Aad::from(*period_bytes), &mut sealed).ok()?.len();
+        let length = self
+            .key(*period_bytes)?
+            .open_in_place(nonce, Aad::from(*period_bytes), &mut sealed)
+            .ok()?
+            .len();
         sealed.truncate(length);
         Some(sealed)
     }
@@ -103,7 +113,9 @@ impl fmt::Debug for Tickets {
 }
 
 fn now() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default()
 }
 
 fn period(now: Duration) -> u64 {
@@ -114,7 +126,8 @@ fn period(now: Duration) -> u64 {
 mod tests {
     use super::*;
 
-    const START: Duration = Duration::from_secs(1_800_000_000 / PERIOD.as_secs() * PERIOD.as_secs());
+    const START: Duration =
+        Duration::from_secs(1_800_000_000 / PERIOD.as_secs() * PERIOD.as_secs());
     const SECOND: Duration = Duration::from_secs(1);
 
     fn tickets() -> Tickets {
@@ -124,7 +137,10 @@ mod tests {
     #[test]
     fn another_node_with_the_secret_opens_a_ticket() {
         let ticket = tickets().seal(START, b"state").unwrap();
-        assert_eq!(tickets().open(START + SECOND, &ticket).as_deref(), Some(&b"state"[..]));
+        assert_eq!(
+            tickets().open(START + SECOND, &ticket).as_deref(),
+            Some(&b"state"[..])
+        );
     }
 
     #[test]
@@ -147,8 +163,16 @@ mod tests {
     #[test]
     fn another_secret_or_certificate_opens_nothing() {
         let ticket = tickets().seal(START, b"state").unwrap();
-        assert!(Tickets::new(&[8; 32], [1; 32]).open(START, &ticket).is_none());
-        assert!(Tickets::new(&[7; 32], [2; 32]).open(START, &ticket).is_none());
+        assert!(
+            Tickets::new(&[8; 32], [1; 32])
+                .open(START, &ticket)
+                .is_none()
+        );
+        assert!(
+            Tickets::new(&[7; 32], [2; 32])
+                .open(START, &ticket)
+                .is_none()
+        );
     }
 
     #[test]
@@ -158,7 +182,10 @@ mod tests {
             let mut changed = ticket.clone();
             changed[index] ^= 1;
             assert!(tickets().open(START, &changed).is_none(), "byte {index}");
-            assert!(tickets().open(START, &ticket[..index]).is_none(), "{index} bytes");
+            assert!(
+                tickets().open(START, &ticket[..index]).is_none(),
+                "{index} bytes"
+            );
         }
         let long = tickets().seal(START, &[0; TICKET_MAX_BYTES]).unwrap();
         assert!(tickets().open(START, &long).is_none());
@@ -166,6 +193,9 @@ mod tests {
 
     #[test]
     fn two_tickets_of_one_state_differ() {
-        assert_ne!(tickets().seal(START, b"state"), tickets().seal(START, b"state"));
+        assert_ne!(
+            tickets().seal(START, b"state"),
+            tickets().seal(START, b"state")
+        );
     }
 }

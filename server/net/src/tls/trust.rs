@@ -49,15 +49,25 @@ pub enum Distrust {
 impl Trust {
     /// The authorities of a PEM file; or the system's, which are read when the first certificate comes.
     pub fn new(authorities: Option<&Path>) -> Result<Trust, String> {
-        let roots =
-            authorities.map(|file| read_roots(file).map_err(|why| format!("{}: {why}", file.display())));
-        Ok(Trust(roots.transpose()?.map(|roots| Arc::new(roots).into()).unwrap_or_default()))
+        let roots = authorities
+            .map(|file| read_roots(file).map_err(|why| format!("{}: {why}", file.display())));
+        Ok(Trust(
+            roots
+                .transpose()?
+                .map(|roots| Arc::new(roots).into())
+                .unwrap_or_default(),
+        ))
     }
 
-    pub fn examine(&self, chain: Option<&[CertificateDer<'static>]>) -> Result<PeerCertificate, Distrust> {
-        let (der, intermediates) = chain.and_then(<[_]>::split_first).ok_or(Distrust::Missing)?;
-        let (_, parsed) =
-            x509_parser::parse_x509_certificate(der).map_err(|error| Distrust::Invalid(error.to_string()))?;
+    pub fn examine(
+        &self,
+        chain: Option<&[CertificateDer<'static>]>,
+    ) -> Result<PeerCertificate, Distrust> {
+        let (der, intermediates) = chain
+            .and_then(<[_]>::split_first)
+            .ok_or(Distrust::Missing)?;
+        let (_, parsed) = x509_parser::parse_x509_certificate(der)
+            .map_err(|error| Distrust::Invalid(error.to_string()))?;
         let from = parsed.validity().not_before.timestamp();
         let expires = parsed.validity().not_after.timestamp();
         let now = UnixTime::now();
@@ -78,10 +88,21 @@ impl Trust {
         });
         let (names, xmpp_names) = (names(&parsed), xmpp_names(&parsed));
         let names = [names, xmpp_names.clone()].concat();
-        let description =
-            format!("for {}, by {issuer}, until {}", printable(&names.join(", ")), day(expires));
+        let description = format!(
+            "for {}, by {issuer}, until {}",
+            printable(&names.join(", ")),
+            day(expires)
+        );
         let key_hash = Sha256::digest(parsed.public_key().raw).into();
-        Ok(PeerCertificate { der: der.clone(), chain, names, xmpp_names, expires, key_hash, description })
+        Ok(PeerCertificate {
+            der: der.clone(),
+            chain,
+            names,
+            xmpp_names,
+            expires,
+            key_hash,
+            description,
+        })
     }
 
     fn roots(&self) -> &Arc<RootCertStore> {
@@ -98,15 +119,22 @@ impl Trust {
         let roots = self.roots();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let algorithms = provider.signature_verification_algorithms.all;
-        verify_server_cert_signed_by_trust_anchor(&der.try_into()?, roots, intermediates, now, algorithms)
-            .or_else(|error| {
-                let of_clients = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build();
-                of_clients
-                    .ok()
-                    .and_then(|verifier| verifier.verify_client_cert(der, intermediates, now).ok())
-                    .map(drop)
-                    .ok_or(error)
-            })
+        verify_server_cert_signed_by_trust_anchor(
+            &der.try_into()?,
+            roots,
+            intermediates,
+            now,
+            algorithms,
+        )
+        .or_else(|error| {
+            let of_clients =
+                WebPkiClientVerifier::builder_with_provider(roots.clone(), provider).build();
+            of_clients
+                .ok()
+                .and_then(|verifier| verifier.verify_client_cert(der, intermediates, now).ok())
+                .map(drop)
+                .ok_or(error)
+        })
     }
 }
 
@@ -114,8 +142,11 @@ impl PeerCertificate {
     pub fn check(&self, domain: &str) -> Result<(), Distrust> {
         self.chain.clone()?;
         let domain = ascii(domain);
-        let named = ParsedCertificate::try_from(&self.der).ok().zip(ServerName::try_from(&*domain).ok());
-        let has_dns_name = named.is_some_and(|(parsed, name)| verify_server_name(&parsed, &name).is_ok());
+        let named = ParsedCertificate::try_from(&self.der)
+            .ok()
+            .zip(ServerName::try_from(&*domain).ok());
+        let has_dns_name =
+            named.is_some_and(|(parsed, name)| verify_server_name(&parsed, &name).is_ok());
         match has_dns_name || self.xmpp_names.iter().any(|name| *name == domain) {
             true => Ok(()),
             false => Err(Distrust::OtherName(printable(&self.names.join(", ")))),
@@ -126,24 +157,42 @@ impl PeerCertificate {
 /// SRVName (RFC 4985) and XmppAddr (RFC 6120 section 13.7.1.4).
 fn xmpp_names(certificate: &X509Certificate<'_>) -> Vec<String> {
     use x509_parser::asn1_rs::{Any, FromDer};
-    let Ok(Some(extension)) = certificate.subject_alternative_name() else { return Vec::new() };
+    let Ok(Some(extension)) = certificate.subject_alternative_name() else {
+        return Vec::new();
+    };
     let domain = |name: &GeneralName<'_>| {
-        let GeneralName::OtherName(kind, tagged) = name else { return None };
-        let text = str::from_utf8(Any::from_der(Any::from_der(tagged).ok()?.1.data).ok()?.1.data).ok()?;
+        let GeneralName::OtherName(kind, tagged) = name else {
+            return None;
+        };
+        let text = str::from_utf8(
+            Any::from_der(Any::from_der(tagged).ok()?.1.data)
+                .ok()?
+                .1
+                .data,
+        )
+        .ok()?;
         let domain = match kind.to_id_string().as_str() {
-            "1.3.6.1.5.5.7.8.7" => {
-                text.strip_prefix("_xmpp-server.").or(text.strip_prefix("_xmpps-server."))?
-            }
+            "1.3.6.1.5.5.7.8.7" => text
+                .strip_prefix("_xmpp-server.")
+                .or(text.strip_prefix("_xmpps-server."))?,
             "1.3.6.1.5.5.7.8.5" => text,
             _ => return None,
         };
         Some(ascii(domain).into_owned())
     };
-    extension.value.general_names.iter().filter_map(domain).collect()
+    extension
+        .value
+        .general_names
+        .iter()
+        .filter_map(domain)
+        .collect()
 }
 
 fn day(seconds: i64) -> String {
-    format_utc(seconds.max(0) as u64 * 1000).chars().take(10).collect()
+    format_utc(seconds.max(0) as u64 * 1000)
+        .chars()
+        .take(10)
+        .collect()
 }
 
 /// As it follows "its certificate".
@@ -157,7 +206,9 @@ impl fmt::Display for Distrust {
             Distrust::UnknownAuthority(issuer) => {
                 write!(f, "is from an authority that is not trusted ({issuer})")
             }
-            Distrust::OtherName(names) if names.is_empty() => f.write_str("has no subject alternative name"),
+            Distrust::OtherName(names) if names.is_empty() => {
+                f.write_str("has no subject alternative name")
+            }
             Distrust::OtherName(names) => write!(f, "is for another name ({names})"),
             Distrust::Invalid(why) => write!(f, "is not valid ({why})"),
         }
@@ -170,7 +221,10 @@ impl fmt::Display for Distrust {
 pub fn is_pinned(roots: &RootCertStore, certificate: &CertificateDer<'_>) -> bool {
     let mut own = RootCertStore::empty();
     own.add(certificate.clone()).is_ok()
-        && own.roots.iter().any(|anchor| anchor.name_constraints.is_none() && roots.roots.contains(anchor))
+        && own
+            .roots
+            .iter()
+            .any(|anchor| anchor.name_constraints.is_none() && roots.roots.contains(anchor))
 }
 
 pub fn read_roots(file: &Path) -> Result<RootCertStore, String> {

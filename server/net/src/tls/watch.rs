@@ -89,8 +89,12 @@ impl Watched {
             hosts: hosts.iter().map(|host| host.as_str().to_owned()).collect(),
             data_dir: data_dir.to_owned(),
             pairs: Vec::new(),
-            stored: before.map(|before| before.stored.clone()).unwrap_or_default(),
-            issued: before.map(|before| before.issued.clone()).unwrap_or_default(),
+            stored: before
+                .map(|before| before.stored.clone())
+                .unwrap_or_default(),
+            issued: before
+                .map(|before| before.issued.clone())
+                .unwrap_or_default(),
             uses_acme: settings.acme.enabled,
             self_signed: settings.certificates.is_empty(),
             renew_after: 0,
@@ -98,12 +102,19 @@ impl Watched {
         };
         let mut errors = Vec::new();
         if watched.self_signed {
-            errors.extend(self_signed::ensure(data_dir, &watched.hosts, &maker.provider, now()).err());
+            errors.extend(
+                self_signed::ensure(data_dir, &watched.hosts, &maker.provider, now()).err(),
+            );
         }
         for (files, hosts) in watched.wanted(settings) {
             let earlier = before.and_then(|before| before.identity_of(&files));
-            let mut pair =
-                Pair { stamp: Stamp::of(&files), files, hosts, identity: earlier, candidate: None };
+            let mut pair = Pair {
+                stamp: Stamp::of(&files),
+                files,
+                hosts,
+                identity: earlier,
+                candidate: None,
+            };
             match pair.files.load(&maker.provider) {
                 Ok(certificate) => pair.candidate = Some(Arc::new(maker.identity(certificate))),
                 // That the server's own could not be made is said already.
@@ -127,14 +138,20 @@ impl Watched {
                 key: certificate.key.clone(),
                 table: format!("tls.certificates[{index}]"),
             };
-            let hosts = certificate.hosts.iter().flatten().map(|host| host.as_str().to_owned());
+            let hosts = certificate
+                .hosts
+                .iter()
+                .flatten()
+                .map(|host| host.as_str().to_owned());
             (files, hosts.collect())
         });
         wanted.collect()
     }
 
     fn identity_of(&self, files: &PairFiles) -> Option<Arc<Identity>> {
-        let same = |pair: &&Pair| pair.files.certificate == files.certificate && pair.files.key == files.key;
+        let same = |pair: &&Pair| {
+            pair.files.certificate == files.certificate && pair.files.key == files.key
+        };
         self.pairs.iter().find(same)?.identity.clone()
     }
 
@@ -144,7 +161,8 @@ impl Watched {
         if self.self_signed
             && !self.is_self_signed_good()
             && self.renew_after <= now()
-            && let Err(error) = self_signed::ensure(&self.data_dir, &self.hosts, &maker.provider, now())
+            && let Err(error) =
+                self_signed::ensure(&self.data_dir, &self.hosts, &maker.provider, now())
         {
             errors.push(error);
             if patience == Patience::Refuse {
@@ -178,7 +196,11 @@ impl Watched {
         let (taken_up, refused) = self.promote_candidates();
         if patience == Patience::LookAgain {
             // The next look reads them again, and reports them.
-            for pair in self.pairs.iter_mut().filter(|pair| pair.candidate.is_some()) {
+            for pair in self
+                .pairs
+                .iter_mut()
+                .filter(|pair| pair.candidate.is_some())
+            {
                 pair.stamp = Stamp([None; 2]);
             }
         }
@@ -189,23 +211,40 @@ impl Watched {
     /// Puts newly read pairs into use, except one that lacks a served domain which no other certificate has. A renewal hook that
     /// runs for every certificate of the machine writes such pairs. Returns whether any is in use now, and the refusals.
     fn promote_candidates(&mut self) -> (bool, Vec<CertificateError>) {
-        let newest = self.pairs.iter().filter_map(|pair| pair.candidate.as_ref().or(pair.identity.as_ref()));
-        let others = self.stored.iter().chain(&self.issued).map(|stored| &stored.identity);
+        let newest = self
+            .pairs
+            .iter()
+            .filter_map(|pair| pair.candidate.as_ref().or(pair.identity.as_ref()));
+        let others = self
+            .stored
+            .iter()
+            .chain(&self.issued)
+            .map(|stored| &stored.identity);
         let remaining: Vec<_> = newest.chain(others).collect();
         let is_lost = |host: &&String| {
-            !self.self_signed && remaining.iter().all(|other| !other.certificate.covers(host))
+            !self.self_signed
+                && remaining
+                    .iter()
+                    .all(|other| !other.certificate.covers(host))
         };
         let lost: Vec<String> = self.hosts.iter().filter(is_lost).cloned().collect();
         let (mut taken_up, mut errors) = (false, Vec::new());
         for pair in &mut self.pairs {
-            let Some(candidate) = &pair.candidate else { continue };
-            let covered =
-                |host: &&String| pair.identity.as_ref().is_some_and(|old| old.certificate.covers(host));
+            let Some(candidate) = &pair.candidate else {
+                continue;
+            };
+            let covered = |host: &&String| {
+                pair.identity
+                    .as_ref()
+                    .is_some_and(|old| old.certificate.covers(host))
+            };
             match lost.iter().find(covered) {
                 Some(domain) => {
                     let (domain, names) = (domain.clone(), candidate.certificate.names.clone());
-                    errors
-                        .push(pair.files.certificate_error(CertificateFault::DropsDomain { domain, names }));
+                    errors.push(
+                        pair.files
+                            .certificate_error(CertificateFault::DropsDomain { domain, names }),
+                    );
                 }
                 None => (pair.identity, taken_up) = (pair.candidate.take(), true),
             }
@@ -215,12 +254,16 @@ impl Watched {
 
     fn is_self_signed_good(&self) -> bool {
         let identity = self.pairs.first().and_then(|pair| pair.identity.as_ref());
-        identity.is_some_and(|identity| self_signed::serves(&identity.certificate, &self.hosts, now()))
+        identity
+            .is_some_and(|identity| self_signed::serves(&identity.certificate, &self.hosts, now()))
     }
 
     pub fn choice(&self) -> Option<Choice> {
         Choice::new(
-            self.entries().into_iter().map(|entry| (entry.identity, entry.hosts)).collect(),
+            self.entries()
+                .into_iter()
+                .map(|entry| (entry.identity, entry.hosts))
+                .collect(),
             &self.hosts,
         )
     }
@@ -234,12 +277,19 @@ impl Watched {
                 hosts: vec![stored.domain.clone()],
             }
         };
-        let issued: Vec<_> =
-            self.issued.iter().filter(|issued| !self.has_own_certificate(&issued.domain)).collect();
+        let issued: Vec<_> = self
+            .issued
+            .iter()
+            .filter(|issued| !self.has_own_certificate(&issued.domain))
+            .collect();
         let pairs = self.pairs.iter().filter_map(|pair| {
             let (identity, mut hosts) = (pair.identity.clone()?, pair.hosts.clone());
             if !self.self_signed {
-                return Some(Entry { identity, source: Source::File, hosts });
+                return Some(Entry {
+                    identity,
+                    source: Source::File,
+                    hosts,
+                });
             }
             hosts.retain(|host| issued.iter().all(|issued| issued.domain != *host));
             (!hosts.is_empty() || issued.is_empty()).then_some(Entry {
@@ -249,13 +299,19 @@ impl Watched {
             })
         });
         let stored = self.stored.iter().map(entry(Source::Database));
-        pairs.chain(stored).chain(issued.iter().copied().map(entry(Source::Acme))).collect()
+        pairs
+            .chain(stored)
+            .chain(issued.iter().copied().map(entry(Source::Acme)))
+            .collect()
     }
 
     pub fn has_own_certificate(&self, name: &str) -> bool {
         let serves = |pair: &Pair| {
             pair.hosts.iter().any(|host| host == name)
-                || pair.identity.as_ref().is_some_and(|identity| identity.certificate.covers(name))
+                || pair
+                    .identity
+                    .as_ref()
+                    .is_some_and(|identity| identity.certificate.covers(name))
         };
         !self.self_signed && self.pairs.iter().any(serves)
             || self.stored.iter().any(|stored| stored.domain == name)
@@ -268,13 +324,21 @@ impl Watched {
             let certificate = &identity.certificate;
             let (file, now) = (certificate.file.display(), now() as i64);
             if certificate.valid.1 <= now {
-                warnings.push(format!("the certificate in {file} has expired: clients will refuse it"));
+                warnings.push(format!(
+                    "the certificate in {file} has expired: clients will refuse it"
+                ));
             } else if certificate.valid.0 > now {
-                warnings.push(format!("the certificate in {file} is not valid yet: clients will refuse it"));
+                warnings.push(format!(
+                    "the certificate in {file} is not valid yet: clients will refuse it"
+                ));
             }
         }
         let is_ordered = |host: &str| self.uses_acme && is_public_name(host);
-        for host in self.hosts.iter().filter(|host| !choice.serves(host) && !is_ordered(host)) {
+        for host in self
+            .hosts
+            .iter()
+            .filter(|host| !choice.serves(host) && !is_ordered(host))
+        {
             warnings.push(format!(
                 "no certificate is for the served domain {host}: its clients will refuse the one they see"
             ));
@@ -285,5 +349,7 @@ impl Watched {
 
 /// Seconds since 1970.
 fn now() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs())
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |since| since.as_secs())
 }

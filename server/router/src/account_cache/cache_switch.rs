@@ -87,13 +87,22 @@ pub struct SwitchedOff(Instant);
 
 impl CacheSwitch {
     pub fn new(store: Arc<dyn Store>, cache: Arc<dyn Cache>) -> Arc<CacheSwitch> {
-        Arc::new(CacheSwitch { store, cache, seen: Mutex::default(), held: tokio::sync::Mutex::default() })
+        Arc::new(CacheSwitch {
+            store,
+            cache,
+            seen: Mutex::default(),
+            held: tokio::sync::Mutex::default(),
+        })
     }
 
     /// The epoch, while the cache may be used.
     pub fn epoch(&self) -> Option<Epoch> {
         match self.seen.lock().as_ref()? {
-            Seen { said: Said::On(epoch), at, .. } if at.elapsed() < TRUST => Some(*epoch),
+            Seen {
+                said: Said::On(epoch),
+                at,
+                ..
+            } if at.elapsed() < TRUST => Some(*epoch),
             _ => None,
         }
     }
@@ -141,7 +150,11 @@ impl CacheSwitch {
             // Where it was not held without a gap, it may have been on.
             let before = held.filter(|held| done < held.until);
             let from = before.map_or(done, |held| held.from);
-            let renewed = Held { from, until: began + HOLD, renewed: began };
+            let renewed = Held {
+                from,
+                until: began + HOLD,
+                renewed: began,
+            };
             *held = Some(renewed);
             return Ok(renewed);
         }
@@ -196,7 +209,10 @@ impl CacheSwitch {
             tracing::debug!(%error, "the cache could not be cleared");
             return Ok(());
         }
-        let epoch = Epoch { token: Token(rand::random()), identity };
+        let epoch = Epoch {
+            token: Token(rand::random()),
+            identity,
+        };
         if self.swap(raw, encode(Said::On(epoch))).await? {
             tracing::info!("the cache is used");
         }
@@ -208,8 +224,16 @@ impl CacheSwitch {
         let raw = self.store.shared_item(COLLECTION, KEY).await?;
         let since = Instant::now();
         let mut last = self.seen.lock();
-        let since = last.as_ref().filter(|last| last.raw == raw).map_or(since, |last| last.since.min(since));
-        let seen = Seen { said: raw.as_deref().and_then(decode).unwrap_or(Said::Off), raw, at, since };
+        let since = last
+            .as_ref()
+            .filter(|last| last.raw == raw)
+            .map_or(since, |last| last.since.min(since));
+        let seen = Seen {
+            said: raw.as_deref().and_then(decode).unwrap_or(Said::Off),
+            raw,
+            at,
+            since,
+        };
         // Of two readings at one time the one that began last is the newer.
         if last.as_ref().is_none_or(|last| last.at <= at) {
             *last = Some(seen.clone());
@@ -220,7 +244,16 @@ impl CacheSwitch {
     /// Whether it was what was expected, and is now this.
     async fn swap(&self, expected: Option<Bytes>, value: Bytes) -> Result<bool, StoreError> {
         let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
-        match self.store.write(Write::SwapSharedItem { collection, key, expected, value }).await {
+        match self
+            .store
+            .write(Write::SwapSharedItem {
+                collection,
+                key,
+                expected,
+                value,
+            })
+            .await
+        {
             Ok(_) => Ok(true),
             Err(StoreError::Conflict(_)) => Ok(false),
             Err(error) => Err(error),
@@ -241,11 +274,15 @@ fn encode(said: Said) -> Bytes {
 fn decode(raw: &[u8]) -> Option<Said> {
     let text = std::str::from_utf8(raw).ok()?;
     let mut words = text.split(' ');
-    let number = |words: &mut std::str::Split<'_, char>| u64::from_str_radix(words.next()?, 16).ok();
+    let number =
+        |words: &mut std::str::Split<'_, char>| u64::from_str_radix(words.next()?, 16).ok();
     match words.next()? {
         "on" => {
             let token = Token(number(&mut words)?);
-            Some(Said::On(Epoch { token, identity: Identity(number(&mut words)?) }))
+            Some(Said::On(Epoch {
+                token,
+                identity: Identity(number(&mut words)?),
+            }))
         }
         _ => Some(Said::Off),
     }

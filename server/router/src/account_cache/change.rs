@@ -36,9 +36,17 @@ impl Change<'_> {
             }
         };
         match &mut write {
-            Write::Subscribe { from, to, limits, .. } => {
-                spare(&mut limits.items, known(from).map(|account| account.contacts.count()));
-                spare(&mut limits.requests, known(to).map(|account| account.requests as usize));
+            Write::Subscribe {
+                from, to, limits, ..
+            } => {
+                spare(
+                    &mut limits.items,
+                    known(from).map(|account| account.contacts.count()),
+                );
+                spare(
+                    &mut limits.requests,
+                    known(to).map(|account| account.requests as usize),
+                );
             }
             Write::SetRosterItem { limit, .. } | Write::PutRosterItem { limit, .. } => {
                 let owner = self.changed.first().and_then(known);
@@ -58,7 +66,9 @@ impl Change<'_> {
         if let Some(others) = self.accounts.others.get()
             && !matches!(written, Err(StoreError::Conflict(_) | StoreError::Full(_)))
         {
-            others.forget(self.changed.iter().chain(more).cloned().collect()).await;
+            others
+                .forget(self.changed.iter().chain(more).cloned().collect())
+                .await;
         }
     }
 
@@ -70,7 +80,10 @@ impl Change<'_> {
         self.is_ended = true;
         for jid in &self.changed {
             let known = known.next().flatten().filter(|_| !is_shared);
-            match known.as_ref().and_then(|known| Some((known, known.changed_by(written.as_ref().ok()?)?))) {
+            match known
+                .as_ref()
+                .and_then(|known| Some((known, known.changed_by(written.as_ref().ok()?)?)))
+            {
                 Some((known, now)) => self.accounts.replace(jid, known, now),
                 None => self.accounts.forget(jid),
             }
@@ -78,10 +91,17 @@ impl Change<'_> {
     }
 
     async fn end_shared(&mut self, written: &Result<Written, StoreError>, more: &[BareJid]) {
-        let Some(begun) = self.begun.take() else { return };
-        let Some(shared) = self.accounts.shared.clone() else { return };
+        let Some(begun) = self.begun.take() else {
+            return;
+        };
+        let Some(shared) = self.accounts.shared.clone() else {
+            return;
+        };
         // What has no answer may still be committed.
-        if matches!(written, Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))) {
+        if matches!(
+            written,
+            Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
+        ) {
             shared.unanswered(begun);
         } else {
             let more = more.to_vec();
@@ -95,7 +115,9 @@ impl Drop for Change<'_> {
     fn drop(&mut self) {
         // Where nobody ended it, the write may be under way, and the begun change keeps everybody from remembering.
         if !self.is_ended {
-            self.changed.iter().for_each(|jid| self.accounts.forget(jid));
+            self.changed
+                .iter()
+                .for_each(|jid| self.accounts.forget(jid));
         }
     }
 }
@@ -105,13 +127,18 @@ impl AccountInfo {
     /// besides, and the account is to be read.
     fn changed_by(&self, written: &Written) -> Option<AccountInfo> {
         // The members of roster groups are known only from the whole roster.
-        if self.privacy.as_ref().is_some_and(|privacy| privacy.uses_groups()) {
+        if self
+            .privacy
+            .as_ref()
+            .is_some_and(|privacy| privacy.uses_groups())
+        {
             return None;
         }
         let standing = match written {
-            Written::Effects(_, standings) => {
-                standings.iter().find(|standing| standing.owner == self.jid)?.clone()
-            }
+            Written::Effects(_, standings) => standings
+                .iter()
+                .find(|standing| standing.owner == self.jid)?
+                .clone(),
             // An operator's hand may have taken a request away, which the item does not say.
             Written::Item(item, _) if item.request.is_none() && self.requests > 0 => return None,
             Written::Item(item, version) => Standing::of_item(self.jid.clone(), item, *version),
@@ -120,8 +147,18 @@ impl AccountInfo {
         if standing.since != self.roster {
             return None;
         }
-        let Standing { contact: jid, item, version, requests, .. } = standing;
-        let contact = item.map(|(subscription, ask)| Contact { jid: jid.clone(), subscription, ask });
+        let Standing {
+            contact: jid,
+            item,
+            version,
+            requests,
+            ..
+        } = standing;
+        let contact = item.map(|(subscription, ask)| Contact {
+            jid: jid.clone(),
+            subscription,
+            ask,
+        });
         Some(AccountInfo {
             requests: self.requests.saturating_add_signed(requests),
             roster: version,

@@ -33,9 +33,13 @@ impl Contacts {
     /// Without those who only ask the account for a subscription.
     pub fn of(roster: Roster) -> Contacts {
         let items = roster.items.into_iter();
-        let known = items.filter(|item| item.listed || item.subscription != Subscription::None || item.ask);
-        let contacts =
-            known.map(|item| Contact { jid: item.contact, subscription: item.subscription, ask: item.ask });
+        let known =
+            items.filter(|item| item.listed || item.subscription != Subscription::None || item.ask);
+        let contacts = known.map(|item| Contact {
+            jid: item.contact,
+            subscription: item.subscription,
+            ask: item.ask,
+        });
         Contacts::new(contacts.collect())
     }
 
@@ -49,7 +53,10 @@ impl Contacts {
 
     pub fn find(&self, jid: &BareJid) -> Option<&Contact> {
         let slice = self.0.get(self.slice_of(jid))?;
-        slice.binary_search_by(|contact| contact.jid.cmp(jid)).ok().and_then(|at| slice.get(at))
+        slice
+            .binary_search_by(|contact| contact.jid.cmp(jid))
+            .ok()
+            .and_then(|at| slice.get(at))
     }
 
     /// The same contacts, but for one: what it is now, or that it is none any more.
@@ -60,8 +67,15 @@ impl Contacts {
         let place = changed.binary_search_by(|contact| contact.jid.cmp(jid));
         let (Ok(start) | Err(start)) = place;
         changed.splice(start..start + usize::from(place.is_ok()), now);
-        let longest = if changed.len() > SLICE { changed.len().div_ceil(2) } else { SLICE };
-        slices.splice(at..slices.len().min(at + 1), changed.chunks(longest).map(Arc::from));
+        let longest = if changed.len() > SLICE {
+            changed.len().div_ceil(2)
+        } else {
+            SLICE
+        };
+        slices.splice(
+            at..slices.len().min(at + 1),
+            changed.chunks(longest).map(Arc::from),
+        );
         let contacts = Contacts(slices.into());
         match contacts.0.len() > SPARSE && contacts.count() < contacts.0.len() * SPARSE {
             true => Contacts::new(contacts.iter().cloned().collect()),
@@ -71,7 +85,9 @@ impl Contacts {
 
     /// The slice in which this address is, or would be.
     fn slice_of(&self, jid: &BareJid) -> usize {
-        let before = self.0.partition_point(|slice| slice.first().is_some_and(|first| first.jid <= *jid));
+        let before = self
+            .0
+            .partition_point(|slice| slice.first().is_some_and(|first| first.jid <= *jid));
         before.saturating_sub(1)
     }
 }
@@ -84,7 +100,11 @@ mod tests {
 
     fn contact(number: u64, subscription: Subscription) -> Contact {
         let jid = BareJid::parse(&format!("contact{number}@example.com")).expect("an address");
-        Contact { jid, subscription, ask: false }
+        Contact {
+            jid,
+            subscription,
+            ask: false,
+        }
     }
 
     /// Whatever is changed, and however often, as in a map.
@@ -94,9 +114,15 @@ mod tests {
         let mut contacts = Contacts::default();
         let mut chance = 1_u64;
         for step in 0..6_000 {
-            chance = chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            chance = chance
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
             let number = (chance >> 33) % 700;
-            let subscription = if step % 2 == 0 { Subscription::Both } else { Subscription::To };
+            let subscription = if step % 2 == 0 {
+                Subscription::Both
+            } else {
+                Subscription::To
+            };
             let one = contact(number, subscription);
             // More come at first, and more go in the end.
             let stays = (chance >> 50) % 4 < if step < 3_000 { 3 } else { 1 };
@@ -106,7 +132,12 @@ mod tests {
                 false => _ = expected.remove(&one.jid),
             }
             assert_eq!(contacts.find(&one.jid), expected.get(&one.jid));
-            assert!(contacts.0.iter().all(|slice| (1..=SLICE).contains(&slice.len())));
+            assert!(
+                contacts
+                    .0
+                    .iter()
+                    .all(|slice| (1..=SLICE).contains(&slice.len()))
+            );
             assert!(contacts.0.len() <= SPARSE.max(contacts.count() / SPARSE));
         }
         assert!(contacts.iter().eq(expected.values()));
@@ -116,9 +147,17 @@ mod tests {
     /// The price of a change: so many contacts are copied, whatever the roster's length.
     #[test]
     fn a_change_copies_one_slice() {
-        let before = Contacts::new((0..2_000).map(|number| contact(number, Subscription::Both)).collect());
-        let after = before.with(&contact(77, Subscription::To).jid, Some(contact(77, Subscription::To)));
-        let is_shared = |slice: &&Arc<[Contact]>| before.0.iter().any(|known| Arc::ptr_eq(known, slice));
+        let before = Contacts::new(
+            (0..2_000)
+                .map(|number| contact(number, Subscription::Both))
+                .collect(),
+        );
+        let after = before.with(
+            &contact(77, Subscription::To).jid,
+            Some(contact(77, Subscription::To)),
+        );
+        let is_shared =
+            |slice: &&Arc<[Contact]>| before.0.iter().any(|known| Arc::ptr_eq(known, slice));
         assert_eq!(after.0.iter().filter(is_shared).count(), before.0.len() - 1);
         assert_eq!(after.count(), 2_000);
     }

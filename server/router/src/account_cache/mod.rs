@@ -110,7 +110,11 @@ struct Entry {
 
 impl Accounts {
     /// Keeps at most `capacity` accounts.
-    pub fn new(store: Arc<dyn Store>, capacity: usize, shared: Option<Arc<SharedAccounts>>) -> Accounts {
+    pub fn new(
+        store: Arc<dyn Store>,
+        capacity: usize,
+        shared: Option<Arc<SharedAccounts>>,
+    ) -> Accounts {
         let per_shard = NonZeroUsize::new(capacity / SHARDS).unwrap_or(NonZeroUsize::MIN);
         let shard = || {
             // Bounded afterwards, so that its table grows with use.
@@ -135,8 +139,15 @@ impl Accounts {
     }
 
     /// The account, or `None` where there is none. At once when it is remembered, and no other node can change it.
-    pub fn find<'a>(&'a self, jid: &BareJid) -> Answer<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
-        if self.guests.get().is_some_and(|config| config.load().has_guests(jid.domain())) {
+    pub fn find<'a>(
+        &'a self,
+        jid: &BareJid,
+    ) -> Answer<'a, Result<Option<Arc<AccountInfo>>, StoreError>> {
+        if self
+            .guests
+            .get()
+            .is_some_and(|config| config.load().has_guests(jid.domain()))
+        {
             let archive = Preferences::of_parts(Some(Archiving::Never), Vec::new(), Vec::new());
             return Answer::Now(Ok(Some(Arc::new(AccountInfo {
                 archive,
@@ -147,7 +158,12 @@ impl Accounts {
             let jid = jid.clone();
             return Answer::later(async move { self.find_shared(shared, jid).await });
         }
-        if let Some(entry) = self.shard(jid).lock().get_mut(jid).filter(|entry| !entry.is_old) {
+        if let Some(entry) = self
+            .shard(jid)
+            .lock()
+            .get_mut(jid)
+            .filter(|entry| !entry.is_old)
+        {
             let now = Instant::now();
             if entry.until <= now && self.are_changed_here_alone() {
                 entry.until = now + LIFETIME;
@@ -171,9 +187,22 @@ impl Accounts {
             Some(shared) => Some(shared.begin(changed).await),
             None => None,
         };
-        let known = |jid| self.shard(jid).lock().peek(jid).filter(|entry| !entry.is_old)?.info.clone();
+        let known = |jid| {
+            self.shard(jid)
+                .lock()
+                .peek(jid)
+                .filter(|entry| !entry.is_old)?
+                .info
+                .clone()
+        };
         let known = changed.iter().map(known).collect();
-        Change { accounts: self, changed: changed.to_vec(), known, begun, is_ended: false }
+        Change {
+            accounts: self,
+            changed: changed.to_vec(),
+            known,
+            begun,
+            is_ended: false,
+        }
     }
 
     /// What this node remembers of it. A change of it is to be begun and ended besides.
@@ -189,7 +218,11 @@ impl Accounts {
     fn replace(&self, jid: &BareJid, known: &Arc<AccountInfo>, now: AccountInfo) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
         if let Some(entry) = self.shard(jid).lock().get_mut(jid) {
-            match entry.info.as_ref().is_some_and(|info| Arc::ptr_eq(info, known)) {
+            match entry
+                .info
+                .as_ref()
+                .is_some_and(|info| Arc::ptr_eq(info, known))
+            {
                 true => entry.info = Some(Arc::new(now)),
                 false => entry.is_old = true,
             }
@@ -198,7 +231,9 @@ impl Accounts {
 
     /// Changes may have been missed: nothing is remembered.
     pub fn forget_all(&self) {
-        self.changes.iter().for_each(|changes| _ = changes.fetch_add(1, Ordering::SeqCst));
+        self.changes
+            .iter()
+            .for_each(|changes| _ = changes.fetch_add(1, Ordering::SeqCst));
         self.shards.iter().for_each(|shard| shard.lock().clear());
     }
 
@@ -207,11 +242,21 @@ impl Accounts {
         shared: &SharedAccounts,
         jid: BareJid,
     ) -> Result<Option<Arc<AccountInfo>>, StoreError> {
-        let known = self.shard(&jid).lock().get(&jid).filter(|entry| !entry.is_old).and_then(|entry| {
-            let stamp = entry.stamp?;
-            Some((entry.info.clone(), stamp))
-        });
-        let (info, stamp) = match (shared.look(&jid, known.as_ref().map(|(_, stamp)| *stamp)).await, known) {
+        let known = self
+            .shard(&jid)
+            .lock()
+            .get(&jid)
+            .filter(|entry| !entry.is_old)
+            .and_then(|entry| {
+                let stamp = entry.stamp?;
+                Some((entry.info.clone(), stamp))
+            });
+        let (info, stamp) = match (
+            shared
+                .look(&jid, known.as_ref().map(|(_, stamp)| *stamp))
+                .await,
+            known,
+        ) {
             (Found::Same, Some((info, _))) => return Ok(info),
             (Found::There(info, stamp), _) => (info.map(Arc::new), stamp),
             (Found::Absent(stamp), _) => {
@@ -221,7 +266,9 @@ impl Accounts {
             }
             (Found::Nowhere | Found::Same, _) => return self.read(&jid).await,
         };
-        self.shard(&jid).lock().put(jid, Entry::new(info.clone(), Some(stamp)));
+        self.shard(&jid)
+            .lock()
+            .put(jid, Entry::new(info.clone(), Some(stamp)));
         Ok(info)
     }
 
@@ -241,7 +288,11 @@ impl Accounts {
             Some(account) => {
                 let blocked = self.store.blocked(account.number).await?;
                 let (roster, requests, contacts) = self.roster(jid, account.number).await?;
-                let Settings { archive, push, privacy } = self.settings(account.number, &blocked).await?;
+                let Settings {
+                    archive,
+                    push,
+                    privacy,
+                } = self.settings(account.number, &blocked).await?;
                 Some(Arc::new(AccountInfo {
                     number: account.number,
                     jid: account.jid,
@@ -265,8 +316,13 @@ impl Accounts {
         jid: &BareJid,
         owner: AccountNumber,
     ) -> Result<(RosterVersion, u32, Contacts), StoreError> {
-        let known = self.shard(jid).lock().peek(jid).and_then(|entry| entry.info.clone());
-        if let Some(known) = known.filter(|known| known.number == owner && known.contacts.count() >= LONG)
+        let known = self
+            .shard(jid)
+            .lock()
+            .peek(jid)
+            .and_then(|entry| entry.info.clone());
+        if let Some(known) =
+            known.filter(|known| known.number == owner && known.contacts.count() >= LONG)
             && let Some(changes) = self.store.roster_since(owner, known.roster).await?
         {
             let requests = self.store.subscription_requests(owner).await?.len() as u32;
@@ -276,7 +332,14 @@ impl Accounts {
                     RosterChange::Put(item, at) => {
                         version = at;
                         let (subscription, ask) = (item.subscription, item.ask);
-                        (item.contact.clone(), Some(Contact { jid: item.contact, subscription, ask }))
+                        (
+                            item.contact.clone(),
+                            Some(Contact {
+                                jid: item.contact,
+                                subscription,
+                                ask,
+                            }),
+                        )
                     }
                     RosterChange::Removed(contact, at) => {
                         version = at;
@@ -288,23 +351,39 @@ impl Accounts {
             return Ok((version, requests, contacts));
         }
         let roster = self.store.roster(owner).await?;
-        let requests = roster.items.iter().filter(|item| item.request.is_some()).count() as u32;
+        let requests = roster
+            .items
+            .iter()
+            .filter(|item| item.request.is_some())
+            .count() as u32;
         Ok((roster.version, requests, Contacts::of(roster)))
     }
 
     /// Most accounts have none of them, which one read tells.
-    async fn settings(&self, owner: AccountNumber, blocked: &[Jid]) -> Result<Settings, StoreError> {
+    async fn settings(
+        &self,
+        owner: AccountNumber,
+        blocked: &[Jid],
+    ) -> Result<Settings, StoreError> {
         let mut settings = Settings::default();
         for collection in self.store.collections(owner).await? {
             match collection.as_str() {
                 preferences::COLLECTION => {
                     settings.archive = Preferences::read(
-                        &self.store.item(owner, &collection, preferences::KEY).await?.unwrap_or_default(),
+                        &self
+                            .store
+                            .item(owner, &collection, preferences::KEY)
+                            .await?
+                            .unwrap_or_default(),
                     )
                 }
-                push::COLLECTION => settings.push = PushRecord::read(&*self.store, owner).await?.devices(),
+                push::COLLECTION => {
+                    settings.push = PushRecord::read(&*self.store, owner).await?.devices()
+                }
                 privacy::COLLECTION => {
-                    settings.privacy = Privacy::read(&*self.store, owner, blocked).await?.map(Arc::new)
+                    settings.privacy = Privacy::read(&*self.store, owner, blocked)
+                        .await?
+                        .map(Arc::new)
                 }
                 _ => {}
             }
@@ -328,7 +407,12 @@ impl Accounts {
 
 impl Entry {
     fn new(info: Option<Arc<AccountInfo>>, stamp: Option<Stamp>) -> Entry {
-        Entry { info, until: Instant::now() + LIFETIME, stamp, is_old: false }
+        Entry {
+            info,
+            until: Instant::now() + LIFETIME,
+            stamp,
+            is_old: false,
+        }
     }
 }
 
@@ -378,7 +462,8 @@ impl AccountInfo {
 
     /// Does what goes to or comes from this address go into its archive? `default` is the configuration's.
     pub fn archives(&self, peer: &Jid, default: Archiving) -> bool {
-        self.archive.archives(peer, default, || self.contact(&peer.bare()).is_some())
+        self.archive
+            .archives(peer, default, || self.contact(&peer.bare()).is_some())
     }
 
     /// Whether it has a block list or privacy lists. Without them, nothing is denied.
@@ -431,7 +516,10 @@ mod tests {
         let blocks = |entry: &str, jid: &str| {
             let own = BareJid::parse("romeo@example.com").expect("an address");
             let blocked = Arc::from([Jid::parse(entry).expect("an address")]);
-            let info = AccountInfo { blocked, ..AccountInfo::without_contacts(AccountNumber(1), own) };
+            let info = AccountInfo {
+                blocked,
+                ..AccountInfo::without_contacts(AccountNumber(1), own)
+            };
             info.blocks(&Jid::parse(jid).expect("an address"))
         };
         for (entry, blocked, passed) in [
@@ -439,7 +527,11 @@ mod tests {
             ("a@b", &["a@b/c", "a@b", "A@B"], &["x@b", "b", "b/c"]),
             ("b/c", &["b/c"], &["b", "a@b/c", "b/d"]),
             ("b", &["b", "b/c", "a@b", "a@b/c"], &["a@c.b", "a@c"]),
-            ("example.com", &["juliet@example.com"], &["romeo@example.com", "romeo@example.com/x"]),
+            (
+                "example.com",
+                &["juliet@example.com"],
+                &["romeo@example.com", "romeo@example.com/x"],
+            ),
             ("romeo@example.com", &[], &["romeo@example.com/x"]),
         ] {
             assert!(blocked.iter().all(|jid| blocks(entry, jid)), "{entry}");

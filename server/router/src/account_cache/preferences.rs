@@ -18,8 +18,9 @@ pub struct Preferences {
 impl Preferences {
     /// Section 2.1. `limit`: how many addresses may be named.
     pub fn parse(prefs: &Element, limit: usize) -> Result<Preferences, StanzaError> {
-        let default =
-            prefs.attribute("default").and_then(|word| Archiving::ALL.iter().find(|d| d.as_str() == word));
+        let default = prefs
+            .attribute("default")
+            .and_then(|word| Archiving::ALL.iter().find(|d| d.as_str() == word));
         let default = *default.ok_or_else(StanzaError::bad_request)?;
         let preferences = Preferences {
             default: Some(default),
@@ -35,7 +36,9 @@ impl Preferences {
 
     /// What was stored. Preferences that cannot be read are none: nothing is lost by that.
     pub fn read(stored: &[u8]) -> Preferences {
-        let prefs = Element::parse(stored).ok().and_then(|prefs| Preferences::parse(&prefs, usize::MAX).ok());
+        let prefs = Element::parse(stored)
+            .ok()
+            .and_then(|prefs| Preferences::parse(&prefs, usize::MAX).ok());
         prefs.unwrap_or_default()
     }
 
@@ -45,13 +48,25 @@ impl Preferences {
 
     /// As `parts` gave them.
     pub fn of_parts(default: Option<Archiving>, always: Vec<Jid>, never: Vec<Jid>) -> Preferences {
-        Preferences { default, always, never }
+        Preferences {
+            default,
+            always,
+            never,
+        }
     }
 
     /// Section 2.3: is what goes to or comes from this address archived? `default` holds for an account
     /// that has said nothing.
-    pub fn archives(&self, peer: &Jid, default: Archiving, is_contact: impl FnOnce() -> bool) -> bool {
-        let names = |list: &[Jid]| list.iter().any(|entry| *entry == *peer || *entry == peer.bare());
+    pub fn archives(
+        &self,
+        peer: &Jid,
+        default: Archiving,
+        is_contact: impl FnOnce() -> bool,
+    ) -> bool {
+        let names = |list: &[Jid]| {
+            list.iter()
+                .any(|entry| *entry == *peer || *entry == peer.bare())
+        };
         if names(&self.never) {
             return false;
         }
@@ -65,7 +80,9 @@ impl Preferences {
 
     pub fn element(&self, default: Archiving) -> Element {
         let list = |name: &str, jids: &[Jid]| {
-            let jids = jids.iter().map(|jid| Element::new("jid", ns::MAM).text(jid.as_str()));
+            let jids = jids
+                .iter()
+                .map(|jid| Element::new("jid", ns::MAM).text(jid.as_str()));
             Element::new(name, ns::MAM).children(jids)
         };
         Element::new("prefs", ns::MAM)
@@ -76,9 +93,12 @@ impl Preferences {
 }
 
 fn addresses(prefs: &Element, name: &str) -> Result<Vec<Jid>, StanzaError> {
-    let Some(list) = prefs.find(name, ns::MAM) else { return Ok(Vec::new()) };
+    let Some(list) = prefs.find(name, ns::MAM) else {
+        return Ok(Vec::new());
+    };
     let jids = list.elements().filter(|element| element.is("jid", ns::MAM));
-    let jids = jids.map(|jid| Jid::parse(jid.content().trim()).map_err(|_| StanzaError::jid_malformed()));
+    let jids =
+        jids.map(|jid| Jid::parse(jid.content().trim()).map_err(|_| StanzaError::jid_malformed()));
     let mut jids = jids.collect::<Result<Vec<Jid>, _>>()?;
     jids.sort_unstable();
     jids.dedup();
@@ -95,7 +115,11 @@ mod tests {
     }
 
     fn archives(preferences: &Preferences, peer: &str) -> bool {
-        preferences.archives(&Jid::parse(peer).expect("an address"), Archiving::Always, || false)
+        preferences.archives(
+            &Jid::parse(peer).expect("an address"),
+            Archiving::Always,
+            || false,
+        )
     }
 
     /// XEP-0441 section 2.3.1.
@@ -119,12 +143,17 @@ mod tests {
 
     #[test]
     fn what_cannot_be_meant_is_refused() {
-        for xml in ["default='sometimes'/>", "/>", "default='always'><never><jid>@</jid></never></prefs>"] {
+        for xml in [
+            "default='sometimes'/>",
+            "/>",
+            "default='always'><never><jid>@</jid></never></prefs>",
+        ] {
             let xml = format!("<prefs xmlns='urn:xmpp:mam:2' {xml}");
             let prefs = Element::parse(xml.as_bytes()).expect("XML");
             assert!(Preferences::parse(&prefs, 10).is_err(), "{xml}");
         }
-        let many = preferences("default='always'><never><jid>a@b</jid><jid>A@B</jid><jid>c</jid></never>");
+        let many =
+            preferences("default='always'><never><jid>a@b</jid><jid>A@B</jid><jid>c</jid></never>");
         assert_eq!(many.never.len(), 2);
         assert!(Preferences::parse(&many.element(Archiving::Always), 1).is_err());
     }

@@ -77,7 +77,9 @@ impl Privacy {
         owner: AccountNumber,
         blocked: &[Jid],
     ) -> Result<Option<Privacy>, StoreError> {
-        let Some(item) = store.item(owner, COLLECTION, KEY).await? else { return Ok(None) };
+        let Some(item) = store.item(owner, COLLECTION, KEY).await? else {
+            return Ok(None);
+        };
         let mut lists: PrivacyLists = decode(&item)?;
         lists.merge_block_list(blocked);
         let mut groups: BTreeMap<String, BTreeSet<BareJid>> = BTreeMap::new();
@@ -114,32 +116,52 @@ impl Privacy {
         if is_own_server || peer.bare_str() == account.jid.as_str() {
             return false;
         }
-        let Some(rules) = self.lists.name_in_use(resource).and_then(|name| self.lists.lists.get(name)) else {
+        let Some(rules) = self
+            .lists
+            .name_in_use(resource)
+            .and_then(|name| self.lists.lists.get(name))
+        else {
             return false;
         };
         let bare = peer.bare();
-        let subscription = account.contact(&bare).map_or(Subscription::None, |contact| contact.subscription);
+        let subscription = account
+            .contact(&bare)
+            .map_or(Subscription::None, |contact| contact.subscription);
         let matches = |rule: &&Rule| match &rule.subject {
             Subject::Everybody => true,
             Subject::Jid(entry) => covers(entry, peer),
-            Subject::Group(name) => self.groups.get(name).is_some_and(|members| members.contains(&bare)),
+            Subject::Group(name) => self
+                .groups
+                .get(name)
+                .is_some_and(|members| members.contains(&bare)),
             Subject::Subscription(wanted) => *wanted == subscription,
         };
         let applies = |rule: &&Rule| rule.traffic.is_empty() || rule.traffic.contains(&traffic);
-        rules.iter().filter(applies).find(matches).is_some_and(|rule| !rule.allow)
+        rules
+            .iter()
+            .filter(applies)
+            .find(matches)
+            .is_some_and(|rule| !rule.allow)
     }
 }
 
 impl PrivacyLists {
     /// The list that applies to a session, or with `None` to the account. An active list replaces the default list.
     pub fn name_in_use(&self, resource: Option<&str>) -> Option<&String> {
-        resource.and_then(|resource| self.active.get(resource)).or(self.default.as_ref())
+        resource
+            .and_then(|resource| self.active.get(resource))
+            .or(self.default.as_ref())
     }
 
     /// The block list that corresponds to the default list (XEP-0191 section 5).
     pub fn block_list(&self) -> BTreeSet<Jid> {
         let rules = self.default.as_ref().and_then(|name| self.lists.get(name));
-        rules.into_iter().flat_map(|rules| outright_blocks(rules)).flatten().cloned().collect()
+        rules
+            .into_iter()
+            .flat_map(|rules| outright_blocks(rules))
+            .flatten()
+            .cloned()
+            .collect()
     }
 
     /// Makes the default list block exactly these JIDs outright. New entries come first (XEP-0191 section 5).
@@ -161,8 +183,14 @@ impl PrivacyLists {
             }
         }
         // Existing rules keep their numbers if there are enough free ones below them.
-        let first = kept.first().and_then(|rule| rule.order.checked_sub(missing.len() as u32));
-        let renumbered = if first.is_some() { missing.len() } else { missing.len() + kept.len() };
+        let first = kept
+            .first()
+            .and_then(|rule| rule.order.checked_sub(missing.len() as u32));
+        let renumbered = if first.is_some() {
+            missing.len()
+        } else {
+            missing.len() + kept.len()
+        };
         let deny = |jid: &Jid| Rule {
             order: 0,
             allow: false,
@@ -194,12 +222,15 @@ fn outright_blocks(rules: &[Rule]) -> impl Iterator<Item = Option<&Jid>> {
             allowed.push(&rule.subject);
             return None;
         }
-        let Subject::Jid(jid) = &rule.subject else { return None };
+        let Subject::Jid(jid) = &rule.subject else {
+            return None;
+        };
         let may_overlap = |subject: &&Subject| match subject {
             // Without case folding, since this runs for each pair of rules.
             Subject::Jid(other) => {
-                let overlap =
-                    |one: Option<&str>, two: Option<&str>| one.is_none() || two.is_none() || one == two;
+                let overlap = |one: Option<&str>, two: Option<&str>| {
+                    one.is_none() || two.is_none() || one == two
+                };
                 other.domain() == jid.domain()
                     && overlap(other.local(), jid.local())
                     && overlap(other.resource(), jid.resource())

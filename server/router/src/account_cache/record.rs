@@ -72,7 +72,9 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
 /// `None`: it is not understood, or of somebody else.
 pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
     let record: Record = serde_json::from_slice(record).ok()?;
-    let Some(account) = record.account else { return Some(None) };
+    let Some(account) = record.account else {
+        return Some(None);
+    };
     if account.jid != *jid {
         return None;
     }
@@ -81,9 +83,15 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         Some(word) => Some(*Archiving::ALL.iter().find(|known| known.as_str() == word)?),
     };
     // As many as there can be: whoever has to know how many there are counts them.
-    let requests = account.requests.unwrap_or(if account.is_asked { u32::MAX } else { 0 });
+    let requests = account
+        .requests
+        .unwrap_or(if account.is_asked { u32::MAX } else { 0 });
     let contacts = account.contacts.into_iter();
-    let contacts = contacts.map(|(jid, subscription, ask)| Contact { jid, subscription, ask });
+    let contacts = contacts.map(|(jid, subscription, ask)| Contact {
+        jid,
+        subscription,
+        ask,
+    });
     Some(Some(AccountInfo {
         number: account.number,
         jid: account.jid,
@@ -108,17 +116,30 @@ mod tests {
         let address = |text: &str| Jid::parse(text).expect("an address");
         let contact = |text: &str, subscription, ask| {
             let jid = BareJid::parse(text).expect("an address");
-            Contact { jid, subscription, ask }
+            Contact {
+                jid,
+                subscription,
+                ask,
+            }
         };
         let privacy = r#"{"groups":{"Capulets":["juliet@example.com"]},"lists":{"default":"a","active":{"orchard":"a"},
             "lists":{"a":[{"order":1,"allow":false,"subject":{"group":"Capulets"},"traffic":["presence-out"]}]}}}"#;
         let info = AccountInfo {
             banned: true,
-            privacy: Some(Arc::new(serde_json::from_str(privacy).expect("privacy lists"))),
+            privacy: Some(Arc::new(
+                serde_json::from_str(privacy).expect("privacy lists"),
+            )),
             blocked: Arc::from([address("a@b/c"), address("d")]),
-            archive: Preferences::of_parts(Some(Archiving::Roster), vec![address("e@f")], vec![address("g")]),
+            archive: Preferences::of_parts(
+                Some(Archiving::Roster),
+                vec![address("e@f")],
+                vec![address("g")],
+            ),
             requests: 2,
-            roster: RosterVersion { epoch: 3, counter: u64::MAX },
+            roster: RosterVersion {
+                epoch: 3,
+                counter: u64::MAX,
+            },
             contacts: Contacts::new(vec![
                 contact("juliet@example.com", Subscription::Both, false),
                 contact("nurse@example.net", Subscription::None, true),
@@ -126,7 +147,9 @@ mod tests {
             ..AccountInfo::without_contacts(AccountNumber(7), jid.clone())
         };
         let record = write(&jid, Some(&info));
-        let read_back = read(&jid, &record).expect("understood").expect("an account");
+        let read_back = read(&jid, &record)
+            .expect("understood")
+            .expect("an account");
         assert_eq!(format!("{read_back:?}"), format!("{info:?}"));
         let none = write(&jid, None);
         assert!(matches!(read(&jid, &none), Some(None)));
@@ -139,8 +162,13 @@ mod tests {
 
         // A node of the release before says only that there are requests.
         let mut earlier: serde_json::Value = serde_json::from_slice(&record).expect("JSON");
-        earlier["account"].as_object_mut().expect("an account").remove("requests");
-        let earlier = read(&jid, earlier.to_string().as_bytes()).expect("understood").expect("an account");
+        earlier["account"]
+            .as_object_mut()
+            .expect("an account")
+            .remove("requests");
+        let earlier = read(&jid, earlier.to_string().as_bytes())
+            .expect("understood")
+            .expect("an account");
         assert_eq!(earlier.requests, u32::MAX);
     }
 }

@@ -57,12 +57,24 @@ pub async fn newest(
     let (mut found, mut after) = (Vec::new(), AccountNumber(0));
     loop {
         let reporters = store.owners(COLLECTION, after, PAGE).await?;
-        let Some((last, _)) = reporters.last() else { break };
+        let Some((last, _)) = reporters.last() else {
+            break;
+        };
         after = *last;
         for (owner, reporter) in reporters {
-            let reports: Vec<Report> = collection(store, owner).read(KEY).await?.unwrap_or_default();
-            let wanted = |report: &Report| about.is_none_or(|about| super::covers(about, &report.jid));
-            found.extend(reports.into_iter().rev().filter(wanted).map(|report| (reporter.clone(), report)));
+            let reports: Vec<Report> = collection(store, owner)
+                .read(KEY)
+                .await?
+                .unwrap_or_default();
+            let wanted =
+                |report: &Report| about.is_none_or(|about| super::covers(about, &report.jid));
+            found.extend(
+                reports
+                    .into_iter()
+                    .rev()
+                    .filter(wanted)
+                    .map(|report| (reporter.clone(), report)),
+            );
         }
         found.sort_by_key(|(_, report)| Reverse(report.time));
         found.truncate(limit);
@@ -84,7 +96,9 @@ pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError>
     let (mut deleted, mut after) = (0, AccountNumber(0));
     loop {
         let reporters = store.owners(COLLECTION, after, PAGE).await?;
-        let Some((last, _)) = reporters.last() else { return Ok(deleted) };
+        let Some((last, _)) = reporters.last() else {
+            return Ok(deleted);
+        };
         after = *last;
         for (owner, _) in reporters {
             deleted += collection(store, owner).update(KEY, delete).await?;
@@ -93,13 +107,22 @@ pub async fn delete(store: &dyn Store, about: &Jid) -> Result<usize, StoreError>
 }
 
 fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
-    Collection { store, owner, name: COLLECTION }
+    Collection {
+        store,
+        owner,
+        name: COLLECTION,
+    }
 }
 
 /// One line. The reporter chose every part of it, so line breaks and control characters are escaped.
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}, reason {:?}", self.jid.as_str().escape_debug(), self.reason)?;
+        write!(
+            f,
+            "{}, reason {:?}",
+            self.jid.as_str().escape_debug(),
+            self.reason
+        )?;
         if !self.text.is_empty() {
             write!(f, ", text {:?}", self.text)?;
         }

@@ -30,13 +30,23 @@ impl Router {
     /// may see its presence at all, and is seen again.
     pub async fn show_difference(self: &Arc<Self>, before: &AccountInfo, after: &AccountInfo) {
         let account = after.jid.clone();
-        let mut sight = VisibilityChange { account, gone: Vec::new(), back: Vec::new(), seen: Vec::new() };
+        let mut sight = VisibilityChange {
+            account,
+            gone: Vec::new(),
+            back: Vec::new(),
+            seen: Vec::new(),
+        };
         // With privacy lists the difference depends on the session, and `apply_visibility` finds it.
         if before.privacy.is_none() && after.privacy.is_none() {
             self.compare_block_lists(before, after, &mut sight).await;
         }
         let nodes = self.nodes_of(&after.jid);
-        self.request_from_all(&nodes, &PeerRequest::ChangeVisibility(sight.clone()), ANSWERED).await;
+        self.request_from_all(
+            &nodes,
+            &PeerRequest::ChangeVisibility(sight.clone()),
+            ANSWERED,
+        )
+        .await;
         self.apply_visibility(&sight, after).await;
     }
 
@@ -47,11 +57,19 @@ impl Router {
         after: &AccountInfo,
         sight: &mut VisibilityChange,
     ) {
-        for contact in after.contacts().iter().filter(|contact| contact.subscription.from()) {
+        for contact in after
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.from())
+        {
             let remote = contact.jid.jid();
             if !self.is_served(remote.domain()) && before.blocks(&remote) != after.blocks(&remote) {
                 let presences = match after.blocks(&remote) {
-                    true => self.available_resources(&after.jid).iter().map(unavailable_from).collect(),
+                    true => self
+                        .available_resources(&after.jid)
+                        .iter()
+                        .map(unavailable_from)
+                        .collect(),
                     false => self.presences(&after.jid.jid(), &remote, true).await,
                 };
                 for presence in presences {
@@ -66,27 +84,45 @@ impl Router {
                 }
             }
         }
-        let seen = after.contacts().iter().filter(|contact| contact.subscription.to());
+        let seen = after
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.to());
         let is_back = |jid: &BareJid| before.blocks(&jid.jid()) && !after.blocks(&jid.jid());
-        sight.seen = seen.map(|contact| &contact.jid).filter(|jid| is_back(jid)).cloned().collect();
+        sight.seen = seen
+            .map(|contact| &contact.jid)
+            .filter(|jid| is_back(jid))
+            .cloned()
+            .collect();
     }
 
     /// For the account's sessions on this node.
-    pub(crate) async fn apply_visibility(self: &Arc<Self>, sight: &VisibilityChange, after: &AccountInfo) {
+    pub(crate) async fn apply_visibility(
+        self: &Arc<Self>,
+        sight: &VisibilityChange,
+        after: &AccountInfo,
+    ) {
         let own_sessions = self.sessions_of(&after.jid);
         for session in &own_sessions {
             let _turn = session.presence_lock.lock();
-            let Some(presence) = session.presence() else { continue };
+            let Some(presence) = session.presence() else {
+                continue;
+            };
             let gone = unavailable_from(&session.jid);
             // Not by what the account blocks now: that is what the viewers are told.
-            let showing =
-                |stanza| PresenceBroadcast { stanza, from: &session.jid, own: None, time: self.now() };
+            let showing = |stanza| PresenceBroadcast {
+                stanza,
+                from: &session.jid,
+                own: None,
+                time: self.now(),
+            };
             showing(&gone).to_sessions(&sight.gone, self);
             showing(&presence.stanza).to_sessions(&sight.back, self);
         }
         for session in &own_sessions {
             Box::pin(self.apply_privacy_change(session)).await;
-            for to in session.forget_directed(|jid| after.denies(session.jid.resource(), Traffic::Other, jid))
+            for to in session
+                .forget_directed(|jid| after.denies(session.jid.resource(), Traffic::Other, jid))
             {
                 Box::pin(self.send(unavailable_from(&session.jid).with_to(to))).await;
             }

@@ -44,17 +44,33 @@ impl Router {
     pub fn push_to_connected(&self, account: &BareJid, payload: &Payload) {
         let _fence = self.peers.fence.hold();
         for entry in self.cluster.find(account).iter() {
-            let iq = Stanza::iq(Type::Set, &random_id()).with_from(account.jid()).with_to(entry.jid.clone());
-            let push = Arc::new(Delivery::new(Stanza { payload: payload.clone(), ..iq }, self.now()));
+            let iq = Stanza::iq(Type::Set, &random_id())
+                .with_from(account.jid())
+                .with_to(entry.jid.clone());
+            let push = Arc::new(Delivery::new(
+                Stanza {
+                    payload: payload.clone(),
+                    ..iq
+                },
+                self.now(),
+            ));
             self.put_everywhere(&mut std::iter::once(entry), &push, |_| true, Audience::All);
         }
     }
 
     /// Adjusts a session's outgoing and incoming presence, if its rules have changed since the last call.
     pub async fn apply_privacy_change(&self, session: &Session) {
-        let Some(after) = session.info.load_full() else { return };
-        let Some(before) = session.take_privacy_change() else { return };
-        let rules = Rules { before: &before, after: &after, resource: session.jid.resource() };
+        let Some(after) = session.info.load_full() else {
+            return;
+        };
+        let Some(before) = session.take_privacy_change() else {
+            return;
+        };
+        let rules = Rules {
+            before: &before,
+            after: &after,
+            resource: session.jid.resource(),
+        };
         self.adjust_outgoing_presence(session, &rules);
         if session.is_available() {
             self.adjust_incoming_presence(session, &rules).await;
@@ -63,7 +79,9 @@ impl Router {
 
     fn adjust_outgoing_presence(&self, session: &Session, rules: &Rules<'_>) {
         let _turn = session.presence_lock.lock();
-        let Some(presence) = session.presence() else { return };
+        let Some(presence) = session.presence() else {
+            return;
+        };
         let unavailable = unavailable_from(&session.jid);
         let broadcast = |viewer: &Jid| {
             let stanza = match rules.change(Traffic::PresenceOut, viewer) {
@@ -72,9 +90,19 @@ impl Router {
                 Visibility::Restored => &*presence.stanza,
             };
             // Without `own`: the new rules would deny the unavailable presence.
-            Some(PresenceBroadcast { stanza, from: &session.jid, own: None, time: self.now() })
+            Some(PresenceBroadcast {
+                stanza,
+                from: &session.jid,
+                own: None,
+                time: self.now(),
+            })
         };
-        for contact in rules.after.contacts().iter().filter(|contact| contact.subscription.from()) {
+        for contact in rules
+            .after
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.from())
+        {
             if !self.is_served(contact.jid.domain())
                 && let Some(broadcast) = broadcast(&contact.jid.jid())
             {
@@ -90,24 +118,43 @@ impl Router {
 
     async fn adjust_incoming_presence(&self, session: &Session, rules: &Rules<'_>) {
         let mut restored = Vec::new();
-        for contact in rules.after.contacts().iter().filter(|contact| contact.subscription.to()) {
+        for contact in rules
+            .after
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.to())
+        {
             let bare = contact.jid.jid();
             let is_local = self.is_served(bare.domain());
             // The resources of a contact on another server are not known here.
-            let mut senders =
-                if is_local { self.available_resources(&contact.jid) } else { vec![bare.clone()] };
-            if senders.iter().any(|from| rules.change(Traffic::PresenceIn, from) == Visibility::Restored) {
+            let mut senders = if is_local {
+                self.available_resources(&contact.jid)
+            } else {
+                vec![bare.clone()]
+            };
+            if senders
+                .iter()
+                .any(|from| rules.change(Traffic::PresenceIn, from) == Visibility::Restored)
+            {
                 restored.push(contact.jid.clone());
             }
             senders.retain(|from| rules.change(Traffic::PresenceIn, from) == Visibility::Hidden);
             if is_local && !senders.is_empty() {
                 // Unavailable presence must not reveal a resource that hides from this session.
                 let shown = self.presences(&bare, &session.jid, true).await;
-                senders.retain(|from| shown.iter().any(|presence| presence.from.as_ref() == Some(from)));
+                senders.retain(|from| {
+                    shown
+                        .iter()
+                        .any(|presence| presence.from.as_ref() == Some(from))
+                });
             }
             for from in senders {
                 let unavailable = unavailable_from(&from).with_to(session.jid.to_bare());
-                if session.put_waiting(Arc::new(Delivery::new(unavailable, self.now()))).await == Put::Gone {
+                if session
+                    .put_waiting(Arc::new(Delivery::new(unavailable, self.now())))
+                    .await
+                    == Put::Gone
+                {
                     return;
                 }
             }

@@ -29,7 +29,13 @@ impl Held {
     /// Takes the stanzas of the commit out of its batch, and those that follow them.
     pub fn new(doubt: Doubt, batch: &mut Vec<Pending>, router: &Arc<Router>) -> Held {
         let (stanzas, followers, sessions, remote_streams) = Default::default();
-        let mut held = Held { doubt, stanzas, followers, sessions, remote_streams };
+        let mut held = Held {
+            doubt,
+            stanzas,
+            followers,
+            sessions,
+            remote_streams,
+        };
         for pending in std::mem::take(batch) {
             if pending.needs_save() {
                 held.hold_sender(&pending, router);
@@ -46,7 +52,9 @@ impl Held {
     /// server or a component waits for the outcome.
     fn hold_sender(&mut self, pending: &Pending, router: &Arc<Router>) {
         match &pending.routed.sender {
-            Sender::Session(session) if self.sessions.insert(session.id, session.clone()).is_none() => {
+            Sender::Session(session)
+                if self.sessions.insert(session.id, session.clone()).is_none() =>
+            {
                 session.inbound.begin(0);
                 router.disconnect(session);
             }
@@ -58,7 +66,9 @@ impl Held {
 
     /// Takes the stanzas out of a later batch that must not overtake a held one.
     pub fn take_followers(&mut self, batch: &mut Vec<Pending>) {
-        let followers: Vec<Pending> = batch.extract_if(.., |pending| self.holds_sender_of(pending)).collect();
+        let followers: Vec<Pending> = batch
+            .extract_if(.., |pending| self.holds_sender_of(pending))
+            .collect();
         self.followers.extend(followers);
     }
 
@@ -75,7 +85,9 @@ impl Held {
     fn take_delivered(&mut self) -> Vec<Pending> {
         let mut blocked = HashSet::default();
         let is_countable = |pending: &mut Pending| {
-            let Some(session) = pending.routed.session() else { return false };
+            let Some(session) = pending.routed.session() else {
+                return false;
+            };
             if !matches!(pending.behind, super::AfterSave::Copy) {
                 blocked.insert(session.id);
             }
@@ -91,7 +103,11 @@ impl Held {
         match outcome {
             Outcome::Aborted => router.decide_batch(&mut self.take_delivered(), Vec::new()),
             Outcome::Committed(ids) => {
-                let committed = self.stanzas.iter_mut().filter(|pending| pending.needs_save()).zip(ids);
+                let committed = self
+                    .stanzas
+                    .iter_mut()
+                    .filter(|pending| pending.needs_save())
+                    .zip(ids);
                 let checks = committed.map(|(pending, id)| {
                     pending.routed.saved = Some(id);
                     skip_delivery_if_acknowledged(pending, router)
@@ -118,8 +134,13 @@ impl Held {
 /// Other nodes could read the message meanwhile, and its recipient may have it already.
 async fn skip_delivery_if_acknowledged(pending: &mut Pending, router: &Router) {
     let owner = pending.routed.owners.iter().find(|owner| owner.role.waits);
-    let Some((owner, id)) = owner.zip(pending.routed.saved) else { return };
-    let next = router.store.waiting(owner.account, MessageId(id.0.saturating_sub(1)), 1).await;
+    let Some((owner, id)) = owner.zip(pending.routed.saved) else {
+        return;
+    };
+    let next = router
+        .store
+        .waiting(owner.account, MessageId(id.0.saturating_sub(1)), 1)
+        .await;
     if next.is_ok_and(|next| next.first().is_none_or(|saved| saved.id != id)) {
         pending.behind = super::AfterSave::Copy;
     }

@@ -70,7 +70,11 @@ impl Pending {
 
     fn before(routed: RoutedStanza, behind: AfterSave) -> Pending {
         let bytes = routed.stanza.payload.len_bytes() + 200;
-        Pending { routed, behind, bytes }
+        Pending {
+            routed,
+            behind,
+            bytes,
+        }
     }
 
     /// Whether it is to be saved, and is not yet.
@@ -117,7 +121,10 @@ impl Router {
             .collect();
         let saved = self.save_batch(batch).await;
         for span in spans {
-            span.set("meerkat.batch.messages", &batch.iter().filter(|pending| pending.needs_save()).count());
+            span.set(
+                "meerkat.batch.messages",
+                &batch.iter().filter(|pending| pending.needs_save()).count(),
+            );
             if let Err(error) = &saved {
                 span.fail(error);
             }
@@ -147,7 +154,9 @@ impl Router {
             if !*self.is_database_agreed.borrow() {
                 Box::pin(self.until_database_agreed()).await?;
             }
-            let Some(seconds) = limits.next() else { return self.store.save(drafts).await };
+            let Some(seconds) = limits.next() else {
+                return self.store.save(drafts).await;
+            };
             let deadline = Instant::now() + Duration::from_secs(seconds);
             if let Some(ids) = self.store.save_before(drafts, deadline).await? {
                 return Ok(ids);
@@ -159,7 +168,9 @@ impl Router {
     /// Drops the unsaved stanzas that their clients send again on another stream (delivery: client-retry).
     fn drop_abandoned(&self, batch: &mut Vec<Pending>) {
         batch.retain(|pending| {
-            let Some(session) = pending.routed.session() else { return true };
+            let Some(session) = pending.routed.session() else {
+                return true;
+            };
             if self.is_superseded(session) {
                 self.abandon_session(session);
             }
@@ -174,7 +185,9 @@ impl Router {
     /// After a long stall a client may have retried on a session that has ended again, which leaves no trace here. So its
     /// stanzas are not saved; if it is still there, it resumes and sends them again.
     fn interrupt_stalled(&self, batch: &[Pending]) {
-        let stalled = batch.iter().filter(|pending| pending.routed.came.elapsed() > LONG_STALL);
+        let stalled = batch
+            .iter()
+            .filter(|pending| pending.routed.came.elapsed() > LONG_STALL);
         for session in stalled.filter_map(|pending| pending.routed.session()) {
             if session.inbound.is_managed() && !session.inbound.is_abandoned() {
                 session.inbound.abandon_connection();
@@ -185,15 +198,18 @@ impl Router {
 
     /// While this is false, messages are not saved: the node may be connected to an old primary (delivery: one-database).
     pub fn set_database_agreed(&self, is_agreed: bool) {
-        self.is_database_agreed.send_if_modified(|agreed| std::mem::replace(agreed, is_agreed) != is_agreed);
+        self.is_database_agreed
+            .send_if_modified(|agreed| std::mem::replace(agreed, is_agreed) != is_agreed);
     }
 
     async fn until_database_agreed(&self) -> Result<(), StoreError> {
         let mut agreed = self.is_database_agreed.subscribe();
-        let in_time = timeout(AGREEMENT, agreed.wait_for(|is_agreed| *is_agreed)).await.is_ok();
-        in_time
-            .then_some(())
-            .ok_or_else(|| StoreError::Unavailable("this node has not joined its cluster".to_owned()))
+        let in_time = timeout(AGREEMENT, agreed.wait_for(|is_agreed| *is_agreed))
+            .await
+            .is_ok();
+        in_time.then_some(()).ok_or_else(|| {
+            StoreError::Unavailable("this node has not joined its cluster".to_owned())
+        })
     }
 
     /// Delivers the stanzas in their order. Those that need a save and get none of the ids are refused.
@@ -208,7 +224,11 @@ impl Router {
                 self.refuse_pending(pending, wait());
                 continue;
             }
-            let Pending { routed, behind, bytes } = pending;
+            let Pending {
+                routed,
+                behind,
+                bytes,
+            } = pending;
             let (session, came) = (routed.session().cloned(), routed.came);
             self.after_save(routed, behind);
             if let Some(session) = session {
@@ -238,7 +258,11 @@ impl Router {
 }
 
 /// The committing task. Ends when the router is gone.
-pub(crate) async fn run(router: Weak<Router>, mut pending: mpsc::Receiver<Pending>, mut pace: Pace) {
+pub(crate) async fn run(
+    router: Weak<Router>,
+    mut pending: mpsc::Receiver<Pending>,
+    mut pace: Pace,
+) {
     let mut batch = Vec::new();
     while pending.recv_many(&mut batch, BATCH).await > 0 {
         if batch.iter().any(Pending::needs_save) {
@@ -254,7 +278,9 @@ pub(crate) async fn run(router: Weak<Router>, mut pending: mpsc::Receiver<Pendin
             }
             pace.begins();
         }
-        let Some(router) = router.upgrade() else { return };
+        let Some(router) = router.upgrade() else {
+            return;
+        };
         while let Some(held) = router.commit_batch(&mut batch).await {
             batch = Box::pin(until_resolved(held, &mut pending, &router)).await;
         }

@@ -21,7 +21,12 @@ pub struct Pace {
 
 impl Pace {
     pub fn new(interval: Duration) -> Pace {
-        Pace { interval, begun: None, without: 1, left: 0 }
+        Pace {
+            interval,
+            begun: None,
+            without: 1,
+            left: 0,
+        }
     }
 
     /// Until when the next commit waits, if it does.

@@ -44,7 +44,11 @@ impl Router {
             .ok_or_else(|| StoreError::Unavailable(format!("{jid} is being removed")))
     }
 
-    pub(super) async fn change_reserved(&self, jid: &BareJid, write: Write) -> Result<(), StoreError> {
+    pub(super) async fn change_reserved(
+        &self,
+        jid: &BareJid,
+        write: Write,
+    ) -> Result<(), StoreError> {
         let change = self.accounts.begin(std::slice::from_ref(jid)).await;
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
@@ -63,7 +67,9 @@ impl Router {
 
     /// Gives a route that is behind its next page, if it has used up the last.
     pub async fn fill_route(&self, route: &Route) {
-        let Some(reading) = route.queue(Queue::begin_read) else { return };
+        let Some(reading) = route.queue(Queue::begin_read) else {
+            return;
+        };
         let page = match self.account_of(route).await {
             Ok(Some(account)) => self.store.waiting(account, reading.after, PAGE).await,
             other => other.map(|_| Vec::new()),
@@ -117,7 +123,9 @@ impl Router {
         unconfirmed: Vec<Arc<Delivery>>,
         error: &StanzaError,
     ) {
-        let unsaved = unconfirmed.into_iter().filter(|delivery| delivery.saved.is_none() && !delivery.copy);
+        let unsaved = unconfirmed
+            .into_iter()
+            .filter(|delivery| delivery.saved.is_none() && !delivery.copy);
         let (again, lost): (Vec<_>, Vec<_>) = unsaved.partition(|delivery| {
             delivery.is_shared()
                 || delivery.stanza.kind == Kind::Presence
@@ -125,8 +133,9 @@ impl Router {
         });
         route.detach(again);
         // A component's room takes an error for its occupant's end.
-        let is_of_room =
-            |stanza: &Stanza| stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(Jid::is_full);
+        let is_of_room = |stanza: &Stanza| {
+            stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(Jid::is_full)
+        };
         for delivery in lost.iter().filter(|delivery| !is_of_room(&delivery.stanza)) {
             self.bounce_unsaved(delivery, error).await;
         }
@@ -134,9 +143,11 @@ impl Router {
 
     /// Bounces the unsaved stanzas of a route, and those that come until it has a stream.
     pub async fn refuse_unsaved(self: &Arc<Self>, route: &Route, error: &StanzaError) {
-        for delivery in route
-            .refuse_unsaved(error.clone(), self.now().saturating_sub(GUEST_PATIENCE.as_millis() as Millis))
-        {
+        for delivery in route.refuse_unsaved(
+            error.clone(),
+            self.now()
+                .saturating_sub(GUEST_PATIENCE.as_millis() as Millis),
+        ) {
             if delivery.copy {
                 route.signal(Signal::Resync);
             }
@@ -152,9 +163,16 @@ impl Router {
     }
 
     /// Bounces one stanza that the other end will never take.
-    pub async fn give_up(self: &Arc<Self>, route: &Route, delivery: &Delivery, error: &StanzaError) {
+    pub async fn give_up(
+        self: &Arc<Self>,
+        route: &Route,
+        delivery: &Delivery,
+        error: &StanzaError,
+    ) {
         match delivery.saved {
-            Some(_) if self.bounce_saved(&delivery.stanza, error).await => self.confirm(route, delivery),
+            Some(_) if self.bounce_saved(&delivery.stanza, error).await => {
+                self.confirm(route, delivery)
+            }
             Some(id) => route.queue(|queue| queue.confirm(id)),
             None => self.bounce_unsaved(delivery, error).await,
         }
@@ -171,13 +189,20 @@ impl Router {
         // Mostly the oldest is not due.
         let (mut last, mut limit) = (MessageId(0), 1);
         loop {
-            let page = self.store.waiting(account, last, std::mem::replace(&mut limit, PAGE)).await?;
+            let page = self
+                .store
+                .waiting(account, last, std::mem::replace(&mut limit, PAGE))
+                .await?;
             let due = page.iter().take_while(|saved| saved.time <= until);
             let told = join_all(due.map(async |saved| match read(saved) {
                 Some(stanza) => self.bounce_saved(&stanza, error).await,
                 None => true,
             }));
-            let told = told.await.into_iter().take_while(|is_told| *is_told).count();
+            let told = told
+                .await
+                .into_iter()
+                .take_while(|is_told| *is_told)
+                .count();
             for saved in &page[..told] {
                 self.store.acknowledged(account, saved.id);
                 last = saved.id;
@@ -190,8 +215,12 @@ impl Router {
 
     /// The error waits for its recipient, who may have written yesterday. False: it could not be saved.
     async fn bounce_saved(self: &Arc<Self>, stanza: &Stanza, error: &StanzaError) -> bool {
-        let (Some(reply), Some(sender)) = (stanza.error_reply(error), &stanza.from) else { return true };
-        let Ok(account) = self.accounts.find(&sender.bare()).get().await else { return false };
+        let (Some(reply), Some(sender)) = (stanza.error_reply(error), &stanza.from) else {
+            return true;
+        };
+        let Ok(account) = self.accounts.find(&sender.bare()).get().await else {
+            return false;
+        };
         self.metrics.remote.bounced.add(1);
         let Some(account) = account.filter(|_| stanza.kind == Kind::Message) else {
             self.bounce(stanza, error).await;
@@ -204,7 +233,9 @@ impl Router {
             routed.recipient = Some(account);
             self.commit(Pending::new(routed, sender.clone()))
         });
-        !saved.await.is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
+        !saved
+            .await
+            .is_err_and(|refusal| refusal.type_ == ErrorType::Wait)
     }
 }
 
@@ -222,6 +253,8 @@ fn is_worth_an_error(stanza: &Stanza) -> bool {
 fn read(saved: &Saved) -> Option<Stanza> {
     let stanza = Stanza::read(&saved.stanza);
     stanza
-        .inspect_err(|error| tracing::error!(id = saved.id.0, ?error, "a saved message cannot be read"))
+        .inspect_err(|error| {
+            tracing::error!(id = saved.id.0, ?error, "a saved message cannot be read")
+        })
         .ok()
 }

@@ -19,7 +19,10 @@ pub enum Destination {
 
 impl Destination {
     pub fn of(address: &Jid) -> Option<Destination> {
-        let local = address.local().filter(|_| cluster::is_claim(address))?.replace('=', ":");
+        let local = address
+            .local()
+            .filter(|_| cluster::is_claim(address))?
+            .replace('=', ":");
         match local.split(',').collect::<Vec<_>>()[..] {
             ["route", ours, theirs] => Pair::new(ours, theirs).map(Destination::Server),
             ["component", name] => Jid::parse(name).ok().map(Destination::Component),
@@ -29,7 +32,12 @@ impl Destination {
 }
 
 pub fn route_address(ours: &str, theirs: &str) -> Option<Jid> {
-    Jid::new(Some(&local_part("route", &[ours, theirs])?), RESERVED_DOMAIN, Some("0")).ok()
+    Jid::new(
+        Some(&local_part("route", &[ours, theirs])?),
+        RESERVED_DOMAIN,
+        Some("0"),
+    )
+    .ok()
 }
 
 pub fn component_account(name: &str) -> Option<BareJid> {
@@ -37,7 +45,9 @@ pub fn component_account(name: &str) -> Option<BareJid> {
 }
 
 pub fn instance_address(name: &str, since: Millis, session: SessionId) -> Option<Jid> {
-    component_account(name)?.with_resource(&format!("{since}-{}", session.number)).ok()
+    component_account(name)?
+        .with_resource(&format!("{since}-{}", session.number))
+        .ok()
 }
 
 /// The connection of a component that has a stanza. It follows from the table and the stanza alone, so that each
@@ -48,7 +58,15 @@ pub fn choose_instance<'a>(
     stanza: &Stanza,
     time: Millis,
 ) -> Option<&'a Entry> {
-    let since = |entry: &Entry| entry.jid.resource()?.split_once('-')?.0.parse::<Millis>().ok();
+    let since = |entry: &Entry| {
+        entry
+            .jid
+            .resource()?
+            .split_once('-')?
+            .0
+            .parse::<Millis>()
+            .ok()
+    };
     let mut were_there = instances.iter().filter(|entry| since(entry) <= Some(time));
     let party = stanza.from.as_ref().map_or("", Jid::bare_str);
     let chosen = match several {
@@ -79,13 +97,19 @@ mod tests {
 
     #[test]
     fn every_kind_of_domain_is_read_back_from_an_address() {
-        for theirs in
-            ["example.net", "b\u{fc}cher.example", "\u{5d0}\u{5d1}.example", "[2001:db8::1]", "192.0.2.1"]
-        {
+        for theirs in [
+            "example.net",
+            "b\u{fc}cher.example",
+            "\u{5d0}\u{5d1}.example",
+            "[2001:db8::1]",
+            "192.0.2.1",
+        ] {
             let address = route_address("example.com", theirs).unwrap();
             assert_eq!(
                 Destination::of(&address),
-                Some(Destination::Server(Pair::new("example.com", theirs).unwrap()))
+                Some(Destination::Server(
+                    Pair::new("example.com", theirs).unwrap()
+                ))
             );
         }
     }

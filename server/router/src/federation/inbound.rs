@@ -105,7 +105,16 @@ impl RemoteInbound {
         let recent = recent.and_then(|recent| Some((recent.clone(), fingerprint(&stanza)?)));
         let bytes = stanza.payload.len_bytes();
         let number = self.state.lock().begin(bytes);
-        self.start(router, stanza, Place { number, lane, bytes, recent });
+        self.start(
+            router,
+            stanza,
+            Place {
+                number,
+                lane,
+                bytes,
+                recent,
+            },
+        );
     }
 
     /// Counts a stanza that the stream has dealt with itself.
@@ -151,7 +160,9 @@ impl RemoteInbound {
         let mut deferred = std::mem::take(&mut state.deferred);
         deferred.sort_by_key(|(_, place)| place.number.wrapping_sub(state.handled));
         drop(state);
-        deferred.into_iter().for_each(|(stanza, place)| self.start(router, stanza, place));
+        deferred
+            .into_iter()
+            .for_each(|(stanza, place)| self.start(router, stanza, place));
         true
     }
 
@@ -161,7 +172,11 @@ impl RemoteInbound {
             return waiting.push_back((stanza, place));
         }
         let mut routing = Box::pin(self.clone().route(router.clone(), stanza, place));
-        if routing.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready() {
+        if routing
+            .as_mut()
+            .poll(&mut Context::from_waker(Waker::noop()))
+            .is_ready()
+        {
             return;
         }
         self.state.lock().busy.insert(lane, VecDeque::new());
@@ -188,8 +203,8 @@ impl RemoteInbound {
         // Messages keep their order in the commit's queue; others wait for it (delivery: sender-order).
         if stanza.kind != Kind::Message {
             // A server may take the answer to its ping for the confirmation of all that it sent before.
-            let is_barrier =
-                stanza.payload.has_ns(xmpp_core::ns::PING) && stanza.to.as_ref().is_some_and(Jid::is_domain);
+            let is_barrier = stanza.payload.has_ns(xmpp_core::ns::PING)
+                && stanza.to.as_ref().is_some_and(Jid::is_domain);
             loop {
                 let changed = self.lanes_changed.notified();
                 if self.state.lock().is_turn_of(&place, is_barrier) {
@@ -203,10 +218,16 @@ impl RemoteInbound {
             state.active[place.lane] += 1;
             (!state.deferred.is_empty(), state.is_abandoned)
         };
-        let came_before =
-            place.recent.as_ref().is_some_and(|(recent, print)| recent.came_on_another(*print, self.id));
-        let receipt =
-            Receipt { inbound: self, place, is_refused: AtomicBool::new(false), deferred: Mutex::default() };
+        let came_before = place
+            .recent
+            .as_ref()
+            .is_some_and(|(recent, print)| recent.came_on_another(*print, self.id));
+        let receipt = Receipt {
+            inbound: self,
+            place,
+            is_refused: AtomicBool::new(false),
+            deferred: Mutex::default(),
+        };
         if is_abandoned {
             receipt.set_refused();
         } else if came_before {
@@ -281,7 +302,9 @@ impl Drop for Receipt {
         let inbound = &self.inbound;
         let place = &self.place;
         let deferred = self.deferred.get_mut().take();
-        if let (Some((recent, print)), None, false) = (&place.recent, &deferred, *self.is_refused.get_mut()) {
+        if let (Some((recent, print)), None, false) =
+            (&place.recent, &deferred, *self.is_refused.get_mut())
+        {
             recent.record(*print, inbound.id);
         }
         let mut state = inbound.state.lock();

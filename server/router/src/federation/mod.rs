@@ -98,7 +98,9 @@ impl Routes {
     /// Tells all routes of this node to end, and opens no other.
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
-        self.all().iter().for_each(|route| route.signal(Signal::End));
+        self.all()
+            .iter()
+            .for_each(|route| route.signal(Signal::End));
     }
 
     /// The route of one connection of a component.
@@ -112,36 +114,65 @@ impl Routes {
 
 impl Router {
     /// Brings a stanza to the route of this address, on whatever node. A bare address is a component's.
-    pub(crate) fn dispatch(&self, address: &Jid, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
+    pub(crate) fn dispatch(
+        &self,
+        address: &Jid,
+        delivery: &Arc<Delivery>,
+    ) -> Result<(), StanzaError> {
         let chosen;
         let address = match address.is_full() {
             true => address,
             false => {
-                chosen = self.instance_for(address, delivery).ok_or_else(component_away)?;
+                chosen = self
+                    .instance_for(address, delivery)
+                    .ok_or_else(component_away)?;
                 &chosen
             }
         };
-        if let Some(put) = self.routes.find(address).and_then(|route| self.put_into(&route, delivery)) {
+        if let Some(put) = self
+            .routes
+            .find(address)
+            .and_then(|route| self.put_into(&route, delivery))
+        {
             return put;
         }
         let node = self.node_of_route(address);
         let is_taken = match node == self.node {
-            true => match self.open_route(address).and_then(|route| self.put_into(&route, delivery)) {
+            true => match self
+                .open_route(address)
+                .and_then(|route| self.put_into(&route, delivery))
+            {
                 Some(put) => return put,
                 None => false,
             },
             false => self.send_or_queue(
                 node,
-                &PeerMessage::Routed { address: address.clone(), delivery: delivery.clone() },
+                &PeerMessage::Routed {
+                    address: address.clone(),
+                    delivery: delivery.clone(),
+                },
             ),
         };
-        if is_taken { Ok(()) } else { Err(wait().with_text("no node of this server can send it now")) }
+        if is_taken {
+            Ok(())
+        } else {
+            Err(wait().with_text("no node of this server can send it now"))
+        }
     }
 
     /// A stanza that another node, or a route that ended, hands on. Where a table is behind, the claim will tell.
-    pub(crate) fn receive_routed(&self, address: &Jid, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
-        let route = self.routes.find(address).or_else(|| self.open_route(address));
-        route.and_then(|route| self.put_into(&route, delivery)).unwrap_or_else(|| self.send_remote(delivery))
+    pub(crate) fn receive_routed(
+        &self,
+        address: &Jid,
+        delivery: &Arc<Delivery>,
+    ) -> Result<(), StanzaError> {
+        let route = self
+            .routes
+            .find(address)
+            .or_else(|| self.open_route(address));
+        route
+            .and_then(|route| self.put_into(&route, delivery))
+            .unwrap_or_else(|| self.send_remote(delivery))
     }
 
     /// `None`: the route has ended.
@@ -158,14 +189,25 @@ impl Router {
     }
 
     fn instance_for(&self, account: &Jid, delivery: &Delivery) -> Option<Jid> {
-        let several = self.routes.config.load().component(delivery.stanza.to.as_ref()?.domain())?.several;
+        let several = self
+            .routes
+            .config
+            .load()
+            .component(delivery.stanza.to.as_ref()?.domain())?
+            .several;
         let instances = self.cluster.find(&account.bare());
-        choose_instance(&instances, several, &delivery.stanza, delivery.time).map(|entry| entry.jid.clone())
+        choose_instance(&instances, several, &delivery.stanza, delivery.time)
+            .map(|entry| entry.jid.clone())
     }
 
     /// The node that has a route, or else the one that is to open it: one node has all routes to one domain.
     fn node_of_route(&self, address: &Jid) -> NodeId {
-        match self.cluster.find(&address.bare()).iter().find(|entry| entry.jid == *address) {
+        match self
+            .cluster
+            .find(&address.bare())
+            .iter()
+            .find(|entry| entry.jid == *address)
+        {
             Some(entry) => entry.session.node,
             None => match Destination::of(address) {
                 Some(Destination::Server(pair)) => self.cluster.owner_node(&pair.theirs.bare()),
@@ -184,7 +226,11 @@ impl Router {
         if all.len() >= ROUTES || routes.is_closed.load(Ordering::SeqCst) {
             return None;
         }
-        let route = Route::new(address.clone(), self.cluster.next_session(), &routes.config.load().s2s);
+        let route = Route::new(
+            address.clone(),
+            self.cluster.next_session(),
+            &routes.config.load().s2s,
+        );
         let route = route.filter(|route| matches!(route.destination, Destination::Server(_)))?;
         route.queue(queue::Queue::reread);
         routes.opener.get()?.try_send(route.clone()).ok()?;
@@ -202,27 +248,52 @@ impl Router {
         match self.node_of_route(address) {
             node if node == self.node => self.receive_signal(address, signal),
             node => {
-                _ = self.send_or_queue(node, &PeerMessage::RouteSignal { address: address.clone(), signal })
+                _ = self.send_or_queue(
+                    node,
+                    &PeerMessage::RouteSignal {
+                        address: address.clone(),
+                        signal,
+                    },
+                )
             }
         }
     }
 
     pub(crate) fn receive_signal(&self, address: &Jid, signal: Signal) {
         let opens = matches!(signal, Signal::Recheck | Signal::Resync);
-        let route = if opens { self.open_route(address) } else { self.routes.find(address) };
+        let route = if opens {
+            self.open_route(address)
+        } else {
+            self.routes.find(address)
+        };
         route.iter().for_each(|route| route.signal(signal));
     }
 
     /// Tells all nodes whether stanzas leave as they come. Where they do not, each new message is counted first.
     pub fn set_flowing(&self, route: &Route, is_flowing: bool) {
-        let presence = if is_flowing { Presence::Willing } else { Presence::Present };
+        let presence = if is_flowing {
+            Presence::Willing
+        } else {
+            Presence::Present
+        };
         // The command outlives its caller, and a route is not to stand still without a majority.
-        let _ = self.cluster.presence(&route.address, route.session, presence).now_or_never();
+        let _ = self
+            .cluster
+            .presence(&route.address, route.session, presence)
+            .now_or_never();
     }
 
     pub fn announce_route(self: &Arc<Self>, route: &Route, event: RouteEvent) {
-        let message = PeerMessage::RouteEvent { address: route.address.clone(), event };
-        for node in self.cluster.nodes().iter().filter(|node| **node != self.node) {
+        let message = PeerMessage::RouteEvent {
+            address: route.address.clone(),
+            event,
+        };
+        for node in self
+            .cluster
+            .nodes()
+            .iter()
+            .filter(|node| **node != self.node)
+        {
             self.send_or_queue(*node, &message);
         }
         self.receive_route_event(&route.address, event);
@@ -230,14 +301,21 @@ impl Router {
 
     pub(crate) fn receive_route_event(self: &Arc<Self>, address: &Jid, event: RouteEvent) {
         if let Some(destination) = Destination::of(address) {
-            self.modules().remote.iter().for_each(|(_, hook)| hook.on_route(&destination, event, self));
+            self.modules()
+                .remote
+                .iter()
+                .for_each(|(_, hook)| hook.on_route(&destination, event, self));
         }
     }
 
     /// Gives the claim up, and hands on whatever came until then.
     pub async fn end_route(self: &Arc<Self>, route: &Route) {
         let written = async {
-            while route.account.get().is_some_and(|account| !self.store.unwritten_acks(*account).is_empty()) {
+            while route
+                .account
+                .get()
+                .is_some_and(|account| !self.store.unwritten_acks(*account).is_empty())
+            {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         };
@@ -251,9 +329,13 @@ impl Router {
         };
         if let Destination::Component(_) = route.destination {
             let others = self.cluster.find(&route.address.bare());
-            others.iter().for_each(|other| self.signal_route(&other.jid, Signal::Recheck));
+            others
+                .iter()
+                .for_each(|other| self.signal_route(&other.jid, Signal::Recheck));
         }
-        for signal in [Signal::Recheck, Signal::Resync].into_iter().filter(|signal| route.has_signal(*signal))
+        for signal in [Signal::Recheck, Signal::Resync]
+            .into_iter()
+            .filter(|signal| route.has_signal(*signal))
         {
             self.signal_route(&route.address, signal);
         }

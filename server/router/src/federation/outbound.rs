@@ -49,10 +49,13 @@ impl Router {
     pub fn find_route(&self, from: &str, to: &str) -> Result<Jid, StanzaError> {
         let config = self.routes.config.load();
         let not_found = |why: &str| {
-            StanzaError::remote_server_not_found().with_text(format!("{to} cannot be reached: {why}"))
+            StanzaError::remote_server_not_found()
+                .with_text(format!("{to} cannot be reached: {why}"))
         };
         if let Some(component) = config.component(to) {
-            return component_account(&component.name).map(Jid::from).ok_or_else(component_away);
+            return component_account(&component.name)
+                .map(Jid::from)
+                .ok_or_else(component_away);
         }
         if !self.routes.is_federated() {
             return Err(not_found("this server talks to no other"));
@@ -61,13 +64,19 @@ impl Router {
             return Err(refused_by_policy(to));
         }
         if self.cluster.version() < WIRE_VERSION {
-            return Err(not_found("this server talks to others once its upgrade is finished"));
+            return Err(not_found(
+                "this server talks to others once its upgrade is finished",
+            ));
         }
         // Nothing is relayed, and DNS is not asked for a name of this server.
-        if !self.is_ours(from) || self.service(to).is_some() || self.domains.load().is_disabled(to) {
+        if !self.is_ours(from) || self.service(to).is_some() || self.domains.load().is_disabled(to)
+        {
             return Err(not_found("the domain is not in service"));
         }
-        if from == "localhost" && !config.s2s.private_addresses && config.s2s.addresses(to).is_none() {
+        if from == "localhost"
+            && !config.s2s.private_addresses
+            && config.s2s.addresses(to).is_none()
+        {
             return Err(not_found("no other server can answer to localhost"));
         }
         route_address(from, to).ok_or_else(|| not_found("there is no such domain"))
@@ -76,9 +85,15 @@ impl Router {
     /// A stanza of a server or a component, whose stream has checked its addresses.
     pub(crate) async fn submit_remote(self: &Arc<Self>, stanza: Stanza, receipt: Receipt) {
         // An answer that passes from a component to another server has an id of that server's.
-        let is_for_us = || stanza.to.as_ref().is_some_and(|to| self.is_ours(to.domain()));
+        let is_for_us = || {
+            stanza
+                .to
+                .as_ref()
+                .is_some_and(|to| self.is_ours(to.domain()))
+        };
         if !(stanza.kind == Kind::Iq && is_for_us() && self.take_answer(&stanza)) {
-            self.receive(self.begin(stanza, Sender::Remote(receipt))).await;
+            self.receive(self.begin(stanza, Sender::Remote(receipt)))
+                .await;
         }
     }
 
@@ -88,11 +103,19 @@ impl Router {
             Ok(address) => address,
             Err(error) => {
                 if let (Condition::PolicyViolation, Some(sentence)) = (error.condition, &error.text)
-                    && self.routes.last_refusal.lock().replace(sentence.clone()).as_ref() != Some(sentence)
+                    && self
+                        .routes
+                        .last_refusal
+                        .lock()
+                        .replace(sentence.clone())
+                        .as_ref()
+                        != Some(sentence)
                 {
                     tracing::info!("{sentence}");
                 }
-                return self.archive_for_sender(routed, Verdict::Refuse(error)).await;
+                return self
+                    .archive_for_sender(routed, Verdict::Refuse(error))
+                    .await;
             }
         };
         if !routed.owners.is_empty() || !routed.is_in_order() {
@@ -103,8 +126,15 @@ impl Router {
     }
 
     /// Checks policy and bounds, and names the route as the owner of a stanza that may wait.
-    async fn admit_to_route(&self, routed: &mut RoutedStanza, to: &Jid) -> Result<Jid, StanzaError> {
-        let address = self.find_route(routed.stanza.from.as_ref().map_or("", Jid::domain), to.domain())?;
+    async fn admit_to_route(
+        &self,
+        routed: &mut RoutedStanza,
+        to: &Jid,
+    ) -> Result<Jid, StanzaError> {
+        let address = self.find_route(
+            routed.stanza.from.as_ref().map_or("", Jid::domain),
+            to.domain(),
+        )?;
         let account = address.bare();
         let claims = self.cluster.find(&account);
         if claims.is_empty() {
@@ -118,12 +148,22 @@ impl Router {
             return Ok(address);
         }
         let owner = self.reserved_account(&account).await.map_err(|_| wait())?;
-        if claims.is_empty() || claims.iter().any(|claim| claim.presence != Presence::Willing) {
+        if claims.is_empty()
+            || claims
+                .iter()
+                .any(|claim| claim.presence != Presence::Willing)
+        {
             let limit = self.routes.config.load().s2s.waiting_messages.into();
-            let slot = self.routes.quota.take(owner, limit, || self.store.count_waiting(owner)).await;
+            let slot = self
+                .routes
+                .quota
+                .take(owner, limit, || self.store.count_waiting(owner))
+                .await;
             let Some(slot) = slot.map_err(|_| wait())? else {
                 self.metrics.refused(Bound::WaitingMessages);
-                return Err(wait().with_text(format!("{limit} messages wait for {} already", to.domain())));
+                return Err(
+                    wait().with_text(format!("{limit} messages wait for {} already", to.domain()))
+                );
             };
             routed.reservation = Some(Box::new(slot));
         }
@@ -132,18 +172,27 @@ impl Router {
     }
 
     /// Each new domain costs questions to DNS, connections and an account.
-    pub fn count_new_domain(&self, routed: &RoutedStanza, address: &Jid) -> Result<(), StanzaError> {
+    pub fn count_new_domain(
+        &self,
+        routed: &RoutedStanza,
+        address: &Jid,
+    ) -> Result<(), StanzaError> {
         let limit = self.routes.config.load().s2s.new_domains_per_hour.at_most();
-        let (Some(sender), Some(limit)) = (&routed.sender_account, limit) else { return Ok(()) };
+        let (Some(sender), Some(limit)) = (&routed.sender_account, limit) else {
+            return Ok(());
+        };
         let mut accounts = self.routes.new_domains.0.lock();
-        let (since, routes) = accounts.get_or_insert_mut(sender.number, || (routed.time, HashSet::default()));
+        let (since, routes) =
+            accounts.get_or_insert_mut(sender.number, || (routed.time, HashSet::default()));
         if *since + HOUR <= routed.time {
             (*since, *routes) = (routed.time, HashSet::default());
         }
         let route = routes.hasher().hash_one(address);
         if routes.len() as u64 >= limit && !routes.contains(&route) {
             self.metrics.refused(Bound::NewDomainsPerHour);
-            return Err(wait().with_text(format!("an account may write to {limit} new domains in an hour")));
+            return Err(wait().with_text(format!(
+                "an account may write to {limit} new domains in an hour"
+            )));
         }
         routes.insert(route);
         Ok(())
@@ -151,9 +200,11 @@ impl Router {
 
     /// Behind the save, or in the turn of what needed none.
     pub(crate) fn deliver_to_route(self: &Arc<Self>, routed: &RoutedStanza, address: &Jid) {
-        let saved = routed.saved.filter(|_| routed.owners.iter().any(|owner| owner.role.waits));
-        let delivery =
-            Delivery::saved(routed.stanza.clone(), routed.time, saved).traced(routed.span.context());
+        let saved = routed
+            .saved
+            .filter(|_| routed.owners.iter().any(|owner| owner.role.waits));
+        let delivery = Delivery::saved(routed.stanza.clone(), routed.time, saved)
+            .traced(routed.span.context());
         match self.dispatch(address, &Arc::new(delivery)) {
             Err(error) if saved.is_none() => _ = self.apply_verdict(routed, Verdict::Refuse(error)),
             // A saved one that no node took is found by the sweep.
@@ -163,15 +214,18 @@ impl Router {
 
     /// Puts a stanza into its route as it is: without hooks, and without a save.
     pub fn send_remote(&self, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
-        let [from, to] =
-            [&delivery.stanza.from, &delivery.stanza.to].map(|jid| jid.as_ref().map_or("", Jid::domain));
+        let [from, to] = [&delivery.stanza.from, &delivery.stanza.to]
+            .map(|jid| jid.as_ref().map_or("", Jid::domain));
         self.dispatch(&self.find_route(from, to)?, delivery)
     }
 
     /// Is there a route that has no stream, or is far behind?
     pub fn is_route_stalled(&self, from: &str, to: &str) -> bool {
         self.find_route(from, to).is_ok_and(|address| {
-            self.cluster.find(&address.bare()).iter().any(|claim| claim.presence != Presence::Willing)
+            self.cluster
+                .find(&address.bare())
+                .iter()
+                .any(|claim| claim.presence != Presence::Willing)
         })
     }
 
@@ -182,7 +236,8 @@ impl Router {
 
     /// Sends a subscription's presence, and returns when it is saved.
     pub(crate) async fn send_subscription(self: &Arc<Self>, stanza: Stanza, to: Jid) {
-        let sent = until_handled(|watcher| self.to_remote(self.begin(stanza.clone(), watcher), to)).await;
+        let sent =
+            until_handled(|watcher| self.to_remote(self.begin(stanza.clone(), watcher), to)).await;
         if let (Err(error), Type::Subscribe) = (sent, stanza.type_)
             && !is_in_doubt(&error)
         {
@@ -216,13 +271,24 @@ impl Router {
     }
 
     pub(crate) fn is_from_remote(&self, stanza: &Stanza) -> bool {
-        stanza.from.as_ref().is_some_and(|from| !self.is_served(from.domain()))
+        stanza
+            .from
+            .as_ref()
+            .is_some_and(|from| !self.is_served(from.domain()))
     }
 
     /// A session is given presence that did not come by a broadcast of this server, from a sender on that node.
-    pub(crate) fn record_presence(&self, session: &Session, stanza: &Stanza, node: cluster::NodeId) {
+    pub(crate) fn record_presence(
+        &self,
+        session: &Session,
+        stanza: &Stanza,
+        node: cluster::NodeId,
+    ) {
         if self.is_from_remote(stanza) {
-            self.modules().remote.iter().for_each(|(_, hook)| hook.on_presence(session, stanza, self));
+            self.modules()
+                .remote
+                .iter()
+                .for_each(|(_, hook)| hook.on_presence(session, stanza, self));
         } else if node != self.node || !self.is_alone() {
             // Should the session move, its next node is to know.
             self.peers.presence.record_directed(session, stanza, node);
@@ -232,10 +298,15 @@ impl Router {
 
 pub fn refused_by_policy(domain: &str) -> StanzaError {
     let text = format!("{domain} cannot be reached: it is refused by this server's policy");
-    StanzaError::policy_violation().with_type(ErrorType::Cancel).with_text(text)
+    StanzaError::policy_violation()
+        .with_type(ErrorType::Cancel)
+        .with_text(text)
 }
 
 fn may_wait(stanza: &Stanza) -> bool {
     is_queued(stanza)
-        || matches!(stanza.type_, Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed)
+        || matches!(
+            stanza.type_,
+            Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed
+        )
 }

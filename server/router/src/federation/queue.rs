@@ -60,7 +60,11 @@ pub struct Reading {
 
 impl Queue {
     pub fn new(most_saved: Size, most_unsaved: Size) -> Queue {
-        Queue { most_saved, most_unsaved, ..Queue::default() }
+        Queue {
+            most_saved,
+            most_unsaved,
+            ..Queue::default()
+        }
     }
 
     /// With `merges`, and where there is no room, presence replaces the older one of its two addresses.
@@ -71,8 +75,10 @@ impl Queue {
                 self.newest = self.newest.max(id);
                 if self.saved.exceeded(self.most_saved).is_some() {
                     self.remove_live(|queued| queued.saved.is_some());
-                    let behind =
-                        self.behind.get_or_insert(Behind { read_to: self.ever_read, ..Behind::default() });
+                    let behind = self.behind.get_or_insert(Behind {
+                        read_to: self.ever_read,
+                        ..Behind::default()
+                    });
                     (behind.has_overflowed, behind.is_far) = (true, true);
                 }
             }
@@ -80,7 +86,9 @@ impl Queue {
                 if merges || self.unsaved.exceeded(self.most_unsaved).is_some() {
                     self.remove_live(|queued| replaces(&delivery.stanza, &queued.stanza));
                 }
-                self.unsaved.exceeded(self.most_unsaved).map_or(Ok(()), Err)?;
+                self.unsaved
+                    .exceeded(self.most_unsaved)
+                    .map_or(Ok(()), Err)?;
             }
         }
         self.size_of(delivery).add(delivery);
@@ -90,14 +98,21 @@ impl Queue {
 
     /// The next one for the stream. `None` also while a page is awaited.
     pub fn take(&mut self) -> Option<Arc<Delivery>> {
-        let unsaved = || self.live.iter().enumerate().find(|(_, (_, queued))| queued.saved.is_none());
+        let unsaved = || {
+            self.live
+                .iter()
+                .enumerate()
+                .find(|(_, (_, queued))| queued.saved.is_none())
+        };
         let next = match (self.backlog.front(), &self.behind) {
             (None, None) => self.take_live(0),
             (None, Some(behind)) if behind.is_store_away => self.take_live(unsaved()?.0),
             (None, Some(_)) => None,
             (Some(stored), _) => match self.live.front() {
                 Some((after, first))
-                    if first.saved.is_none() && Some(*after) < stored.saved && first.time <= stored.time =>
+                    if first.saved.is_none()
+                        && Some(*after) < stored.saved
+                        && first.time <= stored.time =>
                 {
                     self.take_live(0)
                 }
@@ -109,7 +124,11 @@ impl Queue {
     }
 
     pub fn confirm(&mut self, id: MessageId) {
-        if let Some(at) = self.unconfirmed.iter().position(|unconfirmed| *unconfirmed == id) {
+        if let Some(at) = self
+            .unconfirmed
+            .iter()
+            .position(|unconfirmed| *unconfirmed == id)
+        {
             self.unconfirmed.remove(at);
         }
     }
@@ -128,7 +147,10 @@ impl Queue {
     pub fn reread(&mut self) {
         self.round += 1;
         self.backlog.clear();
-        self.behind = Some(Behind { is_far: self.is_crowded(), ..Behind::default() });
+        self.behind = Some(Behind {
+            is_far: self.is_crowded(),
+            ..Behind::default()
+        });
     }
 
     pub fn wants_page(&self) -> bool {
@@ -146,18 +168,30 @@ impl Queue {
     }
 
     /// Takes a page. An id without a delivery is not for this queue, unless it was put here. An empty page is the last.
-    pub fn end_read(&mut self, reading: &Reading, page: Vec<(MessageId, Option<Delivery>)>, is_full: bool) {
-        let Some(behind) = self.behind.as_mut().filter(|_| reading.round == self.round) else { return };
+    pub fn end_read(
+        &mut self,
+        reading: &Reading,
+        page: Vec<(MessageId, Option<Delivery>)>,
+        is_full: bool,
+    ) {
+        let Some(behind) = self.behind.as_mut().filter(|_| reading.round == self.round) else {
+            return;
+        };
         let last = page.last().map_or(behind.read_to, |(id, _)| *id);
         (behind.read_to, behind.is_store_away) = (last, false);
         let has_overflowed = behind.has_overflowed;
         self.ever_read = self.ever_read.max(last);
         let live = self.remove_live(|queued| queued.saved.is_some_and(|id| id <= last));
-        let mut live: HashMap<_, _> = live.into_iter().map(|delivery| (delivery.saved, delivery)).collect();
+        let mut live: HashMap<_, _> = live
+            .into_iter()
+            .map(|delivery| (delivery.saved, delivery))
+            .collect();
         // Under a steady load no page is empty: one that ends in what memory has is the last, too.
         let has_caught_up = page.is_empty() || (!is_full && live.contains_key(&Some(last)));
-        self.backlog
-            .extend(page.into_iter().filter_map(|(id, read)| live.remove(&Some(id)).or(read.map(Arc::new))));
+        self.backlog.extend(
+            page.into_iter()
+                .filter_map(|(id, read)| live.remove(&Some(id)).or(read.map(Arc::new))),
+        );
         self.behind.take_if(|behind| {
             behind.is_far |= is_full;
             has_caught_up && !has_overflowed
@@ -165,7 +199,9 @@ impl Queue {
     }
 
     pub fn fail_read(&mut self) {
-        self.behind.iter_mut().for_each(|behind| behind.is_store_away = true);
+        self.behind
+            .iter_mut()
+            .for_each(|behind| behind.is_store_away = true);
     }
 
     /// Saved stanzas up to this one were bounced out of the store.
@@ -181,7 +217,9 @@ impl Queue {
             removed.extend(goes.then(|| queued.clone()));
             !goes
         });
-        removed.iter().for_each(|delivery| self.size_of(delivery).subtract(delivery));
+        removed
+            .iter()
+            .for_each(|delivery| self.size_of(delivery).subtract(delivery));
         removed
     }
 
@@ -213,7 +251,11 @@ impl Queue {
     }
 
     fn size_of(&mut self, delivery: &Delivery) -> &mut Size {
-        if delivery.saved.is_some() { &mut self.saved } else { &mut self.unsaved }
+        if delivery.saved.is_some() {
+            &mut self.saved
+        } else {
+            &mut self.unsaved
+        }
     }
 }
 
@@ -237,9 +279,11 @@ impl Size {
 /// A change of status must not replace the join of a room, nor a room's presence another one's status codes.
 fn replaces(new: &Stanza, old: &Stanza) -> bool {
     let is_status = |stanza: &Stanza| matches!(stanza.type_, Type::None | Type::Unavailable);
-    let is_of_room = |stanza: &Stanza| stanza.payload.has_ns(ns::MUC) || stanza.payload.has_ns(ns::MUC_USER);
+    let is_of_room =
+        |stanza: &Stanza| stanza.payload.has_ns(ns::MUC) || stanza.payload.has_ns(ns::MUC_USER);
     (new.kind, old.kind) == (Kind::Presence, Kind::Presence)
-        && ((is_status(new) && is_status(old)) || (new.type_, old.type_) == (Type::Probe, Type::Probe))
+        && ((is_status(new) && is_status(old))
+            || (new.type_, old.type_) == (Type::Probe, Type::Probe))
         && (&new.to, &new.from) == (&old.to, &old.from)
         && !is_of_room(new)
         && !is_of_room(old)
@@ -260,7 +304,10 @@ mod tests {
     fn overflows_rereads_and_late_confirmations_keep_the_order_and_repeat_nothing() {
         for seed in 0..200 {
             let mut chance = rand::rngs::StdRng::seed_from_u64(seed);
-            let most = |stanzas| Size { stanzas, bytes: usize::MAX };
+            let most = |stanzas| Size {
+                stanzas,
+                bytes: usize::MAX,
+            };
             let mut queue = Queue::new(most(4), most(1000));
             let mut store = Vec::<MessageId>::new();
             let mut taken = Vec::<u64>::new();
@@ -287,7 +334,8 @@ mod tests {
                             read = queue.begin_read().map(|reading| {
                                 let ids = store.iter().filter(|id| **id > reading.after).take(3);
                                 let load = |id: &MessageId| {
-                                    (!reading.unconfirmed.contains(id)).then(|| numbered(id.0, true))
+                                    (!reading.unconfirmed.contains(id))
+                                        .then(|| numbered(id.0, true))
                                 };
                                 let page: Vec<_> = ids.map(|id| (*id, load(id))).collect();
                                 let is_full = page.len() == 3;
@@ -296,7 +344,9 @@ mod tests {
                         }
                     },
                     _ => taken.extend(
-                        queue.take().map(|next| next.stanza.id.as_deref().unwrap().parse::<u64>().unwrap()),
+                        queue
+                            .take()
+                            .map(|next| next.stanza.id.as_deref().unwrap().parse::<u64>().unwrap()),
                     ),
                 }
             }
@@ -306,15 +356,29 @@ mod tests {
 
     #[test]
     fn newer_presence_replaces_older_but_no_join() {
-        let mut queue = Queue::new(Size::default(), Size { stanzas: 2, bytes: 10_000 });
-        let mut put =
-            |xml: &str| queue.put(&Arc::new(Delivery::new(Stanza::read(xml.as_bytes()).unwrap(), 0)), true);
-        put("<presence id='join' to='a@b/c'><x xmlns='http://jabber.org/protocol/muc'/></presence>").unwrap();
+        let mut queue = Queue::new(
+            Size::default(),
+            Size {
+                stanzas: 2,
+                bytes: 10_000,
+            },
+        );
+        let mut put = |xml: &str| {
+            queue.put(
+                &Arc::new(Delivery::new(Stanza::read(xml.as_bytes()).unwrap(), 0)),
+                true,
+            )
+        };
+        put(
+            "<presence id='join' to='a@b/c'><x xmlns='http://jabber.org/protocol/muc'/></presence>",
+        )
+        .unwrap();
         put("<presence id='old' to='a@b/c'/>").unwrap();
         put("<presence id='new' to='a@b/c'/>").unwrap();
         assert_eq!(put("<presence to='other@b'/>"), Err(Bound::UnsavedStanzas));
-        let ids: Vec<Arc<str>> =
-            std::iter::from_fn(|| queue.take()).filter_map(|next| next.stanza.id.clone()).collect();
+        let ids: Vec<Arc<str>> = std::iter::from_fn(|| queue.take())
+            .filter_map(|next| next.stanza.id.clone())
+            .collect();
         assert_eq!(ids, ["join", "new"].map(Arc::<str>::from));
     }
 }

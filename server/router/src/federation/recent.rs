@@ -32,13 +32,20 @@ impl RecentMessages {
             recent.order.push_back(fingerprint);
         }
         if recent.order.len() > MESSAGES {
-            recent.order.pop_front().map(|oldest| recent.streams.remove(&oldest));
+            recent
+                .order
+                .pop_front()
+                .map(|oldest| recent.streams.remove(&oldest));
         }
     }
 
     /// Within one stream the same again is a new message: clients reuse ids.
     pub(super) fn came_on_another(&self, fingerprint: u64, stream: u64) -> bool {
-        self.0.lock().streams.get(&fingerprint).is_some_and(|other| *other != stream)
+        self.0
+            .lock()
+            .streams
+            .get(&fingerprint)
+            .is_some_and(|other| *other != stream)
     }
 
     /// A stream was closed in good order: nothing of it comes again.

@@ -16,7 +16,10 @@ use super::queue::{Queue, Size};
 use crate::session::Delivery;
 
 /// Saved stanzas that a route keeps in memory. More wait in the store alone.
-const SAVED: Size = Size { stanzas: 4_096, bytes: 4 << 20 };
+const SAVED: Size = Size {
+    stanzas: 4_096,
+    bytes: 4 << 20,
+};
 
 pub struct Route {
     pub address: Jid,
@@ -70,10 +73,18 @@ impl Route {
         session: SessionId,
         settings: &meerkat_config::S2s,
     ) -> Option<Arc<Route>> {
-        let saved = Size { stanzas: SAVED.stanzas.min(settings.waiting_messages as usize), ..SAVED };
-        let unsaved =
-            Size { stanzas: settings.unsaved_stanzas as usize, bytes: settings.unsaved_bytes as usize };
-        let state = Mutex::new(State { queue: Queue::new(saved, unsaved), ..State::default() });
+        let saved = Size {
+            stanzas: SAVED.stanzas.min(settings.waiting_messages as usize),
+            ..SAVED
+        };
+        let unsaved = Size {
+            stanzas: settings.unsaved_stanzas as usize,
+            bytes: settings.unsaved_bytes as usize,
+        };
+        let state = Mutex::new(State {
+            queue: Queue::new(saved, unsaved),
+            ..State::default()
+        });
         let destination = Destination::of(&address)?;
         Some(Arc::new(Route {
             address,
@@ -101,7 +112,11 @@ impl Route {
         }
         match (delivery.saved, &state.refusal) {
             (None, Some(refusal)) if !delivery.is_shared() => {
-                state.signals |= if delivery.copy { Signal::Resync as u8 } else { 0 };
+                state.signals |= if delivery.copy {
+                    Signal::Resync as u8
+                } else {
+                    0
+                };
                 return Err(Refused::Away(refusal.clone()));
             }
             // The read finds the account, without which nothing can be confirmed.
@@ -170,7 +185,11 @@ impl Route {
     }
 
     pub(super) fn wake_stream(&self) {
-        self.state.lock().stream.iter().for_each(|stream| stream.notify_one());
+        self.state
+            .lock()
+            .stream
+            .iter()
+            .for_each(|stream| stream.notify_one());
     }
 
     /// Nothing is put into it any more. Gives what it had in memory.

@@ -23,8 +23,10 @@ impl Router {
     /// Sweeps for as long as it is polled.
     pub async fn sweep_routes(self: Arc<Self>) {
         loop {
-            let swept =
-                self.sweep().await.inspect_err(|error| tracing::debug!(%error, "the routes were not swept"));
+            let swept = self
+                .sweep()
+                .await
+                .inspect_err(|error| tracing::debug!(%error, "the routes were not swept"));
             let pause = if swept.is_ok() { EVERY } else { AFTER_ERROR };
             let _ = tokio::time::timeout(pause, self.routes.sweep_now.notified()).await;
         }
@@ -32,8 +34,10 @@ impl Router {
 
     /// The routes of a node that is gone go on at their next owner nodes.
     pub(crate) fn take_over_routes(&self, gone: &[LostSession]) {
-        for address in
-            gone.iter().map(|gone| &gone.entry.jid).filter(|address| self.node_of_route(address) == self.node)
+        for address in gone
+            .iter()
+            .map(|gone| &gone.entry.jid)
+            .filter(|address| self.node_of_route(address) == self.node)
         {
             self.receive_signal(address, Signal::Resync);
         }
@@ -52,31 +56,40 @@ impl Router {
     async fn sweep(self: &Arc<Self>) -> Result<(), StoreError> {
         let mut accounts = AccountPager::of(&*self.store, RESERVED_DOMAIN);
         while let Some(account) = accounts.next().await? {
-            let Some(destination) = Destination::of(&account.jid.jid()) else { continue };
+            let Some(destination) = Destination::of(&account.jid.jid()) else {
+                continue;
+            };
             let (far_end, can_be_sent) = match &destination {
-                Destination::Server(pair) => {
-                    (&pair.theirs, self.routes.is_federated() && self.is_ours(pair.ours.as_str()))
-                }
+                Destination::Server(pair) => (
+                    &pair.theirs,
+                    self.routes.is_federated() && self.is_ours(pair.ours.as_str()),
+                ),
                 Destination::Component(name) => (name, self.is_component(name.as_str())),
             };
             if self.cluster.owner_node(&far_end.bare()) != self.node {
                 continue;
             }
-            let has_waiting = !self.store.waiting(account.number, MessageId(0), 1).await?.is_empty();
+            let has_waiting = !self
+                .store
+                .waiting(account.number, MessageId(0), 1)
+                .await?
+                .is_empty();
             let claims = self.cluster.find(&account.jid);
-            self.retire(&account, has_waiting || !claims.is_empty()).await?;
+            self.retire(&account, has_waiting || !claims.is_empty())
+                .await?;
             match destination {
                 _ if !has_waiting => {}
                 _ if !can_be_sent => {
                     let wait = u64::from(self.routes.config.load().s2s.wait_hours) * 3_600_000;
-                    let error =
-                        StanzaError::remote_server_not_found().with_text("this server no longer sends there");
-                    self.expire(account.number, self.now().saturating_sub(wait), &error).await?;
+                    let error = StanzaError::remote_server_not_found()
+                        .with_text("this server no longer sends there");
+                    self.expire(account.number, self.now().saturating_sub(wait), &error)
+                        .await?;
                 }
                 Destination::Server(pair) => self.signal_pair(&pair, Signal::Recheck),
-                Destination::Component(_) => {
-                    claims.iter().for_each(|claim| self.signal_route(&claim.jid, Signal::Recheck))
-                }
+                Destination::Component(_) => claims
+                    .iter()
+                    .for_each(|claim| self.signal_route(&claim.jid, Signal::Recheck)),
             }
         }
         Ok(())
@@ -86,13 +99,20 @@ impl Router {
     /// with the time as the reason; a sender is told to `wait` until the second.
     async fn retire(&self, account: &Account, is_used: bool) -> Result<(), StoreError> {
         let (jid, now) = (account.jid.clone(), self.now());
-        let write = match account.banned.as_ref().and_then(|since| since.parse::<Millis>().ok()) {
+        let write = match account
+            .banned
+            .as_ref()
+            .and_then(|since| since.parse::<Millis>().ok())
+        {
             Some(_) if is_used => Write::SetBan { jid, reason: None },
             Some(since) if since + LAST_SAVES <= now => Write::RemoveAccount { jid },
             None if !is_used && account.created + UNUSED <= now => {
                 match self.store.last_logout(account.number).await? {
                     Some((reached, _)) if reached + UNUSED > now => return Ok(()),
-                    _ => Write::SetBan { jid, reason: Some(now.to_string()) },
+                    _ => Write::SetBan {
+                        jid,
+                        reason: Some(now.to_string()),
+                    },
                 }
             }
             _ => return Ok(()),

@@ -44,11 +44,16 @@ pub trait Commands: Send + Sync {
 /// Sections 2.2 and 2.3. `None`: the query's node is not about commands.
 pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
     let node = iq.query.attribute("node").filter(|_| !iq.is_set)?;
-    let mut allowed =
-        all.iter().flat_map(|commands| commands.offered(iq)).filter(|command| command.is_allowed);
+    let mut allowed = all
+        .iter()
+        .flat_map(|commands| commands.offered(iq))
+        .filter(|command| command.is_allowed);
     let (type_, name) = match node {
         ns::COMMANDS => ("command-list", "Commands"),
-        _ => ("command-node", allowed.find(|command| command.node == node)?.name),
+        _ => (
+            "command-node",
+            allowed.find(|command| command.node == node)?.name,
+        ),
     };
     let item = |command: Offered| {
         Element::new("item", ns::DISCO_ITEMS)
@@ -58,7 +63,11 @@ pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
     };
     let answer = match iq.query.ns() {
         ns::DISCO_INFO => info(
-            &[Identity { category: "automation", type_, name: Some(name) }],
+            &[Identity {
+                category: "automation",
+                type_,
+                name: Some(name),
+            }],
             &[ns::COMMANDS, ns::DATA_FORMS],
         ),
         _ => Element::new("query", ns::DISCO_ITEMS)
@@ -69,9 +78,19 @@ pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
 
 /// Section 2.4. A client that knows the form may send it with its first request.
 pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
-    let node = iq.query.attribute("node").filter(|_| iq.is_set).ok_or_else(StanzaError::bad_request)?;
+    let node = iq
+        .query
+        .attribute("node")
+        .filter(|_| iq.is_set)
+        .ok_or_else(StanzaError::bad_request)?;
     let found = all.iter().find_map(|commands| {
-        Some((commands, commands.offered(iq).into_iter().find(|known| known.node == node)?))
+        Some((
+            commands,
+            commands
+                .offered(iq)
+                .into_iter()
+                .find(|known| known.node == node)?,
+        ))
     });
     let (commands, offered) = found.ok_or_else(StanzaError::item_not_found)?;
     if !offered.is_allowed {
@@ -95,7 +114,12 @@ pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -
         let actions = Element::new("actions", ns::COMMANDS)
             .attr("execute", "complete")
             .child(Element::new("complete", ns::COMMANDS));
-        return Ok(Some(answer.attr("status", "executing").child(actions).child(form)));
+        return Ok(Some(
+            answer
+                .attr("status", "executing")
+                .child(actions)
+                .child(form),
+        ));
     }
     let form = submitted.unwrap_or(Submitted(&iq.query)).normalized()?;
     let results = commands.execute(node, Submitted(&form), iq, router).await?;

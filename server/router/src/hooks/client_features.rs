@@ -12,16 +12,24 @@ pub struct ClientFeatures {
 impl ClientFeatures {
     /// Of a `<query/>` of disco#info.
     pub fn new(query: &Element) -> ClientFeatures {
-        let features = query.elements().filter(|element| element.name() == "feature");
-        let mut features: Vec<Box<str>> =
-            features.filter_map(|feature| feature.attribute("var")).map(Box::from).collect();
+        let features = query
+            .elements()
+            .filter(|element| element.name() == "feature");
+        let mut features: Vec<Box<str>> = features
+            .filter_map(|feature| feature.attribute("var"))
+            .map(Box::from)
+            .collect();
         features.sort_unstable();
         features.dedup();
-        ClientFeatures { features: features.into() }
+        ClientFeatures {
+            features: features.into(),
+        }
     }
 
     pub fn has(&self, feature: &str) -> bool {
-        self.features.binary_search_by(|known| (**known).cmp(feature)).is_ok()
+        self.features
+            .binary_search_by(|known| (**known).cmp(feature))
+            .is_ok()
     }
 
     pub fn features(&self) -> impl Iterator<Item = &str> {

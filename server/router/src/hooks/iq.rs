@@ -42,7 +42,10 @@ pub enum Target {
     /// An account of the asker's own: `to` is none or the own bare address.
     Own(Arc<AccountInfo>),
     /// Another's account, which exists.
-    Other { account: Arc<AccountInfo>, subscribed: bool },
+    Other {
+        account: Arc<AccountInfo>,
+        subscribed: bool,
+    },
     /// An address of a served domain that no account has. Answer as for an account that does not
     /// want to be seen (delivery: no-account-probing; `service-unavailable`, `disco#items` empty).
     Nobody(BareJid),
@@ -56,7 +59,10 @@ impl Iq<'_> {
 
     /// The asker's account, if it is a client of this server and no guest.
     pub fn account(&self) -> Option<Arc<AccountInfo>> {
-        self.session?.info.load_full().filter(|account| !account.is_guest())
+        self.session?
+            .info
+            .load_full()
+            .filter(|account| !account.is_guest())
     }
 
     /// Neither another server nor a component can speak for an admin.
@@ -66,7 +72,11 @@ impl Iq<'_> {
 
     /// For what can only be asked and not be set.
     pub fn is_get(&self) -> Result<(), StanzaError> {
-        if self.is_set { Err(StanzaError::not_allowed()) } else { Ok(()) }
+        if self.is_set {
+            Err(StanzaError::not_allowed())
+        } else {
+            Ok(())
+        }
     }
 
     /// The asker's own account, for what nobody else may see or change: `error` for all others, so
@@ -121,5 +131,9 @@ pub struct RegistrationState {
 
 /// Makes accounts for clients that have none (XEP-0077 section 3.1.1).
 pub trait RegisterAccount: Send + Sync {
-    fn register<'a>(&'a self, registrant: Registrant<'a>, router: &'a Arc<Router>) -> Fut<'a, IqResult>;
+    fn register<'a>(
+        &'a self,
+        registrant: Registrant<'a>,
+        router: &'a Arc<Router>,
+    ) -> Fut<'a, IqResult>;
 }

@@ -136,10 +136,18 @@ impl RoutedStanza {
 
     /// What the message is to an account, which becomes an owner of it by this.
     pub fn owner(&mut self, account: AccountNumber) -> &mut Owner {
-        let at = match self.owners.iter().position(|owner| owner.account == account) {
+        let at = match self
+            .owners
+            .iter()
+            .position(|owner| owner.account == account)
+        {
             Some(at) => at,
             None => {
-                self.owners.push(Owner { account, role: Role::default(), peer: RemoteJidHash::default() });
+                self.owners.push(Owner {
+                    account,
+                    role: Role::default(),
+                    peer: RemoteJidHash::default(),
+                });
                 self.owners.len() - 1
             }
         };
@@ -157,19 +165,27 @@ impl RoutedStanza {
     /// The sender's archive and the message's id in it, once it is saved there.
     pub fn in_senders_archive(&self) -> Option<(AccountNumber, MessageId)> {
         let sender = self.sender_account.as_ref()?.number;
-        let own = self.owners.iter().find(|owner| owner.account == sender && owner.role.sent)?;
+        let own = self
+            .owners
+            .iter()
+            .find(|owner| owner.account == sender && owner.role.sent)?;
         self.saved.map(|id| (own.account, id))
     }
 
     /// The session that sent it. What the operator sends in an account's name comes from none of its sessions, and is
     /// news to all of them.
     pub fn sent_by(&self) -> Option<(SessionId, &Jid)> {
-        const NONE: SessionId = SessionId { node: NodeId(0), number: u64::MAX };
+        const NONE: SessionId = SessionId {
+            node: NodeId(0),
+            number: u64::MAX,
+        };
         match &self.sender {
             Sender::Session(session) => Some((session.id, &session.jid)),
-            Sender::Server | Sender::Operator(_) | Sender::Remote(_) => {
-                self.sender_account.as_ref().and(self.stanza.from.as_ref()).map(|jid| (NONE, jid))
-            }
+            Sender::Server | Sender::Operator(_) | Sender::Remote(_) => self
+                .sender_account
+                .as_ref()
+                .and(self.stanza.from.as_ref())
+                .map(|jid| (NONE, jid)),
         }
     }
 
@@ -205,7 +221,11 @@ impl RoutedStanza {
 
 /// Called once per stanza of a local sender, where it entered.
 pub trait OnSent: Send + Sync {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict>;
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict>;
 }
 
 /// Called once per stanza to a served domain, where it entered, after the *sent* hooks.
@@ -287,7 +307,10 @@ pub struct Given {
 
 impl Given {
     pub fn of(entry: &Entry) -> Given {
-        Given { session: entry.session, jid: entry.jid.clone() }
+        Given {
+            session: entry.session,
+            jid: entry.jid.clone(),
+        }
     }
 }
 
@@ -298,7 +321,14 @@ pub trait OnDelivered: Send + Sync {
 
     /// A stanza concerns these accounts, and no node calls `on_delivered` for them: it is a private message in a room
     /// or a subscription request, or it was passed to this node for a session that has ended since.
-    fn on_unattended(&self, _: &Stanza, _saved: Option<MessageId>, _accounts: &[BareJid], _: &Arc<Router>) {}
+    fn on_unattended(
+        &self,
+        _: &Stanza,
+        _saved: Option<MessageId>,
+        _accounts: &[BareJid],
+        _: &Arc<Router>,
+    ) {
+    }
 
     /// A room has accepted a message that may concern members who are not in it. Called on the room's task.
     fn on_room_message(&self, _: &RoomMessage<'_>, _: &Arc<Router>) {}
@@ -315,7 +345,12 @@ pub trait OnDelivered: Send + Sync {
     }
 
     /// The same for a private message, whose copy is returned.
-    fn on_private_delivery(&self, _: &Arc<Session>, _: &Delivery, _: &Arc<Router>) -> Option<Arc<Delivery>> {
+    fn on_private_delivery(
+        &self,
+        _: &Arc<Session>,
+        _: &Delivery,
+        _: &Arc<Router>,
+    ) -> Option<Arc<Delivery>> {
         None
     }
 }
@@ -424,7 +459,11 @@ pub trait OnAvatar: Send + Sync {
 /// The next account of a name is to inherit nothing that is kept outside the last one's rows.
 pub trait OnAccountRemoval: Send + Sync {
     /// The account stays if this fails.
-    fn on_account_removal<'a>(&'a self, account: &'a BareJid, router: &'a Arc<Router>) -> StoreFut<'a, ()>;
+    fn on_account_removal<'a>(
+        &'a self,
+        account: &'a BareJid,
+        router: &'a Arc<Router>,
+    ) -> StoreFut<'a, ()>;
 
     fn on_account_removed(&self, _account: &BareJid, _router: &Arc<Router>) {}
 }
@@ -432,16 +471,28 @@ pub trait OnAccountRemoval: Send + Sync {
 /// A session's life.
 pub trait OnSession: Send + Sync {
     /// Bound, before the client is told.
-    fn on_bound<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_bound<'a>(
+        &'a self,
+        _session: &'a Arc<Session>,
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
     /// It has become available: its first presence, or the first one behind an unavailable one, has been
     /// shown to those who see it.
-    fn on_available<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_available<'a>(
+        &'a self,
+        _session: &'a Arc<Session>,
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
     /// Its roster or its block list has changed, and the push of it did not come in time, or is lost: its client is to be told now.
-    fn on_missed_push<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_missed_push<'a>(
+        &'a self,
+        _session: &'a Arc<Session>,
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
     /// It has broadcast this unavailable presence, or ends.
@@ -468,7 +519,11 @@ pub trait OnSession: Send + Sync {
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
     /// These sessions went with another node, where no hook was called for them. Called on every node that is left.
-    fn on_node_down<'a>(&'a self, _gone: &'a [LostSession], _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_node_down<'a>(
+        &'a self,
+        _gone: &'a [LostSession],
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
 
@@ -477,15 +532,24 @@ pub trait OnSession: Send + Sync {
         None
     }
     /// It goes on on this node, with what the module gave for it on its former one. Nobody else is told.
-    fn on_transfer_in(&self, _session: &Arc<Session>, _known: Option<&str>, _router: &Arc<Router>) {}
+    fn on_transfer_in(&self, _session: &Arc<Session>, _known: Option<&str>, _router: &Arc<Router>) {
+    }
     /// It is gone for good, and still in the session table: who takes its address over waits for this,
     /// so that no news of the old one comes behind news of the new one (RFC 6120 section 7.7.2.2).
-    fn on_ending<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ending<'a>(
+        &'a self,
+        _session: &'a Arc<Session>,
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
     /// It is gone for good, and out of the session table; its queues are not yet disposed of. Or it goes on on
     /// another node, and is in the table as that one.
-    fn on_ended<'a>(&'a self, _session: &'a Arc<Session>, _router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_ended<'a>(
+        &'a self,
+        _session: &'a Arc<Session>,
+        _router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::Now(())
     }
 }

@@ -7,8 +7,8 @@ use xmpp_core::{Element, ns};
 
 use crate::hooks::ad_hoc::Commands;
 use crate::hooks::{
-    AnswerIq, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote, OnRooms,
-    OnSent, OnSession, RegisterAccount,
+    AnswerIq, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub, OnReceived, OnRemote,
+    OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
 /// The askers whom a handler answers, and about whom.
@@ -165,13 +165,20 @@ impl RegistryBuilder {
 
     /// Two modules that claim one namespace are an error at start-up.
     pub fn answer_iq(&mut self, ns: &'static str, scope: Scope, hook: Arc<dyn AnswerIq>) {
-        let ModuleRegistry { server_iq, account_iq, .. } = &mut self.registry;
+        let ModuleRegistry {
+            server_iq,
+            account_iq,
+            ..
+        } = &mut self.registry;
         for (asked, table) in [(Scope::Server, server_iq), (Scope::Account, account_iq)] {
             if scope != asked && scope != Scope::Both {
                 continue;
             }
             if let Some((other, _)) = table.insert(ns, (self.module, hook.clone())) {
-                self.errors.push(format!("the modules {other} and {} both answer {ns}", self.module));
+                self.errors.push(format!(
+                    "the modules {other} and {} both answer {ns}",
+                    self.module
+                ));
             }
         }
     }
@@ -211,7 +218,10 @@ impl RegistryBuilder {
     /// A service at `label.DOMAIN` of each domain.
     pub fn service(&mut self, label: &'static str, service: Service) {
         if self.registry.services.insert(label, service).is_some() {
-            self.errors.push(format!("two modules serve {label}.DOMAIN; one is {}", self.module));
+            self.errors.push(format!(
+                "two modules serve {label}.DOMAIN; one is {}",
+                self.module
+            ));
         }
     }
 
@@ -231,17 +241,27 @@ impl RegistryBuilder {
     /// Makes accounts for clients that have none; the stream announces it to them.
     pub fn register(&mut self, hook: Arc<dyn RegisterAccount>) {
         if let Some((other, _)) = self.registry.register.replace((self.module, hook)) {
-            self.errors.push(format!("the modules {other} and {} both register accounts", self.module));
+            self.errors.push(format!(
+                "the modules {other} and {} both register accounts",
+                self.module
+            ));
         }
     }
 
     pub fn build(mut self) -> Result<ModuleRegistry, Vec<String>> {
-        for features in [&mut self.registry.server_features, &mut self.registry.account_features] {
+        for features in [
+            &mut self.registry.server_features,
+            &mut self.registry.account_features,
+        ] {
             // XEP-0115 section 5.4: a feature that is there twice spoils the whole answer.
             features.sort_unstable();
             features.dedup();
         }
-        if self.errors.is_empty() { Ok(self.registry) } else { Err(self.errors) }
+        if self.errors.is_empty() {
+            Ok(self.registry)
+        } else {
+            Err(self.errors)
+        }
     }
 }
 
@@ -258,7 +278,11 @@ impl ModuleRegistry {
     }
 
     pub fn commands(&self) -> Vec<&dyn Commands> {
-        self.commands.iter().chain(self.operator_commands.get()).map(|commands| &**commands).collect()
+        self.commands
+            .iter()
+            .chain(self.operator_commands.get())
+            .map(|commands| &**commands)
+            .collect()
     }
 
     pub fn account_info(&self) -> Element {
@@ -267,7 +291,10 @@ impl ModuleRegistry {
 
     /// The features that the stream announces after authentication, besides its own.
     pub fn features_after_login(&self) -> Vec<Element> {
-        self.features_after_login.iter().map(|feature| feature(self)).collect()
+        self.features_after_login
+            .iter()
+            .map(|feature| feature(self))
+            .collect()
     }
 }
 
@@ -279,6 +306,10 @@ pub fn info(identities: &[Identity], features: &[&str]) -> Element {
             .attr("type", identity.type_)
             .attr_opt("name", identity.name)
     });
-    let features = features.iter().map(|var| Element::new("feature", ns::DISCO_INFO).attr("var", var));
-    Element::new("query", ns::DISCO_INFO).children(identities).children(features)
+    let features = features
+        .iter()
+        .map(|var| Element::new("feature", ns::DISCO_INFO).attr("var", var));
+    Element::new("query", ns::DISCO_INFO)
+        .children(identities)
+        .children(features)
 }

@@ -21,32 +21,50 @@ impl Router {
                 }
             }
             PeerRequest::ResyncAccounts { accounts } => self.resync_accounts_later(accounts),
-            PeerRequest::ShowPresence { from: account, to, available } => {
-                self.show_all_local(&account, &to, available).await
-            }
-            PeerRequest::ShowContacts { viewer, jid, contacts } => {
-                self.show_contacts_to(viewer, &jid, &contacts).await
-            }
+            PeerRequest::ShowPresence {
+                from: account,
+                to,
+                available,
+            } => self.show_all_local(&account, &to, available).await,
+            PeerRequest::ShowContacts {
+                viewer,
+                jid,
+                contacts,
+            } => self.show_contacts_to(viewer, &jid, &contacts).await,
             PeerRequest::ChangeVisibility(sight) => {
                 let Ok(Some(after)) = self.accounts.find(&sight.account).get().await else {
                     return PeerReply::Failed;
                 };
                 Box::pin(self.apply_visibility(&sight, &after)).await;
             }
-            PeerRequest::Presences { to, from, subscribed } => {
+            PeerRequest::Presences {
+                to,
+                from,
+                subscribed,
+            } => {
                 return PeerReply::Stanzas(self.local_presences(&to, &from, subscribed));
             }
             PeerRequest::Unacknowledged { account } => {
                 let sessions = self.sessions_of(&account);
                 return PeerReply::Unacknowledged(
-                    sessions.iter().flat_map(|session| session.unacknowledged()).collect(),
+                    sessions
+                        .iter()
+                        .flat_map(|session| session.unacknowledged())
+                        .collect(),
                 );
             }
             PeerRequest::RecheckBacklogs => self.recheck_backlogs_later(),
-            PeerRequest::TransferSession { sm_id, account, h, to } => {
+            PeerRequest::TransferSession {
+                sm_id,
+                account,
+                h,
+                to,
+            } => {
                 return Box::pin(self.transfer_session(&sm_id, &account, h, to)).await;
             }
-            PeerRequest::IsTransferWanted { session } if !self.peers.transfers.is_wanted(session) => {
+            PeerRequest::IsTransferWanted { session }
+                if !self.peers.transfers.is_wanted(session) =>
+            {
                 return PeerReply::Failed;
             }
             PeerRequest::IsTransferWanted { .. } => {}
@@ -56,19 +74,30 @@ impl Router {
                     return PeerReply::Failed;
                 }
             }
-            PeerRequest::EndSession { session, why, reason } => {
+            PeerRequest::EndSession {
+                session,
+                why,
+                reason,
+            } => {
                 if let Some(session) = self.session_numbered(session) {
                     session.end_with(why, reason.as_deref());
-                    if tokio::time::timeout(END, session.control.until_finished()).await.is_err() {
+                    if tokio::time::timeout(END, session.control.until_finished())
+                        .await
+                        .is_err()
+                    {
                         return PeerReply::Failed;
                     }
                 }
             }
             PeerRequest::Command(command) => {
-                let Some(handler) = self.peers.commands.get().and_then(std::sync::Weak::upgrade) else {
+                let Some(handler) = self.peers.commands.get().and_then(std::sync::Weak::upgrade)
+                else {
                     return PeerReply::Failed;
                 };
-                return handler.handle(command).await.map_or(PeerReply::Failed, PeerReply::Command);
+                return handler
+                    .handle(command)
+                    .await
+                    .map_or(PeerReply::Failed, PeerReply::Command);
             }
             PeerRequest::Readiness => return PeerReply::Readiness(self.readiness()),
             PeerRequest::DescribeSessions { sessions } => {
@@ -80,15 +109,27 @@ impl Router {
 
     /// The contacts' sessions here show themselves to a viewer on another node.
     async fn show_contacts_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
-        let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else { return };
-        for session in contacts.iter().flat_map(|contact| self.sessions_of(contact)) {
+        let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else {
+            return;
+        };
+        for session in contacts
+            .iter()
+            .flat_map(|contact| self.sessions_of(contact))
+        {
             let _turn = session.presence_lock.lock();
-            let Some(stanza) = self.shown_to(&session, jid, &own) else { continue };
+            let Some(stanza) = self.shown_to(&session, jid, &own) else {
+                continue;
+            };
             // The lock is held until it is on the link, so that it is not behind what comes later.
             let to = vec![viewer.number];
             self.send_or_queue(
                 viewer.node,
-                &PeerMessage::Presence { stanza, time: self.now(), to, is_end: false },
+                &PeerMessage::Presence {
+                    stanza,
+                    time: self.now(),
+                    to,
+                    is_end: false,
+                },
             );
         }
     }

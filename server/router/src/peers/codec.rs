@@ -50,20 +50,34 @@ impl PeerMessage {
         out.push(version);
         match self {
             PeerMessage::Message(passed) => put_message(&mut out, passed),
-            PeerMessage::Stanza { stanza, time, to, audience: only } => {
+            PeerMessage::Stanza {
+                stanza,
+                time,
+                to,
+                audience: only,
+            } => {
                 out.push(b'S');
                 put_stanza(&mut out, stanza);
                 put_number(&mut out, *time);
                 out.push(audience_byte(*only));
                 put_numbers(&mut out, to);
             }
-            PeerMessage::Presence { stanza, time, to, is_end } => {
+            PeerMessage::Presence {
+                stanza,
+                time,
+                to,
+                is_end,
+            } => {
                 out.push(if *is_end { b'G' } else { b'P' });
                 put_stanza(&mut out, stanza);
                 put_number(&mut out, *time);
                 put_numbers(&mut out, to);
             }
-            PeerMessage::Push { owner, step, payload } => {
+            PeerMessage::Push {
+                owner,
+                step,
+                payload,
+            } => {
                 out.push(b'U');
                 put_text(&mut out, owner.as_str());
                 let (list, from, to) = match *step {
@@ -125,12 +139,18 @@ impl PeerMessage {
                 out.push(b'I');
                 put_stanza(&mut out, stanza);
             }
-            PeerMessage::Request { number, request: ask } => {
+            PeerMessage::Request {
+                number,
+                request: ask,
+            } => {
                 out.push(b'A');
                 put_number(&mut out, *number);
                 put_request(&mut out, ask);
             }
-            PeerMessage::Reply { number, reply: told } => {
+            PeerMessage::Reply {
+                number,
+                reply: told,
+            } => {
                 out.push(b'T');
                 put_number(&mut out, *number);
                 put_reply(&mut out, told);
@@ -146,11 +166,21 @@ impl PeerMessage {
             b'S' => {
                 let (stanza, time) = (stanza(&mut reader)?, reader.number()?);
                 let only = audience(reader.byte()?)?;
-                PeerMessage::Stanza { stanza, time, audience: only, to: numbers(&mut reader)? }
+                PeerMessage::Stanza {
+                    stanza,
+                    time,
+                    audience: only,
+                    to: numbers(&mut reader)?,
+                }
             }
             tag @ (b'P' | b'G') => {
                 let (stanza, time) = (stanza(&mut reader)?, reader.number()?);
-                PeerMessage::Presence { stanza, time, to: numbers(&mut reader)?, is_end: tag == b'G' }
+                PeerMessage::Presence {
+                    stanza,
+                    time,
+                    to: numbers(&mut reader)?,
+                    is_end: tag == b'G',
+                }
             }
             b'U' => {
                 let owner = bare(&mut reader)?;
@@ -164,21 +194,55 @@ impl PeerMessage {
                 iq.extend_from_slice(&reader.bytes()?);
                 iq.extend_from_slice(b"</iq>");
                 let payload = Stanza::read(&iq).map_err(|_| Malformed)?.payload;
-                PeerMessage::Push { owner, step, payload }
+                PeerMessage::Push {
+                    owner,
+                    step,
+                    payload,
+                }
             }
-            b'L' => PeerMessage::SendBacklog { session: reader.number()? },
-            b'F' => PeerMessage::ForgetDirected { session: reader.number()?, to: reader.jid()? },
-            b'K' => PeerMessage::TransferPart { session: reader.number()?, part: deliveries(&mut reader)? },
-            b'O' => PeerMessage::Forwarded { session: reader.number()?, delivery: delivery(&mut reader)? },
-            b'Y' => PeerMessage::ForwardingDone { session: reader.number()? },
-            b'R' => PeerMessage::Routed { address: reader.jid()?, delivery: delivery(&mut reader)? },
-            b'W' => PeerMessage::RouteSignal { address: reader.jid()?, signal: signal(reader.byte()?)? },
-            b'E' => PeerMessage::RouteEvent { address: reader.jid()?, event: route_event(reader.byte()?)? },
+            b'L' => PeerMessage::SendBacklog {
+                session: reader.number()?,
+            },
+            b'F' => PeerMessage::ForgetDirected {
+                session: reader.number()?,
+                to: reader.jid()?,
+            },
+            b'K' => PeerMessage::TransferPart {
+                session: reader.number()?,
+                part: deliveries(&mut reader)?,
+            },
+            b'O' => PeerMessage::Forwarded {
+                session: reader.number()?,
+                delivery: delivery(&mut reader)?,
+            },
+            b'Y' => PeerMessage::ForwardingDone {
+                session: reader.number()?,
+            },
+            b'R' => PeerMessage::Routed {
+                address: reader.jid()?,
+                delivery: delivery(&mut reader)?,
+            },
+            b'W' => PeerMessage::RouteSignal {
+                address: reader.jid()?,
+                signal: signal(reader.byte()?)?,
+            },
+            b'E' => PeerMessage::RouteEvent {
+                address: reader.jid()?,
+                event: route_event(reader.byte()?)?,
+            },
             b'C' => PeerMessage::Rooms(reader.bytes()?),
             b'N' => PeerMessage::Pubsub(reader.bytes()?),
-            b'I' => PeerMessage::IqAnswer { stanza: stanza(&mut reader)? },
-            b'A' => PeerMessage::Request { number: reader.number()?, request: request(&mut reader)? },
-            b'T' => PeerMessage::Reply { number: reader.number()?, reply: reply(&mut reader)? },
+            b'I' => PeerMessage::IqAnswer {
+                stanza: stanza(&mut reader)?,
+            },
+            b'A' => PeerMessage::Request {
+                number: reader.number()?,
+                request: request(&mut reader)?,
+            },
+            b'T' => PeerMessage::Reply {
+                number: reader.number()?,
+                reply: reply(&mut reader)?,
+            },
             _ => return Err(Malformed),
         };
         reader.end()?;
@@ -190,9 +254,13 @@ fn put_message(out: &mut Vec<u8>, passed: &RemoteDelivery) {
     out.push(b'M');
     put_stanza(out, &passed.sent);
     put_number(out, passed.time);
-    put_option(out, passed.recipient.as_ref(), |out, account| put_text(out, account.as_str()));
+    put_option(out, passed.recipient.as_ref(), |out, account| {
+        put_text(out, account.as_str())
+    });
     put_option(out, passed.saved, |out, id| put_number(out, id.0));
-    put_option(out, passed.shows_id_of, |out, account| put_number(out, account.0));
+    put_option(out, passed.shows_id_of, |out, account| {
+        put_number(out, account.0)
+    });
     put_option(out, passed.in_senders_archive, |out, (account, id)| {
         put_number(out, account.0);
         put_number(out, id.0);
@@ -251,12 +319,17 @@ pub(super) fn put_session(out: &mut Vec<u8>, session: SessionId) {
 }
 
 pub(super) fn session(reader: &mut Reader) -> Result<SessionId, Malformed> {
-    Ok(SessionId { node: NodeId(reader.small()?), number: reader.number()? })
+    Ok(SessionId {
+        node: NodeId(reader.small()?),
+        number: reader.number()?,
+    })
 }
 
 pub(super) fn put_sessions(out: &mut Vec<u8>, sessions: &[SessionId]) {
     put_number(out, sessions.len() as u64);
-    sessions.iter().for_each(|session| put_session(out, *session));
+    sessions
+        .iter()
+        .for_each(|session| put_session(out, *session));
 }
 
 pub(super) fn sessions(reader: &mut Reader) -> Result<Vec<SessionId>, Malformed> {
@@ -293,7 +366,9 @@ fn signal(byte: u8) -> Result<Signal, Malformed> {
 
 fn route_event(byte: u8) -> Result<RouteEvent, Malformed> {
     let all = [RouteEvent::Opened, RouteEvent::Reopened, RouteEvent::Lost];
-    all.into_iter().find(|event| *event as u8 == byte).ok_or(Malformed)
+    all.into_iter()
+        .find(|event| *event as u8 == byte)
+        .ok_or(Malformed)
 }
 
 fn audience_byte(only: Audience) -> u8 {
@@ -306,6 +381,13 @@ fn audience_byte(only: Audience) -> u8 {
 }
 
 fn audience(byte: u8) -> Result<Audience, Malformed> {
-    let all = [Audience::All, Audience::Interested, Audience::NotBlocking, Audience::Directed];
-    all.into_iter().find(|only| audience_byte(*only) == byte).ok_or(Malformed)
+    let all = [
+        Audience::All,
+        Audience::Interested,
+        Audience::NotBlocking,
+        Audience::Directed,
+    ];
+    all.into_iter()
+        .find(|only| audience_byte(*only) == byte)
+        .ok_or(Malformed)
 }

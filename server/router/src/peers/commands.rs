@@ -22,9 +22,20 @@ pub enum NodeCommand {
     ReadDomains,
     ReadInvites,
     ReadCertificates,
-    BoshRequest { from: u32, number: u64, body: String, is_encrypted: bool },
-    BoshAnswer { number: u64, body: String },
-    ActivateBytestream { hash: String, requester: BareJid },
+    BoshRequest {
+        from: u32,
+        number: u64,
+        body: String,
+        is_encrypted: bool,
+    },
+    BoshAnswer {
+        number: u64,
+        body: String,
+    },
+    ActivateBytestream {
+        hash: String,
+        requester: BareJid,
+    },
 }
 
 pub trait CommandHandler: Send + Sync {
@@ -39,8 +50,10 @@ impl Router {
         limit: Duration,
     ) -> Vec<(NodeId, Option<String>)> {
         let nodes = self.cluster.nodes();
-        let others =
-            nodes.iter().copied().filter(|node| *node != self.node && self.cluster.version() >= WIRE_VERSION);
+        let others = nodes
+            .iter()
+            .copied()
+            .filter(|node| *node != self.node && self.cluster.version() >= WIRE_VERSION);
         let asked = std::iter::once(self.node)
             .chain(others)
             .map(|node| async move { (node, self.command(node, command, limit).await) });
@@ -60,6 +73,10 @@ impl Router {
             false if self.cluster.version() < WIRE_VERSION => return None,
             false => self.request_from(node, request, limit).await?,
         };
-        if let PeerReply::Command(result) = reply { Some(result) } else { None }
+        if let PeerReply::Command(result) = reply {
+            Some(result)
+        } else {
+            None
+        }
     }
 }

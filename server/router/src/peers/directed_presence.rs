@@ -38,7 +38,10 @@ impl DirectedSenders {
     /// One more session here remembers the sender.
     pub fn add(&mut self, jid: &Jid, node: NodeId) {
         if self.0.len() < SENDERS || self.contains(jid) {
-            let sender = self.0.entry(jid.clone()).or_insert(DirectedSender { node, remembered_by: 0 });
+            let sender = self.0.entry(jid.clone()).or_insert(DirectedSender {
+                node,
+                remembered_by: 0,
+            });
             sender.node = node;
             sender.remembered_by += 1;
         }
@@ -67,6 +70,9 @@ impl DirectedSenders {
 
     /// The senders of a node that is gone, who are forgotten by this.
     pub fn take_of(&mut self, node: NodeId) -> HashSet<Jid> {
-        self.0.extract_if(|_, sender| sender.node == node).map(|(jid, _)| jid).collect()
+        self.0
+            .extract_if(|_, sender| sender.node == node)
+            .map(|(jid, _)| jid)
+            .collect()
     }
 }

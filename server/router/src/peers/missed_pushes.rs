@@ -61,7 +61,13 @@ impl MissedPushes {
 
     fn next_due(&self) -> Option<Instant> {
         let state = self.state.lock();
-        state.due.front().map(|(at, _)| *at).into_iter().chain(state.all_due).min()
+        state
+            .due
+            .front()
+            .map(|(at, _)| *at)
+            .into_iter()
+            .chain(state.all_due)
+            .min()
     }
 }
 
@@ -74,7 +80,11 @@ impl Router {
     /// Another node has changed the account. The push of it comes behind this, or never.
     pub(super) async fn apply_peer_change(&self, account: &BareJid) {
         self.refresh_account(account).await;
-        if self.sessions_of(account).iter().any(|session| session.has_missed_push()) {
+        if self
+            .sessions_of(account)
+            .iter()
+            .any(|session| session.has_missed_push())
+        {
             self.account_changes.missed_pushes.check_later(account);
         }
     }
@@ -114,7 +124,10 @@ impl Router {
 
     async fn check_missed_pushes(self: &Arc<Self>) {
         let sessions = match self.account_changes.missed_pushes.take_due() {
-            Some(accounts) => accounts.iter().flat_map(|account| self.sessions_of(account)).collect(),
+            Some(accounts) => accounts
+                .iter()
+                .flat_map(|account| self.sessions_of(account))
+                .collect(),
             None => self.sessions.all(),
         };
         for slice in sessions.chunks(AT_ONCE) {
@@ -129,14 +142,18 @@ impl Router {
 /// Looks at those who may not have been told. Ends when the router is gone.
 pub async fn run(router: Weak<Router>) {
     loop {
-        let Some(strong) = router.upgrade() else { return };
+        let Some(strong) = router.upgrade() else {
+            return;
+        };
         strong.check_missed_pushes().await;
         let missed = strong.account_changes.missed_pushes.clone();
         drop(strong);
         match missed.next_due() {
             // Others of the same moment come along.
             Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
-            None => _ = tokio::time::timeout(Duration::from_secs(60), missed.begun.notified()).await,
+            None => {
+                _ = tokio::time::timeout(Duration::from_secs(60), missed.begun.notified()).await
+            }
         }
     }
 }

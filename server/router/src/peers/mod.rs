@@ -149,7 +149,8 @@ impl PeerMessage {
             PeerMessage::Push { owner, .. } => Some(vec![owner.clone()]),
             PeerMessage::Request {
                 request:
-                    PeerRequest::InvalidateAccounts { accounts } | PeerRequest::ResyncAccounts { accounts },
+                    PeerRequest::InvalidateAccounts { accounts }
+                    | PeerRequest::ResyncAccounts { accounts },
                 ..
             } => Some(accounts.clone()),
             _ => None,
@@ -203,11 +204,23 @@ pub enum PeerRequest {
     /// News of these accounts did not come; where none is named, of anybody.
     ResyncAccounts { accounts: Vec<BareJid> },
     /// Show what the sessions of `from` say of themselves, or that they are gone, to those of `to`.
-    ShowPresence { from: BareJid, to: BareJid, available: bool },
+    ShowPresence {
+        from: BareJid,
+        to: BareJid,
+        available: bool,
+    },
     /// Show the viewer, who has become available, the presence of the contacts' sessions.
-    ShowContacts { viewer: SessionId, jid: Jid, contacts: Vec<BareJid> },
+    ShowContacts {
+        viewer: SessionId,
+        jid: Jid,
+        contacts: Vec<BareJid>,
+    },
     /// The presence of the account's sessions, or of one, as a prober sees it.
-    Presences { to: Jid, from: Jid, subscribed: bool },
+    Presences {
+        to: Jid,
+        from: Jid,
+        subscribed: bool,
+    },
     /// Which saved messages do the account's sessions hold?
     Unacknowledged { account: BareJid },
     /// The account's block list has changed.
@@ -216,7 +229,12 @@ pub enum PeerRequest {
     RecheckBacklogs,
     /// Hand over the session with this stream-management id, if there is one of the account, to go on as `to`
     /// on the asker's node. `TransferPart` messages come before the answer.
-    TransferSession { sm_id: String, account: BareJid, h: u32, to: SessionId },
+    TransferSession {
+        sm_id: String,
+        account: BareJid,
+        h: u32,
+        to: SessionId,
+    },
     /// Does the session that is to be handed over, to go on as this one, still have somebody who waits for it?
     IsTransferWanted { session: Number },
     /// Answered once nothing more is sent from there to what was `from`.
@@ -224,7 +242,11 @@ pub enum PeerRequest {
     /// End the session of the account that has hibernated longest.
     EndOldestHibernating { account: BareJid },
     /// End the session; answered once that is done.
-    EndSession { session: Number, why: End, reason: Option<String> },
+    EndSession {
+        session: Number,
+        why: End,
+        reason: Option<String>,
+    },
     /// The details of these sessions.
     DescribeSessions { sessions: Vec<Number> },
     /// Does it take clients, and hear a leader?

@@ -37,7 +37,10 @@ pub struct ValidBoots {
 impl ValidBoots {
     /// Was it sent before its node was declared down?
     pub fn is_of_earlier_boot(&self, node: NodeId, boot: u64) -> bool {
-        self.least.lock().get(&node).is_some_and(|least| boot < *least)
+        self.least
+            .lock()
+            .get(&node)
+            .is_some_and(|least| boot < *least)
     }
 }
 
@@ -45,22 +48,36 @@ impl Router {
     /// To be called where the log is applied, so that what shows itself from now on comes behind it.
     pub fn begin_node_down(&self, node: NodeId, gone: &[LostSession]) -> Ends {
         if let Some(seen) = self.cluster.node(node) {
-            self.peers.valid_boots.least.lock().insert(node, seen.boot.0 + u64::from(!seen.is_up));
+            self.peers
+                .valid_boots
+                .least
+                .lock()
+                .insert(node, seen.boot.0 + u64::from(!seen.is_up));
         }
         self.ends_of(node, gone)
     }
 
     /// The consequences of a node's end for the sessions of this one.
-    pub async fn handle_node_down(self: Arc<Self>, node: NodeId, gone: Vec<LostSession>, ends: Ends) {
+    pub async fn handle_node_down(
+        self: Arc<Self>,
+        node: NodeId,
+        gone: Vec<LostSession>,
+        ends: Ends,
+    ) {
         let begun = tokio::time::Instant::now();
         self.send_ends(ends).await;
         for slice in gone.chunks(AT_ONCE) {
-            slice.iter().for_each(|gone| self.send_backlog_if_local(&gone.entry.jid.bare()));
+            slice
+                .iter()
+                .for_each(|gone| self.send_backlog_if_local(&gone.entry.jid.bare()));
             tokio::task::yield_now().await;
         }
         // The last changes of clients there may not have reached the other clients of the same account.
         let accounts: BTreeSet<BareJid> = gone.iter().map(|gone| gone.entry.jid.bare()).collect();
-        for account in accounts.iter().filter(|account| !self.sessions_of(account).is_empty()) {
+        for account in accounts
+            .iter()
+            .filter(|account| !self.sessions_of(account).is_empty())
+        {
             self.resync_accounts(std::slice::from_ref(account)).await;
         }
         if !gone.is_empty() {
@@ -82,17 +99,24 @@ impl Router {
 
     /// Sessions here see these go, unless they are there again.
     pub(super) async fn send_ends(&self, ends: Ends) {
-        let Ends { available: mut shown, directed } = ends;
+        let Ends {
+            available: mut shown,
+            directed,
+        } = ends;
         let told = self.send_directed_ends(directed);
         shown.sort_unstable_by(|one, other| one.as_str().cmp(other.as_str()));
-        let accounts: Vec<&[Jid]> = shown.chunk_by(|one, other| one.bare_str() == other.bare_str()).collect();
+        let accounts: Vec<&[Jid]> = shown
+            .chunk_by(|one, other| one.bare_str() == other.bare_str())
+            .collect();
         for slice in accounts.chunks(AT_ONCE) {
             let infos = join_all(slice.iter().map(|jids| self.known(jids))).await;
             for (jids, info) in slice.iter().zip(infos) {
                 for jid in *jids {
-                    self.peers.presence.send_end(jid, self.node, self.shown_at(jid), |know| {
-                        self.show_end_here(jid, info.as_deref(), &told, know)
-                    });
+                    self.peers
+                        .presence
+                        .send_end(jid, self.node, self.shown_at(jid), |know| {
+                            self.show_end_here(jid, info.as_deref(), &told, know)
+                        });
                 }
             }
             tokio::task::yield_now().await;
@@ -119,7 +143,12 @@ impl Router {
         know: &[Number],
     ) {
         let stanza = unavailable_from(jid);
-        let showing = PresenceBroadcast { stanza: &stanza, from: jid, own: info, time: self.now() };
+        let showing = PresenceBroadcast {
+            stanza: &stanza,
+            from: jid,
+            own: info,
+            time: self.now(),
+        };
         let is_for = |session: &Session| {
             let number = session.id.number;
             !know.contains(&number) && (told.is_empty() || !told.contains(&(jid.clone(), number)))
@@ -151,7 +180,10 @@ impl Router {
 
     /// The account's first willing session is given what waits, if it is here.
     fn send_backlog_if_local(self: &Arc<Self>, account: &BareJid) {
-        if let Some(session) = self.first_willing(account).and_then(|first| self.sessions.find(first)) {
+        if let Some(session) = self
+            .first_willing(account)
+            .and_then(|first| self.sessions.find(first))
+        {
             self.give_backlog(&session);
         }
     }
@@ -161,7 +193,8 @@ impl Router {
     pub(super) async fn recheck_backlogs(self: &Arc<Self>) {
         let mut asked = 0;
         for session in self.sessions.all() {
-            if session.is_available() && self.first_willing(&session.jid.bare()) == Some(session.id) {
+            if session.is_available() && self.first_willing(&session.jid.bare()) == Some(session.id)
+            {
                 self.give_backlog(&session);
                 asked += 1;
                 if asked % AT_ONCE == 0 {

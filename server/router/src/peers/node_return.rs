@@ -23,7 +23,9 @@ impl Router {
     /// These sessions of this node are in the table no more. Once they are again, they are sent messages at once, which
     /// are to stand behind what waits by then.
     pub(super) fn expect_backlogs(&self, gone: &[LostSession]) {
-        let willing = gone.iter().filter(|gone| gone.entry.presence == Presence::Willing);
+        let willing = gone
+            .iter()
+            .filter(|gone| gone.entry.presence == Presence::Willing);
         let sessions = willing.filter_map(|gone| self.sessions.find(gone.entry.session));
         sessions.for_each(|session| session.expect_backlog());
     }
@@ -35,7 +37,10 @@ impl Router {
                 // Down once more: the next return does it.
                 return;
             }
-            for session in slice.iter().filter_map(|session| self.sessions.find(*session)) {
+            for session in slice
+                .iter()
+                .filter_map(|session| self.sessions.find(*session))
+            {
                 if session.begin_backlog() {
                     let is_first = self.first_willing(&session.jid.bare()) == Some(session.id);
                     self.read_or_release_backlog(&session, is_first);
@@ -53,9 +58,16 @@ impl Router {
         // The contacts that its sessions see, of whom some have left meanwhile.
         self.check_all().await;
         for slice in kept.chunks(AT_ONCE) {
-            let sessions = slice.iter().filter_map(|session| self.sessions.find(*session));
+            let sessions = slice
+                .iter()
+                .filter_map(|session| self.sessions.find(*session));
             let sessions: Vec<Arc<Session>> = sessions.collect();
-            join_all(sessions.iter().map(|session| self.resync_presence_of(session))).await;
+            join_all(
+                sessions
+                    .iter()
+                    .map(|session| self.resync_presence_of(session)),
+            )
+            .await;
         }
         tracing::info!(
             sessions = kept.len(),
@@ -73,7 +85,9 @@ impl Router {
     /// what is so now.
     pub(super) async fn repair_table_presence(self: Arc<Self>, session: SessionId) {
         for _ in 0..RESETTLED {
-            let Some(session) = self.sessions.find(session) else { return };
+            let Some(session) = self.sessions.find(session) else {
+                return;
+            };
             // Its client has tried again: what it says now comes behind, and counts.
             if session.changes_presence() {
                 return;
@@ -84,12 +98,17 @@ impl Router {
                 Some(_) => Presence::Willing,
             };
             let entries = self.cluster.find(&session.jid.bare());
-            let Some(entry) = entries.iter().find(|entry| entry.session == session.id) else { return };
+            let Some(entry) = entries.iter().find(|entry| entry.session == session.id) else {
+                return;
+            };
             if entry.presence == is {
                 return;
             }
             if let Ok(first) = self.cluster.presence(&session.jid, session.id, is).await {
-                first.next_willing.into_iter().for_each(|next| self.send_backlog_to(next));
+                first
+                    .next_willing
+                    .into_iter()
+                    .for_each(|next| self.send_backlog_to(next));
                 if first.first_willing {
                     self.give_backlog(&session);
                 }
@@ -109,14 +128,23 @@ impl Router {
                 && self.is_served(to.domain())
                 && !matches!(self.locate_jid(to), SessionLocation::Local(_))
         });
-        let Some(info) = session.info.load_full() else { return };
+        let Some(info) = session.info.load_full() else {
+            return;
+        };
         {
             let _turn = session.presence_lock.lock();
-            let Some(presence) = session.presence().filter(|_| session.ended().is_none()) else { return };
+            let Some(presence) = session.presence().filter(|_| session.ended().is_none()) else {
+                return;
+            };
             self.broadcast_to_peers(&presence.stanza, session, &info);
         }
-        let seen = info.contacts().iter().filter(|contact| contact.subscription.to());
-        let seen = seen.map(|contact| &contact.jid).filter(|contact| **contact != info.jid);
+        let seen = info
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.to());
+        let seen = seen
+            .map(|contact| &contact.jid)
+            .filter(|contact| **contact != info.jid);
         let seen: Vec<_> = seen.chain([&info.jid]).cloned().collect();
         self.show_remote_contacts(&seen, session).await;
     }

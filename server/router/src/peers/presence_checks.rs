@@ -25,7 +25,9 @@ pub struct DueChecks {
 impl DueChecks {
     pub fn add(&mut self, jid: &Jid) {
         match self.of_address.len() < DUE {
-            true => self.of_address.push_back((Instant::now() + GRACE, jid.clone())),
+            true => self
+                .of_address
+                .push_back((Instant::now() + GRACE, jid.clone())),
             false => self.add_all(),
         }
     }
@@ -35,7 +37,12 @@ impl DueChecks {
     }
 
     pub fn next(&self) -> Option<Instant> {
-        self.of_address.front().map(|(at, _)| *at).into_iter().chain(self.of_all).min()
+        self.of_address
+            .front()
+            .map(|(at, _)| *at)
+            .into_iter()
+            .chain(self.of_all)
+            .min()
     }
 
     /// The addresses that are due now. Nothing where everybody is: those who are due, or `all` are asked for.
@@ -45,7 +52,11 @@ impl DueChecks {
             *self = DueChecks::default();
             return None;
         }
-        let due = self.of_address.iter().take_while(|(at, _)| *at <= now).count();
+        let due = self
+            .of_address
+            .iter()
+            .take_while(|(at, _)| *at <= now)
+            .count();
         Some(self.of_address.drain(..due).map(|(_, jid)| jid).collect())
     }
 }
@@ -67,22 +78,33 @@ impl Router {
         if !all && !self.cluster.hears_leader() {
             return due.iter().for_each(|jid| presence.check_later(jid));
         }
-        let is_bound = |jid: &Jid| self.cluster.find(&jid.bare()).iter().any(|entry| entry.jid == *jid);
-        self.send_ends(presence.check(due, is_bound, |jid| self.shown_at(jid))).await;
+        let is_bound = |jid: &Jid| {
+            self.cluster
+                .find(&jid.bare())
+                .iter()
+                .any(|entry| entry.jid == *jid)
+        };
+        self.send_ends(presence.check(due, is_bound, |jid| self.shown_at(jid)))
+            .await;
     }
 }
 
 /// Makes the checks when they are due. Ends when the router is gone.
 pub async fn run(router: Weak<Router>) {
     loop {
-        let Some(strong) = router.upgrade() else { return };
+        let Some(strong) = router.upgrade() else {
+            return;
+        };
         strong.check_due(false).await;
         let presence: Arc<RemotePresence> = strong.peers.presence.clone();
         drop(strong);
         match presence.next_check() {
             // Others of the same moment come along.
             Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
-            None => _ = tokio::time::timeout(Duration::from_secs(60), presence.check_added.notified()).await,
+            None => {
+                _ = tokio::time::timeout(Duration::from_secs(60), presence.check_added.notified())
+                    .await
+            }
         }
     }
 }

@@ -49,16 +49,20 @@ impl Router {
     pub async fn readiness_of_peers(&self) -> Vec<(NodeId, Option<Readiness>)> {
         let nodes = self.cluster.nodes();
         let others = nodes.iter().copied().filter(|node| *node != self.node);
-        let asked =
-            others.map(async |node| match self.request_from(node, PeerRequest::Readiness, SAID).await {
+        let asked = others.map(async |node| {
+            match self.request_from(node, PeerRequest::Readiness, SAID).await {
                 Some(PeerReply::Readiness(standing)) => (node, Some(standing)),
                 _ => (node, None),
-            });
+            }
+        });
         join_all(asked).await
     }
 
     pub(super) fn readiness(&self) -> Readiness {
-        Readiness { drain: self.peers.drain.is(), hears_leader: self.cluster.hears_leader() }
+        Readiness {
+            drain: self.peers.drain.is(),
+            hears_leader: self.cluster.hears_leader(),
+        }
     }
 }
 
@@ -67,7 +71,10 @@ pub(super) fn put_readiness(out: &mut Vec<u8>, standing: Readiness) {
 }
 
 pub(super) fn read_readiness(reader: &mut Reader) -> Result<Readiness, Malformed> {
-    Ok(Readiness { drain: drain(reader.byte()?)?, hears_leader: reader.flag()? })
+    Ok(Readiness {
+        drain: drain(reader.byte()?)?,
+        hears_leader: reader.flag()?,
+    })
 }
 
 fn byte(drain: Drain) -> u8 {
@@ -79,5 +86,8 @@ fn byte(drain: Drain) -> u8 {
 }
 
 fn drain(byte: u8) -> Result<Drain, Malformed> {
-    [Drain::No, Drain::Draining, Drain::Drained].get(usize::from(byte)).copied().ok_or(Malformed)
+    [Drain::No, Drain::Draining, Drain::Drained]
+        .get(usize::from(byte))
+        .copied()
+        .ok_or(Malformed)
 }

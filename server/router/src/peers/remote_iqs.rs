@@ -42,21 +42,32 @@ struct Note {
 impl RemoteIqs {
     /// False when there are too many.
     pub fn sent(&self, node: NodeId, request: &Stanza) -> bool {
-        let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else { return true };
+        let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else {
+            return true;
+        };
         let now = Instant::now();
         let mut inner = self.0.lock();
         inner.forget_old(now);
         if inner.order.len() >= LIMIT {
             return false;
         }
-        inner.notes.insert(key.clone(), Note { node, at: now, is_answered: false });
+        inner.notes.insert(
+            key.clone(),
+            Note {
+                node,
+                at: now,
+                is_answered: false,
+            },
+        );
         inner.order.push_back((now, key));
         true
     }
 
     /// An answer has come from the other node. False: its asker has had one from here.
     pub fn answered(&self, answer: &Stanza) -> bool {
-        let Some(key) = key(answer.to.as_ref(), answer.from.as_ref(), answer) else { return true };
+        let Some(key) = key(answer.to.as_ref(), answer.from.as_ref(), answer) else {
+            return true;
+        };
         let mut inner = self.0.lock();
         match inner.notes.get(&key) {
             Some(note) if note.is_answered => false,
@@ -70,7 +81,9 @@ impl RemoteIqs {
 
     /// Is it this node that answers now? Not where it did so before, or an answer has passed.
     pub fn give_up(&self, request: &Stanza) -> bool {
-        let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else { return true };
+        let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else {
+            return true;
+        };
         match self.0.lock().notes.get_mut(&key) {
             Some(note) => !std::mem::replace(&mut note.is_answered, true),
             None => false,
@@ -87,7 +100,10 @@ impl RemoteIqs {
     /// The requests that a node took with it, each an IQ to be answered.
     fn take_open_at(&self, node: NodeId) -> Vec<Key> {
         let mut inner = self.0.lock();
-        let open = inner.notes.iter_mut().filter(|(_, note)| note.node == node && !note.is_answered);
+        let open = inner
+            .notes
+            .iter_mut()
+            .filter(|(_, note)| note.node == node && !note.is_answered);
         let mut keys: Vec<(Instant, Key)> = open
             .map(|(key, note)| {
                 note.is_answered = true;
@@ -117,7 +133,9 @@ impl Router {
     /// RFC 6120 section 8.2.3: every get and set has an answer.
     pub(super) async fn bounce_iqs_to(self: Arc<Self>, node: NodeId) {
         for (from, to, id) in self.peers.iqs.take_open_at(node) {
-            let request = Stanza::iq(xmpp_core::Type::Get, &id).with_from(from).with_to(to);
+            let request = Stanza::iq(xmpp_core::Type::Get, &id)
+                .with_from(from)
+                .with_to(to);
             self.bounce(&request, &unavailable()).await;
         }
     }
@@ -133,7 +151,9 @@ mod tests {
 
     fn request(id: &str) -> Stanza {
         let jid = |text| Jid::parse(text).expect("an address");
-        Stanza::iq(xmpp_core::Type::Get, id).with_from(jid("a@b/c")).with_to(jid("d@e/f"))
+        Stanza::iq(xmpp_core::Type::Get, id)
+            .with_from(jid("a@b/c"))
+            .with_to(jid("d@e/f"))
     }
 
     #[tokio::test(start_paused = true)]
@@ -143,7 +163,10 @@ mod tests {
         assert!(iqs.sent(NodeId(3), &request("3")));
         assert!(iqs.answered(&request("1").result()));
         assert_eq!(iqs.take_open_at(NodeId(2)).len(), 1, "the second");
-        assert!(!iqs.give_up(&request("1")) && !iqs.give_up(&request("2")), "both have an answer");
+        assert!(
+            !iqs.give_up(&request("1")) && !iqs.give_up(&request("2")),
+            "both have an answer"
+        );
         assert!(!iqs.answered(&request("2").result()), "one too many");
         assert!(iqs.give_up(&request("3")) && iqs.take_open_at(NodeId(3)).is_empty());
         // An id that is used again is another question.

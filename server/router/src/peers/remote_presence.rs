@@ -77,7 +77,10 @@ impl RemotePresence {
     fn change<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
         let mut state = self.state.lock();
         let changed = change(&mut state);
-        self.count.store(state.resources.len() + state.directed.len(), Ordering::SeqCst);
+        self.count.store(
+            state.resources.len() + state.directed.len(),
+            Ordering::SeqCst,
+        );
         changed
     }
 
@@ -103,7 +106,10 @@ impl RemotePresence {
     /// One who comes here saw this session where it was.
     pub(super) fn record_available(&self, jid: &Jid, node: NodeId) {
         self.change(|state| {
-            let resource = state.resources.entry(jid.clone()).or_insert_with(|| Resource::available(node));
+            let resource = state
+                .resources
+                .entry(jid.clone())
+                .or_insert_with(|| Resource::available(node));
             if resource.visibility != Visibility::Ending {
                 resource.end_known_to.clear();
             }
@@ -124,24 +130,37 @@ impl RemotePresence {
     /// Those here saw a session of this node, and see another one in its place now.
     pub fn set_node(&self, jid: &Jid, node: NodeId) {
         self.change(|state| {
-            let resource = state.resources.entry(jid.clone()).or_insert_with(|| Resource::available(node));
+            let resource = state
+                .resources
+                .entry(jid.clone())
+                .or_insert_with(|| Resource::available(node));
             resource.visibility = Visibility::Available(node);
         });
     }
 
     pub fn is_available(&self, jid: &Jid) -> bool {
-        !self.is_empty() && self.state.lock().resources.get(jid).is_some_and(Resource::is_available)
+        !self.is_empty()
+            && self
+                .state
+                .lock()
+                .resources
+                .get(jid)
+                .is_some_and(Resource::is_available)
     }
 
     /// A node sends a session's end. Not where those here see another session at its address, or nobody.
     /// `there`: where the table has an available session.
     fn apply_end(&self, jid: &Jid, from: NodeId, there: Option<NodeId>, put: impl FnOnce()) {
         let is_doubtful = self.change(|state| {
-            let Some(resource) = state.resources.get_mut(jid) else { return false };
+            let Some(resource) = state.resources.get_mut(jid) else {
+                return false;
+            };
             match (resource.visibility, there) {
                 (Visibility::Ending, _) => {}
                 (Visibility::Available(node), _) if node != from => return true,
-                (_, Some(node)) if node != from => resource.visibility = Visibility::Available(node),
+                (_, Some(node)) if node != from => {
+                    resource.visibility = Visibility::Available(node)
+                }
                 _ => {
                     state.resources.remove(jid);
                     put();
@@ -169,23 +188,43 @@ impl RemotePresence {
         self.change(|state| {
             let directed = state.directed.take_of(node);
             if state.is_away {
-                return Ends { available: Vec::new(), directed };
+                return Ends {
+                    available: Vec::new(),
+                    directed,
+                };
             }
             let is_there = |resource: &Resource| resource.visibility == Visibility::Available(node);
-            let of_node = state.resources.iter().filter(|(_, resource)| is_there(resource));
+            let of_node = state
+                .resources
+                .iter()
+                .filter(|(_, resource)| is_there(resource));
             let mut lost: Vec<Jid> = of_node.map(|(jid, _)| jid.clone()).collect();
-            let were_shown = gone.iter().filter(|gone| gone.entry.presence != Presence::None);
+            let were_shown = gone
+                .iter()
+                .filter(|gone| gone.entry.presence != Presence::None);
             lost.extend(were_shown.map(|gone| gone.entry.jid.clone()));
-            Ends { available: state.end(lost, shown_at), directed }
+            Ends {
+                available: state.end(lost, shown_at),
+                directed,
+            }
         })
     }
 
     /// Sends an end, if it is still to be sent; nothing of the address overtakes it. `there`: where the table has an
     /// available session by now. It may have shown itself before its node's earlier end was read in the log.
     /// `send` is given the sessions that know of it already.
-    pub fn send_end(&self, jid: &Jid, here: NodeId, there: Option<NodeId>, send: impl FnOnce(&[Number])) {
+    pub fn send_end(
+        &self,
+        jid: &Jid,
+        here: NodeId,
+        there: Option<NodeId>,
+        send: impl FnOnce(&[Number]),
+    ) {
         self.change(|state| {
-            let Some(resource) = state.resources.get_mut(jid).filter(|resource| !resource.is_available())
+            let Some(resource) = state
+                .resources
+                .get_mut(jid)
+                .filter(|resource| !resource.is_available())
             else {
                 return;
             };
@@ -207,8 +246,10 @@ impl RemotePresence {
     pub fn set_moved(&self, jid: &Jid, to: NodeId) {
         if !self.is_empty() {
             self.change(|state| {
-                if let Some(resource) =
-                    state.resources.get_mut(jid).filter(|resource| resource.is_available())
+                if let Some(resource) = state
+                    .resources
+                    .get_mut(jid)
+                    .filter(|resource| resource.is_available())
                 {
                     resource.visibility = Visibility::Available(to);
                 }
@@ -263,7 +304,12 @@ impl RemotePresence {
     pub(super) fn take_due(&self, all: bool) -> Vec<Jid> {
         self.change(|state| match state.checks.take(all) {
             Some(due) => due,
-            None => state.resources.keys().chain(state.directed.addresses()).cloned().collect(),
+            None => state
+                .resources
+                .keys()
+                .chain(state.directed.addresses())
+                .cloned()
+                .collect(),
         })
     }
 
@@ -277,9 +323,19 @@ impl RemotePresence {
     ) -> Ends {
         self.change(|state| {
             let gone = due.iter().filter(|jid| !is_bound(jid));
-            let directed = gone.filter(|jid| state.directed.forget(jid)).cloned().collect();
-            let available = if state.is_away { Vec::new() } else { state.end(due, shown_at) };
-            Ends { available, directed }
+            let directed = gone
+                .filter(|jid| state.directed.forget(jid))
+                .cloned()
+                .collect();
+            let available = if state.is_away {
+                Vec::new()
+            } else {
+                state.end(due, shown_at)
+            };
+            Ends {
+                available,
+                directed,
+            }
         })
     }
 }
@@ -289,8 +345,13 @@ impl State {
     /// whose end is to be sent.
     fn end(&mut self, mut jids: Vec<Jid>, shown_at: impl Fn(&Jid) -> Option<NodeId>) -> Vec<Jid> {
         jids.retain(|jid| {
-            let resource = self.resources.get_mut(jid).filter(|resource| resource.is_available());
-            let Some(resource) = resource else { return false };
+            let resource = self
+                .resources
+                .get_mut(jid)
+                .filter(|resource| resource.is_available());
+            let Some(resource) = resource else {
+                return false;
+            };
             // Another session shows itself, if that has not come yet; if it does not live to do that, it is seen to go.
             resource.visibility = shown_at(jid).map_or(Visibility::Ending, Visibility::Available);
             !resource.is_available()
@@ -301,7 +362,10 @@ impl State {
 
 impl Resource {
     fn available(node: NodeId) -> Resource {
-        Resource { visibility: Visibility::Available(node), end_known_to: Vec::new() }
+        Resource {
+            visibility: Visibility::Available(node),
+            end_known_to: Vec::new(),
+        }
     }
 
     fn is_available(&self) -> bool {
@@ -319,7 +383,9 @@ impl Router {
         is_end: bool,
         put: impl FnOnce(),
     ) {
-        let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full()) else { return put() };
+        let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full()) else {
+            return put();
+        };
         if self.peers.valid_boots.is_of_earlier_boot(from, boot) {
             return;
         }
@@ -327,12 +393,19 @@ impl Router {
         let entry = entries.iter().find(|entry| entry.jid == *jid);
         match stanza.type_ {
             // The table's address is taken where there is one, so that it is in memory once.
-            Type::None => {
-                self.peers.presence.set_available(entry.map_or(jid, |entry| &entry.jid).clone(), from, put)
-            }
+            Type::None => self.peers.presence.set_available(
+                entry.map_or(jid, |entry| &entry.jid).clone(),
+                from,
+                put,
+            ),
             Type::Unavailable if is_end => {
                 let shown = entry.filter(|entry| entry.presence != Presence::None);
-                self.peers.presence.apply_end(jid, from, shown.map(|entry| entry.session.node), put);
+                self.peers.presence.apply_end(
+                    jid,
+                    from,
+                    shown.map(|entry| entry.session.node),
+                    put,
+                );
             }
             // Those who see it no more, and others still do.
             _ if !entry.is_some_and(|entry| is_anothers(entry, from)) => put(),
@@ -348,12 +421,19 @@ impl Router {
         stanza: &Stanza,
         to: &[Number],
     ) -> bool {
-        let Some(jid) = stanza.from.as_ref().filter(|jid| jid.is_full() && self.is_served(jid.domain()))
+        let Some(jid) = stanza
+            .from
+            .as_ref()
+            .filter(|jid| jid.is_full() && self.is_served(jid.domain()))
         else {
             return true;
         };
         match stanza.type_ {
-            Type::None | Type::Unavailable if self.peers.valid_boots.is_of_earlier_boot(from, boot) => false,
+            Type::None | Type::Unavailable
+                if self.peers.valid_boots.is_of_earlier_boot(from, boot) =>
+            {
+                false
+            }
             Type::Unavailable => {
                 let entries = self.cluster.find(&jid.bare());
                 match entries.iter().find(|entry| entry.jid == *jid) {
@@ -361,8 +441,10 @@ impl Router {
                     // It has been told here, or there is nothing to be told. A session that came from elsewhere may
                     // have been sent it there.
                     None => {
-                        let came =
-                            |number| self.session_numbered(number).is_some_and(|s| s.was_transferred_in());
+                        let came = |number| {
+                            self.session_numbered(number)
+                                .is_some_and(|s| s.was_transferred_in())
+                        };
                         !self.peers.presence.is_sender_unknown(jid) || to.iter().copied().any(came)
                     }
                 }
@@ -373,7 +455,9 @@ impl Router {
 
     /// To be called where the log is applied.
     pub(super) fn ends_of(&self, node: NodeId, gone: &[LostSession]) -> Ends {
-        self.peers.presence.apply_node_down(node, gone, |jid| self.shown_at(jid))
+        self.peers
+            .presence
+            .apply_node_down(node, gone, |jid| self.shown_at(jid))
     }
 }
 

@@ -5,7 +5,8 @@ use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};
 use xmpp_core::BareJid;
 
 use super::codec::{
-    bare, message_id, numbers, put_numbers, put_session, put_sessions, put_stanza, session, sessions, stanza,
+    bare, message_id, numbers, put_numbers, put_session, put_sessions, put_stanza, session,
+    sessions, stanza,
 };
 use super::readiness::{put_readiness, read_readiness};
 use super::session_details::{details, put_details};
@@ -24,19 +25,31 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             out.push(b'N');
             put_accounts(out, accounts);
         }
-        PeerRequest::ShowPresence { from, to, available } => {
+        PeerRequest::ShowPresence {
+            from,
+            to,
+            available,
+        } => {
             out.push(b'S');
             put_text(out, from.as_str());
             put_text(out, to.as_str());
             out.push(u8::from(*available));
         }
-        PeerRequest::ShowContacts { viewer, jid, contacts } => {
+        PeerRequest::ShowContacts {
+            viewer,
+            jid,
+            contacts,
+        } => {
             out.push(b'C');
             put_session(out, *viewer);
             put_text(out, jid.as_str());
             put_accounts(out, contacts);
         }
-        PeerRequest::Presences { to, from, subscribed } => {
+        PeerRequest::Presences {
+            to,
+            from,
+            subscribed,
+        } => {
             out.push(b'P');
             put_text(out, to.as_str());
             put_text(out, from.as_str());
@@ -54,7 +67,12 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             put_accounts(out, &sight.seen);
         }
         PeerRequest::RecheckBacklogs => out.push(b'R'),
-        PeerRequest::TransferSession { sm_id, account, h, to } => {
+        PeerRequest::TransferSession {
+            sm_id,
+            account,
+            h,
+            to,
+        } => {
             out.push(b'O');
             put_text(out, sm_id);
             put_text(out, account.as_str());
@@ -74,7 +92,11 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             out.push(b'K');
             put_text(out, account.as_str());
         }
-        PeerRequest::EndSession { session, why, reason } => {
+        PeerRequest::EndSession {
+            session,
+            why,
+            reason,
+        } => {
             out.push(b'E');
             put_number(out, *session);
             out.push(end_byte(*why));
@@ -94,18 +116,30 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
 
 pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
     Ok(match reader.byte()? {
-        b'F' => PeerRequest::InvalidateAccounts { accounts: accounts(reader)? },
-        b'N' => PeerRequest::ResyncAccounts { accounts: accounts(reader)? },
-        b'S' => {
-            PeerRequest::ShowPresence { from: bare(reader)?, to: bare(reader)?, available: reader.flag()? }
-        }
+        b'F' => PeerRequest::InvalidateAccounts {
+            accounts: accounts(reader)?,
+        },
+        b'N' => PeerRequest::ResyncAccounts {
+            accounts: accounts(reader)?,
+        },
+        b'S' => PeerRequest::ShowPresence {
+            from: bare(reader)?,
+            to: bare(reader)?,
+            available: reader.flag()?,
+        },
         b'C' => PeerRequest::ShowContacts {
             viewer: session(reader)?,
             jid: reader.jid()?,
             contacts: accounts(reader)?,
         },
-        b'P' => PeerRequest::Presences { to: reader.jid()?, from: reader.jid()?, subscribed: reader.flag()? },
-        b'H' => PeerRequest::Unacknowledged { account: bare(reader)? },
+        b'P' => PeerRequest::Presences {
+            to: reader.jid()?,
+            from: reader.jid()?,
+            subscribed: reader.flag()?,
+        },
+        b'H' => PeerRequest::Unacknowledged {
+            account: bare(reader)?,
+        },
         b'B' => PeerRequest::ChangeVisibility(VisibilityChange {
             account: bare(reader)?,
             gone: sessions(reader)?,
@@ -119,9 +153,16 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
             h: reader.small()?,
             to: session(reader)?,
         },
-        b'W' => PeerRequest::IsTransferWanted { session: reader.number()? },
-        b'M' => PeerRequest::WaitUntilMoved { jid: reader.jid()?, from: session(reader)? },
-        b'K' => PeerRequest::EndOldestHibernating { account: bare(reader)? },
+        b'W' => PeerRequest::IsTransferWanted {
+            session: reader.number()?,
+        },
+        b'M' => PeerRequest::WaitUntilMoved {
+            jid: reader.jid()?,
+            from: session(reader)?,
+        },
+        b'K' => PeerRequest::EndOldestHibernating {
+            account: bare(reader)?,
+        },
         b'E' => PeerRequest::EndSession {
             session: reader.number()?,
             why: end(reader.byte()?)?,
@@ -129,7 +170,9 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
         },
         b'X' => PeerRequest::Command(reader.text()?),
         b'A' => PeerRequest::Readiness,
-        b'D' => PeerRequest::DescribeSessions { sessions: numbers(reader)? },
+        b'D' => PeerRequest::DescribeSessions {
+            sessions: numbers(reader)?,
+        },
         _ => return Err(Malformed),
     })
 }
@@ -148,7 +191,13 @@ pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
         }
         PeerReply::MayBeAt(nodes) => {
             out.push(b'E');
-            put_numbers(out, &nodes.iter().map(|node| u64::from(node.0)).collect::<Vec<_>>());
+            put_numbers(
+                out,
+                &nodes
+                    .iter()
+                    .map(|node| u64::from(node.0))
+                    .collect::<Vec<_>>(),
+            );
         }
         PeerReply::Readiness(standing) => {
             out.push(b'A');
@@ -157,7 +206,9 @@ pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
         PeerReply::Described(sessions) => {
             out.push(b'K');
             put_number(out, sessions.len() as u64);
-            sessions.iter().for_each(|session| put_details(out, session));
+            sessions
+                .iter()
+                .for_each(|session| put_details(out, session));
         }
         PeerReply::Stanzas(stanzas) => {
             out.push(b'S');
@@ -176,18 +227,28 @@ pub(super) fn reply(reader: &mut Reader) -> Result<PeerReply, Malformed> {
     Ok(match reader.byte()? {
         b'D' => PeerReply::Done,
         b'H' => PeerReply::Unacknowledged(
-            (0..reader.count()?).map(|_| message_id(reader)).collect::<Result<_, _>>()?,
+            (0..reader.count()?)
+                .map(|_| message_id(reader))
+                .collect::<Result<_, _>>()?,
         ),
         b'O' => PeerReply::Transferred(Box::new(snapshot(reader)?)),
         b'E' => PeerReply::MayBeAt(
-            (0..reader.count()?).map(|_| Ok(NodeId(reader.small()?))).collect::<Result<_, _>>()?,
+            (0..reader.count()?)
+                .map(|_| Ok(NodeId(reader.small()?)))
+                .collect::<Result<_, _>>()?,
         ),
         b'X' => PeerReply::Command(reader.text()?),
         b'A' => PeerReply::Readiness(read_readiness(reader)?),
-        b'K' => {
-            PeerReply::Described((0..reader.count()?).map(|_| details(reader)).collect::<Result<_, _>>()?)
-        }
-        b'S' => PeerReply::Stanzas((0..reader.count()?).map(|_| stanza(reader)).collect::<Result<_, _>>()?),
+        b'K' => PeerReply::Described(
+            (0..reader.count()?)
+                .map(|_| details(reader))
+                .collect::<Result<_, _>>()?,
+        ),
+        b'S' => PeerReply::Stanzas(
+            (0..reader.count()?)
+                .map(|_| stanza(reader))
+                .collect::<Result<_, _>>()?,
+        ),
         b'F' => PeerReply::Failed,
         _ => return Err(Malformed),
     })
@@ -195,7 +256,9 @@ pub(super) fn reply(reader: &mut Reader) -> Result<PeerReply, Malformed> {
 
 fn put_accounts(out: &mut Vec<u8>, accounts: &[BareJid]) {
     put_number(out, accounts.len() as u64);
-    accounts.iter().for_each(|account| put_text(out, account.as_str()));
+    accounts
+        .iter()
+        .for_each(|account| put_text(out, account.as_str()));
 }
 
 fn accounts(reader: &mut Reader) -> Result<Vec<BareJid>, Malformed> {
@@ -219,6 +282,17 @@ fn end_byte(end: End) -> u8 {
 
 fn end(byte: u8) -> Result<End, Malformed> {
     let slow = [End::Slow(Full::Stanzas), End::Slow(Full::Bytes)];
-    let all = [End::Closed, End::Lost, End::Replaced, End::Kicked, End::Removed, End::Failed, End::Shutdown];
-    all.into_iter().chain(slow).find(|end| end_byte(*end) == byte).ok_or(Malformed)
+    let all = [
+        End::Closed,
+        End::Lost,
+        End::Replaced,
+        End::Kicked,
+        End::Removed,
+        End::Failed,
+        End::Shutdown,
+    ];
+    all.into_iter()
+        .chain(slow)
+        .find(|end| end_byte(*end) == byte)
+        .ok_or(Malformed)
 }

@@ -67,8 +67,17 @@ impl Router {
         limit: Duration,
     ) -> Option<PeerReply> {
         let (number, told) = self.peers.requests.begin(node)?;
-        let told = match self.send_or_queue(node, &PeerMessage::Request { number, request: ask }) {
-            true => tokio::time::timeout(limit, told).await.ok().and_then(Result::ok),
+        let told = match self.send_or_queue(
+            node,
+            &PeerMessage::Request {
+                number,
+                request: ask,
+            },
+        ) {
+            true => tokio::time::timeout(limit, told)
+                .await
+                .ok()
+                .and_then(Result::ok),
             false => None,
         };
         self.peers.requests.forget(number);
@@ -77,10 +86,21 @@ impl Router {
 
     /// Returns when the other nodes have read all that this one has sent them so far, or after a second.
     pub async fn until_peers_have_read(&self) {
-        let others: Vec<NodeId> =
-            self.cluster.nodes().iter().copied().filter(|node| *node != self.node).collect();
-        self.request_from_all(&others, &PeerRequest::InvalidateAccounts { accounts: Vec::new() }, HEARD)
-            .await;
+        let others: Vec<NodeId> = self
+            .cluster
+            .nodes()
+            .iter()
+            .copied()
+            .filter(|node| *node != self.node)
+            .collect();
+        self.request_from_all(
+            &others,
+            &PeerRequest::InvalidateAccounts {
+                accounts: Vec::new(),
+            },
+            HEARD,
+        )
+        .await;
     }
 
     /// Asks several at once.
@@ -90,7 +110,9 @@ impl Router {
         ask: &PeerRequest,
         limit: Duration,
     ) -> Vec<PeerReply> {
-        let asked = nodes.iter().map(|node| self.request_from(*node, ask.clone(), limit));
+        let asked = nodes
+            .iter()
+            .map(|node| self.request_from(*node, ask.clone(), limit));
         join_all(asked).await.into_iter().flatten().collect()
     }
 }
@@ -110,18 +132,34 @@ impl PeerCaches for PeerInvalidation {
     }
 
     fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()> {
-        let Some(router) = self.0.upgrade().filter(|router| !router.is_alone() && !accounts.is_empty())
+        let Some(router) = self
+            .0
+            .upgrade()
+            .filter(|router| !router.is_alone() && !accounts.is_empty())
         else {
             return Box::pin(std::future::ready(()));
         };
         Box::pin(async move {
             let nodes = router.cluster.nodes();
-            let others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != router.node).collect();
-            let heard =
-                router.request_from_all(&others, &PeerRequest::InvalidateAccounts { accounts }, HEARD).await;
+            let others: Vec<NodeId> = nodes
+                .iter()
+                .copied()
+                .filter(|node| *node != router.node)
+                .collect();
+            let heard = router
+                .request_from_all(
+                    &others,
+                    &PeerRequest::InvalidateAccounts { accounts },
+                    HEARD,
+                )
+                .await;
             if heard.len() < others.len() {
                 let (heard, of) = (heard.len(), others.len());
-                tracing::debug!(heard, of, "a change of accounts was not confirmed by all in time");
+                tracing::debug!(
+                    heard,
+                    of,
+                    "a change of accounts was not confirmed by all in time"
+                );
             }
         })
     }

@@ -44,7 +44,9 @@ impl ResyncQueue {
         let mut gathered = self.0.lock();
         let due = gathered.as_mut()?;
         if std::mem::take(&mut due.all_accounts) || !due.accounts.is_empty() {
-            return Some(Next::Resync(std::mem::take(&mut due.accounts).into_iter().collect()));
+            return Some(Next::Resync(
+                std::mem::take(&mut due.accounts).into_iter().collect(),
+            ));
         }
         if std::mem::take(&mut due.recheck_backlogs) {
             return Some(Next::RecheckBacklogs);
@@ -58,9 +60,12 @@ impl Router {
     /// News of these accounts did not come; where none is named, of anybody.
     pub(super) fn resync_accounts_later(self: &Arc<Self>, accounts: Vec<BareJid>) {
         // At once, so that what comes behind it meets nothing old.
-        accounts.iter().for_each(|account| self.accounts.forget(account));
+        accounts
+            .iter()
+            .for_each(|account| self.accounts.forget(account));
         let begins = self.peers.resync_queue.gather(|due| {
-            due.all_accounts |= accounts.is_empty() || due.accounts.len() + accounts.len() > ACCOUNTS;
+            due.all_accounts |=
+                accounts.is_empty() || due.accounts.len() + accounts.len() > ACCOUNTS;
             match due.all_accounts {
                 true => due.accounts.clear(),
                 false => due.accounts.extend(accounts),
@@ -71,7 +76,10 @@ impl Router {
 
     /// All backlogs are to be looked for once more.
     pub(super) fn recheck_backlogs_later(self: &Arc<Self>) {
-        let begins = self.peers.resync_queue.gather(|due| due.recheck_backlogs = true);
+        let begins = self
+            .peers
+            .resync_queue
+            .gather(|due| due.recheck_backlogs = true);
         self.run_resyncs(begins);
     }
 

@@ -82,8 +82,13 @@ impl Retry<'_> {
                 _ => Retry::Resend,
             },
             PeerMessage::Stanza { stanza, .. } => {
-                let is_request = stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set);
-                if is_request { Retry::Refuse } else { Retry::Resend }
+                let is_request =
+                    stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set);
+                if is_request {
+                    Retry::Refuse
+                } else {
+                    Retry::Resend
+                }
             }
             PeerMessage::SendBacklog { .. } => Retry::Recheck,
             PeerMessage::ForgetDirected { .. }
@@ -93,9 +98,8 @@ impl Retry<'_> {
             | PeerMessage::IqAnswer { .. } => Retry::Resend,
             PeerMessage::Push { owner, .. } => Retry::Resync(std::slice::from_ref(owner)),
             PeerMessage::Request { request, .. } => match request {
-                PeerRequest::InvalidateAccounts { accounts } | PeerRequest::ResyncAccounts { accounts } => {
-                    Retry::Resync(accounts)
-                }
+                PeerRequest::InvalidateAccounts { accounts }
+                | PeerRequest::ResyncAccounts { accounts } => Retry::Resync(accounts),
                 // Whoever sends a request does without the reply.
                 _ => Retry::Refuse,
             },
@@ -119,9 +123,11 @@ impl RetryQueue {
 
     /// The account's backlog is to be looked for by a session on this node.
     pub fn recheck_backlog(&self, node: NodeId, account: &BareJid) {
-        self.change(node, |node_queue| match node_queue.backlogs.len() < ADDRESSES {
-            true => _ = node_queue.backlogs.insert(account.clone()),
-            false => node_queue.all_backlogs = true,
+        self.change(node, |node_queue| {
+            match node_queue.backlogs.len() < ADDRESSES {
+                true => _ = node_queue.backlogs.insert(account.clone()),
+                false => node_queue.all_backlogs = true,
+            }
         });
     }
 
@@ -141,7 +147,10 @@ impl RetryQueue {
             Retry::Resend => {
                 let is_kept = self.keep(node, bytes);
                 if !is_kept {
-                    tracing::warn!(node = node.0, "a link has taken nothing for long: a stanza is dropped");
+                    tracing::warn!(
+                        node = node.0,
+                        "a link has taken nothing for long: a stanza is dropped"
+                    );
                 }
                 is_kept
             }
@@ -172,7 +181,8 @@ impl RetryQueue {
     fn keep(&self, node: NodeId, bytes: Bytes) -> bool {
         let mut is_kept = false;
         self.change(node, |node_queue| {
-            is_kept = node_queue.messages.len() < MESSAGES && node_queue.bytes + bytes.len() <= BYTES;
+            is_kept =
+                node_queue.messages.len() < MESSAGES && node_queue.bytes + bytes.len() <= BYTES;
             if is_kept {
                 node_queue.bytes += bytes.len();
                 node_queue.messages.push_back(bytes);
@@ -192,30 +202,48 @@ impl Router {
     pub(crate) fn send_or_queue(&self, to: NodeId, peer_message: &PeerMessage) -> bool {
         let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
         if !self.peers.retry_queue.has_items_for(to)
-            && self.cluster.send(to, cluster::EncodedMessage(bytes.clone())).is_ok()
+            && self
+                .cluster
+                .send(to, cluster::EncodedMessage(bytes.clone()))
+                .is_ok()
         {
             return true;
         }
         // Nothing is queued for a node that is gone: its sessions are, too.
-        self.cluster.nodes().contains(&to) && self.peers.retry_queue.queue_message(to, peer_message, bytes)
+        self.cluster.nodes().contains(&to)
+            && self
+                .peers
+                .retry_queue
+                .queue_message(to, peer_message, bytes)
     }
 
     /// Brings as much as the link takes. True when nothing is left.
     async fn drain_retry_queue(self: &Arc<Self>, node: NodeId) -> bool {
         if !self.cluster.nodes().contains(&node) {
             let node_queue = self.peers.retry_queue.by_node.lock().remove(&node);
-            let Some(node_queue) = node_queue else { return true };
+            let Some(node_queue) = node_queue else {
+                return true;
+            };
             for peer_message in node_queue.messages {
                 if let Ok((_, peer_message)) = PeerMessage::decode(peer_message) {
                     self.recover_message(node, peer_message).await;
                 }
             }
-            node_queue.backlogs.iter().for_each(|account| _ = self.send_backlog_of(account));
+            node_queue
+                .backlogs
+                .iter()
+                .for_each(|account| _ = self.send_backlog_of(account));
             return true;
         }
         loop {
-            let Some((bytes, peer_message)) = self.next_item(node).await else { break };
-            if self.cluster.send(node, cluster::EncodedMessage(bytes)).is_err() {
+            let Some((bytes, peer_message)) = self.next_item(node).await else {
+                break;
+            };
+            if self
+                .cluster
+                .send(node, cluster::EncodedMessage(bytes))
+                .is_err()
+            {
                 self.put_back(node, peer_message);
                 return false;
             }
@@ -256,12 +284,18 @@ impl Router {
                 RetryItem::Message(_) => None,
                 RetryItem::Presence(jid) => self.current_presence(node, jid).await,
                 RetryItem::Backlog(account) => self.backlog_message(node, account),
-                RetryItem::AllBacklogs => {
-                    Some(PeerMessage::Request { number: u64::MAX, request: PeerRequest::RecheckBacklogs })
-                }
+                RetryItem::AllBacklogs => Some(PeerMessage::Request {
+                    number: u64::MAX,
+                    request: PeerRequest::RecheckBacklogs,
+                }),
                 RetryItem::Resync(accounts) => {
-                    let ask = PeerRequest::ResyncAccounts { accounts: accounts.clone() };
-                    Some(PeerMessage::Request { number: u64::MAX, request: ask })
+                    let ask = PeerRequest::ResyncAccounts {
+                        accounts: accounts.clone(),
+                    };
+                    Some(PeerMessage::Request {
+                        number: u64::MAX,
+                        request: ask,
+                    })
                 }
             };
             if let Some(peer_message) = peer_message {
@@ -301,8 +335,10 @@ impl Router {
         };
         let presence = session.as_ref().and_then(|session| session.presence());
         let is_end = presence.is_none();
-        let stanza =
-            presence.map_or_else(|| unavailable_from(jid), |presence| presence.stanza.as_ref().clone());
+        let stanza = presence.map_or_else(
+            || unavailable_from(jid),
+            |presence| presence.stanza.as_ref().clone(),
+        );
         let to = self.viewers_on(node, jid, info.as_deref());
         (!to.is_empty()).then(|| PeerMessage::Presence {
             stanza: xmpp_core::Stanza { to: None, ..stanza },
@@ -314,7 +350,9 @@ impl Router {
 
     fn backlog_message(self: &Arc<Self>, node: NodeId, account: &BareJid) -> Option<PeerMessage> {
         match self.first_willing(account) {
-            Some(first) if first.node == node => Some(PeerMessage::SendBacklog { session: first.number }),
+            Some(first) if first.node == node => Some(PeerMessage::SendBacklog {
+                session: first.number,
+            }),
             _ => {
                 self.send_backlog_of(account);
                 None
@@ -335,8 +373,17 @@ enum RetryItem {
 /// Drains the queues as long as there is something in them. Ends when the router is gone.
 pub async fn run(router: Weak<Router>) {
     loop {
-        let Some(strong) = router.upgrade() else { return };
-        let nodes: Vec<NodeId> = strong.peers.retry_queue.by_node.lock().keys().copied().collect();
+        let Some(strong) = router.upgrade() else {
+            return;
+        };
+        let nodes: Vec<NodeId> = strong
+            .peers
+            .retry_queue
+            .by_node
+            .lock()
+            .keys()
+            .copied()
+            .collect();
         let mut is_drained = true;
         for node in nodes {
             is_drained &= strong.drain_retry_queue(node).await;

@@ -71,8 +71,9 @@ impl Router {
         is_for: impl Fn(&Session) -> bool,
         only: Audience,
     ) {
-        let is_denied =
-            |session: &Session| only != Audience::All && session.privacy_list_denies(&delivery.stanza);
+        let is_denied = |session: &Session| {
+            only != Audience::All && session.privacy_list_denies(&delivery.stanza)
+        };
         let mut elsewhere = RemoteSessions::default();
         for entry in entries {
             match self.locate(entry.session) {
@@ -136,7 +137,10 @@ impl Router {
                 .owner
                 .filter(|_| delivered.recipient.shows_id && delivered.saved.is_some()),
             in_senders_archive: delivered.sender.in_archive,
-            sender: delivered.sender.session.map(|(session, jid)| (session, jid.clone())),
+            sender: delivered
+                .sender
+                .session
+                .map(|(session, jid)| (session, jid.clone())),
             given: delivered.given.iter().map(|given| given.session).collect(),
         }));
         let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
@@ -147,7 +151,9 @@ impl Router {
                 || !self.cluster.nodes().contains(node)
         });
         if let (Some(_), Some(recipient)) = (delivered.saved, delivered.recipient.account) {
-            nodes.iter().for_each(|node| self.peers.retry_queue.recheck_backlog(*node, recipient));
+            nodes
+                .iter()
+                .for_each(|node| self.peers.retry_queue.recheck_backlog(*node, recipient));
         }
         nodes
     }

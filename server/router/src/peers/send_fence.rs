@@ -72,11 +72,17 @@ mod tests {
             let passing = fence.pass();
             tokio::pin!(passing);
             for held in [one, other] {
-                assert!(tokio::time::timeout(10 * LOOK, &mut passing).await.is_err(), "somebody holds it");
+                assert!(
+                    tokio::time::timeout(10 * LOOK, &mut passing).await.is_err(),
+                    "somebody holds it"
+                );
                 drop(held);
             }
             let later = fence.hold();
-            assert!(tokio::time::timeout(10 * LOOK, passing).await.is_ok(), "who came later does not count");
+            assert!(
+                tokio::time::timeout(10 * LOOK, passing).await.is_ok(),
+                "who came later does not count"
+            );
             drop(later);
         }
     }

@@ -8,7 +8,10 @@ use xmpp_core::Jid;
 
 /// The router's share of the log's news, handled on the threads of whoever calls this.
 pub fn on_server_runtime(events: Arc<dyn Events>) -> Arc<dyn Events> {
-    Arc::new(OnServerRuntime { handle: Handle::current(), events })
+    Arc::new(OnServerRuntime {
+        handle: Handle::current(),
+        events,
+    })
 }
 
 struct OnServerRuntime {

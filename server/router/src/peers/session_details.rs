@@ -80,18 +80,31 @@ impl Router {
     pub fn sessions_elsewhere(&self) -> Vec<cluster::Entry> {
         let nodes = self.cluster.nodes();
         let others = nodes.iter().filter(|node| **node != self.node);
-        others.flat_map(|node| self.cluster.sessions_on(*node)).collect()
+        others
+            .flat_map(|node| self.cluster.sessions_on(*node))
+            .collect()
     }
 
     /// Asks the nodes of these sessions, `SLICE` at most, what they know of them.
     pub async fn describe_elsewhere(&self, sessions: &[SessionId], described: &mut RemoteDetails) {
         let mut by_node: HashMap<NodeId, Vec<Number>> = HashMap::default();
-        for session in sessions.iter().take(SLICE).filter(|s| !described.silent.contains(&s.node)) {
-            by_node.entry(session.node).or_default().push(session.number);
+        for session in sessions
+            .iter()
+            .take(SLICE)
+            .filter(|s| !described.silent.contains(&s.node))
+        {
+            by_node
+                .entry(session.node)
+                .or_default()
+                .push(session.number);
         }
         described.known.clear();
         let asked = by_node.into_iter().map(async |(node, sessions)| {
-            (node, self.request_from(node, PeerRequest::DescribeSessions { sessions }, DESCRIBED).await)
+            (
+                node,
+                self.request_from(node, PeerRequest::DescribeSessions { sessions }, DESCRIBED)
+                    .await,
+            )
         });
         for (node, told) in join_all(asked).await {
             let Some(PeerReply::Described(known)) = told else {
@@ -99,14 +112,25 @@ impl Router {
                 continue;
             };
             let known = known.into_iter();
-            described.known.extend(known.map(|known| (SessionId { node, number: known.number }, known)));
+            described.known.extend(known.map(|known| {
+                (
+                    SessionId {
+                        node,
+                        number: known.number,
+                    },
+                    known,
+                )
+            }));
         }
     }
 
     /// Has the session a connection? One whose node does not answer has none.
     pub async fn is_connected(&self, session: SessionId) -> bool {
         if session.node == self.node {
-            return self.sessions.find(session).is_some_and(|session| session.is_connected());
+            return self
+                .sessions
+                .find(session)
+                .is_some_and(|session| session.is_connected());
         }
         let mut details = RemoteDetails::default();
         self.describe_elsewhere(&[session], &mut details).await;
@@ -131,7 +155,10 @@ impl Router {
 
     /// Another node's question.
     pub(super) fn described(&self, sessions: &[Number]) -> Vec<SessionDetails> {
-        let sessions = sessions.iter().take(SLICE).filter_map(|number| self.session_numbered(*number));
+        let sessions = sessions
+            .iter()
+            .take(SLICE)
+            .filter_map(|number| self.session_numbered(*number));
         sessions.map(|session| self.describe(&session)).collect()
     }
 
@@ -148,7 +175,11 @@ impl Router {
             }
             SessionLocation::Remote(session) => {
                 let reason = reason.map(str::to_owned);
-                let ask = PeerRequest::EndSession { session: session.number, why: End::Kicked, reason };
+                let ask = PeerRequest::EndSession {
+                    session: session.number,
+                    why: End::Kicked,
+                    reason,
+                };
                 match self.request_from(session.node, ask, ENDED).await {
                     Some(PeerReply::Done) => Ended::Ended,
                     Some(_) => Ended::Ends,
@@ -168,7 +199,9 @@ pub(super) fn put_details(out: &mut Vec<u8>, known: &SessionDetails) {
     put_number(out, u64::from(known.address.port()));
     out.push(u8::from(known.encrypted) | u8::from(known.is_hibernating) << 1);
     put_text(out, &known.mechanism);
-    put_option(out, known.priority, |out, priority| out.push(priority.cast_unsigned()));
+    put_option(out, known.priority, |out, priority| {
+        out.push(priority.cast_unsigned())
+    });
     put_number(out, known.bound_for);
     put_number(out, known.silent_for);
     put_number(out, known.queued);

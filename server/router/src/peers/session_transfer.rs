@@ -83,7 +83,11 @@ struct TransferSlot<'a> {
 impl TransferSlot<'_> {
     /// The received parts. `None`: more than there is room for.
     fn take(self) -> Option<Vec<Arc<Delivery>>> {
-        self.fetching.0.lock().remove(self.session).map(|coming| coming.deliveries)
+        self.fetching
+            .0
+            .lock()
+            .remove(self.session)
+            .map(|coming| coming.deliveries)
     }
 }
 
@@ -101,7 +105,10 @@ impl IncomingTransfers {
             return None;
         }
         coming.sessions.insert(session, PartialTransfer::default());
-        Some(TransferSlot { fetching: self, session })
+        Some(TransferSlot {
+            fetching: self,
+            session,
+        })
     }
 
     /// Does somebody still wait for it?
@@ -113,8 +120,13 @@ impl IncomingTransfers {
     pub(super) fn receive_part(&self, session: Number, part: Vec<Arc<Delivery>>) {
         let mut coming = self.0.lock();
         let AllTransfers { sessions, bytes } = &mut *coming;
-        let Some(there) = sessions.get_mut(&session) else { return };
-        let more = part.iter().map(|delivery| delivery.bytes as usize).sum::<usize>();
+        let Some(there) = sessions.get_mut(&session) else {
+            return;
+        };
+        let more = part
+            .iter()
+            .map(|delivery| delivery.bytes as usize)
+            .sum::<usize>();
         there.bytes += more;
         *bytes += more;
         match there.bytes <= FETCHED_BYTES && *bytes <= ALL_FETCHED_BYTES {
@@ -129,7 +141,9 @@ impl Router {
     pub fn resumable(&self, account: &BareJid, id: &SmId) -> Option<Arc<Session>> {
         // Its number is its node's for ever. One that was handed over is found among those of its account: one that is
         // about to come here, and may not, is not among them yet.
-        let numbered = (id.node() == self.node.0).then(|| self.session_numbered(id.number())).flatten();
+        let numbered = (id.node() == self.node.0)
+            .then(|| self.session_numbered(id.number()))
+            .flatten();
         // XEP-0198 section 5: only by the same account, and the id cannot be guessed. What only passes on to where it has
         // moved is not the session any more, which may have come back since.
         let is_it = |session: &Arc<Session>| {
@@ -138,7 +152,9 @@ impl Router {
                 && session.ended().is_none()
                 && session.transfers_to().is_none()
         };
-        numbered.filter(is_it).or_else(|| self.sessions_of(account).into_iter().find(is_it))
+        numbered
+            .filter(is_it)
+            .or_else(|| self.sessions_of(account).into_iter().find(is_it))
     }
 
     /// Asks the nodes that may have the session with this id for it, to go on as `to`, and waits for all that it was.
@@ -156,7 +172,12 @@ impl Router {
         }
         let awaited = self.peers.transfers.begin(to.number)?;
         let until = Instant::now() + limit;
-        let ask = PeerRequest::TransferSession { sm_id: sm_id.to_owned(), account: account.clone(), h, to };
+        let ask = PeerRequest::TransferSession {
+            sm_id: sm_id.to_owned(),
+            account: account.clone(),
+            h,
+            to,
+        };
         let ask_node = |node: NodeId| self.request_from(node, ask.clone(), until - Instant::now());
         let mut asked: FuturesUnordered<_> = nodes.iter().copied().map(ask_node).collect();
         let mut snapshot = None;
@@ -166,7 +187,10 @@ impl Router {
                 // The table there may know more than the one here. Each node is asked once.
                 Some(PeerReply::MayBeAt(others)) => {
                     let up = self.cluster.nodes();
-                    for node in others.into_iter().filter(|node| *node != self.node && up.contains(node)) {
+                    for node in others
+                        .into_iter()
+                        .filter(|node| *node != self.node && up.contains(node))
+                    {
                         if !nodes.contains(&node) {
                             nodes.push(node);
                             asked.push(ask_node(node));
@@ -178,15 +202,23 @@ impl Router {
         }
         let (snapshot, deliveries) = (*snapshot?, awaited.take()?);
         let is_whole = snapshot.queued() <= deliveries.len();
-        (is_whole && snapshot.jid.bare() == *account).then_some(ReceivedSession { snapshot, deliveries })
+        (is_whole && snapshot.jid.bare() == *account).then_some(ReceivedSession {
+            snapshot,
+            deliveries,
+        })
     }
 
     /// The other nodes that may have the session with this id: those with sessions of the account, the one where it
     /// began, of which this table may not have heard yet, and the one to which it is going from here.
     fn nodes_with(&self, account: &BareJid, id: &SmId) -> SmallVec<[NodeId; 2]> {
         let mut nodes = self.nodes_of(account);
-        let leaving = self.sessions_of(account).into_iter().filter(|session| is_known_by(session, id));
-        let further = leaving.filter_map(|session| session.transfers_to()).map(|to| to.node);
+        let leaving = self
+            .sessions_of(account)
+            .into_iter()
+            .filter(|session| is_known_by(session, id));
+        let further = leaving
+            .filter_map(|session| session.transfers_to())
+            .map(|to| to.node);
         let up = self.cluster.nodes();
         let began = Some(NodeId(id.node())).filter(|node| *node != self.node && up.contains(node));
         for node in further.chain(began) {
@@ -205,7 +237,9 @@ impl Router {
         h: u32,
         to: SessionId,
     ) -> PeerReply {
-        let Some(id) = SmId::parse(sm_id) else { return PeerReply::Failed };
+        let Some(id) = SmId::parse(sm_id) else {
+            return PeerReply::Failed;
+        };
         let Some(session) = self.resumable(account, &id) else {
             return PeerReply::MayBeAt(self.nodes_with(account, &id).into_vec());
         };
@@ -239,7 +273,9 @@ impl Router {
     ) -> Option<(SessionSnapshot, Vec<Arc<Delivery>>)> {
         // The question may have been long on its way, and who asked has given up: then the session is not touched.
         let wanted = PeerRequest::IsTransferWanted { session: to.number };
-        let Some(PeerReply::Done) = self.request_from(to.node, wanted, QUIET).await else { return None };
+        let Some(PeerReply::Done) = self.request_from(to.node, wanted, QUIET).await else {
+            return None;
+        };
         // The stanza that it began to send is handled, and what it sent after that was never read.
         session.control.without_reader().await;
         session.inbound.until_empty().await;
@@ -252,16 +288,23 @@ impl Router {
             return None;
         }
         let (packed, packing) = oneshot::channel();
-        session
-            .control
-            .signal(session, |said| said.transfer_out = Some(TransferRequest { to, h, snapshot: packed }));
+        session.control.signal(session, |said| {
+            said.transfer_out = Some(TransferRequest {
+                to,
+                h,
+                snapshot: packed,
+            })
+        });
         packing.await.ok()
     }
 
     fn send_part(&self, to: SessionId, part: &mut Vec<Arc<Delivery>>) -> bool {
         self.send_or_queue(
             to.node,
-            &PeerMessage::TransferPart { session: to.number, part: std::mem::take(part) },
+            &PeerMessage::TransferPart {
+                session: to.number,
+                part: std::mem::take(part),
+            },
         )
     }
 
@@ -291,12 +334,23 @@ impl Router {
 
     /// Does the table have this session at the address?
     pub(super) fn is_at(&self, jid: &Jid, session: SessionId) -> bool {
-        self.cluster.find(&jid.bare()).iter().any(|entry| entry.session == session && entry.jid == *jid)
+        self.cluster
+            .find(&jid.bare())
+            .iter()
+            .any(|entry| entry.session == session && entry.jid == *jid)
     }
 
     /// Stanzas for a session that has moved follow it.
-    pub async fn forward_to(self: &Arc<Self>, to: SessionId, account: &BareJid, delivery: Arc<Delivery>) {
-        let peer_message = PeerMessage::Forwarded { session: to.number, delivery: delivery.clone() };
+    pub async fn forward_to(
+        self: &Arc<Self>,
+        to: SessionId,
+        account: &BareJid,
+        delivery: Arc<Delivery>,
+    ) {
+        let peer_message = PeerMessage::Forwarded {
+            session: to.number,
+            delivery: delivery.clone(),
+        };
         if self.send_or_queue(to.node, &peer_message) {
             return;
         }
@@ -311,9 +365,18 @@ impl Router {
     /// nodes' answers come behind that on their links.
     pub async fn wait_until_all_know_move(&self, session: &Session) {
         let nodes = self.cluster.nodes();
-        let others: Vec<NodeId> = nodes.iter().copied().filter(|node| *node != self.node).collect();
-        let ask = PeerRequest::WaitUntilMoved { jid: session.jid.clone(), from: session.id };
-        let asked = others.iter().map(|node| self.request_from(*node, ask.clone(), KNOWN));
+        let others: Vec<NodeId> = nodes
+            .iter()
+            .copied()
+            .filter(|node| *node != self.node)
+            .collect();
+        let ask = PeerRequest::WaitUntilMoved {
+            jid: session.jid.clone(),
+            from: session.id,
+        };
+        let asked = others
+            .iter()
+            .map(|node| self.request_from(*node, ask.clone(), KNOWN));
         // Nor does anybody here put anything into its mailbox any more.
         tokio::join!(join_all(asked), self.peers.fence.pass());
     }
@@ -346,8 +409,11 @@ impl Router {
     /// Nothing more comes from where the session was. What it missed on the way waits in the store: it looks there
     /// if that is for it (delivery: first-willing-session), or if its former node went silent.
     pub(super) fn finish_transfer_in(self: &Arc<Self>, session: &Arc<Session>, is_late: bool) {
-        let is_willing = session.presence().is_some_and(|presence| presence.priority >= 0);
-        let looks = is_willing && (is_late || self.first_willing(&session.jid.bare()) == Some(session.id));
+        let is_willing = session
+            .presence()
+            .is_some_and(|presence| presence.priority >= 0);
+        let looks =
+            is_willing && (is_late || self.first_willing(&session.jid.bare()) == Some(session.id));
         if session.finish_transfer_in(looks) && looks {
             self.read_or_release_backlog(session, true);
         }
@@ -361,16 +427,25 @@ impl Router {
         limit: Duration,
     ) -> bool {
         let sessions = self.sessions_of(account).into_iter();
-        let sleeping = sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
-        let Some(oldest) = sleeping.min_by_key(|session| session.last_heard()) else { return false };
+        let sleeping =
+            sessions.filter(|s| s.control.is_hibernating() && but.is_none_or(|but| s.jid != *but));
+        let Some(oldest) = sleeping.min_by_key(|session| session.last_heard()) else {
+            return false;
+        };
         self.end_session(oldest.id, End::Lost, limit).await;
         true
     }
 
     /// The same, on the other nodes, one after the other.
-    pub async fn end_oldest_hibernating_elsewhere(&self, account: &BareJid, limit: Duration) -> bool {
+    pub async fn end_oldest_hibernating_elsewhere(
+        &self,
+        account: &BareJid,
+        limit: Duration,
+    ) -> bool {
         for node in self.nodes_of(account) {
-            let ask = PeerRequest::EndOldestHibernating { account: account.clone() };
+            let ask = PeerRequest::EndOldestHibernating {
+                account: account.clone(),
+            };
             if let Some(PeerReply::Done) = self.request_from(node, ask, limit).await {
                 return true;
             }
@@ -395,8 +470,12 @@ mod tests {
         let mut large = Delivery::new(Stanza::message(Type::Chat), 0);
         large.bytes = FETCHED_BYTES as u32;
         let large = Arc::new(large);
-        let awaited: Vec<_> = (0..10).filter_map(|session| fetching.begin(session)).collect();
-        awaited.iter().for_each(|awaited| fetching.receive_part(awaited.session, vec![large.clone()]));
+        let awaited: Vec<_> = (0..10)
+            .filter_map(|session| fetching.begin(session))
+            .collect();
+        awaited
+            .iter()
+            .for_each(|awaited| fetching.receive_part(awaited.session, vec![large.clone()]));
         assert!(fetching.begin(10).is_none());
         let come = awaited.into_iter().filter_map(TransferSlot::take).count();
         assert_eq!(come, ALL_FETCHED_BYTES / FETCHED_BYTES);

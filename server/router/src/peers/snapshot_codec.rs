@@ -40,14 +40,24 @@ pub(super) fn put_snapshot(out: &mut Vec<u8>, snapshot: &SessionSnapshot) {
         put_number(out, number);
     }
     out.push(snapshot.wants);
-    put_option(out, snapshot.presence.as_ref(), |out, (stanza, priority)| {
-        put_stanza(out, stanza);
-        out.push(priority.cast_unsigned());
-    });
+    put_option(
+        out,
+        snapshot.presence.as_ref(),
+        |out, (stanza, priority)| {
+            put_stanza(out, stanza);
+            out.push(priority.cast_unsigned());
+        },
+    );
     put_number(out, snapshot.directed.len() as u64);
-    snapshot.directed.iter().for_each(|jid| put_text(out, jid.as_str()));
+    snapshot
+        .directed
+        .iter()
+        .for_each(|jid| put_text(out, jid.as_str()));
     put_number(out, snapshot.directed_from.len() as u64);
-    snapshot.directed_from.iter().for_each(|jid| put_text(out, jid.as_str()));
+    snapshot
+        .directed_from
+        .iter()
+        .for_each(|jid| put_text(out, jid.as_str()));
     put_ids(out, &snapshot.delivered_ids);
     put_ids(out, &snapshot.unacknowledged_ids);
     put_ids(out, &snapshot.acknowledged_ids);
@@ -74,8 +84,12 @@ pub(super) fn snapshot(reader: &mut Reader) -> Result<SessionSnapshot, Malformed
         pushed_roster: reader.number()?,
         wants: reader.byte()?,
         presence: reader.option(|reader| Ok((stanza(reader)?, reader.byte()?.cast_signed())))?,
-        directed: (0..reader.count()?).map(|_| reader.jid()).collect::<Result<_, _>>()?,
-        directed_from: (0..reader.count()?).map(|_| reader.jid()).collect::<Result<_, _>>()?,
+        directed: (0..reader.count()?)
+            .map(|_| reader.jid())
+            .collect::<Result<_, _>>()?,
+        directed_from: (0..reader.count()?)
+            .map(|_| reader.jid())
+            .collect::<Result<_, _>>()?,
         delivered_ids: ids(reader)?,
         unacknowledged_ids: ids(reader)?,
         acknowledged_ids: ids(reader)?,
@@ -88,7 +102,9 @@ pub(super) fn snapshot(reader: &mut Reader) -> Result<SessionSnapshot, Malformed
 
 pub(super) fn put_deliveries(out: &mut Vec<u8>, deliveries: &[Arc<Delivery>]) {
     put_number(out, deliveries.len() as u64);
-    deliveries.iter().for_each(|delivery| put_delivery(out, delivery));
+    deliveries
+        .iter()
+        .for_each(|delivery| put_delivery(out, delivery));
 }
 
 pub(super) fn deliveries(reader: &mut Reader) -> Result<Vec<Arc<Delivery>>, Malformed> {

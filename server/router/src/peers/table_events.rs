@@ -30,10 +30,15 @@ impl Events for PeerReceiver {
         if router.node == node {
             router.expect_backlogs(gone);
             // Not before this process was up for the first time: these were an earlier one's.
-            return router.peers.presence.set_away(router.cluster.this_node().1 != Boot(0));
+            return router
+                .peers
+                .presence
+                .set_away(router.cluster.this_node().1 != Boot(0));
         }
-        let (claims, gone): (Vec<_>, Vec<_>) =
-            gone.iter().cloned().partition(|gone| cluster::is_claim(&gone.entry.jid));
+        let (claims, gone): (Vec<_>, Vec<_>) = gone
+            .iter()
+            .cloned()
+            .partition(|gone| cluster::is_claim(&gone.entry.jid));
         router.take_over_routes(&claims);
         router.peers.requests.node_down(node);
         // At once, so that what shows itself from now on comes behind it.

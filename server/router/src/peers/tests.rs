@@ -12,22 +12,31 @@ fn the_stored_messages_of_version_1_are_read() {
             peer_message.body_of_version_1().escape_ascii().to_string(),
             stored.escape_ascii().to_string()
         );
-        let again = PeerMessage::decode_body(bytes.clone()).unwrap_or_else(|_| panic!("{peer_message:?}"));
+        let again =
+            PeerMessage::decode_body(bytes.clone()).unwrap_or_else(|_| panic!("{peer_message:?}"));
         assert_eq!(again.body_of_version_1(), bytes, "{peer_message:?}");
-        let (boot, message) =
-            PeerMessage::decode(peer_message.encode(2, 77)).unwrap_or_else(|_| panic!("{peer_message:?}"));
+        let (boot, message) = PeerMessage::decode(peer_message.encode(2, 77))
+            .unwrap_or_else(|_| panic!("{peer_message:?}"));
         assert_eq!((boot, message.body_of_version_1()), (77, bytes.clone()));
         for cut in 0..bytes.len() {
-            assert!(PeerMessage::decode_body(bytes.slice(..cut)).is_err(), "{peer_message:?} cut at {cut}");
+            assert!(
+                PeerMessage::decode_body(bytes.slice(..cut)).is_err(),
+                "{peer_message:?} cut at {cut}"
+            );
         }
     }
 }
 
 /// One of each kind at least.
 fn peer_messages() -> [PeerMessage; 34] {
-    let stanza =
-        || Stanza::read(b"<message to='a@b/c' from='d@e/f' type='chat'><body>hi</body></message>").unwrap();
-    let session = SessionId { node: NodeId(3), number: 77 };
+    let stanza = || {
+        Stanza::read(b"<message to='a@b/c' from='d@e/f' type='chat'><body>hi</body></message>")
+            .unwrap()
+    };
+    let session = SessionId {
+        node: NodeId(3),
+        number: 77,
+    };
     let account = BareJid::parse("romeo@example.com").unwrap();
     let passed = RemoteDelivery {
         sent: stanza(),
@@ -46,7 +55,10 @@ fn peer_messages() -> [PeerMessage; 34] {
         seen: vec![account.clone()],
     };
     let payload = Payload::from_element(&xmpp_core::Element::new("query", xmpp_core::ns::ROSTER));
-    let version = RosterVersion { epoch: u64::MAX, counter: 7 };
+    let version = RosterVersion {
+        epoch: u64::MAX,
+        counter: 7,
+    };
     let romeo = account.clone();
     let delivery = Arc::new(Delivery::result(stanza(), 6, Some(MessageId(5))));
     delivery.acknowledge();
@@ -85,20 +97,53 @@ fn peer_messages() -> [PeerMessage; 34] {
     };
     [
         PeerMessage::Message(Box::new(passed)),
-        PeerMessage::Stanza { stanza: stanza(), time: 2, to: vec![1, 300], audience: Audience::Interested },
-        PeerMessage::Presence { stanza: stanza(), time: 2, to: vec![], is_end: false },
-        PeerMessage::Presence { stanza: stanza(), time: 2, to: vec![7], is_end: true },
-        PeerMessage::Push { owner: account.clone(), step: Step::Roster(version), payload: payload.clone() },
-        PeerMessage::Push { owner: account.clone(), step: Step::Blocks { from: u64::MAX, to: 1 }, payload },
+        PeerMessage::Stanza {
+            stanza: stanza(),
+            time: 2,
+            to: vec![1, 300],
+            audience: Audience::Interested,
+        },
+        PeerMessage::Presence {
+            stanza: stanza(),
+            time: 2,
+            to: vec![],
+            is_end: false,
+        },
+        PeerMessage::Presence {
+            stanza: stanza(),
+            time: 2,
+            to: vec![7],
+            is_end: true,
+        },
+        PeerMessage::Push {
+            owner: account.clone(),
+            step: Step::Roster(version),
+            payload: payload.clone(),
+        },
+        PeerMessage::Push {
+            owner: account.clone(),
+            step: Step::Blocks {
+                from: u64::MAX,
+                to: 1,
+            },
+            payload,
+        },
         PeerMessage::Request {
             number: 1,
-            request: PeerRequest::ResyncAccounts { accounts: vec![account.clone()] },
+            request: PeerRequest::ResyncAccounts {
+                accounts: vec![account.clone()],
+            },
         },
         PeerMessage::SendBacklog { session: 4 },
-        PeerMessage::ForgetDirected { session: 4, to: account.jid() },
+        PeerMessage::ForgetDirected {
+            session: 4,
+            to: account.jid(),
+        },
         PeerMessage::Request {
             number: 1,
-            request: PeerRequest::InvalidateAccounts { accounts: vec![account.clone()] },
+            request: PeerRequest::InvalidateAccounts {
+                accounts: vec![account.clone()],
+            },
         },
         PeerMessage::Request {
             number: 1,
@@ -110,28 +155,69 @@ fn peer_messages() -> [PeerMessage; 34] {
         },
         PeerMessage::Request {
             number: 1,
-            request: PeerRequest::ShowContacts { viewer: session, jid: account.jid(), contacts: vec![] },
+            request: PeerRequest::ShowContacts {
+                viewer: session,
+                jid: account.jid(),
+                contacts: vec![],
+            },
         },
         PeerMessage::Request {
             number: 1,
-            request: PeerRequest::Presences { to: account.jid(), from: account.jid(), subscribed: true },
+            request: PeerRequest::Presences {
+                to: account.jid(),
+                from: account.jid(),
+                subscribed: true,
+            },
         },
-        PeerMessage::Request { number: 1, request: PeerRequest::Unacknowledged { account } },
-        PeerMessage::Reply { number: 1, reply: PeerReply::Stanzas(vec![stanza()]) },
-        PeerMessage::Request { number: 1, request: PeerRequest::ChangeVisibility(sight) },
         PeerMessage::Request {
             number: 1,
-            request: PeerRequest::EndSession { session: 4, why: End::Kicked, reason: Some("go".into()) },
+            request: PeerRequest::Unacknowledged { account },
         },
-        PeerMessage::Request { number: 3, request: PeerRequest::DescribeSessions { sessions: vec![4, 5] } },
-        PeerMessage::Reply { number: 3, reply: PeerReply::Described(vec![known]) },
-        PeerMessage::Request { number: 4, request: PeerRequest::Readiness },
+        PeerMessage::Reply {
+            number: 1,
+            reply: PeerReply::Stanzas(vec![stanza()]),
+        },
+        PeerMessage::Request {
+            number: 1,
+            request: PeerRequest::ChangeVisibility(sight),
+        },
+        PeerMessage::Request {
+            number: 1,
+            request: PeerRequest::EndSession {
+                session: 4,
+                why: End::Kicked,
+                reason: Some("go".into()),
+            },
+        },
+        PeerMessage::Request {
+            number: 3,
+            request: PeerRequest::DescribeSessions {
+                sessions: vec![4, 5],
+            },
+        },
+        PeerMessage::Reply {
+            number: 3,
+            reply: PeerReply::Described(vec![known]),
+        },
+        PeerMessage::Request {
+            number: 4,
+            request: PeerRequest::Readiness,
+        },
         PeerMessage::Reply {
             number: 4,
-            reply: PeerReply::Readiness(Readiness { drain: Drain::Drained, hears_leader: true }),
+            reply: PeerReply::Readiness(Readiness {
+                drain: Drain::Drained,
+                hears_leader: true,
+            }),
         },
-        PeerMessage::TransferPart { session: 4, part: vec![delivery.clone(), delivery.clone()] },
-        PeerMessage::Forwarded { session: 4, delivery },
+        PeerMessage::TransferPart {
+            session: 4,
+            part: vec![delivery.clone(), delivery.clone()],
+        },
+        PeerMessage::Forwarded {
+            session: 4,
+            delivery,
+        },
         PeerMessage::ForwardingDone { session: 4 },
         PeerMessage::Request {
             number: 2,
@@ -142,18 +228,45 @@ fn peer_messages() -> [PeerMessage; 34] {
                 to: session,
             },
         },
-        PeerMessage::Request { number: 2, request: PeerRequest::IsTransferWanted { session: 4 } },
-        PeerMessage::Reply { number: 2, reply: PeerReply::MayBeAt(vec![NodeId(1), NodeId(300)]) },
         PeerMessage::Request {
             number: 2,
-            request: PeerRequest::WaitUntilMoved { jid: romeo.jid(), from: session },
+            request: PeerRequest::IsTransferWanted { session: 4 },
         },
-        PeerMessage::Request { number: 2, request: PeerRequest::EndOldestHibernating { account: romeo } },
-        PeerMessage::Reply { number: 2, reply: PeerReply::Transferred(Box::new(snapshot)) },
-        PeerMessage::Reply { number: 1, reply: PeerReply::Unacknowledged(vec![MessageId(3)]) },
-        PeerMessage::Request { number: 1, request: PeerRequest::RecheckBacklogs },
-        PeerMessage::Reply { number: 1, reply: PeerReply::Done },
-        PeerMessage::Reply { number: 1, reply: PeerReply::Failed },
+        PeerMessage::Reply {
+            number: 2,
+            reply: PeerReply::MayBeAt(vec![NodeId(1), NodeId(300)]),
+        },
+        PeerMessage::Request {
+            number: 2,
+            request: PeerRequest::WaitUntilMoved {
+                jid: romeo.jid(),
+                from: session,
+            },
+        },
+        PeerMessage::Request {
+            number: 2,
+            request: PeerRequest::EndOldestHibernating { account: romeo },
+        },
+        PeerMessage::Reply {
+            number: 2,
+            reply: PeerReply::Transferred(Box::new(snapshot)),
+        },
+        PeerMessage::Reply {
+            number: 1,
+            reply: PeerReply::Unacknowledged(vec![MessageId(3)]),
+        },
+        PeerMessage::Request {
+            number: 1,
+            request: PeerRequest::RecheckBacklogs,
+        },
+        PeerMessage::Reply {
+            number: 1,
+            reply: PeerReply::Done,
+        },
+        PeerMessage::Reply {
+            number: 1,
+            reply: PeerReply::Failed,
+        },
     ]
 }
 

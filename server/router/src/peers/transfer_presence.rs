@@ -15,29 +15,41 @@ impl Router {
     /// what it has with it.
     pub fn record_presence_seen_by(&self, session: &Session, carried: &[Arc<Delivery>]) {
         let info = session.info.load_full();
-        let Some(info) = info.filter(|_| session.is_available()) else { return };
+        let Some(info) = info.filter(|_| session.is_available()) else {
+            return;
+        };
         let own = session.jid.bare();
-        let contacts = info.contacts().iter().filter(|contact| contact.subscription.to());
+        let contacts = info
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.to());
         for account in contacts.map(|contact| &contact.jid).chain([&own]) {
             for entry in self.cluster.find(account).iter() {
                 let is_shown = entry.presence != Presence::None && entry.jid != session.jid;
                 if is_shown && entry.session.node != self.node {
-                    self.peers.presence.record_available(&entry.jid, entry.session.node);
+                    self.peers
+                        .presence
+                        .record_available(&entry.jid, entry.session.node);
                 }
             }
         }
-        carried
-            .iter()
-            .for_each(|delivery| self.record_transferred_presence(session.id.number, &delivery.stanza));
+        carried.iter().for_each(|delivery| {
+            self.record_transferred_presence(session.id.number, &delivery.stanza)
+        });
     }
 
     /// Others' presence that a session has from where it was.
     pub(super) fn record_transferred_presence(&self, session: Number, stanza: &Stanza) {
-        let from = stanza.from.as_ref().filter(|from| stanza.kind == Kind::Presence && from.is_full());
+        let from = stanza
+            .from
+            .as_ref()
+            .filter(|from| stanza.kind == Kind::Presence && from.is_full());
         let Some(from) = from else { return };
         let there = self.shown_at(from);
         match (stanza.type_, there) {
-            (Type::None, Some(node)) if node != self.node => self.peers.presence.record_available(from, node),
+            (Type::None, Some(node)) if node != self.node => {
+                self.peers.presence.record_available(from, node)
+            }
             (Type::Unavailable, _) => self.peers.presence.record_end_known(from, session),
             _ => {}
         }
@@ -47,14 +59,19 @@ impl Router {
     pub fn record_directed_from(&self, session: &Session, directed_from: &[Jid]) {
         for from in directed_from {
             let entries = self.cluster.find(&from.bare());
-            let node = entries.iter().find(|entry| entry.jid == *from).map(|entry| entry.session.node);
+            let node = entries
+                .iter()
+                .find(|entry| entry.jid == *from)
+                .map(|entry| entry.session.node);
             let stanza = Stanza::presence(Type::None).with_from(from.clone());
             // A session that is not there any more told its former node so, or is checked like any that the log says to
             // be gone.
             match node {
                 Some(node) => self.peers.presence.record_directed(session, &stanza, node),
                 None => {
-                    self.peers.presence.record_directed(session, &stanza, self.node);
+                    self.peers
+                        .presence
+                        .record_directed(session, &stanza, self.node);
                     self.peers.presence.check_later(from);
                 }
             }
@@ -72,7 +89,11 @@ impl Router {
         let shown = Stanza::presence(Type::None).with_from(session.jid.clone());
         for to in session.directed() {
             let is_for = |there: &Arc<Session>| to.is_bare() || there.jid == to;
-            for there in self.sessions_of(&to.bare()).iter().filter(|there| is_for(there)) {
+            for there in self
+                .sessions_of(&to.bare())
+                .iter()
+                .filter(|there| is_for(there))
+            {
                 self.peers.presence.record_directed(there, &shown, node);
             }
         }
@@ -81,7 +102,9 @@ impl Router {
     /// A session of another node goes on here: those here who saw it see one of their own node from now on. To be called
     /// where the log is applied.
     pub(super) fn presence_moves_in(&self, jid: &Jid, session: SessionId) {
-        self.session_numbered(session.number).iter().for_each(|session| session.mark_transferred_in());
+        self.session_numbered(session.number)
+            .iter()
+            .for_each(|session| session.mark_transferred_in());
         self.peers.presence.set_local(jid);
         if self.peers.presence.forget_directed(jid) {
             for session in self.sessions.all() {

@@ -18,8 +18,12 @@ impl Router {
     pub(super) async fn recover_message(self: &Arc<Self>, node: NodeId, peer_message: PeerMessage) {
         match peer_message {
             // A snapshot is with the session that it was taken of.
-            PeerMessage::Forwarded { delivery, .. } if !delivery.copy && !delivery.is_acknowledged() => {
-                let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else { return };
+            PeerMessage::Forwarded { delivery, .. }
+                if !delivery.copy && !delivery.is_acknowledged() =>
+            {
+                let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else {
+                    return;
+                };
                 match delivery.saved {
                     Some(_) => _ = self.send_backlog_of(&account),
                     None => self.save_or_bounce(&account, &delivery).await,
@@ -30,24 +34,37 @@ impl Router {
                 self.signal_route(&address, Signal::Recheck)
             }
             PeerMessage::Routed { delivery, .. }
-                if delivery.is_shared() || matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
+                if delivery.is_shared()
+                    || matches!(delivery.stanza.type_, Type::Result | Type::Error) =>
             {
                 let _ = self.send_remote(&delivery);
             }
             PeerMessage::Routed { delivery, .. } => {
-                let error =
-                    StanzaError::remote_server_timeout().with_text("the node that was to send it is gone");
+                let error = StanzaError::remote_server_timeout()
+                    .with_text("the node that was to send it is gone");
                 self.bounce_unsaved(&delivery, &error).await;
             }
             PeerMessage::Message(passed) => {
                 let was_there = passed.given.iter().any(|id| id.node == node);
-                let RemoteDelivery { recipient, saved, given, sent, time, .. } = *passed;
-                let Some(recipient) = recipient.filter(|_| was_there) else { return };
+                let RemoteDelivery {
+                    recipient,
+                    saved,
+                    given,
+                    sent,
+                    time,
+                    ..
+                } = *passed;
+                let Some(recipient) = recipient.filter(|_| was_there) else {
+                    return;
+                };
                 match saved {
                     Some(_) => _ = self.send_backlog_of(&recipient),
                     // Another of its sessions has it.
                     None if given.iter().any(|id| id.node != node) => {}
-                    None => self.save_or_bounce(&recipient, &Delivery::new(sent, time)).await,
+                    None => {
+                        self.save_or_bounce(&recipient, &Delivery::new(sent, time))
+                            .await
+                    }
                 }
             }
             PeerMessage::Stanza { stanza, .. }

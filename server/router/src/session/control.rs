@@ -121,7 +121,10 @@ impl SessionControl {
     /// A reader begins. It stops when it is notified.
     pub fn begin_reader(&self, generation: u64) -> Arc<Notify> {
         let stop = Arc::new(Notify::new());
-        let former = self.reader.lock().replace(Reader { generation, stop: stop.clone() });
+        let former = self.reader.lock().replace(Reader {
+            generation,
+            stop: stop.clone(),
+        });
         // Two clients that resume the session at once: the second has it.
         if let Some(former) = former {
             former.stop.notify_one();
@@ -140,7 +143,12 @@ impl SessionControl {
 
     /// The reader of this generation, if it is still the one: a later connection keeps its own.
     pub fn stop_reader_of(&self, generation: u64) {
-        if let Some(reader) = self.reader.lock().as_ref().filter(|reader| reader.generation == generation) {
+        if let Some(reader) = self
+            .reader
+            .lock()
+            .as_ref()
+            .filter(|reader| reader.generation == generation)
+        {
             reader.stop.notify_one();
         }
     }

@@ -67,25 +67,45 @@ impl Delivery {
     }
 
     pub fn saved(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
-        Delivery { saved: id, ..Delivery::new(stanza, time) }
+        Delivery {
+            saved: id,
+            ..Delivery::new(stanza, time)
+        }
     }
 
     /// `of`: the message that the session is given by this, if it is its account's.
     pub fn copy(stanza: Stanza, time: Millis, of: Option<&Arc<Delivery>>) -> Delivery {
         let saved = of.and_then(|original| original.saved);
         let original = of.filter(|_| saved.is_none()).cloned();
-        let trace = of.map(|original| original.trace.clone()).unwrap_or_default();
-        Delivery { saved, copy: true, original, trace, ..Delivery::new(stanza, time) }
+        let trace = of
+            .map(|original| original.trace.clone())
+            .unwrap_or_default();
+        Delivery {
+            saved,
+            copy: true,
+            original,
+            trace,
+            ..Delivery::new(stanza, time)
+        }
     }
 
     /// An archive's result; `id` where the message still waits for the account: it is taken by this too.
     pub fn result(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
-        Delivery { saved: id, copy: true, asked_for: true, ..Delivery::new(stanza, time) }
+        Delivery {
+            saved: id,
+            copy: true,
+            asked_for: true,
+            ..Delivery::new(stanza, time)
+        }
     }
 
     /// One for all readers of a room, or of an event.
     pub fn shared(stanza: Stanza, time: Millis, addressing: Addressing) -> Delivery {
-        Delivery { addressing, copy: true, ..Delivery::new(stanza, time) }
+        Delivery {
+            addressing,
+            copy: true,
+            ..Delivery::new(stanza, time)
+        }
     }
 
     pub fn is_shared(&self) -> bool {
@@ -111,6 +131,10 @@ impl Delivery {
 /// Without what is in it: nobody's words are logged.
 impl std::fmt::Debug for Delivery {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Delivery({:?}, {:?}, {} bytes)", self.stanza.kind, self.saved, self.bytes)
+        write!(
+            f,
+            "Delivery({:?}, {:?}, {} bytes)",
+            self.stanza.kind, self.saved, self.bytes
+        )
     }
 }

@@ -55,7 +55,8 @@ impl Inbound {
 
     /// A stanza was handled on the spot, with none before it under way.
     pub fn handled_now(&self) {
-        self.handled.fetch_add(u32::from(!self.is_abandoned()), Ordering::AcqRel);
+        self.handled
+            .fetch_add(u32::from(!self.is_abandoned()), Ordering::AcqRel);
     }
 
     /// Nothing more is handled or counted until the session has a new connection.
@@ -77,8 +78,15 @@ impl Inbound {
     }
 
     pub fn set_checkpoint(&self, now: Millis, siblings: Vec<u64>) {
-        if self.siblings.load().as_deref().map_or(&[][..], Vec::as_slice) != siblings {
-            self.siblings.store((!siblings.is_empty()).then(|| Arc::new(siblings)));
+        if self
+            .siblings
+            .load()
+            .as_deref()
+            .map_or(&[][..], Vec::as_slice)
+            != siblings
+        {
+            self.siblings
+                .store((!siblings.is_empty()).then(|| Arc::new(siblings)));
         }
         self.checkpoint.store(now as u32 | 1, Ordering::Relaxed);
     }
@@ -93,7 +101,11 @@ impl Inbound {
     /// Whether all of these existed at the checkpoint.
     pub fn had_siblings(&self, siblings: &[u64]) -> bool {
         let known = self.siblings.load();
-        siblings.iter().all(|sibling| known.as_deref().is_some_and(|known| known.contains(sibling)))
+        siblings.iter().all(|sibling| {
+            known
+                .as_deref()
+                .is_some_and(|known| known.contains(sibling))
+        })
     }
 
     /// `<enable/>`: counts from 0, with nothing before it undecided (XEP-0198 section 4).
@@ -116,7 +128,10 @@ impl Inbound {
     }
 
     pub fn pending(&self) -> (usize, usize) {
-        (self.pending.load(Ordering::Acquire) as usize, self.pending_bytes.load(Ordering::Acquire) as usize)
+        (
+            self.pending.load(Ordering::Acquire) as usize,
+            self.pending_bytes.load(Ordering::Acquire) as usize,
+        )
     }
 
     /// Waits until everything that the client sent is handled. One waiter: the session's reader.

@@ -37,7 +37,11 @@ pub enum Pushed {
 impl Session {
     /// Pushes a change of the roster, if it is the next that the client is to be told of (RFC 6121 section 2.6.3:
     /// in the order in which they were stored).
-    pub fn push_roster(&self, version: RosterVersion, push: impl FnOnce() -> Arc<Delivery>) -> Pushed {
+    pub fn push_roster(
+        &self,
+        version: RosterVersion,
+        push: impl FnOnce() -> Arc<Delivery>,
+    ) -> Pushed {
         if !self.record_list_change(Wants::Roster) {
             return Pushed::Done;
         }
@@ -69,7 +73,9 @@ impl Session {
     pub fn misses_roster(&self) -> bool {
         let info = self.info.load();
         self.wants(Wants::Roster)
-            && info.as_deref().is_some_and(|info| info.roster.counter > self.pushed_roster())
+            && info
+                .as_deref()
+                .is_some_and(|info| info.roster.counter > self.pushed_roster())
     }
 
     /// Why the session cannot continue with this account, if the database has gone back in time. Pushes cannot undo
@@ -78,9 +84,11 @@ impl Session {
         if now.number != self.account {
             return Some(End::Removed);
         }
-        let before = self.pushed_blocks().filter(|before| before.roster.epoch != now.roster.epoch)?;
-        let is_same =
-            now.roster.counter == self.pushed_roster() && before.contacts().iter().eq(now.contacts().iter());
+        let before = self
+            .pushed_blocks()
+            .filter(|before| before.roster.epoch != now.roster.epoch)?;
+        let is_same = now.roster.counter == self.pushed_roster()
+            && before.contacts().iter().eq(now.contacts().iter());
         (self.wants(Wants::Roster) && !is_same).then_some(End::RolledBack)
     }
 
@@ -100,7 +108,9 @@ impl Session {
         }
         let now = self.info.load_full();
         let mut state = self.state.lock();
-        let (Some(now), Some(told)) = (now, &state.pushed_blocks) else { return Pushed::Missed };
+        let (Some(now), Some(told)) = (now, &state.pushed_blocks) else {
+            return Pushed::Missed;
+        };
         match told.blocks_digest() == from && now.blocks_digest() == to {
             true if state.end.is_none() => {
                 state.pushed_blocks = Some(now);
@@ -133,10 +143,19 @@ impl Session {
     /// As `begin_list`, for what the client did not ask for. False where the list is being read: who reads it
     /// looks once more.
     pub fn begin_list_again(&self, list: Wants) -> bool {
-        let begun = self.flags.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |flags| {
-            let is_reading = flags & list.reading() != 0;
-            Some(flags | if is_reading { list.changed() } else { list.reading() })
-        });
+        let begun = self
+            .flags
+            .fetch_update(Ordering::SeqCst, Ordering::SeqCst, |flags| {
+                let is_reading = flags & list.reading() != 0;
+                Some(
+                    flags
+                        | if is_reading {
+                            list.changed()
+                        } else {
+                            list.reading()
+                        },
+                )
+            });
         begun.is_ok_and(|before| before & list.reading() == 0)
     }
 
@@ -159,11 +178,17 @@ impl Session {
     /// The list is in the mailbox: changes are pushed from now on. False when there was one meanwhile:
     /// it is to be looked for, and pushed, before this is called again.
     pub fn end_list(&self, list: Wants) -> bool {
-        let ended = self.flags.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |flags| {
-            let changed = flags & list.changed() != 0;
-            let kept = flags & !list.changed();
-            Some(if changed { kept } else { kept & !list.reading() | list as u16 })
-        });
+        let ended = self
+            .flags
+            .fetch_update(Ordering::SeqCst, Ordering::SeqCst, |flags| {
+                let changed = flags & list.changed() != 0;
+                let kept = flags & !list.changed();
+                Some(if changed {
+                    kept
+                } else {
+                    kept & !list.reading() | list as u16
+                })
+            });
         ended.is_ok_and(|before| before & list.changed() == 0)
     }
 }

@@ -14,7 +14,12 @@ pub struct LiveBuffer {
 
 impl LiveBuffer {
     /// One more, or which of the bounds is reached. The first one may be of any size, as in a mailbox.
-    pub fn push(&mut self, delivery: &Arc<Delivery>, stanzas: usize, bytes: usize) -> Result<(), Full> {
+    pub fn push(
+        &mut self,
+        delivery: &Arc<Delivery>,
+        stanzas: usize,
+        bytes: usize,
+    ) -> Result<(), Full> {
         let with_it = self.bytes + delivery.bytes as usize;
         if self.deliveries.len() >= stanzas {
             return Err(Full::Stanzas);
@@ -29,7 +34,11 @@ impl LiveBuffer {
 
     /// It comes by another way.
     pub fn remove(&mut self, id: MessageId) {
-        if let Some(at) = self.deliveries.iter().position(|delivery| delivery.saved == Some(id)) {
+        if let Some(at) = self
+            .deliveries
+            .iter()
+            .position(|delivery| delivery.saved == Some(id))
+        {
             self.bytes -= self.deliveries.remove(at).bytes as usize;
         }
     }

@@ -177,10 +177,16 @@ struct State {
     /// Its account before a change of privacy lists to which its presence has not been adjusted yet.
     before_privacy_change: Option<Arc<AccountInfo>>,
     /// Who was sent directed presence, to be told of the end (RFC 6121 section 4.6).
-    #[allow(clippy::box_collection, reason = "a pointer in every session that directs none")]
+    #[allow(
+        clippy::box_collection,
+        reason = "a pointer in every session that directs none"
+    )]
     directed: Option<Box<HashSet<Jid>>>,
     /// Sessions that directed presence to this one, which is told when their node dies.
-    #[allow(clippy::box_collection, reason = "a pointer in every session that is sent none")]
+    #[allow(
+        clippy::box_collection,
+        reason = "a pointer in every session that is sent none"
+    )]
     directed_from: Option<Box<HashSet<Jid>>>,
     /// Saved ids that were given to this session, and those of them that it has not taken.
     delivered_ids: Ids,
@@ -222,7 +228,10 @@ enum Backlog {
 
 impl Backlog {
     fn reading() -> Backlog {
-        Backlog::Reading { live: LiveBuffer::default(), again: false }
+        Backlog::Reading {
+            live: LiveBuffer::default(),
+            again: false,
+        }
     }
 
     fn live_buffer(&mut self) -> Option<&mut LiveBuffer> {
@@ -298,15 +307,19 @@ impl Session {
 
     /// All that it has asked for, as bits.
     pub fn all_wants(&self) -> u8 {
-        const ALL: u8 =
-            Wants::Roster as u8 | Wants::Blocklist as u8 | Wants::Carbons as u8 | Wants::Presence as u8;
+        const ALL: u8 = Wants::Roster as u8
+            | Wants::Blocklist as u8
+            | Wants::Carbons as u8
+            | Wants::Presence as u8;
         self.flags.load(Ordering::Relaxed) as u8 & ALL
     }
 
     /// A page is about to wait for room in the mailbox; not where `limit` of them do.
     pub fn begin_page(self: &Arc<Self>, limit: u8) -> Option<WaitingPage> {
         let more = |pages: u8| (pages < limit).then_some(pages + 1);
-        let begun = self.pages.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
+        let begun = self
+            .pages
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
         begun.is_ok().then(|| WaitingPage(self.clone()))
     }
 
@@ -319,7 +332,8 @@ impl Session {
         }
         let mut state = self.state.lock();
         let is_told = |told: &Arc<AccountInfo>| {
-            !self.wants(Wants::Blocklist) || now.as_ref().is_some_and(|now| now.blocked == told.blocked)
+            !self.wants(Wants::Blocklist)
+                || now.as_ref().is_some_and(|now| now.blocked == told.blocked)
         };
         if now.is_some() && state.pushed_blocks.as_ref().is_none_or(is_told) {
             state.pushed_blocks = now.clone();
@@ -356,17 +370,28 @@ impl Session {
 
     /// Whom it sent directed presence.
     pub fn directed(&self) -> Vec<Jid> {
-        self.state.lock().directed.as_ref().map(|d| d.iter().cloned().collect()).unwrap_or_default()
+        self.state
+            .lock()
+            .directed
+            .as_ref()
+            .map(|d| d.iter().cloned().collect())
+            .unwrap_or_default()
     }
 
     pub fn has_directed(&self, to: &Jid) -> bool {
-        self.state.lock().directed.as_ref().is_some_and(|d| d.contains(to))
+        self.state
+            .lock()
+            .directed
+            .as_ref()
+            .is_some_and(|d| d.contains(to))
     }
 
     /// Forgets those of them that `which` names, and says which these are.
     pub fn forget_directed(&self, which: impl Fn(&Jid) -> bool) -> Vec<Jid> {
         let mut state = self.state.lock();
-        let Some(directed) = state.directed.as_mut() else { return Vec::new() };
+        let Some(directed) = state.directed.as_mut() else {
+            return Vec::new();
+        };
         directed.extract_if(|jid| which(jid)).collect()
     }
 
@@ -385,9 +410,16 @@ impl Session {
                 }
             }
             Type::Unavailable => {
-                let was_there = state.directed_from.as_mut().is_some_and(|directed| directed.remove(from));
+                let was_there = state
+                    .directed_from
+                    .as_mut()
+                    .is_some_and(|directed| directed.remove(from));
                 state.directed_from.take_if(|directed| directed.is_empty());
-                if was_there { DirectedChange::Removed } else { DirectedChange::None }
+                if was_there {
+                    DirectedChange::Removed
+                } else {
+                    DirectedChange::None
+                }
             }
             _ => DirectedChange::None,
         }
@@ -395,19 +427,31 @@ impl Session {
 
     /// Who directed presence to it.
     pub fn directed_from(&self) -> Vec<Jid> {
-        self.state.lock().directed_from.as_ref().map(|d| d.iter().cloned().collect()).unwrap_or_default()
+        self.state
+            .lock()
+            .directed_from
+            .as_ref()
+            .map(|d| d.iter().cloned().collect())
+            .unwrap_or_default()
     }
 
     /// Forgets those of them that `which` names, and says which these are.
     pub fn forget_directed_from(&self, which: impl Fn(&Jid) -> bool) -> Vec<Jid> {
         let mut state = self.state.lock();
-        let Some(directed) = state.directed_from.as_mut() else { return Vec::new() };
+        let Some(directed) = state.directed_from.as_mut() else {
+            return Vec::new();
+        };
         directed.extract_if(|jid| which(jid)).collect()
     }
 
     /// Whom it sent directed presence, forgotten by this.
     pub fn take_directed(&self) -> Vec<Jid> {
-        self.state.lock().directed.take().map(|d| d.into_iter().collect()).unwrap_or_default()
+        self.state
+            .lock()
+            .directed
+            .take()
+            .map(|d| d.into_iter().collect())
+            .unwrap_or_default()
     }
 
     /// Ends the session: nothing is put into it any more, its task disposes of what is in it.

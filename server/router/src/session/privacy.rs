@@ -13,7 +13,9 @@ impl Session {
     /// Whether the block list, or the privacy list of this session, denies an incoming stanza.
     pub fn denies(&self, stanza: &Stanza) -> bool {
         let info = self.info.load();
-        let (Some(info), Some(from)) = (info.as_deref(), &stanza.from) else { return false };
+        let (Some(info), Some(from)) = (info.as_deref(), &stanza.from) else {
+            return false;
+        };
         info.has_filters() && info.denies(self.jid.resource(), Traffic::inbound(stanza), from)
     }
 
@@ -41,8 +43,10 @@ impl Session {
             None => self.flags.fetch_and(!HAS_PRIVACY_LISTS, Ordering::Relaxed),
         };
         if state.presence.is_some() && state.before_privacy_change.is_none() {
-            state.before_privacy_change =
-                self.info.load_full().filter(|before| before.privacy != now.privacy);
+            state.before_privacy_change = self
+                .info
+                .load_full()
+                .filter(|before| before.privacy != now.privacy);
         }
     }
 }

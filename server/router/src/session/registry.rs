@@ -17,13 +17,18 @@ pub struct Sessions {
 
 impl Default for Sessions {
     fn default() -> Sessions {
-        Sessions { shards: (0..SHARDS).map(|_| RwLock::default()).collect(), hasher: RandomState::new() }
+        Sessions {
+            shards: (0..SHARDS).map(|_| RwLock::default()).collect(),
+            hasher: RandomState::new(),
+        }
     }
 }
 
 impl Sessions {
     pub fn insert(&self, session: Arc<Session>) {
-        self.shard(session.id.number).write().insert(session.id.number, session);
+        self.shard(session.id.number)
+            .write()
+            .insert(session.id.number, session);
     }
 
     pub fn remove(&self, id: SessionId) -> Option<Arc<Session>> {
@@ -31,11 +36,18 @@ impl Sessions {
     }
 
     pub fn find(&self, id: SessionId) -> Option<Arc<Session>> {
-        self.shard(id.number).read().get(&id.number).filter(|s| s.id == id).cloned()
+        self.shard(id.number)
+            .read()
+            .get(&id.number)
+            .filter(|s| s.id == id)
+            .cloned()
     }
 
     pub fn all(&self) -> Vec<Arc<Session>> {
-        self.shards.iter().flat_map(|s| s.read().values().cloned().collect::<Vec<_>>()).collect()
+        self.shards
+            .iter()
+            .flat_map(|s| s.read().values().cloned().collect::<Vec<_>>())
+            .collect()
     }
 
     pub fn len(&self) -> usize {

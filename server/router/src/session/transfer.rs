@@ -118,7 +118,10 @@ impl Session {
 
     /// Has its former node more for it?
     pub fn is_transferring_in(&self) -> bool {
-        matches!(self.state.lock().transfer.as_deref(), Some(Transfer::In { .. }))
+        matches!(
+            self.state.lock().transfer.as_deref(),
+            Some(Transfer::In { .. })
+        )
     }
 
     /// Makes a new session what another one was. What comes for it stands back until `settle`.
@@ -129,22 +132,32 @@ impl Session {
         held_back: &[Arc<Delivery>],
     ) {
         self.inbound.count_on_from(snapshot.handled);
-        self.flags.store(u16::from(snapshot.wants), Ordering::SeqCst);
-        let bytes: usize = mailbox.iter().chain(held_back).map(|delivery| delivery.bytes as usize).sum();
+        self.flags
+            .store(u16::from(snapshot.wants), Ordering::SeqCst);
+        let bytes: usize = mailbox
+            .iter()
+            .chain(held_back)
+            .map(|delivery| delivery.bytes as usize)
+            .sum();
         self.count_queued(bytes);
         let mut state = self.state.lock();
         state.pushed_roster = snapshot.pushed_roster;
         state.presence = snapshot
             .presence
             .clone()
-            .map(|(stanza, priority)| OwnPresence { stanza: Arc::new(stanza), priority });
+            .map(|(stanza, priority)| OwnPresence {
+                stanza: Arc::new(stanza),
+                priority,
+            });
         if !snapshot.directed.is_empty() {
             state.directed = Some(Box::new(snapshot.directed.iter().cloned().collect()));
         }
         state.delivered_ids = Ids::of(snapshot.delivered_ids.clone());
         state.unacknowledged_ids = Ids::of(snapshot.unacknowledged_ids.clone());
         state.queue = mailbox.into();
-        state.transfer = Some(Box::new(Transfer::In { live: LiveBuffer::default() }));
+        state.transfer = Some(Box::new(Transfer::In {
+            live: LiveBuffer::default(),
+        }));
     }
 
     /// The table says that it has come here from another node.
@@ -177,8 +190,12 @@ impl Session {
             // Its task disposes of what stands behind.
             return false;
         }
-        let arriving = state.transfer.take_if(|moving| matches!(**moving, Transfer::In { .. }));
-        let Some(Transfer::In { live: behind }) = arriving.map(|moving| *moving) else { return false };
+        let arriving = state
+            .transfer
+            .take_if(|moving| matches!(**moving, Transfer::In { .. }));
+        let Some(Transfer::In { live: behind }) = arriving.map(|moving| *moving) else {
+            return false;
+        };
         if flush {
             state.backlog = Backlog::reading();
         }
@@ -189,7 +206,9 @@ impl Session {
     /// It has ended meanwhile: what stands behind what was to be passed on, or to be read from the store.
     pub fn take_live_buffer(&self) -> Vec<Arc<Delivery>> {
         let mut state = self.state.lock();
-        let State { transfer, backlog, .. } = &mut *state;
+        let State {
+            transfer, backlog, ..
+        } = &mut *state;
         let live = match transfer.as_deref_mut() {
             Some(Transfer::In { live }) => Some(live),
             _ => backlog.live_buffer(),
@@ -213,7 +232,8 @@ impl Session {
             }
             Some(Transfer::Out { .. }) => Err(delivery),
             Some(Transfer::In { live: behind }) => {
-                let Err(full) = behind.push(&delivery, self.bounds.stanzas, self.bounds.bytes) else {
+                let Err(full) = behind.push(&delivery, self.bounds.stanzas, self.bounds.bytes)
+                else {
                     return Ok(Put::Put);
                 };
                 state.end = Some(End::Slow(full));
@@ -239,7 +259,9 @@ mod tests {
 
     fn arriving() -> Arc<Session> {
         let session = bare_session("romeo@example.com/orchard");
-        session.state.lock().transfer = Some(Box::new(Transfer::In { live: LiveBuffer::default() }));
+        session.state.lock().transfer = Some(Box::new(Transfer::In {
+            live: LiveBuffer::default(),
+        }));
         session
     }
 
@@ -282,7 +304,9 @@ mod tests {
     /// Large messages come for it while something else is to come first.
     fn flood(session: &Session, saved: bool) -> usize {
         let mut message = Stanza::message(Type::Chat);
-        message.payload.push_raw(format!("<body>{}</body>", "x".repeat(100_000)).as_bytes());
+        message
+            .payload
+            .push_raw(format!("<body>{}</body>", "x".repeat(100_000)).as_bytes());
         let put = (1..100).take_while(|id| {
             let id = saved.then_some(MessageId(*id));
             session.put(Arc::new(Delivery::saved(message.clone(), 0, id))) == Put::Put
@@ -318,7 +342,10 @@ mod tests {
         let saved = Delivery::saved(Stanza::message(Type::Chat), 0, Some(MessageId(7)));
         assert_eq!(session.put(Arc::new(saved)), Put::Put);
         (0..5).for_each(|_| assert_eq!(session.put(message()), Put::Put));
-        let contents = session.begin_transfer_out(SessionId { node: cluster::NodeId(2), number: 1 });
+        let contents = session.begin_transfer_out(SessionId {
+            node: cluster::NodeId(2),
+            number: 1,
+        });
         assert_eq!(contents.mailbox.len(), 4_101);
         assert!(contents.flushing && session.ended().is_none());
     }

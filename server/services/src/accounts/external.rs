@@ -20,7 +20,8 @@ pub const PATIENCE: Duration = Duration::from_secs(5);
 /// Questions to one directory at a time.
 const QUESTIONS: usize = 64;
 /// So many names that a directory does not know are not asked for again, for so long.
-const UNKNOWN: (NonZeroUsize, Duration) = (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
+const UNKNOWN: (NonZeroUsize, Duration) =
+    (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
 
 pub(super) struct External {
     kind: DirectoryKind,
@@ -32,7 +33,10 @@ pub(super) struct External {
 }
 
 impl Directory {
-    pub fn with_authenticators(self, all: Vec<(DirectoryKind, Box<dyn Authenticator>)>) -> Directory {
+    pub fn with_authenticators(
+        self,
+        all: Vec<(DirectoryKind, Box<dyn Authenticator>)>,
+    ) -> Directory {
         let external = |(kind, authenticator)| External {
             kind,
             authenticator,
@@ -40,7 +44,10 @@ impl Directory {
             unknown: Mutex::new(LruCache::new(UNKNOWN.0)),
             trouble: Mutex::default(),
         };
-        Directory { external: all.into_iter().map(external).collect(), ..self }
+        Directory {
+            external: all.into_iter().map(external).collect(),
+            ..self
+        }
     }
 
     pub fn has_external(&self) -> bool {
@@ -58,8 +65,12 @@ impl Directory {
         domain: &str,
         secret: &str,
     ) -> Result<Option<Identified>, DirectoryError> {
-        let Some(external) = self.external(domain) else { return Ok(None) };
-        let identified = external.ask(external.authenticator.verify(user, domain, secret)).await?;
+        let Some(external) = self.external(domain) else {
+            return Ok(None);
+        };
+        let identified = external
+            .ask(external.authenticator.verify(user, domain, secret))
+            .await?;
         if let Some(identified) = &identified {
             self.adopt(&identified.account).await?;
         }
@@ -68,14 +79,29 @@ impl Directory {
 
     /// Whether the authentication backend has deleted or disabled the account.
     pub async fn is_withdrawn(&self, jid: &BareJid) -> Result<bool, DirectoryError> {
-        let Some(external) = self.external(jid.domain()) else { return Ok(false) };
-        external.ask(external.authenticator.is_withdrawn(jid.local().unwrap_or_default(), jid.domain())).await
+        let Some(external) = self.external(jid.domain()) else {
+            return Ok(false);
+        };
+        external
+            .ask(
+                external
+                    .authenticator
+                    .is_withdrawn(jid.local().unwrap_or_default(), jid.domain()),
+            )
+            .await
     }
 
     /// Gives an address a row if its directory knows it.
     pub async fn look_up(&self, jid: &BareJid) -> Done {
-        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else { return Ok(()) };
-        if external.unknown.lock().get(jid).is_some_and(|asked| asked.elapsed() < UNKNOWN.1) {
+        let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
+            return Ok(());
+        };
+        if external
+            .unknown
+            .lock()
+            .get(jid)
+            .is_some_and(|asked| asked.elapsed() < UNKNOWN.1)
+        {
             return Ok(());
         }
         if external.exists(jid).await? == Some(true) {
@@ -86,7 +112,15 @@ impl Directory {
     }
 
     async fn adopt(&self, jid: &BareJid) -> Done {
-        if self.router()?.accounts.find(jid).get().await.map_err(DirectoryError::Store)?.is_some() {
+        if self
+            .router()?
+            .accounts
+            .find(jid)
+            .get()
+            .await
+            .map_err(DirectoryError::Store)?
+            .is_some()
+        {
             return Ok(());
         }
         match self.insert(jid, Vec::new()).await {
@@ -96,13 +130,19 @@ impl Directory {
     }
 
     fn external(&self, domain: &str) -> Option<&External> {
-        self.external.iter().find(|external| external.kind == self.config.load().directory(domain))
+        self.external
+            .iter()
+            .find(|external| external.kind == self.config.load().directory(domain))
     }
 }
 
 impl External {
     async fn exists(&self, jid: &BareJid) -> Result<Option<bool>, DirectoryError> {
-        self.ask(self.authenticator.exists(jid.local().unwrap_or_default(), jid.domain())).await
+        self.ask(
+            self.authenticator
+                .exists(jid.local().unwrap_or_default(), jid.domain()),
+        )
+        .await
     }
 
     async fn ask<T>(&self, question: StoreFut<'_, T>) -> Result<T, DirectoryError> {

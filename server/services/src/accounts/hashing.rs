@@ -38,12 +38,19 @@ impl Passwords {
 
     /// Runs a job when its turn comes. A caller that gives up while it waits gives up its place; a job that has
     /// begun is finished.
-    pub async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Result<T, Busy> {
+    pub async fn run<T: Send + 'static>(
+        &self,
+        job: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Busy> {
         let permit = match self.threads.clone().try_acquire_owned() {
             Ok(permit) => permit,
             Err(_) => {
                 let _place = Place::take(&self.waiting, self.waiting_max)?;
-                self.threads.clone().acquire_owned().await.map_err(|_| Busy)?
+                self.threads
+                    .clone()
+                    .acquire_owned()
+                    .await
+                    .map_err(|_| Busy)?
             }
         };
         // The runtime's blocking threads, and none of our own: paused time stands still while one is at work.
@@ -111,7 +118,11 @@ mod tests {
             };
             passwords.run(job).await
         });
-        Gate { begun, end, running }
+        Gate {
+            begun,
+            end,
+            running,
+        }
     }
 
     #[tokio::test]
@@ -183,7 +194,11 @@ mod tests {
         let work = || (0..5_000_000u64).fold(0, |sum, number| std::hint::black_box(sum ^ number));
         let timeout = Duration::from_millis(1);
         for _ in 0..3 {
-            assert!(tokio::time::timeout(timeout, passwords.run(work)).await.is_ok());
+            assert!(
+                tokio::time::timeout(timeout, passwords.run(work))
+                    .await
+                    .is_ok()
+            );
         }
         assert_eq!(started.elapsed(), Duration::ZERO);
     }

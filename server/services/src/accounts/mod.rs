@@ -67,7 +67,11 @@ const ELSEWHERE: Duration = Duration::from_secs(5);
 type Done = Result<(), DirectoryError>;
 
 impl Directory {
-    pub fn new(router: &Arc<Router>, passwords: Arc<Passwords>, config: Arc<ArcSwap<Config>>) -> Directory {
+    pub fn new(
+        router: &Arc<Router>,
+        passwords: Arc<Passwords>,
+        config: Arc<ArcSwap<Config>>,
+    ) -> Directory {
         let (router, import_threads) = (Arc::downgrade(router), ImportThreads::new());
         Directory {
             router,
@@ -99,7 +103,15 @@ impl Directory {
             return Err(DirectoryError::Missing(jid.clone()));
         }
         let secrets = self.secrets(self.policy(jid)?, password).await?;
-        self.change(&router, jid, Write::SetSecrets { jid: jid.clone(), secrets }).await?;
+        self.change(
+            &router,
+            jid,
+            Write::SetSecrets {
+                jid: jid.clone(),
+                secrets,
+            },
+        )
+        .await?;
         tracing::info!(%jid, "a password was changed");
         Ok(())
     }
@@ -108,17 +120,36 @@ impl Directory {
     /// domain did not offer when it was set, or that another server did not have.
     pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> Done {
         let (router, policy) = (self.router()?, self.policy(jid)?);
-        let password = PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
-        let secrets = router.store.secrets(jid).await.map_err(DirectoryError::Store)?;
-        let secrets = secrets.ok_or_else(|| DirectoryError::Missing(jid.clone()))?.by_hash;
+        let password =
+            PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
+        let secrets = router
+            .store
+            .secrets(jid)
+            .await
+            .map_err(DirectoryError::Store)?;
+        let secrets = secrets
+            .ok_or_else(|| DirectoryError::Missing(jid.clone()))?
+            .by_hash;
         if policy.is_complete(&secrets, &password) {
             return Ok(());
         }
         // Another password may have been set since, and again until this is written.
-        let completed = self.hash(move || policy.complete(secrets, &password)).await?;
-        let Some((expected, secrets)) = completed else { return Ok(()) };
+        let completed = self
+            .hash(move || policy.complete(secrets, &password))
+            .await?;
+        let Some((expected, secrets)) = completed else {
+            return Ok(());
+        };
         // What servers remember of accounts has no keys in it, so that none has to forget any.
-        match router.store.write(Write::SwapSecrets { jid: jid.clone(), expected, secrets }).await {
+        match router
+            .store
+            .write(Write::SwapSecrets {
+                jid: jid.clone(),
+                expected,
+                secrets,
+            })
+            .await
+        {
             Ok(_) => tracing::info!(%jid, "keys were added to those of a password"),
             Err(StoreError::Conflict(_)) => {}
             Err(error) => return Err(DirectoryError::Store(error)),
@@ -143,17 +174,37 @@ impl Directory {
             .unwrap_or_default();
         secrets.retain(|new| stored.iter().all(|old| old.hash != new.hash));
         secrets.extend(stored);
-        let swap = Write::SwapSecrets { jid: jid.clone(), expected: proved.stored_key.clone(), secrets };
-        router.store.write(swap).await.map(drop).map_err(DirectoryError::Store)
+        let swap = Write::SwapSecrets {
+            jid: jid.clone(),
+            expected: proved.stored_key.clone(),
+            secrets,
+        };
+        router
+            .store
+            .write(swap)
+            .await
+            .map(drop)
+            .map_err(DirectoryError::Store)
     }
 
     /// Is it the account's password?
-    pub async fn check_password(&self, jid: &BareJid, password: &str) -> Result<bool, DirectoryError> {
+    pub async fn check_password(
+        &self,
+        jid: &BareJid,
+        password: &str,
+    ) -> Result<bool, DirectoryError> {
         let router = self.router()?;
         if !self.is_internal(jid.domain()) {
-            return Ok(self.verify(jid.local(), jid.domain(), password).await?.is_some());
+            return Ok(self
+                .verify(jid.local(), jid.domain(), password)
+                .await?
+                .is_some());
         }
-        let secrets = router.store.secrets(jid).await.map_err(DirectoryError::Store)?;
+        let secrets = router
+            .store
+            .secrets(jid)
+            .await
+            .map_err(DirectoryError::Store)?;
         let secrets = secrets.ok_or_else(|| DirectoryError::Missing(jid.clone()))?;
         // All of them are of one password: the one that is quickest to check will do.
         let Some(secret) = secrets.by_hash.into_iter().min_by_key(|secret| secret.hash) else {
@@ -164,7 +215,11 @@ impl Directory {
     }
 
     pub async fn find(&self, jid: &BareJid) -> Result<Option<Account>, DirectoryError> {
-        self.router()?.store.account(jid).await.map_err(DirectoryError::Store)
+        self.router()?
+            .store
+            .account(jid)
+            .await
+            .map_err(DirectoryError::Store)
     }
 
     /// Removes the account and all that it owns, tells its contacts, and ends its sessions.
@@ -176,12 +231,20 @@ impl Directory {
     pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> Done {
         let router = self.router()?;
         for hook in &router.modules().account_removal {
-            hook.on_account_removal(jid, &router).await.map_err(DirectoryError::Store)?;
+            hook.on_account_removal(jid, &router)
+                .await
+                .map_err(DirectoryError::Store)?;
         }
         let write = Write::RemoveAccount { jid: jid.clone() };
         // While its sessions stand: contacts see each of them go.
-        let removed = router.change_rosters(std::slice::from_ref(jid), write).await;
-        router.modules().account_removal.iter().for_each(|hook| hook.on_account_removed(jid, &router));
+        let removed = router
+            .change_rosters(std::slice::from_ref(jid), write)
+            .await;
+        router
+            .modules()
+            .account_removal
+            .iter()
+            .for_each(|hook| hook.on_account_removed(jid, &router));
         removed.map_err(|error| missing(jid, error))?;
         tracing::info!(%jid, "an account was removed");
         self.removals.notify_one();
@@ -193,7 +256,10 @@ impl Directory {
     /// Refuses logins from now on and ends the sessions. What the account has is kept.
     pub async fn ban(&self, jid: &BareJid, reason: &str) -> Done {
         let router = self.router()?;
-        let write = Write::SetBan { jid: jid.clone(), reason: Some(reason.to_owned()) };
+        let write = Write::SetBan {
+            jid: jid.clone(),
+            reason: Some(reason.to_owned()),
+        };
         self.change(&router, jid, write).await?;
         tracing::info!(%jid, "an account was banned");
         end_sessions(&router, jid, End::Kicked);
@@ -202,7 +268,15 @@ impl Directory {
 
     pub async fn unban(&self, jid: &BareJid) -> Done {
         let router = self.router()?;
-        self.change(&router, jid, Write::SetBan { jid: jid.clone(), reason: None }).await?;
+        self.change(
+            &router,
+            jid,
+            Write::SetBan {
+                jid: jid.clone(),
+                reason: None,
+            },
+        )
+        .await?;
         tracing::info!(%jid, "a ban was lifted");
         Ok(())
     }
@@ -216,13 +290,21 @@ impl Directory {
     ) -> Result<Vec<Account>, DirectoryError> {
         let router = self.router()?;
         served(&router, domain)?;
-        router.store.accounts(domain, after, limit).await.map_err(DirectoryError::Store)
+        router
+            .store
+            .accounts(domain, after, limit)
+            .await
+            .map_err(DirectoryError::Store)
     }
 
     pub async fn count(&self, domain: &str) -> Result<u64, DirectoryError> {
         let router = self.router()?;
         served(&router, domain)?;
-        router.store.count_accounts(domain).await.map_err(DirectoryError::Store)
+        router
+            .store
+            .count_accounts(domain)
+            .await
+            .map_err(DirectoryError::Store)
     }
 }
 
@@ -290,8 +372,13 @@ impl Directory {
     }
 
     /// The secrets of a new password.
-    async fn secrets(&self, policy: KeyPolicy, password: &str) -> Result<Vec<ScramSecret>, DirectoryError> {
-        let password = PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
+    async fn secrets(
+        &self,
+        policy: KeyPolicy,
+        password: &str,
+    ) -> Result<Vec<ScramSecret>, DirectoryError> {
+        let password =
+            PreparedPassword::new(password).map_err(|BadPassword| DirectoryError::BadPassword)?;
         self.hash(move || policy.derive(&password)).await
     }
 
@@ -301,7 +388,9 @@ impl Directory {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, DirectoryError> {
         self.passwords.run(work).await.map_err(|Busy| {
-            _ = self.router().map(|router| router.metrics.refused(Bound::HashingQueue));
+            _ = self
+                .router()
+                .map(|router| router.metrics.refused(Bound::HashingQueue));
             DirectoryError::Busy
         })
     }
@@ -316,7 +405,11 @@ fn missing(jid: &BareJid, error: StoreError) -> DirectoryError {
 }
 
 fn served(router: &Router, domain: &str) -> Done {
-    if router.is_served(domain) { Ok(()) } else { Err(DirectoryError::NotServed(domain.to_owned())) }
+    if router.is_served(domain) {
+        Ok(())
+    } else {
+        Err(DirectoryError::NotServed(domain.to_owned()))
+    }
 }
 
 fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
@@ -335,15 +428,22 @@ fn end_sessions(router: &Arc<Router>, jid: &BareJid, end: End) {
 impl std::fmt::Display for DirectoryError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            DirectoryError::NoAddress(text) => write!(f, "{text:?} is not the address of an account"),
-            DirectoryError::NotServed(domain) => write!(f, "this server does not serve the domain {domain}"),
+            DirectoryError::NoAddress(text) => {
+                write!(f, "{text:?} is not the address of an account")
+            }
+            DirectoryError::NotServed(domain) => {
+                write!(f, "this server does not serve the domain {domain}")
+            }
             DirectoryError::BadPassword => {
                 f.write_str("a password has at least one character, and no control characters")
             }
             DirectoryError::Exists(jid) => write!(f, "the account {jid} exists already"),
             DirectoryError::Missing(jid) => write!(f, "there is no account {jid}"),
             DirectoryError::KeptElsewhere(domain) => {
-                write!(f, "the passwords of {domain} are kept elsewhere and cannot be set here")
+                write!(
+                    f,
+                    "the passwords of {domain} are kept elsewhere and cannot be set here"
+                )
             }
             DirectoryError::Busy => f.write_str("too many passwords wait to be hashed; try again"),
             DirectoryError::Store(error) => error.fmt(f),

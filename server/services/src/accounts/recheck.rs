@@ -18,10 +18,14 @@ impl Directory {
     /// logins are not delayed.
     pub async fn recheck_sessions(self: Arc<Self>) {
         let seconds = self.config.load().auth.recheck_seconds.at_most();
-        let Some(seconds) = seconds.filter(|_| self.has_external()) else { return };
+        let Some(seconds) = seconds.filter(|_| self.has_external()) else {
+            return;
+        };
         loop {
             tokio::time::sleep(Duration::from_secs(seconds)).await;
-            let Ok(accounts) = self.external_accounts_with_sessions() else { return };
+            let Ok(accounts) = self.external_accounts_with_sessions() else {
+                return;
+            };
             for jid in accounts {
                 // An outage closes nothing.
                 if let Err(error) = self.recheck(&jid).await {
@@ -34,7 +38,9 @@ impl Directory {
     fn external_accounts_with_sessions(&self) -> Result<BTreeSet<BareJid>, DirectoryError> {
         let sessions = self.router()?.sessions.all();
         let accounts = sessions.iter().map(|session| session.jid.bare());
-        Ok(accounts.filter(|jid| !self.is_internal(jid.domain())).collect())
+        Ok(accounts
+            .filter(|jid| !self.is_internal(jid.domain()))
+            .collect())
     }
 
     async fn recheck(&self, jid: &BareJid) -> Done {
@@ -43,9 +49,12 @@ impl Directory {
         }
         let router = self.router()?;
         let sessions = router.sessions_of(jid);
-        let Some(owner) = sessions.first().map(|session| session.account) else { return Ok(()) };
+        let Some(owner) = sessions.first().map(|session| session.account) else {
+            return Ok(());
+        };
         // Push notifications can carry messages. They stop first, because a closed session's queue would trigger them.
-        let unregistered = push::change(&router, jid, owner, &|record| record.remove(|_| true)).await;
+        let unregistered =
+            push::change(&router, jid, owner, &|record| record.remove(|_| true)).await;
         for session in &sessions {
             session.kick(Some(REASON));
         }

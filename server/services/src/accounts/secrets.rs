@@ -17,17 +17,28 @@ pub struct KeyPolicy {
 impl KeyPolicy {
     pub fn of(config: &Config, domain: &str) -> KeyPolicy {
         let mechanisms = config.mechanisms(domain);
-        let mechanisms: Vec<Mechanism> =
-            mechanisms.iter().filter_map(|mechanism| Mechanism::from_name(mechanism.as_str())).collect();
+        let mechanisms: Vec<Mechanism> = mechanisms
+            .iter()
+            .filter_map(|mechanism| Mechanism::from_name(mechanism.as_str()))
+            .collect();
         let all = ScramHash::ALL.into_iter();
-        let offered: Vec<ScramHash> =
-            all.filter(|hash| mechanisms.iter().any(|mechanism| mechanism.hash() == Some(*hash))).collect();
+        let offered: Vec<ScramHash> = all
+            .filter(|hash| {
+                mechanisms
+                    .iter()
+                    .any(|mechanism| mechanism.hash() == Some(*hash))
+            })
+            .collect();
         let mut hashes = offered.clone();
         // PLAIN is checked by any of them, and by servers of the first release, which may share the store, by this one.
         if mechanisms.contains(&Mechanism::Plain) && !hashes.contains(&ScramHash::Sha256) {
             hashes.push(ScramHash::Sha256);
         }
-        KeyPolicy { offered, hashes, iterations: config.auth.scram_iterations }
+        KeyPolicy {
+            offered,
+            hashes,
+            iterations: config.auth.scram_iterations,
+        }
     }
 
     /// Of a new password.
@@ -37,7 +48,9 @@ impl KeyPolicy {
 
     /// Whether an account with these secrets can be logged in to by every mechanism, in either form of the password.
     pub fn is_complete(&self, secrets: &[ScramSecret], password: &PreparedPassword) -> bool {
-        self.hashes.iter().all(|hash| secrets.iter().any(|secret| secret.hash == *hash))
+        self.hashes
+            .iter()
+            .all(|hash| secrets.iter().any(|secret| secret.hash == *hash))
             && secrets.iter().all(|secret| has_all_forms(secret, password))
     }
 
@@ -48,7 +61,11 @@ impl KeyPolicy {
         secrets: Vec<ScramSecret>,
         password: &PreparedPassword,
     ) -> Option<(Vec<u8>, Vec<ScramSecret>)> {
-        let known = secrets.iter().find(|secret| secret.verify_prepared(password))?.stored_key.clone();
+        let known = secrets
+            .iter()
+            .find(|secret| secret.verify_prepared(password))?
+            .stored_key
+            .clone();
         let missing: Vec<ScramHash> = self
             .hashes
             .iter()
@@ -60,10 +77,21 @@ impl KeyPolicy {
             .map(|secret| match has_all_forms(&secret, password) {
                 true => secret,
                 // With the salt that it has: clients may remember what they derived with it.
-                false => ScramSecret::derive_prepared(secret.hash, password, &secret.salt, secret.iterations),
+                false => ScramSecret::derive_prepared(
+                    secret.hash,
+                    password,
+                    &secret.salt,
+                    secret.iterations,
+                ),
             })
             .collect();
-        completed.extend(KeyPolicy { hashes: missing, ..self.clone() }.derive(password));
+        completed.extend(
+            KeyPolicy {
+                hashes: missing,
+                ..self.clone()
+            }
+            .derive(password),
+        );
         Some((known, completed))
     }
 
@@ -83,7 +111,9 @@ pub fn derive_all(new: &[(&KeyPolicy, &PreparedPassword)]) -> Vec<Vec<ScramSecre
     let mut derived = vec![Vec::new(); new.len()];
     let iterations = new.first().map_or(1, |(policy, _)| policy.iterations);
     for hash in ScramHash::ALL {
-        salts.iter_mut().for_each(|salt| rand::rng().fill_bytes(salt));
+        salts
+            .iter_mut()
+            .for_each(|salt| rand::rng().fill_bytes(salt));
         let wanted = || (0..new.len()).filter(|at| new[*at].0.hashes.contains(&hash));
         let passwords: Vec<(&PreparedPassword, &[u8])> =
             wanted().map(|at| (new[at].1, &salts[at][..])).collect();

@@ -18,19 +18,29 @@ pub async fn open(
 ) -> Result<Account, AcmeError> {
     let directory = settings.directory.as_str();
     let builder = Account::builder_with_http(Box::new(transport.clone()));
-    let contact =
-        settings.contact.as_ref().map(|address| format!("mailto:{}", address.trim_start_matches("mailto:")));
+    let contact = settings
+        .contact
+        .as_ref()
+        .map(|address| format!("mailto:{}", address.trim_start_matches("mailto:")));
     let contacts: Vec<&str> = contact.iter().map(String::as_str).collect();
     if let Some(stored) = records.account(directory).await?
         && let Some(key) = stored.key.open(seal_key)
     {
         let key = PrivatePkcs8KeyDer::from(key);
-        let account = builder.from_parts(stored.url.clone(), key, directory.to_owned()).await?;
+        let account = builder
+            .from_parts(stored.url.clone(), key, directory.to_owned())
+            .await?;
         if stored.contact != contact {
             match account.update_contacts(&contacts).await {
                 Ok(()) => {
                     records
-                        .set_account(directory, Some(StoredAccount { contact: contact.clone(), ..stored }))
+                        .set_account(
+                            directory,
+                            Some(StoredAccount {
+                                contact: contact.clone(),
+                                ..stored
+                            }),
+                        )
                         .await?
                 }
                 // A renewal matters more than the address.
@@ -41,15 +51,24 @@ pub async fn open(
         }
         return Ok(account);
     }
-    let new = NewAccount { contact: &contacts, terms_of_service_agreed: true, only_return_existing: false };
+    let new = NewAccount {
+        contact: &contacts,
+        terms_of_service_agreed: true,
+        only_return_existing: false,
+    };
     let (account, credentials) = builder.create(&new, directory.to_owned(), None).await?;
     let key = seal(credentials.private_key().secret_pkcs8_der(), seal_key)?;
-    let stored = StoredAccount { url: account.id().to_owned(), key, contact: contact.clone() };
+    let stored = StoredAccount {
+        url: account.id().to_owned(),
+        key,
+        contact: contact.clone(),
+    };
     records.set_account(directory, Some(stored)).await?;
     tracing::info!(account = account.id(), "registered an ACME account");
     Ok(account)
 }
 
 pub fn seal(key: &[u8], seal_key: &Secret) -> Result<Sealed, AcmeError> {
-    Sealed::new(key, seal_key).ok_or_else(|| AcmeError::Crypto("the key cannot be sealed".to_owned()))
+    Sealed::new(key, seal_key)
+        .ok_or_else(|| AcmeError::Crypto("the key cannot be sealed".to_owned()))
 }

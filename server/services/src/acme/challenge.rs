@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use instant_acme::{AuthorizationState, AuthorizationStatus, ChallengeStatus, ChallengeType, Order};
+use instant_acme::{
+    AuthorizationState, AuthorizationStatus, ChallengeStatus, ChallengeType, Order,
+};
 use tokio::time::{Instant, sleep};
 
 use super::AcmeError;
@@ -48,7 +50,11 @@ impl Solver<'_> {
         result
     }
 
-    async fn publish(&self, order: &mut Order, presented: &mut Vec<TextRecord>) -> Result<(), AcmeError> {
+    async fn publish(
+        &self,
+        order: &mut Order,
+        presented: &mut Vec<TextRecord>,
+    ) -> Result<(), AcmeError> {
         let mut rejected = BTreeMap::new();
         let mut authorizations = order.authorizations();
         while let Some(authorization) = authorizations.next().await {
@@ -58,22 +64,35 @@ impl Solver<'_> {
             }
             let name = authorization.identifier().to_string();
             let Some(challenge) = authorization.challenge(self.kind()) else {
-                rejected.insert(name, "the CA does not offer this type of challenge".to_owned());
+                rejected.insert(
+                    name,
+                    "the CA does not offer this type of challenge".to_owned(),
+                );
                 continue;
             };
             let answer = challenge.key_authorization();
             match self {
-                Solver::Http(records) => records.set_challenge(&challenge.token, answer.as_str()).await?,
+                Solver::Http(records) => {
+                    records
+                        .set_challenge(&challenge.token, answer.as_str())
+                        .await?
+                }
                 Solver::Dns(hook) => {
                     let record = hook.record(&name, answer.dns_value()).await;
                     match hook.present(&record).await {
                         Ok(()) => presented.push(record),
-                        Err(error) => _ = rejected.insert(name, format!("tls.acme.dns_hook failed: {error}")),
+                        Err(error) => {
+                            _ = rejected.insert(name, format!("tls.acme.dns_hook failed: {error}"))
+                        }
                     }
                 }
             }
         }
-        if rejected.is_empty() { Ok(()) } else { Err(AcmeError::Rejected(rejected)) }
+        if rejected.is_empty() {
+            Ok(())
+        } else {
+            Err(AcmeError::Rejected(rejected))
+        }
     }
 
     async fn request_validation(&self, order: &mut Order) -> Result<(), AcmeError> {
@@ -81,14 +100,19 @@ impl Solver<'_> {
         while let Some(authorization) = authorizations.next().await {
             let mut authorization = authorization?;
             let is_pending = authorization.status == AuthorizationStatus::Pending;
-            let Some(mut challenge) = authorization.challenge(self.kind()) else { continue };
+            let Some(mut challenge) = authorization.challenge(self.kind()) else {
+                continue;
+            };
             if !is_pending || challenge.status != ChallengeStatus::Pending {
                 continue;
             }
             match challenge.set_ready().await.map_err(AcmeError::from) {
                 // A CA that validates at once reports the failure here, and again in the authorization.
                 Err(error)
-                    if matches!(error.problem_type(), Some("connection" | "dns" | "incorrectResponse")) => {}
+                    if matches!(
+                        error.problem_type(),
+                        Some("connection" | "dns" | "incorrectResponse")
+                    ) => {}
                 result => result?,
             }
         }
@@ -120,14 +144,25 @@ async fn await_validation(order: &mut Order) -> Result<(), AcmeError> {
             pause = (pause * 2).min(LONGEST_POLL);
         }
         if authorization.status != AuthorizationStatus::Valid {
-            rejected.insert(authorization.identifier().to_string(), reason(&authorization));
+            rejected.insert(
+                authorization.identifier().to_string(),
+                reason(&authorization),
+            );
         }
     }
-    if rejected.is_empty() { Ok(()) } else { Err(AcmeError::Rejected(rejected)) }
+    if rejected.is_empty() {
+        Ok(())
+    } else {
+        Err(AcmeError::Rejected(rejected))
+    }
 }
 
 fn reason(authorization: &AuthorizationState) -> String {
-    match authorization.challenges.iter().find_map(|challenge| challenge.error.as_ref()) {
+    match authorization
+        .challenges
+        .iter()
+        .find_map(|challenge| challenge.error.as_ref())
+    {
         Some(problem) => describe(problem.r#type.as_deref(), problem.detail.as_deref()),
         None => format!("the authorization is {:?}", authorization.status).to_lowercase(),
     }

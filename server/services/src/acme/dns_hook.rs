@@ -35,7 +35,13 @@ pub struct TextRecord {
 impl DnsHook<'_> {
     /// Follows CNAME records as the CA does, so that the challenge can be delegated to another zone.
     pub async fn record(&self, domain: &str, value: String) -> TextRecord {
-        TextRecord { name: self.zone.canonical_name(&format!("_acme-challenge.{domain}")).await, value }
+        TextRecord {
+            name: self
+                .zone
+                .canonical_name(&format!("_acme-challenge.{domain}"))
+                .await,
+            value,
+        }
     }
 
     pub async fn present(&self, record: &TextRecord) -> Result<(), HttpError> {
@@ -71,22 +77,33 @@ impl DnsHook<'_> {
 
     async fn post(&self, action: &str, record: &TextRecord) -> Result<(), HttpError> {
         let (base, authorization) = split_credentials(self.url.reveal());
-        let mut request = Request::post(format!("{base}/{action}")).header(CONTENT_TYPE, "application/json");
+        let mut request =
+            Request::post(format!("{base}/{action}")).header(CONTENT_TYPE, "application/json");
         if let Some(authorization) = authorization {
             request = request.header(AUTHORIZATION, authorization);
         }
         let body = json!({ "fqdn": format!("{}.", record.name), "value": record.value });
-        self.http.send(request, body.to_string().into()).await.map(drop)
+        self.http
+            .send(request, body.to_string().into())
+            .await
+            .map(drop)
     }
 }
 
 /// Returns the URL without user and password, and their Authorization header (RFC 7617).
 fn split_credentials(url: &str) -> (String, Option<String>) {
     let url = url.trim_end_matches('/');
-    let parts = url.split_once("://").and_then(|(scheme, rest)| Some((scheme, rest.rsplit_once('@')?)));
-    let Some((scheme, (credentials, place))) = parts else { return (url.to_owned(), None) };
+    let parts = url
+        .split_once("://")
+        .and_then(|(scheme, rest)| Some((scheme, rest.rsplit_once('@')?)));
+    let Some((scheme, (credentials, place))) = parts else {
+        return (url.to_owned(), None);
+    };
     let credentials = percent::decode(credentials).unwrap_or_else(|| credentials.to_owned());
-    (format!("{scheme}://{place}"), Some(basic_authorization(&credentials)))
+    (
+        format!("{scheme}://{place}"),
+        Some(basic_authorization(&credentials)),
+    )
 }
 
 #[cfg(test)]
@@ -95,7 +112,10 @@ mod tests {
 
     #[test]
     fn credentials_move_from_the_url_to_a_header() {
-        assert_eq!(split_credentials("http://hook.test/acme/"), ("http://hook.test/acme".to_owned(), None));
+        assert_eq!(
+            split_credentials("http://hook.test/acme/"),
+            ("http://hook.test/acme".to_owned(), None)
+        );
         let basic = Some("Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==".to_owned());
         assert_eq!(
             split_credentials("https://Aladdin:open%20sesame@hook.test"),

@@ -46,7 +46,9 @@ pub enum AcmeError {
 impl AcmeError {
     /// The type of the CA's problem document, such as `badNonce`.
     pub(super) fn problem_type(&self) -> Option<&str> {
-        let AcmeError::Refused(problem) = self else { return None };
+        let AcmeError::Refused(problem) = self else {
+            return None;
+        };
         problem.r#type.as_deref()?.strip_prefix(PROBLEM_PREFIX)
     }
 }
@@ -54,11 +56,17 @@ impl AcmeError {
 /// The CA's description on one line, with the type of the problem.
 pub(super) fn describe(kind: Option<&str>, detail: Option<&str>) -> String {
     let printable = |text: &str| -> String {
-        text.chars().map(|char| if char.is_control() { ' ' } else { char }).take(MAX_DETAIL_CHARS).collect()
+        text.chars()
+            .map(|char| if char.is_control() { ' ' } else { char })
+            .take(MAX_DETAIL_CHARS)
+            .collect()
     };
     let kind = kind.unwrap_or("unknown error");
     let kind = printable(kind.strip_prefix(PROBLEM_PREFIX).unwrap_or(kind));
-    detail.map_or_else(|| kind.clone(), |detail| format!("{} ({kind})", printable(detail)))
+    detail.map_or_else(
+        || kind.clone(),
+        |detail| format!("{} ({kind})", printable(detail)),
+    )
 }
 
 impl fmt::Display for AcmeError {
@@ -104,9 +112,9 @@ impl From<instant_acme::Error> for AcmeError {
         match error {
             instant_acme::Error::Api(problem) => AcmeError::Refused(problem),
             instant_acme::Error::Timeout(_) => AcmeError::Timeout("the CA"),
-            instant_acme::Error::Json(error) => {
-                AcmeError::Transport(format!("the answer is not ACME ({error}); check tls.acme.directory"))
-            }
+            instant_acme::Error::Json(error) => AcmeError::Transport(format!(
+                "the answer is not ACME ({error}); check tls.acme.directory"
+            )),
             other => AcmeError::Transport(other.to_string()),
         }
     }

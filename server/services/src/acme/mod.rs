@@ -71,7 +71,15 @@ impl Acme {
         seal_keys: SealKeys,
     ) -> Arc<Acme> {
         let (installed, compared, wake) = Default::default();
-        Arc::new(Acme { router, tls, config, seal_keys, installed, compared, wake })
+        Arc::new(Acme {
+            router,
+            tls,
+            config,
+            seal_keys,
+            installed,
+            compared,
+            wake,
+        })
     }
 
     /// Orders and renews certificates until the task is dropped.
@@ -111,16 +119,26 @@ impl Acme {
 
     /// The state of every domain that gets its certificate by ACME.
     pub async fn status(&self) -> Result<Vec<OrderStatus>, StoreError> {
-        Ok(self.read().await?.iter().map(|(wanted, record)| self.status_of(wanted, record)).collect())
+        Ok(self
+            .read()
+            .await?
+            .iter()
+            .map(|(wanted, record)| self.status_of(wanted, record))
+            .collect())
     }
 
     /// Orders a certificate now, regardless of the schedule, and waits for the result.
     pub async fn renew(&self, domain: &str, request: Request) -> Result<OrderStatus, AcmeError> {
         let config = self.config.load_full();
-        let wanted = self.wanted(&config).into_iter().find(|wanted| wanted.domain == domain);
+        let wanted = self
+            .wanted(&config)
+            .into_iter()
+            .find(|wanted| wanted.domain == domain);
         let wanted = wanted.ok_or_else(|| AcmeError::NotManaged(domain.to_owned()))?;
-        let (seal_key, record) =
-            (self.seal_keys.current(&config)?, self.records().certificate(domain).await?);
+        let (seal_key, record) = (
+            self.seal_keys.current(&config)?,
+            self.records().certificate(domain).await?,
+        );
         if request != Request::NewKey && !self.seal_keys.can_recover(&record, &config) {
             record.private_key(&seal_key)?;
         }
@@ -136,7 +154,9 @@ impl Acme {
                 sleep(RENEW_POLL).await;
             }
         };
-        timeout(RENEW_TIMEOUT, finished).await.map_err(|_| AcmeError::Timeout("the order"))?
+        timeout(RENEW_TIMEOUT, finished)
+            .await
+            .map_err(|_| AcmeError::Timeout("the order"))?
     }
 
     /// Performs the steps that are due. Returns the time until the next round; `None` if ACME has no domain.
@@ -172,9 +192,15 @@ impl Acme {
                 pause = pause.min(BUSY_PAUSE);
                 continue;
             } else {
-                let renewal = Renewal { acme: self, config: &config, wanted, seal_key: &seal_key };
+                let renewal = Renewal {
+                    acme: self,
+                    config: &config,
+                    wanted,
+                    seal_key: &seal_key,
+                };
                 let keeps_lease = lease.renew_in_background();
-                let done = Box::pin(renewal.step(needs_comparison.then_some(settings.as_str()))).await;
+                let done =
+                    Box::pin(renewal.step(needs_comparison.then_some(settings.as_str()))).await;
                 drop(keeps_lease);
                 lease.give_back().await;
                 done?;
@@ -191,8 +217,11 @@ impl Acme {
         let mut installed = self.installed.lock().await;
         let config = self.config.load_full();
         let wanted = self.wanted(&config);
-        let mut stored =
-            if wanted.is_empty() { BTreeMap::new() } else { self.records().certificates().await? };
+        let mut stored = if wanted.is_empty() {
+            BTreeMap::new()
+        } else {
+            self.records().certificates().await?
+        };
         let with_record = |wanted: Wanted| {
             let record = stored.remove(&wanted.domain).unwrap_or_default();
             (wanted, record)
@@ -202,7 +231,9 @@ impl Acme {
         let seal_key = (!all.is_empty()).then(|| self.seal_keys.current(&config));
         for (wanted, record) in &mut all {
             let key = match &seal_key {
-                Some(Ok(seal_key)) => record.private_key(seal_key).map_err(|error| error.to_string()),
+                Some(Ok(seal_key)) => record
+                    .private_key(seal_key)
+                    .map_err(|error| error.to_string()),
                 Some(Err(error)) => Err(error.to_string()),
                 None => continue,
             };
@@ -212,10 +243,18 @@ impl Acme {
                 Err(error) => record.error = Some(error),
             }
         }
-        let failures = all.iter().map(|(_, record)| record.failures.max(record.error.is_some().into())).max();
-        self.router.metrics.acme_failures.set(failures.unwrap_or(0).into());
-        let chains: BTreeMap<_, _> =
-            usable.iter().map(|(domain, (chain, _))| (domain.clone(), chain.clone())).collect();
+        let failures = all
+            .iter()
+            .map(|(_, record)| record.failures.max(record.error.is_some().into()))
+            .max();
+        self.router
+            .metrics
+            .acme_failures
+            .set(failures.unwrap_or(0).into());
+        let chains: BTreeMap<_, _> = usable
+            .iter()
+            .map(|(domain, (chain, _))| (domain.clone(), chain.clone()))
+            .collect();
         if chains != *installed {
             self.install(usable).await;
             *installed = chains;
@@ -228,7 +267,11 @@ impl Acme {
         let install = move || {
             let identities = pairs.iter().filter_map(|(domain, (chain, key))| {
                 let parsed = tls.parse_identity(domain, chain, key.as_bytes());
-                parsed.inspect_err(|error| tracing::error!(%error, "failed to load an ACME certificate")).ok()
+                parsed
+                    .inspect_err(
+                        |error| tracing::error!(%error, "failed to load an ACME certificate"),
+                    )
+                    .ok()
             });
             tls.set_issued(identities.collect());
         };
@@ -237,7 +280,9 @@ impl Acme {
     }
 
     async fn announce(&self) {
-        self.router.command_all(&NodeCommand::ReadCertificates, ANNOUNCE_TIMEOUT).await;
+        self.router
+            .command_all(&NodeCommand::ReadCertificates, ANNOUNCE_TIMEOUT)
+            .await;
     }
 
     fn wanted(&self, config: &Config) -> Vec<Wanted> {
@@ -252,7 +297,9 @@ impl Acme {
     }
 
     fn records(&self) -> Records<'_> {
-        Records { router: &self.router }
+        Records {
+            router: &self.router,
+        }
     }
 
     fn now(&self) -> Millis {

@@ -28,7 +28,10 @@ impl Wanted {
     /// Changes whenever an order could have another result.
     pub fn fingerprint(&self, settings: &meerkat_config::Acme, seal_key: &Secret) -> String {
         // The result is stored, so the seal key keeps the hook's password from being guessed.
-        let hook = settings.dns_hook.as_ref().map(|hook| (hook.reveal(), seal_key.reveal()));
+        let hook = settings
+            .dns_hook
+            .as_ref()
+            .map(|hook| (hook.reveal(), seal_key.reveal()));
         let inputs = (
             settings.directory.as_str(),
             &settings.profile,
@@ -44,17 +47,29 @@ impl Wanted {
 /// One entry per served domain that is public and has no certificate of its own.
 pub fn wanted(config: &Config, has_certificate: impl Fn(&str) -> bool) -> Vec<Wanted> {
     let needs_one = |name: &str| is_public_name(name) && !has_certificate(name);
-    let domains: Vec<&Domain> = config.general.hosts.iter().filter(|host| needs_one(host)).collect();
+    let domains: Vec<&Domain> = config
+        .general
+        .hosts
+        .iter()
+        .filter(|host| needs_one(host))
+        .collect();
     let is_served = |name: &str| config.general.hosts.iter().any(|host| ascii(host) == name);
-    let mut all: Vec<_> = domains.iter().map(|domain| for_domain(config, domain)).collect();
+    let mut all: Vec<_> = domains
+        .iter()
+        .map(|domain| for_domain(config, domain))
+        .collect();
     for host in http_hosts(config) {
-        let above = all.iter().position(|wanted| host.ends_with(&format!(".{}", wanted.required)));
+        let above = all
+            .iter()
+            .position(|wanted| host.ends_with(&format!(".{}", wanted.required)));
         if let Some(wanted) = all.get_mut(above.unwrap_or(0)) {
             wanted.services.insert(0, host);
         }
     }
     for wanted in &mut all {
-        wanted.services.retain(|name| needs_one(name) && !is_served(name));
+        wanted
+            .services
+            .retain(|name| needs_one(name) && !is_served(name));
         wanted.services.truncate(MAX_NAMES - 1);
         wanted.services.sort();
         wanted.services.dedup();
@@ -64,24 +79,48 @@ pub fn wanted(config: &Config, has_certificate: impl Fn(&str) -> bool) -> Vec<Wa
 
 fn for_domain(config: &Config, domain: &Domain) -> Wanted {
     let mut services = config.room_domains(domain);
-    services.extend(config.modules.pubsub.enabled.then(|| format!("{PUBSUB_LABEL}.{domain}")));
-    services.extend(config.components_of(domain).map(|component| component.name.to_string()));
+    services.extend(
+        config
+            .modules
+            .pubsub
+            .enabled
+            .then(|| format!("{PUBSUB_LABEL}.{domain}")),
+    );
+    services.extend(
+        config
+            .components_of(domain)
+            .map(|component| component.name.to_string()),
+    );
     Wanted {
         domain: domain.to_string(),
         required: ascii(domain).into_owned(),
-        services: services.iter().map(|name| ascii(name).into_owned()).collect(),
+        services: services
+            .iter()
+            .map(|name| ascii(name).into_owned())
+            .collect(),
     }
 }
 
 /// The hosts of configured `https` URLs, if this server terminates TLS at all.
 fn http_hosts(config: &Config) -> Vec<String> {
-    if config.listen.http.iter().all(|listener| listener.tls != meerkat_config::HttpTls::Direct) {
+    if config
+        .listen
+        .http
+        .iter()
+        .all(|listener| listener.tls != meerkat_config::HttpTls::Direct)
+    {
         return Vec::new();
     }
-    let urls = config.general.http_url.iter().chain(&config.modules.upload.base_url);
+    let urls = config
+        .general
+        .http_url
+        .iter()
+        .chain(&config.modules.upload.base_url);
     let urls = urls.filter_map(|url| url.as_str().parse::<Uri>().ok());
     let hosts = urls.filter(|url| url.scheme_str() == Some("https"));
-    hosts.filter_map(|url| Some(ascii(url.host()?).into_owned())).collect()
+    hosts
+        .filter_map(|url| Some(ascii(url.host()?).into_owned()))
+        .collect()
 }
 
 #[cfg(test)]
@@ -93,14 +132,19 @@ mod tests {
     fn names(text: &str) -> Vec<Vec<String>> {
         let config = meerkat_config::parse(text, Path::new("test"), &[]).unwrap();
         let all = wanted(&config, |name| name == "files.example");
-        all.into_iter().map(|wanted| [vec![wanted.required], wanted.services].concat()).collect()
+        all.into_iter()
+            .map(|wanted| [vec![wanted.required], wanted.services].concat())
+            .collect()
     }
 
     #[test]
     fn only_public_domains_without_a_certificate_are_ordered() {
         let hosts = r#"general.hosts = ["localhost", "192.0.2.1", "[::1]", "files.example", "bücher.example"]
             modules = { muc.enabled = false, muc_light.enabled = false }"#;
-        assert_eq!(names(hosts), [["xn--bcher-kva.example", "pubsub.xn--bcher-kva.example"]]);
+        assert_eq!(
+            names(hosts),
+            [["xn--bcher-kva.example", "pubsub.xn--bcher-kva.example"]]
+        );
     }
 
     #[test]

@@ -3,14 +3,18 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use instant_acme::{Account, CertificateIdentifier, Identifier, NewOrder, Order, OrderStatus, RetryPolicy};
+use instant_acme::{
+    Account, CertificateIdentifier, Identifier, NewOrder, Order, OrderStatus, RetryPolicy,
+};
 use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 
 use super::AcmeError;
 use super::challenge::Solver;
 use super::error::describe;
 
-const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.5).timeout(Duration::from_secs(120));
+const POLLING: RetryPolicy = RetryPolicy::new()
+    .backoff(1.5)
+    .timeout(Duration::from_secs(120));
 
 /// Returns the order if it can still succeed. A certificate that was issued just before a crash is then fetched, and not issued a
 /// second time.
@@ -40,7 +44,10 @@ pub async fn create(
     {
         return Ok(order);
     }
-    account.new_order(&request()).await.map_err(|error| blame(error.into(), names))
+    account
+        .new_order(&request())
+        .await
+        .map_err(|error| blame(error.into(), names))
 }
 
 /// Continues from whatever state the order is in, and returns the chain in PEM.
@@ -66,19 +73,29 @@ pub async fn complete(
 fn signing_request(names: &[String], key: &str) -> Result<Vec<u8>, AcmeError> {
     let mut parameters = CertificateParams::new(names)?;
     parameters.distinguished_name = DistinguishedName::new();
-    Ok(parameters.serialize_request(&KeyPair::from_pem(key)?)?.der().to_vec())
+    Ok(parameters
+        .serialize_request(&KeyPair::from_pem(key)?)?
+        .der()
+        .to_vec())
 }
 
 /// Attributes a refusal to names, so that a service which the CA's policy or a CAA record forbids can be dropped.
 fn blame(error: AcmeError, names: &[String]) -> AcmeError {
-    let AcmeError::Refused(problem) = &error else { return error };
+    let AcmeError::Refused(problem) = &error else {
+        return error;
+    };
     // RFC 8555 section 6.7.1.
-    let subproblems = problem.subproblems.iter().filter_map(|subproblem| match &subproblem.identifier {
-        Some(Identifier::Dns(name)) if names.contains(name) => {
-            Some((name.clone(), describe(subproblem.r#type.as_deref(), subproblem.detail.as_deref())))
-        }
-        _ => None,
-    });
+    let subproblems =
+        problem
+            .subproblems
+            .iter()
+            .filter_map(|subproblem| match &subproblem.identifier {
+                Some(Identifier::Dns(name)) if names.contains(name) => Some((
+                    name.clone(),
+                    describe(subproblem.r#type.as_deref(), subproblem.detail.as_deref()),
+                )),
+                _ => None,
+            });
     let mut rejected: BTreeMap<_, _> = subproblems.collect();
     // With a single bad name, Boulder and Pebble name it only in the description.
     let detail = problem.detail.as_deref().unwrap_or_default();
@@ -88,12 +105,24 @@ fn blame(error: AcmeError, names: &[String]) -> AcmeError {
         _ => false,
     };
     if rejected.is_empty() && is_about_a_name {
-        let words = || detail.split(|char: char| !char.is_ascii_alphanumeric() && !matches!(char, '.' | '-'));
-        let named =
-            names.iter().filter(|name| words().any(|word| word.trim_end_matches('.') == name.as_str()));
-        rejected.extend(named.map(|name| (name.clone(), describe(problem.r#type.as_deref(), Some(detail)))));
+        let words = || {
+            detail.split(|char: char| !char.is_ascii_alphanumeric() && !matches!(char, '.' | '-'))
+        };
+        let named = names
+            .iter()
+            .filter(|name| words().any(|word| word.trim_end_matches('.') == name.as_str()));
+        rejected.extend(named.map(|name| {
+            (
+                name.clone(),
+                describe(problem.r#type.as_deref(), Some(detail)),
+            )
+        }));
     }
-    if rejected.is_empty() { error } else { AcmeError::Rejected(rejected) }
+    if rejected.is_empty() {
+        error
+    } else {
+        AcmeError::Rejected(rejected)
+    }
 }
 
 #[cfg(test)]
@@ -101,10 +130,12 @@ mod tests {
     use super::*;
 
     fn blamed(kind: &str, detail: &str) -> Option<Vec<String>> {
-        let problem =
-            serde_json::json!({ "type": format!("urn:ietf:params:acme:error:{kind}"), "detail": detail });
+        let problem = serde_json::json!({ "type": format!("urn:ietf:params:acme:error:{kind}"), "detail": detail });
         let names = ["example.org".to_owned(), "pubsub.example.org".to_owned()];
-        match blame(AcmeError::Refused(serde_json::from_value(problem).unwrap()), &names) {
+        match blame(
+            AcmeError::Refused(serde_json::from_value(problem).unwrap()),
+            &names,
+        ) {
             AcmeError::Rejected(rejected) => Some(rejected.into_keys().collect()),
             _ => None,
         }
@@ -114,7 +145,10 @@ mod tests {
     fn only_a_refusal_of_a_name_is_blamed_on_it() {
         let service = Some(vec!["pubsub.example.org".to_owned()]);
         assert_eq!(
-            blamed("rejectedIdentifier", "Cannot issue for \"pubsub.example.org\": forbidden"),
+            blamed(
+                "rejectedIdentifier",
+                "Cannot issue for \"pubsub.example.org\": forbidden"
+            ),
             service
         );
         assert_eq!(
@@ -125,7 +159,10 @@ mod tests {
             service
         );
         assert_eq!(
-            blamed("rateLimited", "too many certificates (50) already issued for \"example.org\""),
+            blamed(
+                "rateLimited",
+                "too many certificates (50) already issued for \"example.org\""
+            ),
             None
         );
     }

@@ -112,9 +112,19 @@ pub struct StoredAccount {
 impl Record {
     /// The strongest request that is still open.
     pub fn request(&self) -> Option<Request> {
-        let Requests { last, renewal, new_key } = self.requested;
-        let all = [(new_key, Request::NewKey), (renewal, Request::Renewal), (last, Request::IfNeeded)];
-        all.into_iter().find(|(number, _)| *number > self.accepted_requests).map(|(_, request)| request)
+        let Requests {
+            last,
+            renewal,
+            new_key,
+        } = self.requested;
+        let all = [
+            (new_key, Request::NewKey),
+            (renewal, Request::Renewal),
+            (last, Request::IfNeeded),
+        ];
+        all.into_iter()
+            .find(|(number, _)| *number > self.accepted_requests)
+            .map(|(_, request)| request)
     }
 
     pub fn next_order(&self) -> Millis {
@@ -131,16 +141,27 @@ impl Record {
 
     /// The key of the current certificate.
     pub fn private_key(&self, seal_key: &Secret) -> Result<Option<String>, AcmeError> {
-        self.key.as_ref().map(|key| unseal(key, seal_key)).transpose()
+        self.key
+            .as_ref()
+            .map(|key| unseal(key, seal_key))
+            .transpose()
     }
 
     pub fn key_to_certify(&self, seal_key: &Secret) -> Result<String, AcmeError> {
-        unseal(self.next_key.as_ref().or(self.key.as_ref()).ok_or(AcmeError::WrongSealKey)?, seal_key)
+        unseal(
+            self.next_key
+                .as_ref()
+                .or(self.key.as_ref())
+                .ok_or(AcmeError::WrongSealKey)?,
+            seal_key,
+        )
     }
 }
 
 fn unseal(key: &Sealed, seal_key: &Secret) -> Result<String, AcmeError> {
-    key.open(seal_key).and_then(|pem| String::from_utf8(pem).ok()).ok_or(AcmeError::WrongSealKey)
+    key.open(seal_key)
+        .and_then(|pem| String::from_utf8(pem).ok())
+        .ok_or(AcmeError::WrongSealKey)
 }
 
 #[derive(Clone, Copy)]
@@ -150,7 +171,9 @@ pub struct Records<'a> {
 
 impl<'a> Records<'a> {
     pub async fn certificates(self) -> Result<BTreeMap<String, Record>, StoreError> {
-        let Some(all) = self.existing(CERTIFICATES).await? else { return Ok(BTreeMap::new()) };
+        let Some(all) = self.existing(CERTIFICATES).await? else {
+            return Ok(BTreeMap::new());
+        };
         Ok(all.read_all().await?.into_iter().collect())
     }
 
@@ -161,10 +184,16 @@ impl<'a> Records<'a> {
     /// Takes over the requests that have arrived since the record was read.
     pub async fn save(self, domain: &str, record: &mut Record) -> Result<(), StoreError> {
         let merge = |stored: &mut Option<Record>| {
-            record.requested = stored.as_ref().map(|stored| stored.requested).unwrap_or_default();
+            record.requested = stored
+                .as_ref()
+                .map(|stored| stored.requested)
+                .unwrap_or_default();
             *stored = Some(record.clone());
         };
-        self.created(CERTIFICATES).await?.update(domain, merge).await
+        self.created(CERTIFICATES)
+            .await?
+            .update(domain, merge)
+            .await
     }
 
     /// Returns the number of the request.
@@ -180,7 +209,10 @@ impl<'a> Records<'a> {
             }
             requests.last
         };
-        self.created(CERTIFICATES).await?.update(domain, count).await
+        self.created(CERTIFICATES)
+            .await?
+            .update(domain, count)
+            .await
     }
 
     pub async fn account(self, directory: &str) -> Result<Option<StoredAccount>, StoreError> {
@@ -192,7 +224,10 @@ impl<'a> Records<'a> {
         directory: &str,
         account: Option<StoredAccount>,
     ) -> Result<(), StoreError> {
-        self.created(ACCOUNTS).await?.update(directory, |stored| stored.clone_from(&account)).await
+        self.created(ACCOUNTS)
+            .await?
+            .update(directory, |stored| stored.clone_from(&account))
+            .await
     }
 
     pub async fn challenge(self, token: &str) -> Result<Option<String>, StoreError> {
@@ -200,19 +235,28 @@ impl<'a> Records<'a> {
     }
 
     pub async fn set_challenge(self, token: &str, answer: &str) -> Result<(), StoreError> {
-        self.created(CHALLENGES).await?.update(token, |stored| *stored = Some(answer.to_owned())).await
+        self.created(CHALLENGES)
+            .await?
+            .update(token, |stored| *stored = Some(answer.to_owned()))
+            .await
     }
 
     /// Also removes those of interrupted orders.
     pub async fn remove_challenges(self) -> Result<(), StoreError> {
-        let Some(all) = self.existing(CHALLENGES).await? else { return Ok(()) };
+        let Some(all) = self.existing(CHALLENGES).await? else {
+            return Ok(());
+        };
         for (token, _) in all.read_all::<String>().await? {
             all.remove(&token).await?;
         }
         Ok(())
     }
 
-    async fn read<T: DeserializeOwned>(self, name: &'static str, key: &str) -> Result<Option<T>, StoreError> {
+    async fn read<T: DeserializeOwned>(
+        self,
+        name: &'static str,
+        key: &str,
+    ) -> Result<Option<T>, StoreError> {
         match self.existing(name).await? {
             Some(collection) => collection.read(key).await,
             None => Ok(None),
@@ -221,7 +265,11 @@ impl<'a> Records<'a> {
 
     async fn existing(self, name: &'static str) -> Result<Option<Collection<'a>>, StoreError> {
         let store = &*self.router.store;
-        Ok(store.account(&owner()).await?.map(|account| Collection { store, owner: account.number, name }))
+        Ok(store.account(&owner()).await?.map(|account| Collection {
+            store,
+            owner: account.number,
+            name,
+        }))
     }
 
     async fn created(self, name: &'static str) -> Result<Collection<'a>, StoreError> {

@@ -72,8 +72,15 @@ impl Renewal<'_> {
         self.save(&mut record).await?;
         if is_issued {
             // A complete certificate also answers the requests that arrived during its order.
-            let is_complete = !record.omitted.keys().any(|name| self.wanted.is_expected(name));
-            if is_complete && record.request().is_some_and(|request| request != Request::NewKey) {
+            let is_complete = !record
+                .omitted
+                .keys()
+                .any(|name| self.wanted.is_expected(name));
+            if is_complete
+                && record
+                    .request()
+                    .is_some_and(|request| request != Request::NewKey)
+            {
                 record.accepted_requests = record.requested.last;
                 self.save(&mut record).await?;
             }
@@ -129,7 +136,8 @@ impl Renewal<'_> {
         record.issued.retain(|time| time + schedule::WEEK > now);
         let is_forced = request >= Some(Request::Renewal) || record.next_key.is_some();
         let is_due = is_forced || record.chain.is_none() || record.renew_at <= now;
-        let may_add_names = request.is_some() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK;
+        let may_add_names =
+            request.is_some() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK;
         let mut names = self.select_names(record, request.is_some()).await?;
         loop {
             let adds_a_name = names.iter().any(|name| !record.names.contains(name));
@@ -158,9 +166,13 @@ impl Renewal<'_> {
                             reason,
                             "validation failed; the name is left out of the certificate"
                         );
-                        record
-                            .omitted
-                            .insert(name, Omission { reason, retry_at: now + schedule::REJECTED_PAUSE });
+                        record.omitted.insert(
+                            name,
+                            Omission {
+                                reason,
+                                retry_at: now + schedule::REJECTED_PAUSE,
+                            },
+                        );
                     }
                 }
                 Err(error) => return Err(error),
@@ -189,13 +201,22 @@ impl Renewal<'_> {
     /// The current certificate stays in use until one for the new key is issued.
     fn prepare_new_key(&self, record: &mut Record) -> Result<(), AcmeError> {
         let key = KeyPair::generate()?.serialize_pem();
-        (record.next_key, record.order) = (Some(account::seal(key.as_bytes(), self.seal_key)?), None);
+        (record.next_key, record.order) =
+            (Some(account::seal(key.as_bytes(), self.seal_key)?), None);
         Ok(())
     }
 
     /// The domain, and the services that can be validated as far as DNS shows.
-    async fn select_names(&self, record: &mut Record, is_requested: bool) -> Result<Vec<String>, AcmeError> {
-        let (zone, now, required) = (Zone::new(self.config), self.acme.now(), &self.wanted.required);
+    async fn select_names(
+        &self,
+        record: &mut Record,
+        is_requested: bool,
+    ) -> Result<Vec<String>, AcmeError> {
+        let (zone, now, required) = (
+            Zone::new(self.config),
+            self.acme.now(),
+            &self.wanted.required,
+        );
         let needs_addresses = self.settings().dns_hook.is_none();
         // The CA's view of DNS may differ from this server's: it decides about names that it has validated before.
         if needs_addresses
@@ -205,17 +226,24 @@ impl Renewal<'_> {
         {
             return Err(AcmeError::Unresolved(required.clone()));
         }
-        record
-            .omitted
-            .retain(|name, omission| omission.retry_at > now && self.wanted.services.contains(name));
+        record.omitted.retain(|name, omission| {
+            omission.retry_at > now && self.wanted.services.contains(name)
+        });
         let mut names = vec![required.clone()];
         for service in &self.wanted.services {
             if record.omitted.contains_key(service) {
                 continue;
             }
-            if needs_addresses && !record.names.contains(service) && is_absent(&zone, service).await {
+            if needs_addresses && !record.names.contains(service) && is_absent(&zone, service).await
+            {
                 let reason = "it has no A or AAAA record".to_owned();
-                record.omitted.insert(service.clone(), Omission { reason, retry_at: now });
+                record.omitted.insert(
+                    service.clone(),
+                    Omission {
+                        reason,
+                        retry_at: now,
+                    },
+                );
             } else {
                 names.push(service.clone());
             }
@@ -247,7 +275,10 @@ impl Renewal<'_> {
             match error.problem_type() {
                 Some("badNonce") if resumptions < MAX_RESUMPTIONS => {}
                 Some("accountDoesNotExist") if resumptions < MAX_RESUMPTIONS => {
-                    self.acme.records().set_account(self.settings().directory.as_str(), None).await?;
+                    self.acme
+                        .records()
+                        .set_account(self.settings().directory.as_str(), None)
+                        .await?;
                 }
                 // Let's Encrypt refuses a key for good after a revocation for key compromise.
                 Some("badCSR" | "badPublicKey") if record.next_key.is_none() => {
@@ -275,7 +306,11 @@ impl Renewal<'_> {
         let (records, settings) = (self.acme.records(), self.settings());
         let account = account::open(records, settings, transport, self.seal_key).await?;
         let (directory, profile) = (settings.directory.to_string(), settings.profile.clone());
-        let request = OrderRequest { directory, profile, names: names.to_vec() };
+        let request = OrderRequest {
+            directory,
+            profile,
+            names: names.to_vec(),
+        };
         let resumed = match &record.order {
             Some(open) if open.request == request => order::resume(&account, &open.url).await?,
             _ => None,
@@ -283,13 +318,26 @@ impl Renewal<'_> {
         let mut order = match resumed {
             Some(order) => order,
             None => {
-                order::create(&account, names, settings.profile.as_deref(), self.identifier(record)).await?
+                order::create(
+                    &account,
+                    names,
+                    settings.profile.as_deref(),
+                    self.identifier(record),
+                )
+                .await?
             }
         };
-        record.order = Some(OpenOrder { url: order.url().to_owned(), request });
+        record.order = Some(OpenOrder {
+            url: order.url().to_owned(),
+            request,
+        });
         self.save(record).await?;
         let solver = match &settings.dns_hook {
-            Some(url) => Solver::Dns(DnsHook { url, http: &transport.http, zone: Zone::new(self.config) }),
+            Some(url) => Solver::Dns(DnsHook {
+                url,
+                http: &transport.http,
+                zone: Zone::new(self.config),
+            }),
             None => Solver::Http(records),
         };
         order::complete(&mut order, &solver, names, key).await
@@ -298,14 +346,19 @@ impl Renewal<'_> {
     fn accept(&self, record: &mut Record, chain: String, key: &str) -> Result<(), AcmeError> {
         let (domain, now) = (&self.wanted.domain, self.acme.now());
         let identity = self.acme.tls.parse_identity(domain, &chain, key.as_bytes());
-        let identity = identity.map_err(|error| AcmeError::BadCertificate(error.fault.to_string()))?;
+        let identity =
+            identity.map_err(|error| AcmeError::BadCertificate(error.fault.to_string()))?;
         let status = identity.status();
         let validity = millis(status.begins)..millis(status.expires);
         if !identity.is_for_its_domain() || validity.end <= now {
             let why = "it lacks the domain's name, or has expired by this machine's clock";
             return Err(AcmeError::BadCertificate(why.to_owned()));
         }
-        tracing::info!(domain, names = status.names.join(" "), "obtained a certificate by ACME");
+        tracing::info!(
+            domain,
+            names = status.names.join(" "),
+            "obtained a certificate by ACME"
+        );
         record.chain = Some(chain);
         record.key = record.next_key.take().or(record.key.take());
         record.names = status.names;
@@ -325,18 +378,23 @@ impl Renewal<'_> {
     async fn update_renewal_time(&self, record: &mut Record, transport: &Transport) {
         let validity = record.not_before..record.not_after;
         let answer = self.renewal_window(record, transport).await;
-        let answer = answer.inspect_err(|error| tracing::debug!(%error, "failed to get renewal information"));
+        let answer = answer
+            .inspect_err(|error| tracing::debug!(%error, "failed to get renewal information"));
         let (window, retry_after) = answer.ok().flatten().unzip();
         if let Some(window) = window {
             let hash = Sha256::digest(record.chain.as_deref().unwrap_or_default());
-            let spread = hash.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte));
+            let spread = hash
+                .iter()
+                .take(8)
+                .fold(0, |number, byte| number << 8 | u64::from(*byte));
             let suggested = schedule::suggested_renewal(&validity, &window, spread);
             // A CA that asks for an immediate renewal of every certificate gets a few per week.
             if suggested > self.acme.now() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK {
                 record.renew_at = suggested;
             }
         }
-        record.renewal_info_at = self.acme.now() + schedule::renewal_info_pause(&validity, retry_after);
+        record.renewal_info_at =
+            self.acme.now() + schedule::renewal_info_pause(&validity, retry_after);
     }
 
     /// The suggested window, and the time until the next query.
@@ -345,8 +403,16 @@ impl Renewal<'_> {
         record: &Record,
         transport: &Transport,
     ) -> Result<Option<(Range<Millis>, Millis)>, AcmeError> {
-        let Some(identifier) = self.identifier(record) else { return Ok(None) };
-        let account = account::open(self.acme.records(), self.settings(), transport, self.seal_key).await?;
+        let Some(identifier) = self.identifier(record) else {
+            return Ok(None);
+        };
+        let account = account::open(
+            self.acme.records(),
+            self.settings(),
+            transport,
+            self.seal_key,
+        )
+        .await?;
         let (info, retry_after) = account.renewal_info(&identifier).await?;
         let window = info.suggested_window;
         let window = millis(window.start.unix_timestamp())..millis(window.end.unix_timestamp());
@@ -355,17 +421,24 @@ impl Renewal<'_> {
 
     /// RFC 9773 section 4.1. `None` if the configured CA has not issued the current certificate.
     fn identifier(&self, record: &Record) -> Option<CertificateIdentifier<'static>> {
-        let chain =
-            record.chain.as_ref().filter(|_| record.directory == self.settings().directory.as_str())?;
+        let chain = record
+            .chain
+            .as_ref()
+            .filter(|_| record.directory == self.settings().directory.as_str())?;
         let certificates = pem::certificates(chain.as_bytes()).ok()?;
-        CertificateIdentifier::try_from(certificates.first()?).ok().map(CertificateIdentifier::into_owned)
+        CertificateIdentifier::try_from(certificates.first()?)
+            .ok()
+            .map(CertificateIdentifier::into_owned)
     }
 
     fn record_failure(&self, record: &mut Record, error: &AcmeError, retry_after: Millis) {
         let (domain, message) = (&self.wanted.domain, error.to_string());
         let pause = if let AcmeError::Unresolved(_) = error {
             if record.error.as_ref() != Some(&message) {
-                tracing::warn!(domain, "waiting for a DNS record before ordering a certificate");
+                tracing::warn!(
+                    domain,
+                    "waiting for a DNS record before ordering a certificate"
+                );
             }
             schedule::UNRESOLVED_PAUSE
         } else {
@@ -389,7 +462,9 @@ impl Renewal<'_> {
 
 /// A failed query proves nothing.
 async fn is_absent(zone: &Zone, name: &str) -> bool {
-    zone.addresses(name).await.is_ok_and(|addresses| addresses.is_empty())
+    zone.addresses(name)
+        .await
+        .is_ok_and(|addresses| addresses.is_empty())
 }
 
 fn millis(seconds: i64) -> Millis {

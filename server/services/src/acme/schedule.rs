@@ -38,7 +38,9 @@ pub fn suggested_renewal(validity: &Range<Millis>, window: &Range<Millis>, sprea
     let time = match lifetime(window) {
         0 => default_renewal(validity),
         // A window this wide states no preference, and its start may be the moment of issuance.
-        width if width > lifetime(validity) / 3 => default_renewal(validity).clamp(window.start, window.end),
+        width if width > lifetime(validity) / 3 => {
+            default_renewal(validity).clamp(window.start, window.end)
+        }
         width => window.start + spread % width,
     };
     // The last quarter is left for retries.
@@ -52,7 +54,11 @@ pub fn last_chance(validity: &Range<Millis>) -> Millis {
 
 /// The pause between two queries for renewal information, given the CA's Retry-After (RFC 9773 section 4.3.2).
 pub fn renewal_info_pause(validity: &Range<Millis>, retry_after: Option<Millis>) -> Millis {
-    retry_after.unwrap_or(6 * HOUR).min(DAY).min(lifetime(validity) / 10).max(MINUTE)
+    retry_after
+        .unwrap_or(6 * HOUR)
+        .min(DAY)
+        .min(lifetime(validity) / 10)
+        .max(MINUTE)
 }
 
 /// The shortest time between two certificates, whatever the CA suggests.
@@ -73,19 +79,37 @@ mod tests {
     #[test]
     fn no_hour_has_five_failed_attempts() {
         let times: Vec<Millis> = (1..30)
-            .scan(0, |time, failures| Some(std::mem::replace(time, *time + retry_pause(failures))))
+            .scan(0, |time, failures| {
+                Some(std::mem::replace(time, *time + retry_pause(failures)))
+            })
             .collect();
-        assert!(times.windows(5).all(|five| five[4] - five[0] > HOUR), "{times:?}");
+        assert!(
+            times.windows(5).all(|five| five[4] - five[0] > HOUR),
+            "{times:?}"
+        );
     }
 
     #[test]
     fn renewal_follows_the_window_of_the_ca() {
         assert_eq!(default_renewal(&VALIDITY), 1060 * DAY);
-        let suggested = |window: Range<Millis>| suggested_renewal(&VALIDITY, &window, 7 * DAY + HOUR);
+        let suggested =
+            |window: Range<Millis>| suggested_renewal(&VALIDITY, &window, 7 * DAY + HOUR);
         assert_eq!(suggested(1059 * DAY..1061 * DAY), 1060 * DAY + HOUR);
-        assert!(suggested(1002 * DAY..1002 * DAY + HOUR) < 1003 * DAY, "a revocation renews early");
+        assert!(
+            suggested(1002 * DAY..1002 * DAY + HOUR) < 1003 * DAY,
+            "a revocation renews early"
+        );
         assert_eq!(suggested(VALIDITY), 1060 * DAY);
-        assert!(suggested(1089 * DAY..1090 * DAY) < 1068 * DAY, "there is time for retries");
-        assert_eq!(suggested(Range { start: 1050 * DAY, end: 1040 * DAY }), 1060 * DAY);
+        assert!(
+            suggested(1089 * DAY..1090 * DAY) < 1068 * DAY,
+            "there is time for retries"
+        );
+        assert_eq!(
+            suggested(Range {
+                start: 1050 * DAY,
+                end: 1040 * DAY
+            }),
+            1060 * DAY
+        );
     }
 }

@@ -18,7 +18,10 @@ pub struct SealKeys {
 
 impl SealKeys {
     pub fn new(data_dir: &Path, is_cluster: bool) -> SealKeys {
-        SealKeys { directory: data_dir.join("tls"), is_cluster }
+        SealKeys {
+            directory: data_dir.join("tls"),
+            is_cluster,
+        }
     }
 
     pub(super) fn current(&self, config: &Config) -> Result<Secret, AcmeError> {
@@ -26,9 +29,15 @@ impl SealKeys {
             Some(configured) => Ok(configured.clone()),
             None if self.is_cluster => Err(AcmeError::NoSealKey),
             None => {
-                let directory = DirBuilder::new().recursive(true).mode(0o700).create(&self.directory);
+                let directory = DirBuilder::new()
+                    .recursive(true)
+                    .mode(0o700)
+                    .create(&self.directory);
                 let key = directory.and_then(|()| key_file::read_or_create(&self.file()));
-                key.map(Secret::new).map_err(|error| AcmeError::SealFile { file: self.file(), error })
+                key.map(Secret::new).map_err(|error| AcmeError::SealFile {
+                    file: self.file(),
+                    error,
+                })
             }
         }
     }

@@ -43,23 +43,33 @@ impl OrderStatus {
             Some(_) if record.not_after <= now => Phase::Expired,
             Some(_) => Phase::Valid,
         };
-        let missing =
-            wanted.services.iter().filter(|name| wanted.is_expected(name) && !record.names.contains(name));
+        let missing = wanted
+            .services
+            .iter()
+            .filter(|name| wanted.is_expected(name) && !record.names.contains(name));
         let omitted = missing.filter(|_| phase != Phase::Pending).map(|name| {
             let reason = record
                 .omitted
                 .get(name)
-                .map_or("it will be added by the next order", |omission| &omission.reason);
+                .map_or("it will be added by the next order", |omission| {
+                    &omission.reason
+                });
             (name.clone(), reason.to_owned())
         });
         OrderStatus {
             domain: wanted.domain.clone(),
             phase,
-            names: if phase == Phase::Pending { Vec::new() } else { record.names.clone() },
+            names: if phase == Phase::Pending {
+                Vec::new()
+            } else {
+                record.names.clone()
+            },
             expires: record.chain.as_ref().map(|_| format_utc(record.not_after)),
             omitted: omitted.collect(),
             is_ordering: record.is_ordering,
-            next_order: Some(record.next_order()).filter(|time| *time > now).map(format_utc),
+            next_order: Some(record.next_order())
+                .filter(|time| *time > now)
+                .map(format_utc),
             failures: record.failures,
             error: record.error.clone(),
         }
@@ -67,7 +77,10 @@ impl OrderStatus {
 
     /// The certificate and the next order, on one line.
     pub fn summary(&self) -> String {
-        let (names, expires) = (self.names.join(", "), self.expires.as_deref().unwrap_or_default());
+        let (names, expires) = (
+            self.names.join(", "),
+            self.expires.as_deref().unwrap_or_default(),
+        );
         let mut summary = match self.phase {
             Phase::Pending => "no certificate has been issued yet".to_owned(),
             Phase::Valid => format!("the certificate for {names} is valid until {expires}"),

@@ -30,17 +30,23 @@ pub struct Transport {
 impl Transport {
     pub fn new(settings: &meerkat_config::Acme) -> Result<Transport, AcmeError> {
         let http = Arc::new(HttpClient::new(settings.ca.as_deref(), REQUEST_TIMEOUT)?);
-        Ok(Transport { http, retry_after: Arc::default() })
+        Ok(Transport {
+            http,
+            retry_after: Arc::default(),
+        })
     }
 
     pub fn retry_after(&self) -> Millis {
-        self.retry_after.load(Ordering::Relaxed).saturating_mul(1000)
+        self.retry_after
+            .load(Ordering::Relaxed)
+            .saturating_mul(1000)
     }
 
     async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
         let (head, body) = request.into_parts();
-        let body =
-            to_bytes(Body::new(body), MAX_BODY_BYTES).await.map_err(|error| Error::Other(error.into()))?;
+        let body = to_bytes(Body::new(body), MAX_BODY_BYTES)
+            .await
+            .map_err(|error| Error::Other(error.into()))?;
         let host = head.uri.host().unwrap_or_default().to_owned();
         let is_post = head.method == Method::POST;
         let mut request = Request::builder().method(head.method).uri(head.uri);
@@ -48,25 +54,40 @@ impl Transport {
             request = request.header(name, value);
         }
         let failed = |error| Error::Other(format!("{host}: {error}").into());
-        let (parts, body) =
-            self.http.exchange_with_headers(request, body, MAX_BODY_BYTES).await.map_err(failed)?;
-        if matches!(parts.status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {
-            let seconds =
-                parts.headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.trim().parse().ok());
-            self.retry_after.store(seconds.unwrap_or(0), Ordering::Relaxed);
+        let (parts, body) = self
+            .http
+            .exchange_with_headers(request, body, MAX_BODY_BYTES)
+            .await
+            .map_err(failed)?;
+        if matches!(
+            parts.status,
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE
+        ) {
+            let seconds = parts
+                .headers
+                .get(RETRY_AFTER)
+                .and_then(|value| value.to_str().ok()?.trim().parse().ok());
+            self.retry_after
+                .store(seconds.unwrap_or(0), Ordering::Relaxed);
         }
         let body = body.map_err(failed)?;
         // The library reads a problem document only in the response to a POST, and reports anything else as bad JSON.
         let problem = serde_json::from_slice::<Problem>(&body).ok();
         if parts.status.as_u16() >= 400 && !(is_post && problem.is_some()) {
             let detail = problem.map(|problem| {
-                format!(": {}", describe(problem.r#type.as_deref(), problem.detail.as_deref()))
+                format!(
+                    ": {}",
+                    describe(problem.r#type.as_deref(), problem.detail.as_deref())
+                )
             });
             return Err(Error::Other(
                 format!("{host}: {}{}", parts.status, detail.unwrap_or_default()).into(),
             ));
         }
-        Ok(BytesResponse { parts, body: Box::new(body) })
+        Ok(BytesResponse {
+            parts,
+            body: Box::new(body),
+        })
     }
 }
 
@@ -80,14 +101,21 @@ impl instant_acme::HttpClient for Transport {
 }
 
 /// The URL of the CA's terms, if it has any (RFC 8555 section 7.1.1).
-pub async fn terms_of_service(settings: &meerkat_config::Acme) -> Result<Option<String>, AcmeError> {
+pub async fn terms_of_service(
+    settings: &meerkat_config::Acme,
+) -> Result<Option<String>, AcmeError> {
     let failed = |why: String| AcmeError::Transport(format!("{}: {why}", settings.directory));
     let request = Request::get(settings.directory.as_str());
-    let body = Transport::new(settings)?.http.send(request, Bytes::new()).await;
+    let body = Transport::new(settings)?
+        .http
+        .send(request, Bytes::new())
+        .await;
     let body = body.map_err(|error| failed(error.to_string()))?;
     let directory = serde_json::from_slice::<serde_json::Value>(&body).unwrap_or_default();
     if !directory["newOrder"].is_string() {
         return Err(failed("this is not an ACME directory".to_owned()));
     }
-    Ok(directory["meta"]["termsOfService"].as_str().map(str::to_owned))
+    Ok(directory["meta"]["termsOfService"]
+        .as_str()
+        .map(str::to_owned))
 }

@@ -53,7 +53,9 @@ pub async fn answer(
     match (query.name(), is_set) {
         ("query", true) => page::query(source, query, asker, settings, router).await,
         ("query", false) => Ok((Vec::new(), query::form(query.ns(), settings.full_text))),
-        ("metadata", false) if query.ns() == ns::MAM => Ok((Vec::new(), metadata(source, router).await?)),
+        ("metadata", false) if query.ns() == ns::MAM => {
+            Ok((Vec::new(), metadata(source, router).await?))
+        }
         _ => Err(StanzaError::bad_request()),
     }
 }
@@ -65,7 +67,9 @@ pub fn send_before(
     results: Vec<Arc<Delivery>>,
     fin: Element,
 ) -> IqResult {
-    let Some(rest) = put_results(session, results)? else { return Ok(Some(fin)) };
+    let Some(rest) = put_results(session, results)? else {
+        return Ok(Some(fin));
+    };
     iq.answer_later(async move {
         rest.await;
         Ok(Some(fin))
@@ -79,13 +83,15 @@ pub fn put_results(
     session: &Arc<Session>,
     mut results: Vec<Arc<Delivery>>,
 ) -> Result<Option<Fut<'static, ()>>, StanzaError> {
-    let Some(first_left) = results.iter().position(|result| session.put_if_room(result).is_none()) else {
+    let Some(first_left) = results
+        .iter()
+        .position(|result| session.put_if_room(result).is_none())
+    else {
         return Ok(None);
     };
     let Some(waiting) = session.begin_page(PAGES_AT_A_TIME) else {
-        return Err(
-            StanzaError::resource_constraint_wait().with_text("read the results of the other queries first")
-        );
+        return Err(StanzaError::resource_constraint_wait()
+            .with_text("read the results of the other queries first"));
     };
     let (session, rest) = (session.clone(), results.split_off(first_left));
     Ok(Some(Box::pin(async move {
@@ -104,7 +110,9 @@ pub async fn metadata(source: &Source, router: &Router) -> Result<Element, Stanz
     for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {
         let filter = Filter::default();
         let page = router.store.archived(source.number, &filter, end, 1).await;
-        let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else { break };
+        let Some(message) = page.map_err(|error| stanza_error(&error))?.pop() else {
+            break;
+        };
         let id = router.stanza_ids.encode(source.number, message.id);
         let edge = Element::new(name, ns::MAM).attr("id", id);
         metadata.push(edge.attr("timestamp", date::format_utc(message.time)));

@@ -40,8 +40,10 @@ impl Reference {
             })
         };
         let marker = || {
-            let id = id("displayed", ns::CHAT_MARKERS).or_else(|| id("acknowledged", ns::CHAT_MARKERS));
-            id.filter(|_| !has_content(stanza)).map(Reference::Displayed)
+            let id =
+                id("displayed", ns::CHAT_MARKERS).or_else(|| id("acknowledged", ns::CHAT_MARKERS));
+            id.filter(|_| !has_content(stanza))
+                .map(Reference::Displayed)
         };
         id("retract", ns::RETRACTION)
             .map(Reference::Retraction)
@@ -77,5 +79,11 @@ pub fn is_tombstone(stanza: &Stanza) -> bool {
 pub fn sender_ids(stanza: &Stanza) -> Vec<String> {
     let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
     let origin = origin.as_ref().and_then(|origin| origin.attribute("id"));
-    stanza.id.as_deref().into_iter().chain(origin).map(str::to_owned).collect()
+    stanza
+        .id
+        .as_deref()
+        .into_iter()
+        .chain(origin)
+        .map(str::to_owned)
+        .collect()
 }

@@ -25,18 +25,30 @@ pub const STEP: &str = "archives";
 pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u64, StoreError> {
     let store = turn.store.clone();
     let mut dropped = 0;
-    let (domains, resumed) = (domains(config), turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok()));
+    let (domains, resumed) = (
+        domains(config),
+        turn.position(STEP).and_then(|jid| BareJid::parse(jid).ok()),
+    );
     let is_resumed = |domain: &str| resumed.as_ref().is_some_and(|last| last.domain() == domain);
-    let first = domains.iter().position(|(_, domain)| is_resumed(domain)).unwrap_or(0);
+    let first = domains
+        .iter()
+        .position(|(_, domain)| is_resumed(domain))
+        .unwrap_or(0);
     for (host, domain) in domains.into_iter().skip(first) {
-        let Some(days) = config.retention_days(host).at_most() else { continue };
-        let by_months = store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
-        let before = now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
+        let Some(days) = config.retention_days(host).at_most() else {
+            continue;
+        };
+        let by_months =
+            store.drops_months() && days >= MONTHS_FROM_DAYS && Some(days) == longest(config);
+        let before =
+            now.saturating_sub(days.saturating_mul(DAY) + if by_months { MONTHS_LEFT } else { 0 });
         let mut accounts = AccountPager::of(&*store, &domain);
         accounts.last = resumed.clone().filter(|_| is_resumed(&domain));
         while let Some(account) = accounts.next().await? {
             loop {
-                let Some(lease) = turn.take().await? else { return Ok(dropped) };
+                let Some(lease) = turn.take().await? else {
+                    return Ok(dropped);
+                };
                 let write = Box::new(slice(account.number, before));
                 match store.write(Write::Under { lease, write }).await? {
                     Written::Dropped(count) if count > 0 => dropped += count,
@@ -51,7 +63,9 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
 
 /// Makes the months to come and drops those that no domain keeps, where the store has such.
 pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
-    let Some(lease) = turn.take().await? else { return Ok(Tended::default()) };
+    let Some(lease) = turn.take().await? else {
+        return Ok(Tended::default());
+    };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
     // AccountPager of routes have no archive for which a month would have to stay.
     let domains = domains(config)
@@ -59,7 +73,9 @@ pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<T
         .map(|(_, domain)| domain)
         .chain([cluster::RESERVED_DOMAIN.to_owned()])
         .collect();
-    turn.store.tend_archives(&lease, &Keep { domains, before }).await
+    turn.store
+        .tend_archives(&lease, &Keep { domains, before })
+        .await
 }
 
 /// The domains of accounts and of rooms, each behind the served domain whose rule it follows.
@@ -69,17 +85,31 @@ fn domains(config: &Config) -> Vec<(&str, String)> {
             .chain(config.room_domains(host))
             .map(move |domain| (host, domain))
     };
-    config.general.hosts.iter().map(|host| host.as_str()).flat_map(of).collect()
+    config
+        .general
+        .hosts
+        .iter()
+        .map(|host| host.as_str())
+        .flat_map(of)
+        .collect()
 }
 
 /// For how many days the domain keeps that keeps longest; `None`: for ever.
 fn longest(config: &Config) -> Option<u64> {
-    let days = config.general.hosts.iter().map(|host| config.retention_days(host.as_str()).at_most());
+    let days = config
+        .general
+        .hosts
+        .iter()
+        .map(|host| config.retention_days(host.as_str()).at_most());
     days.collect::<Option<Vec<u64>>>()?.into_iter().max()
 }
 
 /// Drops what came into an account's archive before then, at an operator's word. Gives how many entries went.
-pub async fn purge(store: &dyn Store, owner: AccountNumber, before: Millis) -> Result<u64, StoreError> {
+pub async fn purge(
+    store: &dyn Store,
+    owner: AccountNumber,
+    before: Millis,
+) -> Result<u64, StoreError> {
     let mut dropped = 0;
     loop {
         match store.write(slice(owner, before)).await? {
@@ -90,7 +120,11 @@ pub async fn purge(store: &dyn Store, owner: AccountNumber, before: Millis) -> R
 }
 
 fn slice(owner: AccountNumber, before: Millis) -> Write {
-    Write::PurgeArchive { owner, before, limit: SLICE }
+    Write::PurgeArchive {
+        owner,
+        before,
+        limit: SLICE,
+    }
 }
 
 #[cfg(test)]
@@ -99,7 +133,9 @@ mod tests {
 
     use meerkat_storage::archive::{End, Filter};
     use meerkat_storage::memory::Memory;
-    use meerkat_storage::{Archive, Draft, Job, MessageId, OfflineQueue, Owner, RemoteJidHash, Role};
+    use meerkat_storage::{
+        Archive, Draft, Job, MessageId, OfflineQueue, Owner, RemoteJidHash, Role,
+    };
 
     use super::*;
 
@@ -107,7 +143,15 @@ mod tests {
 
     async fn account(store: &Memory, jid: &str) -> AccountNumber {
         let jid = BareJid::parse(jid).expect("an address");
-        match store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await {
+        match store
+            .write(Write::CreateAccount {
+                jid,
+                secrets: vec![],
+                time: 1,
+                roster_epoch: 7,
+            })
+            .await
+        {
             Ok(Written::Account(number)) => number,
             other => panic!("{other:?}"),
         }
@@ -117,17 +161,35 @@ mod tests {
     async fn days(store: &Memory, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
         for age in (0..days).rev() {
             let owner = |account, waits| {
-                let role = Role { waits, archived: true, sent: !waits };
-                Owner { account, role, peer: RemoteJidHash(1) }
+                let role = Role {
+                    waits,
+                    archived: true,
+                    sent: !waits,
+                };
+                Owner {
+                    account,
+                    role,
+                    peer: RemoteJidHash(1),
+                }
             };
-            let owners = [owner(romeo, false), owner(juliet, true)].into_iter().collect();
-            let draft = Draft { time: NOW - age * DAY, owners, stanza: "<message/>".into() };
+            let owners = [owner(romeo, false), owner(juliet, true)]
+                .into_iter()
+                .collect();
+            let draft = Draft {
+                time: NOW - age * DAY,
+                owners,
+                stanza: "<message/>".into(),
+            };
             store.save(vec![draft]).await.expect("saves");
         }
     }
 
     async fn left(store: &Memory, owner: AccountNumber) -> usize {
-        store.archived(owner, &Filter::default(), End::Oldest, 9_999).await.expect("reads").len()
+        store
+            .archived(owner, &Filter::default(), End::Oldest, 9_999)
+            .await
+            .expect("reads")
+            .len()
     }
 
     #[test]
@@ -148,7 +210,8 @@ mod tests {
             modules.mam.retention_days = 400
             [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = 10
             [[domain]]\nname = 'c.example'\nmodules.mam.retention_days = 'none'";
-        let config = meerkat_config::parse(text, std::path::Path::new("test"), &[]).expect("a configuration");
+        let config = meerkat_config::parse(text, std::path::Path::new("test"), &[])
+            .expect("a configuration");
         let store = Arc::new(Memory::new());
         let mut accounts = Vec::new();
         for host in ["a.example", "b.example", "c.example"] {
@@ -165,8 +228,14 @@ mod tests {
         let (mut turn, mut another) = (turn("one"), turn("another"));
         assert_eq!(keep(&mut turn, &config, NOW).await, Ok(dropped));
         for ((romeo, juliet), kept) in accounts.into_iter().zip([401, 11, 1_000]) {
-            assert_eq!((left(&store, romeo).await, left(&store, juliet).await), (kept, kept));
-            let waiting = store.waiting(juliet, MessageId(0), 9_999).await.expect("reads");
+            assert_eq!(
+                (left(&store, romeo).await, left(&store, juliet).await),
+                (kept, kept)
+            );
+            let waiting = store
+                .waiting(juliet, MessageId(0), 9_999)
+                .await
+                .expect("reads");
             assert_eq!(waiting.len(), 1_000);
         }
         assert_eq!(keep(&mut turn, &config, NOW).await, Ok(0));

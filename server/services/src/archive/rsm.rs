@@ -16,8 +16,11 @@ impl Page {
     pub fn within(query: &Element, most: usize) -> Result<Page, StanzaError> {
         let set = query.find("set", ns::RSM);
         let text = |name| Some(set?.find(name, ns::RSM)?.content().trim().to_owned());
-        let number =
-            |name| text(name).map(|text| text.parse().map_err(|_| forms::unreadable(name))).transpose();
+        let number = |name| {
+            text(name)
+                .map(|text| text.parse().map_err(|_| forms::unreadable(name)))
+                .transpose()
+        };
         Ok(Page {
             is_asked_for: set.is_some(),
             max: number("max")?.unwrap_or(most).min(most),
@@ -35,9 +38,15 @@ impl Page {
         let start = self
             .after
             .as_ref()
-            .map_or(self.index, |after| all.partition_point(|(key, _)| key <= after))
+            .map_or(self.index, |after| {
+                all.partition_point(|(key, _)| key <= after)
+            })
             .min(end);
-        let start = if self.before.is_some() { start.max(end.saturating_sub(self.max)) } else { start };
+        let start = if self.before.is_some() {
+            start.max(end.saturating_sub(self.max))
+        } else {
+            start
+        };
         let (keys, items): (Vec<String>, _) = all.drain(start..end.min(start + self.max)).unzip();
         (
             items,
@@ -54,7 +63,11 @@ pub fn set(edges: Option<(String, String)>, count: Option<u64>) -> Element {
     indexed_set(edges, None, count)
 }
 
-pub fn indexed_set(edges: Option<(String, String)>, index: Option<u64>, count: Option<u64>) -> Element {
+pub fn indexed_set(
+    edges: Option<(String, String)>,
+    index: Option<u64>,
+    count: Option<u64>,
+) -> Element {
     let mut set = Element::new("set", ns::RSM);
     if let Some((first, last)) = edges {
         set.push(

@@ -54,7 +54,13 @@ impl Devices {
     ) -> Devices {
         let marks = hmac::Key::new(hmac::HMAC_SHA256, stored_key);
         let tokens = hmac::Key::new(hmac::HMAC_SHA256, hmac::sign(&marks, outer_key).as_ref());
-        Devices { router: Arc::downgrade(router), directory, config, marks, tokens }
+        Devices {
+            router: Arc::downgrade(router),
+            directory,
+            config,
+            marks,
+            tokens,
+        }
     }
 
     /// A device's id, with which its resource ends. It does not betray the id of the user agent.
@@ -74,19 +80,36 @@ impl Devices {
         proof: &TokenProof,
     ) -> Result<(Proof, Vec<u8>), AuthError> {
         let router = self.router().map_err(|_| AuthError::Unavailable)?;
-        let proves = |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
+        let proves =
+            |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
         if self.config.load().has_guests(account.domain()) {
             let answer = proves("").filter(|_| !router.cluster.find(account).is_empty());
-            return Ok((Proof::Secret(Grant::default()), answer.ok_or(AuthError::CredentialsExpired)?));
+            return Ok((
+                Proof::Secret(Grant::default()),
+                answer.ok_or(AuthError::CredentialsExpired)?,
+            ));
         }
-        let item =
-            router.store.login_item(account, COLLECTION, mark).await.map_err(|_| AuthError::Unavailable)?;
-        let device: Device = item.as_ref().and_then(|item| decode(&item.value).ok()).unwrap_or_default();
-        let [next, current] = [&device.next, &device.current]
-            .map(|token| token.clone().zip(proves(token.as_ref().map_or("", |token| &token.nonce))));
-        let (item, (token, answer)) = item.zip(next.or(current)).ok_or(AuthError::CredentialsExpired)?;
+        let item = router
+            .store
+            .login_item(account, COLLECTION, mark)
+            .await
+            .map_err(|_| AuthError::Unavailable)?;
+        let device: Device = item
+            .as_ref()
+            .and_then(|item| decode(&item.value).ok())
+            .unwrap_or_default();
+        let [next, current] = [&device.next, &device.current].map(|token| {
+            token
+                .clone()
+                .zip(proves(token.as_ref().map_or("", |token| &token.nonce)))
+        });
+        let (item, (token, answer)) = item
+            .zip(next.or(current))
+            .ok_or(AuthError::CredentialsExpired)?;
         if token.expires <= router.now()
-            || !token.grant.holds(&item.salts, self.directory.is_internal(account.domain()))
+            || !token
+                .grant
+                .holds(&item.salts, self.directory.is_internal(account.domain()))
         {
             return Err(AuthError::CredentialsExpired);
         }
@@ -109,7 +132,12 @@ impl Devices {
     ) -> Result<Option<Element>, StoreError> {
         let (router, config) = (self.router()?, self.config.load_full());
         let Some(mark) = mark else { return Ok(None) };
-        let account = router.accounts.find(jid).get().await?.ok_or_else(|| StoreError::no_account(jid))?;
+        let account = router
+            .accounts
+            .find(jid)
+            .get()
+            .await?
+            .ok_or_else(|| StoreError::no_account(jid))?;
         let now = router.now();
         let devices = collection(&router, account.number);
         let element = |mechanism: &str, nonce: &str, expires| {
@@ -117,11 +145,16 @@ impl Devices {
                 .attr("expiry", date::format_utc(expires))
                 .attr("token", self.token(jid, mark, mechanism, nonce))
         };
-        let given =
-            |token: Option<Token>| token.map(|token| element(&token.mechanism, &token.nonce, token.expires));
+        let given = |token: Option<Token>| {
+            token.map(|token| element(&token.mechanism, &token.nonce, token.expires))
+        };
         if account.is_guest() {
             return Ok(inline.token.map(|mechanism| {
-                element(mechanism.name(), "", now + Millis::from(config.auth.fast.days) * DAY)
+                element(
+                    mechanism.name(),
+                    "",
+                    now + Millis::from(config.auth.fast.days) * DAY,
+                )
             }));
         }
         if let Proof::Token(_, read) = proof {
@@ -133,7 +166,12 @@ impl Devices {
         }
         let log_in = |device: &mut Option<Device>| match (&device, proof) {
             (None, Proof::Token(..)) => (false, None),
-            _ => (device.is_none(), device.get_or_insert_default().log_in(proof, inline, &config, now)),
+            _ => (
+                device.is_none(),
+                device
+                    .get_or_insert_default()
+                    .log_in(proof, inline, &config, now),
+            ),
         };
         let (is_new, token) = devices.update(mark, log_in).await?;
         if is_new {
@@ -149,7 +187,12 @@ impl Devices {
         owner: AccountNumber,
     ) -> Result<Vec<(String, Device)>, StoreError> {
         let router = self.router()?;
-        let secrets = router.store.secrets(jid).await?.into_iter().flat_map(|secrets| secrets.by_hash);
+        let secrets = router
+            .store
+            .secrets(jid)
+            .await?
+            .into_iter()
+            .flat_map(|secrets| secrets.by_hash);
         let salts: Vec<_> = secrets.map(|secret| secret.salt).collect();
         let holds = |grant: &Grant| grant.holds(&salts, self.directory.is_internal(jid.domain()));
         let mut all = collection(&router, owner).read_all::<Device>().await?;
@@ -171,19 +214,31 @@ impl Devices {
         mark: &str,
     ) -> Result<Option<Device>, StoreError> {
         let router = self.router()?;
-        let Some((_, device)) = self.list(jid, owner).await?.into_iter().find(|(known, _)| known == mark)
+        let Some((_, device)) = self
+            .list(jid, owner)
+            .await?
+            .into_iter()
+            .find(|(known, _)| known == mark)
         else {
             return Ok(None);
         };
-        let left = device.password.is_some().then(|| Device { current: None, next: None, ..device.clone() });
-        collection(&router, owner).update(mark, |stored| stored.clone_from(&left)).await?;
+        let left = device.password.is_some().then(|| Device {
+            current: None,
+            next: None,
+            ..device.clone()
+        });
+        collection(&router, owner)
+            .update(mark, |stored| stored.clone_from(&left))
+            .await?;
         tracing::info!(%jid, device = mark, "a device was revoked");
         push::change(&router, jid, owner, &|record| {
             record.remove(|known| mark_in(&known.device.resource) == Some(mark))
         })
         .await?;
         for entry in sessions_of(&router, jid, mark) {
-            router.kick(entry.session, Some("this device's access was revoked")).await;
+            router
+                .kick(entry.session, Some("this device's access was revoked"))
+                .await;
         }
         Ok(Some(device))
     }
@@ -197,7 +252,8 @@ impl Devices {
         let router = self.router()?;
         let page = router.store.owners(COLLECTION, after, PAGE).await?;
         for (owner, _) in &page {
-            self.thin_out(collection(&router, *owner), None, now).await?;
+            self.thin_out(collection(&router, *owner), None, now)
+                .await?;
         }
         Ok(page.last().map(|(last, _)| *last))
     }
@@ -212,7 +268,11 @@ impl Devices {
         let settings = self.config.load().modules.devices.clone();
         let mut all = devices.read_all::<Device>().await?;
         all.sort_by_key(|(mark, device)| {
-            (Some(mark.as_str()) == newcomer, device.current.is_some(), device.last_seen)
+            (
+                Some(mark.as_str()) == newcomer,
+                device.current.is_some(),
+                device.last_seen,
+            )
         });
         for (place, (mark, device)) in all.iter().rev().enumerate() {
             if place >= settings.per_account as usize
@@ -227,7 +287,9 @@ impl Devices {
     fn token(&self, account: &BareJid, mark: &str, mechanism: &str, nonce: &str) -> String {
         URL_SAFE_NO_PAD.encode(hmac::sign(
             &self.tokens,
-            [account.as_str(), mark, mechanism, nonce].join("\0").as_bytes(),
+            [account.as_str(), mark, mechanism, nonce]
+                .join("\0")
+                .as_bytes(),
         ))
     }
 
@@ -248,5 +310,9 @@ pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluste
 }
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection { store: &*router.store, owner, name: COLLECTION }
+    Collection {
+        store: &*router.store,
+        owner,
+        name: COLLECTION,
+    }
 }

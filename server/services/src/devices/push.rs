@@ -16,12 +16,23 @@ pub async fn change(
     let begun = router.accounts.begin(std::slice::from_ref(jid)).await;
     let removed = Mutex::new(Vec::new());
     let change = |record: &mut PushRecord| {
-        let mut ids: Vec<u64> = record.registrations.iter().map(|known| known.device.registration).collect();
+        let mut ids: Vec<u64> = record
+            .registrations
+            .iter()
+            .map(|known| known.device.registration)
+            .collect();
         change(record);
-        ids.retain(|id| record.registrations.iter().all(|known| known.device.registration != *id));
+        ids.retain(|id| {
+            record
+                .registrations
+                .iter()
+                .all(|known| known.device.registration != *id)
+        });
         *removed.lock() = ids;
     };
-    let written = PushRecord::update(&*router.store, owner, &change).await.map(|()| Written::Done);
+    let written = PushRecord::update(&*router.store, owner, &change)
+        .await
+        .map(|()| Written::Done);
     begun.end(&written, &[]).await;
     router.refresh_account(jid).await;
     written?;

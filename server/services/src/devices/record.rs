@@ -53,9 +53,9 @@ impl Grant {
     }
 
     pub(super) fn holds(&self, salts: &[Vec<u8>], is_internal: bool) -> bool {
-        self.salt
-            .as_ref()
-            .map_or(!is_internal, |own| is_internal && salts.iter().any(|salt| hex::encode(salt) == *own))
+        self.salt.as_ref().map_or(!is_internal, |own| {
+            is_internal && salts.iter().any(|salt| hex::encode(salt) == *own)
+        })
     }
 }
 
@@ -74,7 +74,8 @@ impl Device {
     ) -> Option<Token> {
         let lifetime = Millis::from(config.auth.fast.days) * DAY;
         let is_young = |token: &Token| {
-            now < token.issued + (Millis::from(config.auth.fast.rotate_hours) * HOUR).min(lifetime / 2)
+            now < token.issued
+                + (Millis::from(config.auth.fast.rotate_hours) * HOUR).min(lifetime / 2)
         };
         let (grant, authenticated, rotated) = match proof {
             Proof::Secret(grant) => {
@@ -82,11 +83,22 @@ impl Device {
                 (grant.clone(), now, None)
             }
             Proof::Token(nonce, _) => {
-                self.current = self.next.take_if(|next| next.nonce == *nonce).or(self.current.take());
+                self.current = self
+                    .next
+                    .take_if(|next| next.nonce == *nonce)
+                    .or(self.current.take());
                 // It may have been revoked since it was checked.
-                let used = self.current.as_ref().filter(|current| current.nonce == *nonce)?;
-                let rotated = (!is_young(used) && !inline.invalidate).then(|| used.mechanism.clone());
-                (used.grant.clone(), used.authenticated.unwrap_or(used.issued), rotated)
+                let used = self
+                    .current
+                    .as_ref()
+                    .filter(|current| current.nonce == *nonce)?;
+                let rotated =
+                    (!is_young(used) && !inline.invalidate).then(|| used.mechanism.clone());
+                (
+                    used.grant.clone(),
+                    used.authenticated.unwrap_or(used.issued),
+                    rotated,
+                )
             }
         };
         if self.first_seen == 0 {
@@ -95,18 +107,33 @@ impl Device {
         if self.last_seen + HOUR <= now {
             self.last_seen = now;
         }
-        let agent = inline.agent.clone().filter(|_| config.modules.devices.keep_names);
-        (self.software, self.name) = agent.map(|agent| (agent.software, agent.device)).unwrap_or_default();
+        let agent = inline
+            .agent
+            .clone()
+            .filter(|_| config.modules.devices.keep_names);
+        (self.software, self.name) = agent
+            .map(|agent| (agent.software, agent.device))
+            .unwrap_or_default();
         if inline.invalidate {
             (self.current, self.next) = (None, None);
         }
-        let mechanism = inline.token.map(|mechanism| mechanism.name().to_owned()).or(rotated)?;
+        let mechanism = inline
+            .token
+            .map(|mechanism| mechanism.name().to_owned())
+            .or(rotated)?;
         // An unused one is given again: of two logins at once, none is left with a dead token.
-        self.next.take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_young(next));
+        self.next
+            .take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_young(next));
         let authenticated = grant.is_external_password().then_some(authenticated);
         let days = config.auth.fast.reauthenticate_days.at_most();
-        let deadline = authenticated.zip(days).map(|(authenticated, days)| authenticated + days * DAY);
-        let expires = grant.until.or(deadline).unwrap_or(Millis::MAX).min(now + lifetime);
+        let deadline = authenticated
+            .zip(days)
+            .map(|(authenticated, days)| authenticated + days * DAY);
+        let expires = grant
+            .until
+            .or(deadline)
+            .unwrap_or(Millis::MAX)
+            .min(now + lifetime);
         let next = self.next.get_or_insert_with(|| Token {
             nonce: random_id(),
             mechanism,

@@ -23,7 +23,11 @@ pub struct BestEffortEvents {
 impl BestEffortEvents {
     pub fn new(most: usize, metrics: Arc<EventMetrics>) -> BestEffortEvents {
         let (offers, offered) = mpsc::channel(most.max(1));
-        BestEffortEvents { offers, offered: Mutex::new(Some(offered)), metrics }
+        BestEffortEvents {
+            offers,
+            offered: Mutex::new(Some(offered)),
+            metrics,
+        }
     }
 
     /// Never waits. What there is no room for is lost, and counted.

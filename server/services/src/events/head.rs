@@ -14,10 +14,17 @@ pub struct Head<'s> {
 /// What is not as expected is left out.
 pub fn head(stanza: &str) -> Head<'_> {
     let mut head = Head::default();
-    let Some(mut rest) = stanza.find(' ').map(|at| &stanza[at..]) else { return head };
+    let Some(mut rest) = stanza.find(' ').map(|at| &stanza[at..]) else {
+        return head;
+    };
     // ` name='value'`, and no apostrophe or angle bracket within a value.
-    while let Some((name, behind)) = rest.strip_prefix(' ').and_then(|rest| rest.split_once("='")) {
-        let Some((value, behind)) = behind.split_once('\'') else { break };
+    while let Some((name, behind)) = rest
+        .strip_prefix(' ')
+        .and_then(|rest| rest.split_once("='"))
+    {
+        let Some((value, behind)) = behind.split_once('\'') else {
+            break;
+        };
         match name {
             "from" => head.from = Some(unescaped(value)),
             "to" => head.to = Some(unescaped(value)),
@@ -70,26 +77,41 @@ mod tests {
 
     #[test]
     fn it_tells_what_the_stanza_is() {
-        for resource in ["orchard", "a'b\"c<d>&amp;", "]]> x='y'", "\u{1f339} /!", "&"] {
+        for resource in [
+            "orchard",
+            "a'b\"c<d>&amp;",
+            "]]> x='y'",
+            "\u{1f339} /!",
+            "&",
+        ] {
             let from = Jid::new(Some("romeo"), "example.com", Some(resource)).expect("an address");
             let to = Jid::parse("juliet@example.com").expect("an address");
             let body = Element::new("body", ns::CLIENT).text("to='x' id='y'");
             let id = "i'd\t\n\r<&>\"";
-            let stanza = Stanza::message(Type::Chat).with_from(from.clone()).with_to(to).with_id(id);
+            let stanza = Stanza::message(Type::Chat)
+                .with_from(from.clone())
+                .with_to(to)
+                .with_id(id);
             let mut bytes = Vec::new();
             stanza.with_child(&body).write(&mut bytes);
             let text = String::from_utf8(bytes).expect("UTF-8");
             let head = head(&text);
             assert_eq!(head.from.as_deref(), Some(from.as_str()));
             assert_eq!(head.to.as_deref(), Some("juliet@example.com"));
-            assert_eq!((head.id.as_deref(), head.type_.as_deref()), (Some(id), Some("chat")));
+            assert_eq!(
+                (head.id.as_deref(), head.type_.as_deref()),
+                (Some(id), Some("chat"))
+            );
             assert_eq!(bare(from.as_str()), "romeo@example.com");
         }
     }
 
     #[test]
     fn what_is_not_there_is_none() {
-        assert_eq!(head("<message><body x='y'>z</body></message>"), Head::default());
+        assert_eq!(
+            head("<message><body x='y'>z</body></message>"),
+            Head::default()
+        );
         assert_eq!(head("<message/>"), Head::default());
         assert_eq!(head(""), Head::default());
         assert_eq!(head("<message from='a' to").from.as_deref(), Some("a"));

@@ -71,7 +71,11 @@ impl Object {
     }
 
     /// Texts by their names, which are any.
-    pub fn map<'t>(&mut self, name: &str, values: impl Iterator<Item = (&'t str, &'t str)>) -> &mut Object {
+    pub fn map<'t>(
+        &mut self,
+        name: &str,
+        values: impl Iterator<Item = (&'t str, &'t str)>,
+    ) -> &mut Object {
         self.name(name);
         self.out.push(b'{');
         for (index, (key, value)) in values.enumerate() {
@@ -133,7 +137,9 @@ fn text(value: &str, out: &mut Vec<u8>) {
     while let Some(at) = special(rest) {
         let (plain, special) = rest.split_at(at);
         out.extend_from_slice(plain);
-        let Some((byte, behind)) = special.split_first() else { break };
+        let Some((byte, behind)) = special.split_first() else {
+            break;
+        };
         match byte {
             b'"' => out.extend_from_slice(b"\\\""),
             b'\\' => out.extend_from_slice(b"\\\\"),
@@ -154,8 +160,11 @@ fn special(text: &[u8]) -> Option<usize> {
     const BLOCK: usize = 32;
     let is_special = |byte: &u8| (*byte < 0x20) | (*byte == b'"') | (*byte == b'\\');
     let (blocks, _) = text.as_chunks::<BLOCK>();
-    let plain =
-        blocks.iter().take_while(|block| !block.iter().fold(false, |found, byte| found | is_special(byte)));
+    let plain = blocks.iter().take_while(|block| {
+        !block
+            .iter()
+            .fold(false, |found, byte| found | is_special(byte))
+    });
     let skipped = plain.count() * BLOCK;
     let behind = text.get(skipped..)?;
     behind.iter().position(is_special).map(|at| skipped + at)
@@ -169,13 +178,32 @@ mod tests {
     fn every_text_is_read_back() {
         let every: String = (0..0x300).filter_map(char::from_u32).collect();
         let emoji = "\u{1f339}\u{200d}\u{1f9d1}\u{2028}\u{2029}\u{feff}\u{10ffff}";
-        for value in ["", "a", "\"", "\\", "\\\"", "</script>\n\t\r", "\u{0}\u{1f}\u{7f}", &every, emoji] {
+        for value in [
+            "",
+            "a",
+            "\"",
+            "\\",
+            "\\\"",
+            "</script>\n\t\r",
+            "\u{0}\u{1f}\u{7f}",
+            &every,
+            emoji,
+        ] {
             let mut object = Object::new(0);
-            object.text("value", value).text_or_null("none", None).number("number", -7).boolean("yes", true);
-            object.texts("list", [value, "", value].into_iter()).map("map", [(value, value)].into_iter());
+            object
+                .text("value", value)
+                .text_or_null("none", None)
+                .number("number", -7)
+                .boolean("yes", true);
+            object
+                .texts("list", [value, "", value].into_iter())
+                .map("map", [(value, value)].into_iter());
             let json: serde_json::Value = serde_json::from_slice(&object.finish()).expect("JSON");
             assert_eq!(json["value"], value);
-            assert_eq!((&json["none"], &json["number"]), (&serde_json::Value::Null, &serde_json::json!(-7)));
+            assert_eq!(
+                (&json["none"], &json["number"]),
+                (&serde_json::Value::Null, &serde_json::json!(-7))
+            );
             assert_eq!(json["list"], serde_json::json!([value, "", value]));
             assert_eq!(
                 (&json["map"][value], &json["yes"]),

@@ -77,7 +77,10 @@ impl Events {
         settings: Settings,
     ) -> Arc<Events> {
         let formatter = EventFormatter::new(ids, stream.max_event_bytes());
-        let offers = Arc::new(BestEffortEvents::new(settings.buffer_events, metrics.clone()));
+        let offers = Arc::new(BestEffortEvents::new(
+            settings.buffer_events,
+            metrics.clone(),
+        ));
         Arc::new(Events {
             store,
             stream,
@@ -131,6 +134,11 @@ impl Events {
     pub async fn status(&self) -> Result<Status, meerkat_storage::StoreError> {
         let outbox = self.store.outbox_size().await?;
         let relays = self.lease.lock().is_some();
-        Ok(Status { stream: self.stream.status(), outbox, bounds: self.bounds, relays })
+        Ok(Status {
+            stream: self.stream.status(),
+            outbox,
+            bounds: self.bounds,
+            relays,
+        })
     }
 }

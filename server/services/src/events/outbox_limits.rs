@@ -22,7 +22,9 @@ impl Events {
     pub(super) async fn keep(&self) {
         loop {
             let begun = Instant::now();
-            self.metrics.lost_by_stream.set(self.stream.status().lost as i64);
+            self.metrics
+                .lost_by_stream
+                .set(self.stream.status().lost as i64);
             if let Ok(size) = self.store.outbox_size().await {
                 self.tell(&size);
                 if self.too_much(&size) > 0 || self.has_old(&size) {
@@ -45,13 +47,19 @@ impl Events {
                 WhenFull::Drop => "the oldest events are thrown away",
                 WhenFull::Wait => "messages are refused, and their senders told to wait",
             };
-            tracing::error!(bytes = size.bytes, "The outbox is full (outbox.max_bytes): {then}");
+            tracing::error!(
+                bytes = size.bytes,
+                "The outbox is full (outbox.max_bytes): {then}"
+            );
         }
     }
 
     /// Bytes that are to go: a sixteenth more than must be, so that it is not done for each message.
     fn too_much(&self, size: &OutboxSize) -> u64 {
-        let Bounds { max_bytes, when_full } = self.bounds;
+        let Bounds {
+            max_bytes,
+            when_full,
+        } = self.bounds;
         if when_full == WhenFull::Wait || size.bytes <= max_bytes {
             return 0;
         }
@@ -59,11 +67,14 @@ impl Events {
     }
 
     fn has_old(&self, size: &OutboxSize) -> bool {
-        size.oldest.is_some_and(|oldest| oldest < self.oldest_kept())
+        size.oldest
+            .is_some_and(|oldest| oldest < self.oldest_kept())
     }
 
     fn oldest_kept(&self) -> u64 {
-        self.expiry.now().saturating_sub(self.max_age.as_millis() as u64)
+        self.expiry
+            .now()
+            .saturating_sub(self.max_age.as_millis() as u64)
     }
 
     /// In slices, so that no commit waits long for one.
@@ -71,13 +82,28 @@ impl Events {
         loop {
             let lease = self.lease.lock().clone();
             let Some(lease) = lease else { return };
-            let discard = Write::DiscardEvents { bytes, before: self.oldest_kept(), limit: SLICE };
-            let deleted = match self.store.write(Write::Under { lease, write: Box::new(discard) }).await {
+            let discard = Write::DiscardEvents {
+                bytes,
+                before: self.oldest_kept(),
+                limit: SLICE,
+            };
+            let deleted = match self
+                .store
+                .write(Write::Under {
+                    lease,
+                    write: Box::new(discard),
+                })
+                .await
+            {
                 Ok(Written::Deleted(deleted)) => deleted,
                 Ok(_) => return,
                 Err(error) => return tracing::warn!(%error, "The outbox cannot be made smaller"),
             };
-            let Deleted { rows, events, bytes: gone } = deleted;
+            let Deleted {
+                rows,
+                events,
+                bytes: gone,
+            } = deleted;
             if events > 0 {
                 self.metrics.dropped.add(events);
                 tracing::error!(

@@ -98,7 +98,11 @@ impl Events {
     }
 
     async fn turn(&self, lease: &Lease, renew_at: &mut Instant) -> Turn {
-        let rows = match self.store.outbox(OutboxPosition(0), BATCH_BYTES, BATCH_ROWS).await {
+        let rows = match self
+            .store
+            .outbox(OutboxPosition(0), BATCH_BYTES, BATCH_ROWS)
+            .await
+        {
             Ok(rows) if rows.is_empty() => return Turn::Idle,
             Ok(rows) => rows,
             Err(error) => {
@@ -121,9 +125,16 @@ impl Events {
     fn batch(&self, rows: Vec<OutboxRow>) -> EventBatch {
         let mut events: Vec<Event> = Vec::new();
         for row in rows {
-            if self.formatter.events(&row, |topic: Topic| self.stream.takes(topic), &mut events).is_none() {
+            if self
+                .formatter
+                .events(&row, |topic: Topic| self.stream.takes(topic), &mut events)
+                .is_none()
+            {
                 // Nothing can be made of it by anybody: it must not be in the way of the others.
-                tracing::error!(place = row.place.0, "A row of the outbox is garbled, and is left out");
+                tracing::error!(
+                    place = row.place.0,
+                    "A row of the outbox is garbled, and is left out"
+                );
                 self.metrics.dropped.add(1);
             }
         }
@@ -139,7 +150,10 @@ impl Events {
 
     fn left_out(&self, events: u64) {
         if events > 0 {
-            tracing::error!(events, "Events were left out: the event stream takes none so large");
+            tracing::error!(
+                events,
+                "Events were left out: the event stream takes none so large"
+            );
             self.metrics.dropped.add(events);
         }
     }
@@ -180,7 +194,9 @@ impl Events {
         self.metrics.failed.add(left);
         match outcome {
             Ok(()) => {
-                self.metrics.publish_duration.observe_duration(begun.elapsed());
+                self.metrics
+                    .publish_duration
+                    .observe_duration(begun.elapsed());
                 self.mark_stream_up();
                 Sent::All
             }
@@ -193,7 +209,11 @@ impl Events {
 
     fn mark_stream_down(&self) {
         let status = self.stream.status();
-        self.complain(&status.trouble.unwrap_or_else(|| format!("{} does not answer", status.place)));
+        self.complain(
+            &status
+                .trouble
+                .unwrap_or_else(|| format!("{} does not answer", status.place)),
+        );
     }
 
     /// Once for each trouble.
@@ -212,7 +232,10 @@ impl Events {
     }
 
     async fn delete(&self, lease: &Lease, places: Vec<OutboxPosition>) -> Turn {
-        let confirm = Write::Under { lease: lease.clone(), write: Box::new(Write::ConfirmEvents { places }) };
+        let confirm = Write::Under {
+            lease: lease.clone(),
+            write: Box::new(Write::ConfirmEvents { places }),
+        };
         match self.store.write(confirm).await {
             Ok(_) => Turn::Busy,
             Err(StoreError::Conflict(_)) => Turn::Lost,
@@ -225,5 +248,7 @@ impl Events {
 }
 
 pub(super) fn now() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |time| time.as_millis() as u64)
 }

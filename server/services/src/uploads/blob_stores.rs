@@ -19,9 +19,21 @@ pub struct BlobStores {
 
 impl BlobStores {
     /// The first takes what is uploaded from now on.
-    pub fn new(main: Arc<dyn Blobs>, others: Vec<Arc<dyn Blobs>>, metrics: &Arc<Metrics>) -> BlobStores {
-        let counted = |blobs| Arc::new(Counted { blobs, metrics: metrics.clone() }) as Arc<dyn Blobs>;
-        BlobStores { main: counted(main), others: others.into_iter().map(counted).collect() }
+    pub fn new(
+        main: Arc<dyn Blobs>,
+        others: Vec<Arc<dyn Blobs>>,
+        metrics: &Arc<Metrics>,
+    ) -> BlobStores {
+        let counted = |blobs| {
+            Arc::new(Counted {
+                blobs,
+                metrics: metrics.clone(),
+            }) as Arc<dyn Blobs>
+        };
+        BlobStores {
+            main: counted(main),
+            others: others.into_iter().map(counted).collect(),
+        }
     }
 
     pub fn main(&self) -> &dyn Blobs {
@@ -29,18 +41,25 @@ impl BlobStores {
     }
 
     pub fn all(&self) -> impl Iterator<Item = &dyn Blobs> {
-        [&self.main].into_iter().chain(&self.others).map(|blobs| &**blobs)
+        [&self.main]
+            .into_iter()
+            .chain(&self.others)
+            .map(|blobs| &**blobs)
     }
 
     /// Where a stored file's bytes are, and under which name.
     pub fn of(&self, file: &File) -> Result<(&dyn Blobs, BlobName), StoreError> {
         let place = file.place();
-        let place = place
-            .ok_or_else(|| StoreError::Damaged(format!("no blob is known of the file {}", file.name)))?;
+        let place = place.ok_or_else(|| {
+            StoreError::Damaged(format!("no blob is known of the file {}", file.name))
+        })?;
         let blobs = self.all().find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
             let kind = place.kind;
-            StoreError::Unavailable(format!("the file {} is kept in {kind}: set storage.{kind}", file.name))
+            StoreError::Unavailable(format!(
+                "the file {} is kept in {kind}: set storage.{kind}",
+                file.name
+            ))
         })?;
         Ok((blobs, place.name))
     }
@@ -88,7 +107,10 @@ impl Blobs for Counted {
         content: Content,
     ) -> Fut<'a, Result<(), PutError>> {
         Box::pin(async move {
-            let put = self.blobs.put(name, size, shown, self.counted(content, BlobDirection::In)).await;
+            let put = self
+                .blobs
+                .put(name, size, shown, self.counted(content, BlobDirection::In))
+                .await;
             let result = match &put {
                 Ok(()) => BlobResult::Done,
                 Err(PutError::Incomplete(_)) => BlobResult::Incomplete,
@@ -171,7 +193,12 @@ impl Around for Counted {
         Box::pin(async move { self.inner()?.arrival(file).await })
     }
 
-    fn take<'a>(&'a self, arrival: &'a Arrival, blob: &'a BlobName, shown: &'a Shown) -> StoreFut<'a, bool> {
+    fn take<'a>(
+        &'a self,
+        arrival: &'a Arrival,
+        blob: &'a BlobName,
+        shown: &'a Shown,
+    ) -> StoreFut<'a, bool> {
         Box::pin(async move {
             let taken = self.inner()?.take(arrival, blob, shown).await;
             self.ended(BlobOperation::Take, (&taken).into());

@@ -59,7 +59,9 @@ impl Uploads {
         while turn.take().await?.is_some() {
             let names = self.store.files_due(self.expiry.now(), PAGE).await?;
             for name in &names {
-                let Some(lease) = turn.take().await? else { return Ok(removed) };
+                let Some(lease) = turn.take().await? else {
+                    return Ok(removed);
+                };
                 self.remove(name, Some(lease)).await?;
                 removed += 1;
             }
@@ -83,16 +85,29 @@ impl Uploads {
     async fn remove(&self, name: &str, lease: Option<Lease>) -> Result<(), StoreError> {
         if let Some(blob) = BlobName::parse(name) {
             // A place where it cannot be is not waited for: it may be away.
-            let kept = self.store.file(name).await?.filter(|file| file.stored).and_then(|file| file.place());
+            let kept = self
+                .store
+                .file(name)
+                .await?
+                .filter(|file| file.stored)
+                .and_then(|file| file.place());
             let main = self.places.main().kind();
-            let may_be_in = |kind| kept.as_ref().is_none_or(|kept| kept.kind == kind || main == kind);
+            let may_be_in = |kind| {
+                kept.as_ref()
+                    .is_none_or(|kept| kept.kind == kind || main == kind)
+            };
             for blobs in self.places.all().filter(|blobs| may_be_in(blobs.kind())) {
                 blobs.clear(&blob).await?;
             }
         }
-        let write = Write::RemoveFile { name: name.to_owned() };
+        let write = Write::RemoveFile {
+            name: name.to_owned(),
+        };
         let write = match lease {
-            Some(lease) => Write::Under { lease, write: Box::new(write) },
+            Some(lease) => Write::Under {
+                lease,
+                write: Box::new(write),
+            },
             None => write,
         };
         self.store.write(write).await.map(drop)

@@ -9,7 +9,10 @@ const MEDIA_TYPE_BYTES: usize = 255;
 /// A name that is one segment of a path, whoever reads it, and has nothing invisible in it.
 pub fn is_title(text: &str) -> bool {
     let bad = |char: char| char.is_control() || matches!(char, '/' | '\\') || is_invisible(char);
-    !text.is_empty() && text.len() <= TITLE_BYTES && !matches!(text, "." | "..") && !text.chars().any(bad)
+    !text.is_empty()
+        && text.len() <= TITLE_BYTES
+        && !matches!(text, "." | "..")
+        && !text.chars().any(bad)
 }
 
 /// Marks that change the direction of text: `exe.gpj` must not look like `jpg.exe`.
@@ -20,7 +23,8 @@ fn is_invisible(char: char) -> bool {
 /// RFC 9110 section 8.3.1: `type/subtype`, and perhaps parameters.
 pub fn is_media_type(text: &str) -> bool {
     let is_token = |part: &str| {
-        let is_tchar = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+        let is_tchar =
+            |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
         !part.is_empty() && part.bytes().all(is_tchar)
     };
     let printable = text.bytes().all(|byte| (0x20..0x7f).contains(&byte));
@@ -61,9 +65,18 @@ pub fn disposition(title: &str, media_type: Option<&str>) -> String {
     // RFC 6266 section 5 and RFC 8187: the plain form for those who know no other.
     let plain: String = title
         .chars()
-        .map(|char| if char.is_ascii_graphic() && !matches!(char, '"' | '\\' | '%') { char } else { '_' })
+        .map(|char| {
+            if char.is_ascii_graphic() && !matches!(char, '"' | '\\' | '%') {
+                char
+            } else {
+                '_'
+            }
+        })
         .collect();
-    format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{}", percent::encode(title))
+    format!(
+        "{kind}; filename=\"{plain}\"; filename*=UTF-8''{}",
+        percent::encode(title)
+    )
 }
 
 #[cfg(test)]
@@ -72,11 +85,30 @@ mod tests {
 
     #[test]
     fn only_what_cannot_act_is_shown() {
-        let kind = |media_type| disposition("a", Some(media_type)).split(';').next().unwrap().to_owned();
-        for shown in ["image/png", "IMAGE/JPEG", "audio/ogg", "video/mp4", "text/plain; charset=utf-8"] {
+        let kind = |media_type| {
+            disposition("a", Some(media_type))
+                .split(';')
+                .next()
+                .unwrap()
+                .to_owned()
+        };
+        for shown in [
+            "image/png",
+            "IMAGE/JPEG",
+            "audio/ogg",
+            "video/mp4",
+            "text/plain; charset=utf-8",
+        ] {
             assert_eq!(kind(shown), "inline", "{shown}");
         }
-        for saved in ["image/svg+xml", "Image/SVG+XML", "text/html", "application/pdf", "text/xml", ""] {
+        for saved in [
+            "image/svg+xml",
+            "Image/SVG+XML",
+            "text/html",
+            "application/pdf",
+            "text/xml",
+            "",
+        ] {
             assert_eq!(kind(saved), "attachment", "{saved}");
         }
     }
@@ -91,20 +123,50 @@ mod tests {
 
     #[test]
     fn what_is_a_name() {
-        for name in ["a", "très cool.jpg", "..x", ".hidden", "снимок.png", &"x".repeat(255)] {
+        for name in [
+            "a",
+            "très cool.jpg",
+            "..x",
+            ".hidden",
+            "снимок.png",
+            &"x".repeat(255),
+        ] {
             assert!(is_title(name), "{name}");
         }
-        for name in ["", ".", "..", "a/b", "a\\b", "a\nb", "a\0", "gpj.\u{202e}exe", &"x".repeat(256)] {
+        for name in [
+            "",
+            ".",
+            "..",
+            "a/b",
+            "a\\b",
+            "a\nb",
+            "a\0",
+            "gpj.\u{202e}exe",
+            &"x".repeat(256),
+        ] {
             assert!(!is_title(name), "{name:?}");
         }
     }
 
     #[test]
     fn what_is_a_media_type() {
-        for text in ["image/jpeg", "text/plain; charset=utf-8", "application/vnd.a+xml"] {
+        for text in [
+            "image/jpeg",
+            "text/plain; charset=utf-8",
+            "application/vnd.a+xml",
+        ] {
             assert!(is_media_type(text), "{text}");
         }
-        for text in ["", "image", "image/", "/jpeg", "a b/c", "image/jpeg\r\nX: y", "bild/größe", "a/b/c"] {
+        for text in [
+            "",
+            "image",
+            "image/",
+            "/jpeg",
+            "a b/c",
+            "image/jpeg\r\nX: y",
+            "bild/größe",
+            "a/b/c",
+        ] {
             assert!(!is_media_type(text), "{text:?}");
         }
     }
@@ -113,7 +175,10 @@ mod tests {
     fn types_that_go_together() {
         assert!(agree("image/jpeg", "Image/JPEG"));
         assert!(agree("text/plain", "text/plain; charset=utf-8"));
-        assert!(agree("text/plain;charset=UTF-8", "text/plain; charset=\"utf-8\""));
+        assert!(agree(
+            "text/plain;charset=UTF-8",
+            "text/plain; charset=\"utf-8\""
+        ));
         assert!(!agree("text/plain; charset=utf-8", "text/plain"));
         assert!(!agree("image/jpeg", "text/html"));
     }

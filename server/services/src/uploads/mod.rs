@@ -126,8 +126,11 @@ impl Uploads {
     /// The beginning of the URLs of the HTTP ports; `None` where there is no port.
     pub fn http_url(&self, domain: &str) -> Option<String> {
         let config = self.live.load();
-        (!config.listen.http.is_empty())
-            .then(|| self.place.load().base(config.general.http_url.as_ref(), domain))
+        (!config.listen.http.is_empty()).then(|| {
+            self.place
+                .load()
+                .base(config.general.http_url.as_ref(), domain)
+        })
     }
 
     pub fn new(
@@ -142,7 +145,19 @@ impl Uploads {
         let key = hmac::Key::new(hmac::HMAC_SHA256, key);
         let (coming, empty, noticing) = Default::default();
         let clock = expiry.clock;
-        Uploads { store, places, live, clock, expiry, key, place, coming, empty, noticing, due }
+        Uploads {
+            store,
+            places,
+            live,
+            clock,
+            expiry,
+            key,
+            place,
+            coming,
+            empty,
+            noticing,
+            due,
+        }
     }
 
     /// It is known now on which ports we are reached.
@@ -171,9 +186,14 @@ impl Uploads {
     ) -> Result<Slot, SlotError> {
         request.check(terms.max_file_bytes)?;
         // Nobody is to find out with his file in his hand.
-        self.places.main().health().await.map_err(SlotError::Store)?;
+        self.places
+            .main()
+            .health()
+            .await
+            .map_err(SlotError::Store)?;
         let now = self.clock.now();
-        let until = (now / 1000).saturating_add(self.live.load().modules.upload.slot_seconds.into());
+        let until =
+            (now / 1000).saturating_add(self.live.load().modules.upload.slot_seconds.into());
         let kept_until = match terms.expire_after_days {
             Limit::None => None,
             Limit::AtMost(days) => Some(now.saturating_add(days.saturating_mul(DAY))),
@@ -194,7 +214,10 @@ impl Uploads {
             stored: false,
             blob: None,
         };
-        let slot = self.slot(domain, &name, &file, until).await.map_err(SlotError::Store)?;
+        let slot = self
+            .slot(domain, &name, &file, until)
+            .await
+            .map_err(SlotError::Store)?;
         let quota = FileQuota {
             since: now.saturating_sub(DAY - 1),
             files: terms.files_per_day,
@@ -220,31 +243,52 @@ impl Uploads {
         if !self.coming.lock().insert(name.clone()) {
             return Err(Refused::Used);
         }
-        let claim = Claim { uploads: self, name };
+        let claim = Claim {
+            uploads: self,
+            name,
+        };
         let file = self.store.file(put.name).await.map_err(Refused::Store)?;
         // What is no longer there has been removed: its account's end, or an operator.
-        let file = file.filter(|file| file.owner.is_some()).ok_or(Refused::Expired)?;
+        let file = file
+            .filter(|file| file.owner.is_some())
+            .ok_or(Refused::Expired)?;
         if file.stored {
             return Err(Refused::Used);
         }
         if put.length != file.size {
-            return Err(Refused::Length { slot: file.size, upload: put.length });
+            return Err(Refused::Length {
+                slot: file.size,
+                upload: put.length,
+            });
         }
         // XEP-0363 section 6: only if the request named one.
         if let Some(slot) = &file.media_type
-            && !put.media_type.is_some_and(|upload| file_names::agree(slot, upload))
+            && !put
+                .media_type
+                .is_some_and(|upload| file_names::agree(slot, upload))
         {
             return Err(Refused::MediaType { slot: slot.clone() });
         }
-        let media_type = put.media_type.filter(|text| is_media_type(text)).map(str::to_owned);
-        Ok(Coming { claim, file, media_type })
+        let media_type = put
+            .media_type
+            .filter(|text| is_media_type(text))
+            .map(str::to_owned);
+        Ok(Coming {
+            claim,
+            file,
+            media_type,
+        })
     }
 
     /// The file that a URL names, if it is there and its time has not passed.
     pub async fn find(&self, name: &str, title: &str) -> Result<Option<File>, StoreError> {
-        let Some(blob) = BlobName::parse(name) else { return Ok(None) };
+        let Some(blob) = BlobName::parse(name) else {
+            return Ok(None);
+        };
         let is_it = |file: &File| file.title == title && !file.is_due(self.expiry.now());
-        let Some(mut file) = self.store.file(name).await?.filter(is_it) else { return Ok(None) };
+        let Some(mut file) = self.store.file(name).await?.filter(is_it) else {
+            return Ok(None);
+        };
         if !file.stored {
             file = self.notice(&blob, file).await?;
         }
@@ -254,10 +298,16 @@ impl Uploads {
     /// Where a file is to be read without us, if it is.
     pub async fn read_url(&self, file: &File) -> Result<Option<String>, StoreError> {
         let (blobs, name) = self.places.of(file)?;
-        let Some(around) = blobs.around() else { return Ok(None) };
-        let left = file.expires.map(|expires| Duration::from_millis(expires.saturating_sub(self.now())));
+        let Some(around) = blobs.around() else {
+            return Ok(None);
+        };
+        let left = file
+            .expires
+            .map(|expires| Duration::from_millis(expires.saturating_sub(self.now())));
         let valid = left.map_or(READ_TIME, |left| left.min(READ_TIME));
-        around.read_url(&name, &shown(&file.title, file.media_type.clone()), valid).await
+        around
+            .read_url(&name, &shown(&file.title, file.media_type.clone()), valid)
+            .await
     }
 
     /// A part of a file's content.
@@ -296,18 +346,28 @@ impl Uploads {
     /// The URL under which a file is served.
     pub fn url(&self, domain: &str, file: &File) -> String {
         let config = self.live.load();
-        let base = self
-            .place
-            .load()
-            .base(config.modules.upload.base_url.as_ref().or(config.general.http_url.as_ref()), domain);
-        format!("{base}/upload/{}/{}", file.name, percent::encode(&file.title))
+        let base = self.place.load().base(
+            config
+                .modules
+                .upload
+                .base_url
+                .as_ref()
+                .or(config.general.http_url.as_ref()),
+            domain,
+        );
+        format!(
+            "{base}/upload/{}/{}",
+            file.name,
+            percent::encode(&file.title)
+        )
     }
 
     /// Moves a slot's URLs to the origin of a page that was loaded from this machine without TLS. The certificate of
     /// `localhost` is self-signed, and a browser refuses to upload to it. Real domains and configured URLs stay.
     pub fn for_local_page(&self, slot: Slot, domain: &str, origin: LocalOrigin) -> Slot {
         let config = self.live.load();
-        let is_configured = config.modules.upload.base_url.is_some() || config.general.http_url.is_some();
+        let is_configured =
+            config.modules.upload.base_url.is_some() || config.general.http_url.is_some();
         if is_configured || !(domain == "localhost" || domain.ends_with(".localhost")) {
             return slot;
         }
@@ -316,24 +376,51 @@ impl Uploads {
             Some(rest) => format!("{origin}/upload/{rest}"),
             None => url,
         };
-        Slot { name: slot.name, put: moved(slot.put), get: moved(slot.get) }
+        Slot {
+            name: slot.name,
+            put: moved(slot.put),
+            get: moved(slot.get),
+        }
     }
 
     pub fn now(&self) -> Millis {
         self.clock.now()
     }
 
-    async fn slot(&self, domain: &str, name: &BlobName, file: &File, until: u64) -> Result<Slot, StoreError> {
+    async fn slot(
+        &self,
+        domain: &str,
+        name: &BlobName,
+        file: &File,
+        until: u64,
+    ) -> Result<Slot, StoreError> {
         let get = self.url(domain, file);
         if let Some(around) = self.places.main().around() {
             let valid = Duration::from_millis((until * 1000).saturating_sub(file.created));
-            if let Some(put) = around.put_url(name, file.size, file.media_type.as_deref(), valid).await? {
-                return Ok(Slot { name: name.clone(), put, get });
+            if let Some(put) = around
+                .put_url(name, file.size, file.media_type.as_deref(), valid)
+                .await?
+            {
+                return Ok(Slot {
+                    name: name.clone(),
+                    put,
+                    get,
+                });
             }
         }
-        let signature = hmac::sign(&self.key, signed_text(&file.name, &file.title, until).as_bytes());
-        let put = format!("{get}?until={until}&signature={}", hex::encode(signature.as_ref()));
-        Ok(Slot { name: name.clone(), put, get })
+        let signature = hmac::sign(
+            &self.key,
+            signed_text(&file.name, &file.title, until).as_bytes(),
+        );
+        let put = format!(
+            "{get}?until={until}&signature={}",
+            hex::encode(signature.as_ref())
+        );
+        Ok(Slot {
+            name: name.clone(),
+            put,
+            get,
+        })
     }
 
     /// Which part of the quota is used up, and when there will be room again.
@@ -344,8 +431,10 @@ impl Uploads {
             Err(error) => return SlotError::Store(error),
         };
         let by_count = granted.len() as u64 >= quota.files;
-        let (mut files, mut bytes) =
-            (granted.len() as u64, granted.iter().map(|(_, size)| size).sum::<u64>());
+        let (mut files, mut bytes) = (
+            granted.len() as u64,
+            granted.iter().map(|(_, size)| size).sum::<u64>(),
+        );
         let mut retry = None;
         for (time, freed) in granted {
             if files < quota.files && bytes.saturating_add(size) <= quota.bytes {
@@ -353,7 +442,10 @@ impl Uploads {
             }
             (files, bytes, retry) = (files - 1, bytes.saturating_sub(freed), Some(time + DAY));
         }
-        SlotError::Quota { by_count, retry: retry.filter(|_| size <= quota.bytes) }
+        SlotError::Quota {
+            by_count,
+            retry: retry.filter(|_| size <= quota.bytes),
+        }
     }
 }
 
@@ -374,15 +466,24 @@ impl Coming<'_> {
             Ok(Err(PutError::Store(error))) => return Err(Refused::Store(error)),
             Err(_) => return Err(Refused::Slow),
         }
-        let place = BlobPlace { kind: blobs.kind(), name: attempt };
-        let stored = Write::StoreFile { name: self.file.name.clone(), blob: place.to_string(), media_type };
+        let place = BlobPlace {
+            kind: blobs.kind(),
+            name: attempt,
+        };
+        let stored = Write::StoreFile {
+            name: self.file.name.clone(),
+            blob: place.to_string(),
+            media_type,
+        };
         match uploads.store.write(stored).await {
             Ok(_) => {
                 tracing::debug!(%name, size = self.file.size, "a file was uploaded");
                 Ok(())
             }
             // The row may refer to the blob, which therefore stays. If it does not, the blob expires with the slot.
-            Err(error @ (StoreError::Unavailable(_) | StoreError::InDoubt(_))) => Err(Refused::Store(error)),
+            Err(error @ (StoreError::Unavailable(_) | StoreError::InDoubt(_))) => {
+                Err(Refused::Store(error))
+            }
             Err(error) => {
                 // Its account was removed meanwhile, or another node filled the slot.
                 if let Err(error) = blobs.remove(&place.name).await {
@@ -412,7 +513,10 @@ impl Drop for Claim<'_> {
 
 /// What is told of a file where it is read without us.
 fn shown(title: &str, media_type: Option<String>) -> Shown {
-    Shown { disposition: disposition(title, media_type.as_deref()), media_type }
+    Shown {
+        disposition: disposition(title, media_type.as_deref()),
+        media_type,
+    }
 }
 
 fn signed_text(name: &str, title: &str, until: u64) -> String {

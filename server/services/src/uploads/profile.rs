@@ -23,17 +23,27 @@ impl Uploads {
         terms: Terms,
     ) -> Result<Slot, SlotError> {
         let max_file_bytes = terms.max_file_bytes.min(FILE_MAX_BYTES);
-        let terms = Terms { max_file_bytes, expire_after_days: Limit::None, ..terms };
+        let terms = Terms {
+            max_file_bytes,
+            expire_after_days: Limit::None,
+            ..terms
+        };
         let slot = self.grant_on(owner, domain, request, terms).await?;
         // After an error the client never learns the URL, and the unused slot expires.
-        self.add_profile_file(owner, slot.name.as_str()).await.map_err(SlotError::Store)?;
+        self.add_profile_file(owner, slot.name.as_str())
+            .await
+            .map_err(SlotError::Store)?;
         Ok(slot)
     }
 
     /// Unused slots are counted separately, so that failed uploads cannot evict the current avatar. A name leaves the
     /// list only after its file is removed: no file that never expires is forgotten.
     async fn add_profile_file(&self, owner: AccountNumber, name: &str) -> Result<(), StoreError> {
-        let list = Collection { store: &*self.store, owner, name: COLLECTION };
+        let list = Collection {
+            store: &*self.store,
+            owner,
+            name: COLLECTION,
+        };
         let add = |names: &mut Option<Vec<String>>| {
             let names = names.get_or_insert_default();
             names.push(name.to_owned());
@@ -42,7 +52,11 @@ impl Uploads {
         let (mut stored, mut unused, mut removed) = (0, 0, Vec::new());
         for name in list.update("", add).await?.into_iter().rev() {
             if let Some(file) = self.store.file(&name).await? {
-                let count = if file.stored { &mut stored } else { &mut unused };
+                let count = if file.stored {
+                    &mut stored
+                } else {
+                    &mut unused
+                };
                 *count += 1;
                 if *count <= KEPT_FILES {
                     continue;
@@ -52,7 +66,9 @@ impl Uploads {
             removed.push(name);
         }
         let forget = |names: &mut Option<Vec<String>>| {
-            names.iter_mut().for_each(|names| names.retain(|name| !removed.contains(name)));
+            names
+                .iter_mut()
+                .for_each(|names| names.retain(|name| !removed.contains(name)));
         };
         list.update("", forget).await
     }

@@ -14,7 +14,13 @@ pub struct PublicUrl {
 impl PublicUrl {
     /// As far as the configuration tells: a port of 0 is known later.
     pub fn configured(config: &Config) -> PublicUrl {
-        PublicUrl::of(config.listen.http.iter().map(|listener| (listener.port, listener.tls)))
+        PublicUrl::of(
+            config
+                .listen
+                .http
+                .iter()
+                .map(|listener| (listener.port, listener.tls)),
+        )
     }
 
     pub fn listening(ports: &[(SocketAddr, HttpTls)]) -> PublicUrl {
@@ -23,8 +29,14 @@ impl PublicUrl {
 
     /// The first with TLS: no URL leads to a port without while there is one with it.
     fn of(ports: impl Iterator<Item = (u16, HttpTls)> + Clone) -> PublicUrl {
-        let mut ports = ports.map(|(port, tls)| PublicUrl { port, tls: tls == HttpTls::Direct });
-        let first = ports.clone().next().unwrap_or(PublicUrl { port: 5443, tls: true });
+        let mut ports = ports.map(|(port, tls)| PublicUrl {
+            port,
+            tls: tls == HttpTls::Direct,
+        });
+        let first = ports.clone().next().unwrap_or(PublicUrl {
+            port: 5443,
+            tls: true,
+        });
         ports.find(|place| place.tls).unwrap_or(first)
     }
 
@@ -35,7 +47,11 @@ impl PublicUrl {
         }
         // RFC 3986 section 3.2.2, as the XEP's section 4 wants it: ASCII.
         let host = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
-        let (scheme, usual) = if self.tls { ("https", 443) } else { ("http", 80) };
+        let (scheme, usual) = if self.tls {
+            ("https", 443)
+        } else {
+            ("http", 80)
+        };
         match self.port == usual {
             true => format!("{scheme}://{host}"),
             false => format!("{scheme}://{host}:{}", self.port),
@@ -49,9 +65,14 @@ mod tests {
 
     #[test]
     fn a_port_with_tls_comes_first() {
-        let place = |ports: &[(u16, HttpTls)]| PublicUrl::of(ports.iter().copied()).base(None, "example.com");
+        let place = |ports: &[(u16, HttpTls)]| {
+            PublicUrl::of(ports.iter().copied()).base(None, "example.com")
+        };
         let (none, direct) = (HttpTls::None, HttpTls::Direct);
-        assert_eq!(place(&[(5280, none), (5443, direct)]), "https://example.com:5443");
+        assert_eq!(
+            place(&[(5280, none), (5443, direct)]),
+            "https://example.com:5443"
+        );
         assert_eq!(place(&[(80, none), (443, direct)]), "https://example.com");
         assert_eq!(place(&[(5280, none)]), "http://example.com:5280");
         assert_eq!(place(&[(80, none)]), "http://example.com");
@@ -59,9 +80,18 @@ mod tests {
 
     #[test]
     fn a_url_is_ascii() {
-        let place = PublicUrl { port: 443, tls: true };
-        assert_eq!(place.base(None, "bücher.example"), "https://xn--bcher-kva.example");
+        let place = PublicUrl {
+            port: 443,
+            tls: true,
+        };
+        assert_eq!(
+            place.base(None, "bücher.example"),
+            "https://xn--bcher-kva.example"
+        );
         let base: Uri = "https://files.example.com/x/".parse().expect("a URI");
-        assert_eq!(place.base(Some(&base), "example.com"), "https://files.example.com/x");
+        assert_eq!(
+            place.base(Some(&base), "example.com"),
+            "https://files.example.com/x"
+        );
     }
 }

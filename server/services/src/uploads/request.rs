@@ -47,8 +47,19 @@ pub enum SlotError {
 impl Terms {
     /// The terms of an account's ordinary files.
     pub fn of(settings: &Upload) -> Terms {
-        let Upload { max_file_bytes, files_per_day, bytes_per_day, expire_after_days, .. } = *settings;
-        Terms { max_file_bytes, files_per_day, bytes_per_day, expire_after_days }
+        let Upload {
+            max_file_bytes,
+            files_per_day,
+            bytes_per_day,
+            expire_after_days,
+            ..
+        } = *settings;
+        Terms {
+            max_file_bytes,
+            files_per_day,
+            bytes_per_day,
+            expire_after_days,
+        }
     }
 }
 

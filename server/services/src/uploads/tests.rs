@@ -23,8 +23,15 @@ impl Fixture {
         let folder = tempfile::tempdir().expect("a folder");
         let store = Arc::new(Memory::new());
         let jid = BareJid::parse("juliet@example.com").expect("an address");
-        let write = Write::CreateAccount { jid, secrets: vec![], time: 0, roster_epoch: 0 };
-        let Ok(Written::Account(owner)) = store.write(write).await else { panic!("no account") };
+        let write = Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 0,
+            roster_epoch: 0,
+        };
+        let Ok(Written::Account(owner)) = store.write(write).await else {
+            panic!("no account")
+        };
         let live = Arc::new(ArcSwap::from_pointee(Config::default()));
         let disk = Arc::new(Disk::new(folder.path()));
         let places = BlobStores::new(disk, vec![], &Arc::default());
@@ -36,18 +43,37 @@ impl Fixture {
             &[1; 32],
             Arc::default(),
         );
-        Fixture { uploads: Arc::new(uploads), store, owner, live, folder }
+        Fixture {
+            uploads: Arc::new(uploads),
+            store,
+            owner,
+            live,
+            folder,
+        }
     }
 
     async fn slot(&self, size: u64, until: Option<Millis>) -> (String, u64, String) {
         let media_type = Some("text/plain".to_owned());
-        let request = SlotRequest { title: "a.txt".to_owned(), size, media_type, until };
-        let slot = self.uploads.grant(self.owner, "example.com", request).await.expect("a slot");
+        let request = SlotRequest {
+            title: "a.txt".to_owned(),
+            size,
+            media_type,
+            until,
+        };
+        let slot = self
+            .uploads
+            .grant(self.owner, "example.com", request)
+            .await
+            .expect("a slot");
         let path = slot.put.split_once("/upload/").expect("a path").1;
         let (path, query) = path.split_once("?until=").expect("a query");
         let (until, signature) = query.split_once("&signature=").expect("a signature");
         let name = path.split_once('/').expect("a name").0;
-        (name.to_owned(), until.parse().expect("seconds"), signature.to_owned())
+        (
+            name.to_owned(),
+            until.parse().expect("seconds"),
+            signature.to_owned(),
+        )
     }
 
     async fn put(
@@ -57,9 +83,20 @@ impl Fixture {
     ) -> Result<(), Refused> {
         let length = content.len() as u64;
         let media_type = Some("text/plain");
-        let put = Put { name, title: "a.txt", until: *until, signature, length, media_type };
+        let put = Put {
+            name,
+            title: "a.txt",
+            until: *until,
+            signature,
+            length,
+            media_type,
+        };
         let coming = self.uploads.begin(&put).await?;
-        coming.receive(Box::pin(stream::iter([Ok(Bytes::from_static(content.as_bytes()))]))).await
+        coming
+            .receive(Box::pin(stream::iter([Ok(Bytes::from_static(
+                content.as_bytes(),
+            ))])))
+            .await
     }
 
     async fn remove_due(&self) -> Result<u64, StoreError> {
@@ -68,11 +105,17 @@ impl Fixture {
     }
 
     async fn is_there(&self, name: &str) -> bool {
-        self.uploads.find(name, "a.txt").await.expect("a store").is_some()
+        self.uploads
+            .find(name, "a.txt")
+            .await
+            .expect("a store")
+            .is_some()
     }
 
     fn blobs(&self) -> usize {
-        let shelves = std::fs::read_dir(self.folder.path()).expect("a folder").flatten();
+        let shelves = std::fs::read_dir(self.folder.path())
+            .expect("a folder")
+            .flatten();
         let count = |path| std::fs::read_dir(path).map_or(0, |entries| entries.count());
         shelves.map(|shelf| count(shelf.path())).sum()
     }
@@ -82,15 +125,24 @@ impl Fixture {
 async fn a_file_is_there_until_it_expires() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
-    assert!(!fixture.is_there(&slot.0).await, "nothing was put into it yet");
+    assert!(
+        !fixture.is_there(&slot.0).await,
+        "nothing was put into it yet"
+    );
     fixture.put(&slot, "hi").await.expect("its own slot");
     assert!(fixture.is_there(&slot.0).await);
     assert_eq!(fixture.remove_due().await, Ok(0));
     tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
-    assert!(!fixture.is_there(&slot.0).await, "even before it is cleared away");
+    assert!(
+        !fixture.is_there(&slot.0).await,
+        "even before it is cleared away"
+    );
     assert_eq!(fixture.blobs(), 1);
     assert_eq!(fixture.remove_due().await, Ok(1));
-    assert_eq!((fixture.blobs(), fixture.store.file(&slot.0).await), (0, Ok(None)));
+    assert_eq!(
+        (fixture.blobs(), fixture.store.file(&slot.0).await),
+        (0, Ok(None))
+    );
 }
 
 /// A machine's clock that leaps ahead for a moment deletes nothing.
@@ -99,14 +151,40 @@ async fn a_server_whose_clock_is_forty_days_ahead_serves_and_keeps_the_files_of_
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
     fixture.put(&slot, "hi").await.expect("its own slot");
-    fixture.uploads.expiry.keep(&*fixture.store).await.expect("keeps");
-    let Clock::Runtime { start, at } = fixture.uploads.clock else { panic!("another clock") };
-    let ahead = Clock::Runtime { start, at: at + 40 * DAY };
-    let expiry = ExpiryClock::open(ahead, &*fixture.store).await.expect("reads");
-    let places = BlobStores::new(Arc::new(Disk::new(fixture.folder.path())), vec![], &Arc::default());
+    fixture
+        .uploads
+        .expiry
+        .keep(&*fixture.store)
+        .await
+        .expect("keeps");
+    let Clock::Runtime { start, at } = fixture.uploads.clock else {
+        panic!("another clock")
+    };
+    let ahead = Clock::Runtime {
+        start,
+        at: at + 40 * DAY,
+    };
+    let expiry = ExpiryClock::open(ahead, &*fixture.store)
+        .await
+        .expect("reads");
+    let places = BlobStores::new(
+        Arc::new(Disk::new(fixture.folder.path())),
+        vec![],
+        &Arc::default(),
+    );
     let (store, live) = (fixture.store.clone(), fixture.live.clone());
-    let uploads = Uploads::new(store, places, live, Arc::new(expiry), &[1; 32], Arc::default());
-    let fixture = Fixture { uploads: Arc::new(uploads), ..fixture };
+    let uploads = Uploads::new(
+        store,
+        places,
+        live,
+        Arc::new(expiry),
+        &[1; 32],
+        Arc::default(),
+    );
+    let fixture = Fixture {
+        uploads: Arc::new(uploads),
+        ..fixture
+    };
     assert_eq!(fixture.remove_due().await, Ok(0));
     assert!(fixture.is_there(&slot.0).await);
     tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
@@ -118,7 +196,9 @@ async fn a_server_whose_clock_is_forty_days_ahead_serves_and_keeps_the_files_of_
 async fn an_ephemeral_file_goes_before_its_time() {
     let fixture = Fixture::new().await;
     let hour = Duration::from_secs(3600);
-    let slot = fixture.slot(2, Some(fixture.uploads.now() + 3_600_000)).await;
+    let slot = fixture
+        .slot(2, Some(fixture.uploads.now() + 3_600_000))
+        .await;
     fixture.put(&slot, "hi").await.expect("its own slot");
     tokio::time::advance(hour - Duration::from_secs(1)).await;
     assert!(fixture.is_there(&slot.0).await);
@@ -134,8 +214,16 @@ async fn a_slot_is_used_once_in_its_time_and_by_who_has_it() {
     forged.1 += 1;
     assert_eq!(fixture.put(&forged, "hi").await, Err(Refused::Forged));
     let other = fixture.slot(2, None).await;
-    assert_eq!(fixture.put(&(other.0.clone(), slot.1, slot.2.clone()), "hi").await, Err(Refused::Forged));
-    assert_eq!(fixture.put(&slot, "hey").await, Err(Refused::Length { slot: 2, upload: 3 }));
+    assert_eq!(
+        fixture
+            .put(&(other.0.clone(), slot.1, slot.2.clone()), "hi")
+            .await,
+        Err(Refused::Forged)
+    );
+    assert_eq!(
+        fixture.put(&slot, "hey").await,
+        Err(Refused::Length { slot: 2, upload: 3 })
+    );
     fixture.put(&slot, "hi").await.expect("its own slot");
     assert_eq!(fixture.put(&slot, "ho").await, Err(Refused::Used));
     tokio::time::advance(Duration::from_secs(301)).await;
@@ -162,10 +250,16 @@ async fn two_uploads_into_one_slot_do_not_mix() {
     let first = fixture.uploads.begin(&put).await.expect("its own slot");
     assert_eq!(fixture.uploads.begin(&put).await.err(), Some(Refused::Used));
     let broken = stream::iter([Err(std::io::ErrorKind::ConnectionReset.into())]);
-    assert!(matches!(first.receive(Box::pin(broken)).await, Err(Refused::Incomplete(_))));
+    assert!(matches!(
+        first.receive(Box::pin(broken)).await,
+        Err(Refused::Incomplete(_))
+    ));
     assert_eq!(fixture.blobs(), 0);
     // An upload that broke off may be tried again.
-    fixture.put(&(name.clone(), until, signature.clone()), "hi").await.expect("its own slot");
+    fixture
+        .put(&(name.clone(), until, signature.clone()), "hi")
+        .await
+        .expect("its own slot");
     assert!(fixture.is_there(&name).await);
 }
 
@@ -176,14 +270,30 @@ async fn an_account_takes_its_files_with_it() {
     let (done, late) = (fixture.slot(2, None).await, fixture.slot(2, None).await);
     fixture.put(&done, "hi").await.expect("its own slot");
     let (name, until, signature) = &late;
-    let put =
-        Put { name, title: "a.txt", until: *until, signature, length: 2, media_type: Some("text/plain") };
+    let put = Put {
+        name,
+        title: "a.txt",
+        until: *until,
+        signature,
+        length: 2,
+        media_type: Some("text/plain"),
+    };
     let coming = fixture.uploads.begin(&put).await.expect("its own slot");
     let jid = BareJid::parse("juliet@example.com").expect("an address");
-    fixture.store.write(Write::RemoveAccount { jid }).await.expect("removed");
-    assert!(!fixture.is_there(&done.0).await, "even before it is cleared away");
+    fixture
+        .store
+        .write(Write::RemoveAccount { jid })
+        .await
+        .expect("removed");
+    assert!(
+        !fixture.is_there(&done.0).await,
+        "even before it is cleared away"
+    );
     let content = stream::iter([Ok(Bytes::from_static(b"hi"))]);
-    assert_eq!(coming.receive(Box::pin(content)).await, Err(Refused::Expired));
+    assert_eq!(
+        coming.receive(Box::pin(content)).await,
+        Err(Refused::Expired)
+    );
     assert_eq!(fixture.remove_due().await, Ok(2));
     assert_eq!(fixture.blobs(), 0);
     assert_eq!(fixture.store.file_usage(None).await, Ok(Usage::default()));
@@ -193,8 +303,13 @@ async fn an_account_takes_its_files_with_it() {
 async fn a_store_that_fails_leaves_nothing_to_be_served() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
-    fixture.store.fail_writes(StoreError::Unavailable("away".to_owned()));
-    assert!(matches!(fixture.put(&slot, "hi").await, Err(Refused::Store(_))));
+    fixture
+        .store
+        .fail_writes(StoreError::Unavailable("away".to_owned()));
+    assert!(matches!(
+        fixture.put(&slot, "hi").await,
+        Err(Refused::Store(_))
+    ));
     fixture.store.heal();
     assert!(!fixture.is_there(&slot.0).await);
     fixture.put(&slot, "hi").await.expect("it is tried again");
@@ -208,9 +323,23 @@ async fn what_is_configured_holds_at_once() {
     config.modules.upload.base_url = "https://files.example.com".parse().ok();
     config.modules.upload.max_file_bytes = 10;
     fixture.live.store(Arc::new(config));
-    let request = |size| SlotRequest { title: "a b".to_owned(), size, media_type: None, until: None };
-    let refused = fixture.uploads.grant(fixture.owner, "example.com", request(11)).await;
+    let request = |size| SlotRequest {
+        title: "a b".to_owned(),
+        size,
+        media_type: None,
+        until: None,
+    };
+    let refused = fixture
+        .uploads
+        .grant(fixture.owner, "example.com", request(11))
+        .await;
     assert_eq!(refused, Err(SlotError::TooLarge { most: 10 }));
-    let slot = fixture.uploads.grant(fixture.owner, "example.com", request(10)).await.expect("a slot");
-    assert!(slot.get.starts_with("https://files.example.com/upload/") && slot.get.ends_with("/a%20b"));
+    let slot = fixture
+        .uploads
+        .grant(fixture.owner, "example.com", request(10))
+        .await
+        .expect("a slot");
+    assert!(
+        slot.get.starts_with("https://files.example.com/upload/") && slot.get.ends_with("/a%20b")
+    );
 }

@@ -32,13 +32,21 @@ static TOOL: LazyLock<clap::Command> =
 /// The node `CATEGORY#COMMAND`, a name for people, and the description.
 static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
     let mut all = Vec::new();
-    for (category, command) in TOOL
-        .get_subcommands()
-        .flat_map(|category| category.get_subcommands().map(|command| (category.get_name(), command)))
-    {
+    for (category, command) in TOOL.get_subcommands().flat_map(|category| {
+        category
+            .get_subcommands()
+            .map(|command| (category.get_name(), command))
+    }) {
         let node = format!("{category}#{}", command.get_name());
-        if OFFERED.split(' ').any(|offered| offered == category || offered == node) {
-            all.push((node, format!("{category}: {}", first_sentence(command.get_about())), command));
+        if OFFERED
+            .split(' ')
+            .any(|offered| offered == category || offered == node)
+        {
+            all.push((
+                node,
+                format!("{category}: {}", first_sentence(command.get_about())),
+                command,
+            ));
         }
     }
     all
@@ -48,14 +56,26 @@ pub struct OperatorCommands(pub Weak<Admin>);
 
 impl Commands for OperatorCommands {
     fn offered(&self, iq: &Iq<'_>) -> Vec<Offered> {
-        let is_allowed = self.0.upgrade().is_some_and(|admin| iq.is_from_admin(&admin.node.config()));
-        let all = service_administration::offered()
-            .chain(ALL.iter().map(|(node, name, _)| (node.as_str(), name.as_str())));
-        all.map(|(node, name)| Offered { node, name, is_allowed }).collect()
+        let is_allowed = self
+            .0
+            .upgrade()
+            .is_some_and(|admin| iq.is_from_admin(&admin.node.config()));
+        let all = service_administration::offered().chain(
+            ALL.iter()
+                .map(|(node, name, _)| (node.as_str(), name.as_str())),
+        );
+        all.map(|(node, name)| Offered {
+            node,
+            name,
+            is_allowed,
+        })
+        .collect()
     }
 
     fn form(&self, node: &str) -> Option<Element> {
-        let Some(arguments) = arguments(node) else { return service_administration::form(node) };
+        let Some(arguments) = arguments(node) else {
+            return service_administration::form(node);
+        };
         (!arguments.is_empty())
             .then(|| forms::form("form", FORM_TYPE).children(arguments.into_iter().map(field)))
     }
@@ -75,19 +95,27 @@ impl Commands for OperatorCommands {
             };
             let (mut options, mut positional) = (Vec::new(), vec!["--".to_owned()]);
             for argument in arguments {
-                let values =
-                    form.values(var(argument)).into_iter().flatten().filter(|value| !value.is_empty());
+                let values = form
+                    .values(var(argument))
+                    .into_iter()
+                    .flatten()
+                    .filter(|value| !value.is_empty());
                 match (argument.get_long(), argument.get_action()) {
-                    (Some(long), ArgAction::SetTrue) => {
-                        options.extend((form.boolean(long)? == Some(true)).then(|| format!("--{long}")))
+                    (Some(long), ArgAction::SetTrue) => options
+                        .extend((form.boolean(long)? == Some(true)).then(|| format!("--{long}"))),
+                    (Some(long), _) => {
+                        options.extend(values.map(|value| format!("--{long}={value}")))
                     }
-                    (Some(long), _) => options.extend(values.map(|value| format!("--{long}={value}"))),
                     (None, _) => positional.extend(values),
                 }
             }
             let (results, notes) = run(node, [options, positional].concat(), &admin).await?;
             let lines = results.iter().map(|result| {
-                forms::value(result.as_str().map_or_else(|| result.to_string(), str::to_owned))
+                forms::value(
+                    result
+                        .as_str()
+                        .map_or_else(|| result.to_string(), str::to_owned),
+                )
             });
             Ok([
                 notes,
@@ -107,22 +135,42 @@ pub(super) async fn run(
     arguments: Vec<String>,
     admin: &Arc<Admin>,
 ) -> Result<(Vec<Value>, Vec<Element>), StanzaError> {
-    let words = ["meerkatctl"].into_iter().chain(node.split('#')).map(str::to_owned).chain(arguments);
+    let words = ["meerkatctl"]
+        .into_iter()
+        .chain(node.split('#'))
+        .map(str::to_owned)
+        .chain(arguments);
     let command = TOOL
         .clone()
         .try_get_matches_from(words)
         .and_then(|matches| Command::from_arg_matches(&matches))
         .map_err(|error| {
-            let text = error.to_string().split("\n\n").next().unwrap_or_default().replace("error: ", "");
-            StanzaError::bad_request().with_text(text).with_extra(Element::new("bad-payload", ns::COMMANDS))
+            let text = error
+                .to_string()
+                .split("\n\n")
+                .next()
+                .unwrap_or_default()
+                .replace("error: ", "");
+            StanzaError::bad_request()
+                .with_text(text)
+                .with_extra(Element::new("bad-payload", ns::COMMANDS))
         })?;
     let (mut output, note) = (Output::in_memory(), |type_, text: &str| {
-        Element::new("note", ns::COMMANDS).attr("type", type_).text(text)
+        Element::new("note", ns::COMMANDS)
+            .attr("type", type_)
+            .text(text)
     });
-    match (Box::pin(command.run(admin, &mut output)).await, output.into_items()) {
+    match (
+        Box::pin(command.run(admin, &mut output)).await,
+        output.into_items(),
+    ) {
         (Ok(Some(result)), _) => Ok((
             vec![result.clone()],
-            result["message"].as_str().map(|text| note("info", text)).into_iter().collect(),
+            result["message"]
+                .as_str()
+                .map(|text| note("info", text))
+                .into_iter()
+                .collect(),
         )),
         (Ok(None), items) => Ok((items, Vec::new())),
         (Err(refusal), items) if items.is_empty() => Err(stanza_error(refusal)),
@@ -132,7 +180,12 @@ pub(super) async fn run(
 
 fn arguments(node: &str) -> Option<Vec<&'static Arg>> {
     let (.., command) = ALL.iter().find(|(known, ..)| known == node)?;
-    Some(command.get_arguments().filter(|argument| var(argument) != "password-stdin").collect())
+    Some(
+        command
+            .get_arguments()
+            .filter(|argument| var(argument) != "password-stdin")
+            .collect(),
+    )
 }
 
 fn var(argument: &Arg) -> &str {
@@ -151,13 +204,19 @@ fn field(argument: &Arg) -> Element {
     forms::field(type_, var(argument), &first_sentence(argument.get_help()))
         .children((argument.is_required_set() && type_ != "boolean").then(forms::required))
         .children(
-            options.iter().filter(|_| type_ == "list-single").map(|option| forms::option(option.get_name())),
+            options
+                .iter()
+                .filter(|_| type_ == "list-single")
+                .map(|option| forms::option(option.get_name())),
         )
 }
 
 /// The others are about shells.
 fn first_sentence(help: Option<&clap::builder::StyledStr>) -> String {
-    let text = help.map(ToString::to_string).unwrap_or_default().replace("? ", "?. ");
+    let text = help
+        .map(ToString::to_string)
+        .unwrap_or_default()
+        .replace("? ", "?. ");
     text.split(". ").next().unwrap_or_default().to_owned()
 }
 

@@ -25,17 +25,57 @@ const ALL: [(&str, &str, &[Field]); 11] = [
     (
         "http://jabber.org/protocol/admin#add-user",
         "Add user",
-        &[ACCOUNT, PASSWORD, ("text-private", "password-verify", "The password again")],
+        &[
+            ACCOUNT,
+            PASSWORD,
+            ("text-private", "password-verify", "The password again"),
+        ],
     ),
-    ("http://jabber.org/protocol/admin#delete-user", "Delete user", &[ACCOUNTS]),
-    ("http://jabber.org/protocol/admin#disable-user", "Disable user", &[ACCOUNTS]),
-    ("http://jabber.org/protocol/admin#reenable-user", "Re-enable user", &[ACCOUNTS]),
-    ("http://jabber.org/protocol/admin#end-user-session", "End user session", &[ACCOUNTS]),
-    ("http://jabber.org/protocol/admin#change-user-password", "Change user password", &[ACCOUNT, PASSWORD]),
-    ("http://jabber.org/protocol/admin#get-registered-users-num", "Count registered users", &[]),
-    ("http://jabber.org/protocol/admin#get-registered-users-list", "List registered users", &[MAX_ITEMS]),
-    ("http://jabber.org/protocol/admin#get-online-users-num", "Count online users", &[]),
-    ("http://jabber.org/protocol/admin#get-online-users-list", "List online users", &[MAX_ITEMS]),
+    (
+        "http://jabber.org/protocol/admin#delete-user",
+        "Delete user",
+        &[ACCOUNTS],
+    ),
+    (
+        "http://jabber.org/protocol/admin#disable-user",
+        "Disable user",
+        &[ACCOUNTS],
+    ),
+    (
+        "http://jabber.org/protocol/admin#reenable-user",
+        "Re-enable user",
+        &[ACCOUNTS],
+    ),
+    (
+        "http://jabber.org/protocol/admin#end-user-session",
+        "End user session",
+        &[ACCOUNTS],
+    ),
+    (
+        "http://jabber.org/protocol/admin#change-user-password",
+        "Change user password",
+        &[ACCOUNT, PASSWORD],
+    ),
+    (
+        "http://jabber.org/protocol/admin#get-registered-users-num",
+        "Count registered users",
+        &[],
+    ),
+    (
+        "http://jabber.org/protocol/admin#get-registered-users-list",
+        "List registered users",
+        &[MAX_ITEMS],
+    ),
+    (
+        "http://jabber.org/protocol/admin#get-online-users-num",
+        "Count online users",
+        &[],
+    ),
+    (
+        "http://jabber.org/protocol/admin#get-online-users-list",
+        "List online users",
+        &[MAX_ITEMS],
+    ),
     (
         "http://jabber.org/protocol/admin#announce",
         "Announce to online users",
@@ -48,20 +88,39 @@ pub fn offered() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 pub fn form(node: &str) -> Option<Element> {
-    let (.., fields) = ALL.iter().find(|(known, _, fields)| *known == node && !fields.is_empty())?;
+    let (.., fields) = ALL
+        .iter()
+        .find(|(known, _, fields)| *known == node && !fields.is_empty())?;
     Some(
-        forms::form("form", FORM_TYPE)
-            .children(fields.iter().map(|(type_, var, label)| forms::field(type_, var, label))),
+        forms::form("form", FORM_TYPE).children(
+            fields
+                .iter()
+                .map(|(type_, var, label)| forms::field(type_, var, label)),
+        ),
     )
 }
 
-pub async fn execute(node: &str, form: Submitted<'_>, domain: &str, admin: &Arc<Admin>) -> Completed {
+pub async fn execute(
+    node: &str,
+    form: Submitted<'_>,
+    domain: &str,
+    admin: &Arc<Admin>,
+) -> Completed {
     let router = &admin.node.router;
     let of_domain = vec![format!("--domain={domain}")];
     let online = || -> BTreeSet<Jid> {
-        let here = router.sessions.all().into_iter().map(|session| session.jid.to_bare());
-        let elsewhere = router.sessions_elsewhere().into_iter().map(|entry| entry.jid.to_bare());
-        here.chain(elsewhere).filter(|jid| jid.domain() == domain).collect()
+        let here = router
+            .sessions
+            .all()
+            .into_iter()
+            .map(|session| session.jid.to_bare());
+        let elsewhere = router
+            .sessions_elsewhere()
+            .into_iter()
+            .map(|entry| entry.jid.to_bare());
+        here.chain(elsewhere)
+            .filter(|jid| jid.domain() == domain)
+            .collect()
     };
     let most = form.parse(MAX_ITEMS.1).ok().flatten().unwrap_or(usize::MAX);
     let (field, notes) = match node.rsplit('#').next().unwrap_or_default() {
@@ -76,24 +135,33 @@ pub async fn execute(node: &str, form: Submitted<'_>, domain: &str, admin: &Arc<
         "get-registered-users-list" => {
             let (all, notes) = run("account#listUsers", of_domain, admin).await?;
             (
-                forms::field("jid-multi", "registereduserjids", "Registered users")
-                    .children(all.iter().filter_map(|jid| jid.as_str()).take(most).map(forms::value)),
+                forms::field("jid-multi", "registereduserjids", "Registered users").children(
+                    all.iter()
+                        .filter_map(|jid| jid.as_str())
+                        .take(most)
+                        .map(forms::value),
+                ),
                 notes,
             )
         }
-        "get-online-users-num" => {
-            (forms::text_field("onlineusersnum", "Online users", online().len()), Vec::new())
-        }
+        "get-online-users-num" => (
+            forms::text_field("onlineusersnum", "Online users", online().len()),
+            Vec::new(),
+        ),
         "get-online-users-list" => (
             forms::field("jid-multi", "onlineuserjids", "Online users")
                 .children(online().iter().take(most.min(LISTED)).map(forms::value)),
             Vec::new(),
         ),
         "announce" => {
-            let body =
-                form.require("announcement", |text| Some(Element::new("body", ns::CLIENT).text(text)))?;
-            let message =
-                Stanza { from: Jid::parse(domain).ok(), ..Stanza::message(Type::Headline) }.with_child(&body);
+            let body = form.require("announcement", |text| {
+                Some(Element::new("body", ns::CLIENT).text(text))
+            })?;
+            let message = Stanza {
+                from: Jid::parse(domain).ok(),
+                ..Stanza::message(Type::Headline)
+            }
+            .with_child(&body);
             for account in online() {
                 Box::pin(router.send(message.clone().with_to(account))).await;
             }
@@ -106,13 +174,23 @@ pub async fn execute(node: &str, form: Submitted<'_>, domain: &str, admin: &Arc<
 
 async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) -> Completed {
     let password = form.text(PASSWORD.1).unwrap_or_default();
-    if form.text("password-verify").is_some_and(|again| again != password) {
+    if form
+        .text("password-verify")
+        .is_some_and(|again| again != password)
+    {
         return Err(StanzaError::bad_request().with_text("the two passwords differ"));
     }
-    let var = if form.values(ACCOUNTS.1).is_some() { ACCOUNTS.1 } else { ACCOUNT.1 };
+    let var = if form.values(ACCOUNTS.1).is_some() {
+        ACCOUNTS.1
+    } else {
+        ACCOUNT.1
+    };
     let mut notes = Vec::new();
     for jid in form.require(var, |lines| {
-        lines.lines().map(|jid| Jid::parse(jid.trim()).ok()).collect::<Option<Vec<_>>>()
+        lines
+            .lines()
+            .map(|jid| Jid::parse(jid.trim()).ok())
+            .collect::<Option<Vec<_>>>()
     })? {
         let user = format!("--user={jid}");
         let password = format!("--password={password}");
@@ -128,8 +206,18 @@ async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) ->
             "change-user-password" => ("account#changeUserPassword", vec![user, password]),
             "delete-user" => ("account#removeUser", vec![user]),
             "reenable-user" => ("account#unbanUser", vec![user]),
-            "disable-user" => ("account#banUser", vec![user, "--reason=disabled by an admin".to_owned()]),
-            _ => (if jid.is_full() { "session#kickUserSession" } else { "session#kickUser" }, vec![user]),
+            "disable-user" => (
+                "account#banUser",
+                vec![user, "--reason=disabled by an admin".to_owned()],
+            ),
+            _ => (
+                if jid.is_full() {
+                    "session#kickUserSession"
+                } else {
+                    "session#kickUser"
+                },
+                vec![user],
+            ),
         };
         notes.extend(run(node, arguments, admin).await?.1);
     }

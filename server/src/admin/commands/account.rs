@@ -72,7 +72,11 @@ pub struct ChangeUserPassword {
     pub user: String,
     /// The new password. Others on this machine can see it here: without this option it is asked for, or
     /// read from standard input
-    #[arg(long = "newPassword", visible_alias = "password", value_name = "PASSWORD")]
+    #[arg(
+        long = "newPassword",
+        visible_alias = "password",
+        value_name = "PASSWORD"
+    )]
     pub new_password: Option<Password>,
     /// Read the password from standard input, up to the end of its first line
     #[arg(long, conflicts_with = "new_password")]
@@ -173,7 +177,11 @@ pub struct Imported {
     pub created: usize,
     pub refused: Vec<RefusedRow>,
     /// New accounts that a mechanism of their domain does not serve, by its hash.
-    #[serde(default, rename = "withoutKeys", skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(
+        default,
+        rename = "withoutKeys",
+        skip_serializing_if = "BTreeMap::is_empty"
+    )]
     pub without_keys: BTreeMap<String, usize>,
 }
 
@@ -189,7 +197,9 @@ impl AccountCommand {
         match self {
             AccountCommand::RegisterUser(arguments) => register(admin, arguments).await,
             AccountCommand::RemoveUser(User { user }) => remove(admin, &user).await,
-            AccountCommand::ChangeUserPassword(arguments) => change_password(admin, arguments).await,
+            AccountCommand::ChangeUserPassword(arguments) => {
+                change_password(admin, arguments).await
+            }
             AccountCommand::CheckPassword(arguments) => check_password(admin, arguments).await,
             AccountCommand::CheckUser(User { user }) => check(admin, &user).await,
             AccountCommand::ListUsers(OfDomain { domain }) => list(admin, &domain, output).await,
@@ -198,18 +208,39 @@ impl AccountCommand {
             }
             AccountCommand::BanUser(BanUser { user, reason }) => ban(admin, &user, &reason).await,
             AccountCommand::UnbanUser(User { user }) => unban(admin, &user).await,
-            AccountCommand::ExportData(ExportData { user, .. }) => export(admin, &user, output).await,
-            AccountCommand::ImportUsers(ImportUsers { csv, first_line, has_keys, .. }) => {
-                import(admin, ListPart { csv: &csv, first_line, has_keys }).await
+            AccountCommand::ExportData(ExportData { user, .. }) => {
+                export(admin, &user, output).await
+            }
+            AccountCommand::ImportUsers(ImportUsers {
+                csv,
+                first_line,
+                has_keys,
+                ..
+            }) => {
+                import(
+                    admin,
+                    ListPart {
+                        csv: &csv,
+                        first_line,
+                        has_keys,
+                    },
+                )
+                .await
             }
         }
     }
 }
 
 async fn register(admin: &Admin, arguments: RegisterUser) -> Answer {
-    let name = arguments.username.unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()));
+    let name = arguments
+        .username
+        .unwrap_or_else(|| format!("{:016x}", rand::random::<u64>()));
     let jid = admin.node.directory.address(&name, &arguments.domain)?;
-    admin.node.directory.create(&jid, given(&arguments.password)?).await?;
+    admin
+        .node
+        .directory
+        .create(&jid, given(&arguments.password)?)
+        .await?;
     told(&jid, format!("The account {jid} was made"))
 }
 
@@ -221,13 +252,21 @@ async fn remove(admin: &Admin, user: &str) -> Answer {
 
 async fn change_password(admin: &Admin, arguments: ChangeUserPassword) -> Answer {
     let jid = refusals::account(&arguments.user)?;
-    admin.node.directory.change_password(&jid, given(&arguments.new_password)?).await?;
+    admin
+        .node
+        .directory
+        .change_password(&jid, given(&arguments.new_password)?)
+        .await?;
     told(&jid, format!("The password of {jid} was changed"))
 }
 
 async fn check_password(admin: &Admin, arguments: CheckPassword) -> Answer {
     let jid = refusals::account(&arguments.user)?;
-    let correct = admin.node.directory.check_password(&jid, given(&arguments.password)?).await?;
+    let correct = admin
+        .node
+        .directory
+        .check_password(&jid, given(&arguments.password)?)
+        .await?;
     let message = match correct {
         true => format!("This is the password of {jid}"),
         false => format!("This is not the password of {jid}"),
@@ -245,14 +284,21 @@ async fn check(admin: &Admin, user: &str) -> Answer {
             Some(reason) => format!("There is an account {jid}; it is banned: {reason}"),
         },
     };
-    done(Exist { exist: account.is_some(), message })
+    done(Exist {
+        exist: account.is_some(),
+        message,
+    })
 }
 
 async fn list(admin: &Admin, domain: &str, output: &mut Output) -> Answer {
     let domain = domain_name(domain)?;
     let mut after: Option<BareJid> = None;
     loop {
-        let page = admin.node.directory.list(&domain, after.as_ref(), PAGE).await?;
+        let page = admin
+            .node
+            .directory
+            .list(&domain, after.as_ref(), PAGE)
+            .await?;
         let is_last = page.len() < PAGE;
         for account in &page {
             output.item(account.jid.as_str()).await?;
@@ -279,10 +325,19 @@ async fn unban(admin: &Admin, user: &str) -> Answer {
 async fn import(admin: &Admin, part: ListPart<'_>) -> Answer {
     let imported = admin.node.directory.import_part(part).await;
     let refused = imported.refused.into_iter();
-    let refused = refused.map(|row| RefusedRow { line: row.line, message: row.why.to_string() });
+    let refused = refused.map(|row| RefusedRow {
+        line: row.line,
+        message: row.why.to_string(),
+    });
     let without_keys = imported.without_keys.into_iter();
-    let without_keys = without_keys.map(|(hash, accounts)| (hash.name().to_owned(), accounts)).collect();
-    done(Imported { created: imported.created, refused: refused.collect(), without_keys })
+    let without_keys = without_keys
+        .map(|(hash, accounts)| (hash.name().to_owned(), accounts))
+        .collect();
+    done(Imported {
+        created: imported.created,
+        refused: refused.collect(),
+        without_keys,
+    })
 }
 
 /// As it is compared: prepared, like the domain of every address.
@@ -298,5 +353,8 @@ pub(crate) fn domain_name(text: &str) -> Result<String, Refusal> {
 }
 
 fn told(jid: &BareJid, message: String) -> Answer {
-    done(Told { jid: jid.to_string(), message })
+    done(Told {
+        jid: jid.to_string(),
+        message,
+    })
 }

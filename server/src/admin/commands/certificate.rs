@@ -57,7 +57,11 @@ impl CertificateCommand {
     pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
         match self {
             CertificateCommand::List {} => list(admin, output).await,
-            CertificateCommand::Renew(Renew { domain, if_needed, new_key }) => {
+            CertificateCommand::Renew(Renew {
+                domain,
+                if_needed,
+                new_key,
+            }) => {
                 let request = match (new_key, if_needed) {
                     (true, _) => Request::NewKey,
                     (false, true) => Request::IfNeeded,
@@ -81,19 +85,31 @@ async fn list(admin: &Admin, output: &mut Output) -> Answer {
             Source::Database => CertificateReport::Database,
         };
         let expires = format_utc(status.expires.max(0) as u64 * 1000);
-        let installed = Installed { name: status.file.display().to_string(), names: status.names, expires };
+        let installed = Installed {
+            name: status.file.display().to_string(),
+            names: status.names,
+            expires,
+        };
         output.item(report(installed)).await?;
     }
     listed()
 }
 
 async fn renew(admin: &Admin, domain: &str, request: Request) -> Answer {
-    let status = admin.node.acme.renew(domain, request).await.map_err(|error| match error {
-        AcmeError::NotManaged(_) => Refusal::new(Code::NotFound, error.to_string()),
-        _ => Refusal::new(Code::Unavailable, error.to_string()),
-    })?;
+    let status = admin
+        .node
+        .acme
+        .renew(domain, request)
+        .await
+        .map_err(|error| match error {
+            AcmeError::NotManaged(_) => Refusal::new(Code::NotFound, error.to_string()),
+            _ => Refusal::new(Code::Unavailable, error.to_string()),
+        })?;
     let report = CertificateReport::Acme(status);
-    if matches!(&report, CertificateReport::Acme(OrderStatus { error: Some(_), .. })) {
+    if matches!(
+        &report,
+        CertificateReport::Acme(OrderStatus { error: Some(_), .. })
+    ) {
         return Err(Refusal::new(Code::Unavailable, report.text()));
     }
     let mut result = json!(report);
@@ -105,8 +121,10 @@ impl CertificateReport {
     pub fn text(&self) -> String {
         let (source, installed) = match self {
             CertificateReport::Acme(status) => {
-                let omitted =
-                    status.omitted.iter().map(|(name, reason)| format!("\n  it lacks {name}: {reason}"));
+                let omitted = status
+                    .omitted
+                    .iter()
+                    .map(|(name, reason)| format!("\n  it lacks {name}: {reason}"));
                 return format!(
                     "{} (ACME): {}{}",
                     status.domain,

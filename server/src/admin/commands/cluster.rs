@@ -185,23 +185,28 @@ impl ClusterCommand {
             ClusterCommand::Status {} => done(membership.status().await),
             ClusterCommand::Join(Join { node, .. }) => join(admin, &node).await,
             ClusterCommand::Leave(_) => told(membership.leave().await),
-            ClusterCommand::Remove(Remove { node, force }) => told(membership.remove(&node, force).await),
+            ClusterCommand::Remove(Remove { node, force }) => {
+                told(membership.remove(&node, force).await)
+            }
             ClusterCommand::Sessions(Sessions { node }) => {
                 for session in membership.sessions(node.as_deref()) {
                     output.item(&session).await?;
                 }
                 crate::admin::listed()
             }
-            ClusterCommand::TransferLeader(TransferLeader { node }) => {
-                told(membership.transfer_leader(node.as_deref(), &admin.node.staying().await).await)
-            }
+            ClusterCommand::TransferLeader(TransferLeader { node }) => told(
+                membership
+                    .transfer_leader(node.as_deref(), &admin.node.staying().await)
+                    .await,
+            ),
             ClusterCommand::Drain(DrainNode { leave, .. }) => drain(admin, leave).await,
             ClusterCommand::Bootstrap(Bootstrap { force, .. }) => bootstrap(admin, force).await,
             ClusterCommand::Upgrade {} => told(membership.upgrade().await),
             ClusterCommand::Snapshot {} => told(membership.snapshot().await),
-            ClusterCommand::Certificate(_) => {
-                Err(Refusal::new(Code::BadRequest, "the tool makes certificates itself"))
-            }
+            ClusterCommand::Certificate(_) => Err(Refusal::new(
+                Code::BadRequest,
+                "the tool makes certificates itself",
+            )),
         }
     }
 }
@@ -212,8 +217,15 @@ async fn list(admin: &Admin) -> Vec<NodeReport> {
     let mut nodes = admin.node.membership.list(router.sessions.len()).await;
     let standings = router.readiness_of_peers().await;
     for node in nodes.iter_mut().filter(|node| node.state == "up") {
-        let said = standings.iter().find(|(id, _)| id.0 == node.id).and_then(|(_, said)| *said);
-        let is = if node.own { Some(router.peers.drain.is()) } else { said.map(|standing| standing.drain) };
+        let said = standings
+            .iter()
+            .find(|(id, _)| id.0 == node.id)
+            .and_then(|(_, said)| *said);
+        let is = if node.own {
+            Some(router.peers.drain.is())
+        } else {
+            said.map(|standing| standing.drain)
+        };
         match is {
             Some(Drain::Draining) => node.state = "draining".to_owned(),
             Some(Drain::Drained) => node.state = "drained".to_owned(),
@@ -227,7 +239,10 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
     let (membership, router) = (&admin.node.membership, &admin.node.router);
     let here = membership.here();
     if router.is_alone() {
-        let why = format!("no other node is up that could take the clients of {}", here.node);
+        let why = format!(
+            "no other node is up that could take the clients of {}",
+            here.node
+        );
         return Err(Refusal::new(Code::BadRequest, why));
     }
     if !router.cluster.hears_leader() {
@@ -239,24 +254,57 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
     if leaves {
         membership.leave().await.map_err(refused)?;
     }
-    let Drained { sessions, fetched, left } = drained;
-    let (node, has_left) = (here.node, if leaves { ", and has left the cluster" } else { "" });
+    let Drained {
+        sessions,
+        fetched,
+        left,
+    } = drained;
+    let (node, has_left) = (
+        here.node,
+        if leaves {
+            ", and has left the cluster"
+        } else {
+            ""
+        },
+    );
     let message = match left {
-        0 => format!("{node} is drained of {sessions} sessions; {fetched} go on on other nodes{has_left}"),
-        _ => format!("{node} is drained of {sessions} sessions; {left} did not end in time{has_left}"),
+        0 => format!(
+            "{node} is drained of {sessions} sessions; {fetched} go on on other nodes{has_left}"
+        ),
+        _ => format!(
+            "{node} is drained of {sessions} sessions; {left} did not end in time{has_left}"
+        ),
     };
-    done(DrainedNode { node, sessions, fetched, left, message })
+    done(DrainedNode {
+        node,
+        sessions,
+        fetched,
+        left,
+        message,
+    })
 }
 
 async fn bootstrap(admin: &Admin, force: bool) -> Answer {
     let membership = &admin.node.membership;
     let names = membership.names();
     // Those that are gone do not answer. One that is there and cut off from this node only may know of a leader.
-    let led = admin.node.router.readiness_of_peers().await.into_iter().find_map(|(id, said)| {
-        let name = names.iter().find(|(node, _)| *node == id).map(|(_, name)| name.clone());
-        said.filter(|standing| standing.hears_leader).and(name)
-    });
-    let message = membership.force_new_cluster(force, led.as_deref()).await.map_err(refused)?;
+    let led = admin
+        .node
+        .router
+        .readiness_of_peers()
+        .await
+        .into_iter()
+        .find_map(|(id, said)| {
+            let name = names
+                .iter()
+                .find(|(node, _)| *node == id)
+                .map(|(_, name)| name.clone());
+            said.filter(|standing| standing.hears_leader).and(name)
+        });
+    let message = membership
+        .force_new_cluster(force, led.as_deref())
+        .await
+        .map_err(refused)?;
     tracing::warn!(message, "an operator has the cluster begun anew");
     admin.node.begin_anew_when_stopped();
     done(message)
@@ -264,11 +312,21 @@ async fn bootstrap(admin: &Admin, force: bool) -> Answer {
 
 async fn join(admin: &Admin, node: &str) -> Answer {
     let name: NodeName = node.parse().map_err(|()| {
-        Refusal::new(Code::BadAddress, format!("{node:?} is no node's name, as meerkat@meerkat-0"))
+        Refusal::new(
+            Code::BadAddress,
+            format!("{node:?} is no node's name, as meerkat@meerkat-0"),
+        )
     })?;
     let (running, config) = (&admin.node, admin.node.config());
-    let joins =
-        running.membership.join(&running.data_dir, &config.cluster, &*running.router.store, &name).await;
+    let joins = running
+        .membership
+        .join(
+            &running.data_dir,
+            &config.cluster,
+            &*running.router.store,
+            &name,
+        )
+        .await;
     let joins = joins.map_err(refused)?;
     tracing::info!(node, "an operator tells this node to join");
     if joins.begins_anew {

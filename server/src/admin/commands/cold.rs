@@ -68,8 +68,13 @@ impl ColdCommand {
 }
 
 fn cold(admin: &Admin) -> Result<&Arc<Cold>, Refusal> {
-    let unset = "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
-    admin.node.cold.as_ref().ok_or_else(|| Refusal::new(Code::Unavailable, unset))
+    let unset =
+        "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
+    admin
+        .node
+        .cold
+        .as_ref()
+        .ok_or_else(|| Refusal::new(Code::Unavailable, unset))
 }
 
 async fn move_now(admin: &Admin, arguments: Move) -> Answer {
@@ -109,9 +114,18 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
         false => format!("{messages} moved, in {files} of {} bytes", moved.bytes),
     };
     if !arguments.dry_run {
-        tracing::info!(messages = moved.messages, files = moved.files, "an operator moved old messages");
+        tracing::info!(
+            messages = moved.messages,
+            files = moved.files,
+            "an operator moved old messages"
+        );
     }
-    done(MovedNow { moved, before: format_utc(before), dry_run: arguments.dry_run, message })
+    done(MovedNow {
+        moved,
+        before: format_utc(before),
+        dry_run: arguments.dry_run,
+        message,
+    })
 }
 
 async fn verify(admin: &Admin) -> Answer {

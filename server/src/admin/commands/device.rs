@@ -34,8 +34,12 @@ impl DeviceCommand {
         let devices = &admin.node.c2s.devices;
         if let DeviceCommand::Revoke { id, .. } = &self {
             let revoked = devices.revoke(&account.jid, account.number, id).await?;
-            let device = revoked
-                .ok_or_else(|| Refusal::new(Code::NotFound, format!("{} has no device {id}", account.jid)))?;
+            let device = revoked.ok_or_else(|| {
+                Refusal::new(
+                    Code::NotFound,
+                    format!("{} has no device {id}", account.jid),
+                )
+            })?;
             let advice = if device.password.is_some() {
                 ". It has known the password: change that to keep it out"
             } else {

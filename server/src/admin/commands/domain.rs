@@ -69,7 +69,8 @@ fn read_pem(file: &str) -> Result<String, String> {
     use std::io::Read;
     const MAX_BYTES: usize = 128 * 1024;
     let mut bytes = Vec::new();
-    let read = std::fs::File::open(file).and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
+    let read = std::fs::File::open(file)
+        .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
     match read.map_err(|error| error.to_string())? {
         MAX_BYTES => Err("it is larger than any chain or key".to_owned()),
         _ => meerkat_base::text_encoding::decoded(&bytes).map_err(|_| "it is not PEM".to_owned()),
@@ -78,9 +79,9 @@ fn read_pem(file: &str) -> Result<String, String> {
 
 impl Named {
     pub(crate) fn parse(&self) -> Result<Domain, Refusal> {
-        self.domain
-            .parse()
-            .map_err(|()| Refusal::new(Code::BadAddress, format!("{} is not a domain", self.domain)))
+        self.domain.parse().map_err(|()| {
+            Refusal::new(Code::BadAddress, format!("{} is not a domain", self.domain))
+        })
     }
 }
 
@@ -89,7 +90,13 @@ impl DomainCommand {
         let node = &*admin.node;
         let mut stored = domains::read(&*node.router.store).await?;
         let configured = node.configured();
-        stored.retain(|name, _| configured.general.hosts.iter().all(|host| host.as_str() != name));
+        stored.retain(|name, _| {
+            configured
+                .general
+                .hosts
+                .iter()
+                .all(|host| host.as_str() != name)
+        });
         let (named, state, outcome) = match self {
             DomainCommand::List {} => {
                 for name in configured
@@ -99,7 +106,9 @@ impl DomainCommand {
                     .map(Domain::as_str)
                     .chain(stored.keys().map(String::as_str))
                 {
-                    output.item(report(node, name, stored.get(name)).await?).await?;
+                    output
+                        .item(report(node, name, stored.get(name)).await?)
+                        .await?;
                 }
                 return listed();
             }
@@ -110,15 +119,27 @@ impl DomainCommand {
                     domain => done(report(node, &name, domain).await?),
                 };
             }
-            DomainCommand::Add(Add { domain, certificate, key }) => {
+            DomainCommand::Add(Add {
+                domain,
+                certificate,
+                key,
+            }) => {
                 let name = Named { domain }.parse()?;
-                return add(node, &name, stored.remove(name.as_str()), certificate.zip(key)).await;
+                return add(
+                    node,
+                    &name,
+                    stored.remove(name.as_str()),
+                    certificate.zip(key),
+                )
+                .await;
             }
             DomainCommand::Enable(named) => (named, DomainState::Enabled, "is served"),
             DomainCommand::Disable(named) => (named, DomainState::Disabled, "is disabled"),
-            DomainCommand::Remove(named) => {
-                (named, DomainState::Removing, "is being removed with its accounts")
-            }
+            DomainCommand::Remove(named) => (
+                named,
+                DomainState::Removing,
+                "is being removed with its accounts",
+            ),
         };
         let name = named.parse()?;
         match stored.remove(name.as_str()) {
@@ -145,9 +166,16 @@ async fn add(
         Some(DomainState::Removing) => return Err(being_removed(name)),
         Some(state) if pem.is_some() => (state, "has a new certificate"),
         None if !node.router.is_ours(name) => (DomainState::Enabled, "is served"),
-        _ => return Err(Refusal::new(Code::Exists, format!("{name} is a domain of this server already"))),
+        _ => {
+            return Err(Refusal::new(
+                Code::Exists,
+                format!("{name} is a domain of this server already"),
+            ));
+        }
     };
-    let certificate = pem.map(|(chain, key)| seal(node, name, &chain, &key)).transpose()?;
+    let certificate = pem
+        .map(|(chain, key)| seal(node, name, &chain, &key))
+        .transpose()?;
     store(node, name, state, certificate, outcome).await
 }
 
@@ -155,12 +183,18 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
     let chain = &pem::clean(chain.as_bytes(), PemContent::Certificates)
         .map_err(|fault| Refusal::new(Code::BadRequest, format!("the certificate file {fault}")))?;
     let config = node.config();
-    let Some(pair) = config.tls.seal_key.as_ref().and_then(|secret| SealedPair::seal(chain, key, secret))
+    let Some(pair) = config
+        .tls
+        .seal_key
+        .as_ref()
+        .and_then(|secret| SealedPair::seal(chain, key, secret))
     else {
         let why = "a private key is stored only encrypted: set tls.seal_key to one long random text on all nodes, and reload";
         return Err(Refusal::new(Code::BadConfiguration, why));
     };
-    let identity = node.unseal(name, &pair, &config).map_err(|why| Refusal::new(Code::BadRequest, why))?;
+    let identity = node
+        .unseal(name, &pair, &config)
+        .map_err(|why| Refusal::new(Code::BadRequest, why))?;
     if !identity.is_for_its_domain() {
         let names = identity.status().names.join(", ");
         return Err(Refusal::new(
@@ -187,7 +221,11 @@ async fn store(
     domains::write(
         &node.router,
         name,
-        Some(&StoredDomain { state, certificate, changed: node.router.now() }),
+        Some(&StoredDomain {
+            state,
+            certificate,
+            changed: node.router.now(),
+        }),
     )
     .await?;
     let mut message = format!("The domain {name} {outcome}");
@@ -199,15 +237,29 @@ async fn store(
     done(json!({ "domain": name, "state": state, "message": message }))
 }
 
-async fn report(node: &Node, name: &str, stored: Option<&StoredDomain>) -> Result<DomainReport, Refusal> {
-    let certificate = stored.and_then(|domain| domain.certificate.as_ref()).map(|pair| {
-        let status = node.unseal(name, pair, &node.config()).map(|identity| identity.status());
-        let until = |seconds: i64| format_utc(seconds.max(0) as u64 * 1000);
-        status.map_or_else(
-            |why| why,
-            |status| format!("for {}, until {}", status.names.join(", "), until(status.expires)),
-        )
-    });
+async fn report(
+    node: &Node,
+    name: &str,
+    stored: Option<&StoredDomain>,
+) -> Result<DomainReport, Refusal> {
+    let certificate = stored
+        .and_then(|domain| domain.certificate.as_ref())
+        .map(|pair| {
+            let status = node
+                .unseal(name, pair, &node.config())
+                .map(|identity| identity.status());
+            let until = |seconds: i64| format_utc(seconds.max(0) as u64 * 1000);
+            status.map_or_else(
+                |why| why,
+                |status| {
+                    format!(
+                        "for {}, until {}",
+                        status.names.join(", "),
+                        until(status.expires)
+                    )
+                },
+            )
+        });
     Ok(DomainReport {
         domain: name.to_owned(),
         state: stored.map_or(DomainState::Enabled, |domain| domain.state),
@@ -223,5 +275,8 @@ fn missing(name: &str) -> Refusal {
 }
 
 fn being_removed(name: &str) -> Refusal {
-    Refusal::new(Code::Busy, format!("{name} is being removed; it can be added again after that"))
+    Refusal::new(
+        Code::Busy,
+        format!("{name} is being removed; it can be added again after that"),
+    )
 }

@@ -34,7 +34,11 @@ pub struct Exported {
 
 pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> Answer {
     let account = account(admin, user).await?;
-    let mut export = Export { admin, account, output };
+    let mut export = Export {
+        admin,
+        account,
+        output,
+    };
     export.account().await?;
     export.contacts().await?;
     export.items().await?;
@@ -57,16 +61,32 @@ type Done = Result<(), crate::admin::Refusal>;
 
 impl Export<'_> {
     async fn begin(&mut self, part: &str) -> Done {
-        self.output.item(Exported { part: part.to_owned(), value: None }).await
+        self.output
+            .item(Exported {
+                part: part.to_owned(),
+                value: None,
+            })
+            .await
     }
 
     async fn put(&mut self, part: &str, value: Value) -> Done {
-        self.output.item(Exported { part: part.to_owned(), value: Some(value) }).await
+        self.output
+            .item(Exported {
+                part: part.to_owned(),
+                value: Some(value),
+            })
+            .await
     }
 
     async fn account(&mut self) -> Done {
         self.begin("account").await?;
-        let last = self.admin.node.router.store.last_logout(self.account.number).await?;
+        let last = self
+            .admin
+            .node
+            .router
+            .store
+            .last_logout(self.account.number)
+            .await?;
         let account = json!({
             "jid": self.account.jid.as_str(),
             "created": format_utc(self.account.created),
@@ -120,7 +140,9 @@ impl Export<'_> {
         let mut filter = Filter::default();
         loop {
             let store = &self.admin.node.router.store;
-            let page = store.archived(self.account.number, &filter, End::Oldest, PAGE).await?;
+            let page = store
+                .archived(self.account.number, &filter, End::Oldest, PAGE)
+                .await?;
             filter.after = page.last().map(|message| message.id);
             let is_last = page.len() < PAGE;
             for message in page {
@@ -138,8 +160,16 @@ impl Export<'_> {
         self.begin("events").await?;
         let mut after = OutboxPosition(0);
         loop {
-            let rows = self.admin.node.router.store.outbox(after, EVENT_BYTES, EVENT_ROWS).await?;
-            let Some(last) = rows.last() else { return Ok(()) };
+            let rows = self
+                .admin
+                .node
+                .router
+                .store
+                .outbox(after, EVENT_BYTES, EVENT_ROWS)
+                .await?;
+            let Some(last) = rows.last() else {
+                return Ok(());
+            };
             after = last.place;
             for item in rows.iter().filter_map(OutboxRow::items).flatten() {
                 let event = match item {
@@ -160,8 +190,16 @@ impl Export<'_> {
         self.begin("waiting").await?;
         let mut after = MessageId(0);
         loop {
-            let page = self.admin.node.router.store.waiting(self.account.number, after, PAGE).await?;
-            let Some(last) = page.last() else { return Ok(()) };
+            let page = self
+                .admin
+                .node
+                .router
+                .store
+                .waiting(self.account.number, after, PAGE)
+                .await?;
+            let Some(last) = page.last() else {
+                return Ok(());
+            };
             after = last.id;
             for message in page {
                 let message = self.message(message);
@@ -177,7 +215,9 @@ impl Export<'_> {
         loop {
             let store = &self.admin.node.router.store;
             let page = store.files(Some(self.account.number), &after, PAGE).await?;
-            let Some(last) = page.last() else { return Ok(()) };
+            let Some(last) = page.last() else {
+                return Ok(());
+            };
             after.clone_from(&last.name);
             for file in page {
                 let file = json!({
@@ -197,7 +237,10 @@ impl Export<'_> {
 
     /// Its own nodes, and those that it has made at the service.
     async fn pubsub(&mut self) -> Done {
-        let (store, filter) = (&*self.admin.node.router.store, NodeFilter::OfAccount(self.account.number));
+        let (store, filter) = (
+            &*self.admin.node.router.store,
+            NodeFilter::OfAccount(self.account.number),
+        );
         self.begin("pubsubNodes").await?;
         let mut nodes = Nodes::of(store, filter);
         while let Some(node) = nodes.next().await? {
@@ -207,15 +250,28 @@ impl Export<'_> {
         let mut nodes = Nodes::of(store, filter);
         while let Some(node) = nodes.next().await? {
             list_items(self.admin, &node, self.output, |item| {
-                json!(Exported { part: "pubsubItems".into(), value: Some(item) })
+                json!(Exported {
+                    part: "pubsubItems".into(),
+                    value: Some(item)
+                })
             })
             .await?;
         }
         Ok(())
     }
 
-    fn message(&self, Saved { id, time, stanza, .. }: Saved) -> Value {
-        let id = self.admin.node.router.stanza_ids.encode(self.account.number, id);
+    fn message(
+        &self,
+        Saved {
+            id, time, stanza, ..
+        }: Saved,
+    ) -> Value {
+        let id = self
+            .admin
+            .node
+            .router
+            .stanza_ids
+            .encode(self.account.number, id);
         json!({ "id": id, "time": format_utc(time), "stanza": text(&stanza) })
     }
 }

@@ -39,7 +39,11 @@ impl InviteCommand {
     pub(crate) async fn run(self, admin: &Admin, output: &mut Output) -> Answer {
         let invites = &admin.node.c2s.invites;
         match self {
-            InviteCommand::Create { domain, username, uses } => {
+            InviteCommand::Create {
+                domain,
+                username,
+                uses,
+            } => {
                 let invite = Invite {
                     domain: domain_name(&domain)?,
                     username,
@@ -47,8 +51,17 @@ impl InviteCommand {
                     registers: true,
                     ..Invite::default()
                 };
-                let link = invites.create(invite).await.map_err(refusals::of_stanza_error)?;
-                let message = link.page.iter().chain([&link.uri]).cloned().collect::<Vec<_>>().join("\n");
+                let link = invites
+                    .create(invite)
+                    .await
+                    .map_err(refusals::of_stanza_error)?;
+                let message = link
+                    .page
+                    .iter()
+                    .chain([&link.uri])
+                    .cloned()
+                    .collect::<Vec<_>>()
+                    .join("\n");
                 done(
                     json!({ "uri": link.uri, "page": link.page, "expires": format_utc(link.expires), "message": message }),
                 )
@@ -56,13 +69,17 @@ impl InviteCommand {
             InviteCommand::List {} => {
                 for (id, invite) in invites.list().await? {
                     let mut listed = json!(invite);
-                    (listed["id"], listed["expires"]) = (id.into(), format_utc(invite.expires).into());
+                    (listed["id"], listed["expires"]) =
+                        (id.into(), format_utc(invite.expires).into());
                     output.item(listed).await?;
                 }
                 listed()
             }
             InviteCommand::Revoke { id } => match invites.remove(|known, _| known == id).await? {
-                0 => Err(Refusal::new(Code::NotFound, format!("there is no invitation {id}"))),
+                0 => Err(Refusal::new(
+                    Code::NotFound,
+                    format!("there is no invitation {id}"),
+                )),
                 _ => done(json!({ "message": format!("The invitation {id} was ended") })),
             },
         }

@@ -118,7 +118,11 @@ async fn verify(admin: &Admin) -> Answer {
         1 => "There is 1 fault".to_owned(),
         _ => format!("There are {faults} faults"),
     };
-    done(Looked { verified, faults, message })
+    done(Looked {
+        verified,
+        faults,
+        message,
+    })
 }
 
 async fn purge(admin: &Admin, arguments: Purge) -> Answer {
@@ -127,13 +131,20 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         (Some(date), _) => time(date)?,
         (None, days) => {
             let days = days.ok_or_else(|| Refusal::new(Code::BadRequest, "there is no time"))?;
-            admin.node.router.now().saturating_sub(u64::from(days).saturating_mul(DAY))
+            admin
+                .node
+                .router
+                .now()
+                .saturating_sub(u64::from(days).saturating_mul(DAY))
         }
     };
     let (of, messages) = match (&arguments.domain, &arguments.user) {
         (_, Some(user)) => {
             let account = account(admin, user).await?;
-            (account.jid.to_string(), purge_one(store, account.number, before, arguments.dry_run).await?)
+            (
+                account.jid.to_string(),
+                purge_one(store, account.number, before, arguments.dry_run).await?,
+            )
         }
         (Some(domain), None) => {
             let domain = served(admin, domain)?;
@@ -143,9 +154,18 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
             }
             (domain.clone(), messages)
         }
-        (None, None) => return Err(Refusal::new(Code::BadRequest, "there is neither domain nor account")),
+        (None, None) => {
+            return Err(Refusal::new(
+                Code::BadRequest,
+                "there is neither domain nor account",
+            ));
+        }
     };
-    let entries = if messages == 1 { "1 message".to_owned() } else { format!("{messages} messages") };
+    let entries = if messages == 1 {
+        "1 message".to_owned()
+    } else {
+        format!("{messages} messages")
+    };
     let message = match arguments.dry_run {
         true => format!("{entries} would go from the archives of {of}; nothing was dropped"),
         false => format!("{entries} went from the archives of {of}"),
@@ -153,7 +173,12 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
     if !arguments.dry_run {
         tracing::info!(%of, messages, before = format_utc(before), "an operator purged archives");
     }
-    done(Purged { messages, before: format_utc(before), dry_run: arguments.dry_run, message })
+    done(Purged {
+        messages,
+        before: format_utc(before),
+        dry_run: arguments.dry_run,
+        message,
+    })
 }
 
 async fn purge_one(
@@ -166,33 +191,68 @@ async fn purge_one(
         return retention::purge(store, owner, before).await;
     }
     // Up to the first that stays, as a purge does.
-    let young = Filter { start: Some(before), ..Filter::default() };
+    let young = Filter {
+        start: Some(before),
+        ..Filter::default()
+    };
     let stays = store.archived(owner, &young, End::Oldest, 1).await?;
-    let filter = Filter { before: stays.first().map(|message| message.id), ..Filter::default() };
+    let filter = Filter {
+        before: stays.first().map(|message| message.id),
+        ..Filter::default()
+    };
     store.count_archived(owner, &filter, u64::MAX).await
 }
 
 async fn count(admin: &Admin, arguments: Count, output: &mut Output) -> Answer {
     let store = &*admin.node.router.store;
-    let of = |owner| async move { store.count_archived(owner, &Filter::default(), u64::MAX).await };
+    let of = |owner| async move {
+        store
+            .count_archived(owner, &Filter::default(), u64::MAX)
+            .await
+    };
     if let Some(user) = &arguments.user {
         let account = account(admin, user).await?;
         let messages = of(account.number).await?;
-        output.item(Counted { jid: Some(account.jid.to_string()), domain: None, messages }).await?;
+        output
+            .item(Counted {
+                jid: Some(account.jid.to_string()),
+                domain: None,
+                messages,
+            })
+            .await?;
         return listed();
     }
     let domains = match &arguments.domain {
         Some(domain) => vec![served(admin, domain)?],
-        None => admin.node.config().general.hosts.iter().map(|host| host.as_str().to_owned()).collect(),
+        None => admin
+            .node
+            .config()
+            .general
+            .hosts
+            .iter()
+            .map(|host| host.as_str().to_owned())
+            .collect(),
     };
     for domain in domains {
         let (mut accounts, mut all) = (AccountPager::of(store, &domain), 0);
         while let Some(account) = accounts.next().await? {
             let messages = of(account.number).await?;
             all += messages;
-            output.item(Counted { jid: Some(account.jid.to_string()), domain: None, messages }).await?;
+            output
+                .item(Counted {
+                    jid: Some(account.jid.to_string()),
+                    domain: None,
+                    messages,
+                })
+                .await?;
         }
-        output.item(Counted { jid: None, domain: Some(domain.clone()), messages: all }).await?;
+        output
+            .item(Counted {
+                jid: None,
+                domain: Some(domain.clone()),
+                messages: all,
+            })
+            .await?;
     }
     listed()
 }

@@ -158,23 +158,43 @@ impl MucCommand {
                 room.find(admin)?.create(&owner, nick).await
             }
             MucCommand::ListRoomUsers(room) => {
-                room.find(admin)?.list("role", Role::PRESENT.map(Role::as_str).into(), output).await
+                room.find(admin)?
+                    .list("role", Role::PRESENT.map(Role::as_str).into(), output)
+                    .await
             }
             MucCommand::ListRoomAffiliations { room, affiliation } => {
-                let wanted =
-                    Affiliation::LISTED.into_iter().filter(|one| affiliation.is_none_or(|only| only == *one));
-                room.find(admin)?.list("affiliation", wanted.map(Affiliation::as_str).collect(), output).await
+                let wanted = Affiliation::LISTED
+                    .into_iter()
+                    .filter(|one| affiliation.is_none_or(|only| only == *one));
+                room.find(admin)?
+                    .list(
+                        "affiliation",
+                        wanted.map(Affiliation::as_str).collect(),
+                        output,
+                    )
+                    .await
             }
             MucCommand::DeleteRoom { room, reason } => {
                 room.find(admin)?
-                    .set(reason.within(Element::new("destroy", ns::MUC_OWNER)), "destroyed")
+                    .set(
+                        reason.within(Element::new("destroy", ns::MUC_OWNER)),
+                        "destroyed",
+                    )
                     .await
             }
-            MucCommand::SetUserAffiliation { room, user, affiliation } => {
+            MucCommand::SetUserAffiliation {
+                room,
+                user,
+                affiliation,
+            } => {
                 let user = refusals::address(&user)?.bare();
                 let affiliation = affiliation.as_str();
-                let item = item.attr("jid", user.as_str()).attr("affiliation", affiliation);
-                room.find(admin)?.set(item, &format!("{user} has the affiliation {affiliation}")).await
+                let item = item
+                    .attr("jid", user.as_str())
+                    .attr("affiliation", affiliation);
+                room.find(admin)?
+                    .set(item, &format!("{user} has the affiliation {affiliation}"))
+                    .await
             }
             MucCommand::SetUserRole { room, nick, role } => {
                 room.find(admin)?
@@ -192,9 +212,15 @@ impl MucCommand {
                     )
                     .await
             }
-            MucCommand::InviteUser { room, sender, recipient, reason } => {
-                let x = Element::new("x", ns::MUC_USER)
-                    .child(reason.within(Element::new("invite", ns::MUC_USER).attr("to", &recipient)));
+            MucCommand::InviteUser {
+                room,
+                sender,
+                recipient,
+                reason,
+            } => {
+                let x = Element::new("x", ns::MUC_USER).child(
+                    reason.within(Element::new("invite", ns::MUC_USER).attr("to", &recipient)),
+                );
                 room.find(admin)?
                     .send(
                         Some(sender),
@@ -206,31 +232,46 @@ impl MucCommand {
             MucCommand::SendMessageToRoom { room, from, body } => {
                 let message = Stanza::message(Type::Groupchat).with_id(&random_id());
                 room.find(admin)?
-                    .send(from, message.with_child(&Element::new("body", ns::CLIENT).text(&body)), "sent")
+                    .send(
+                        from,
+                        message.with_child(&Element::new("body", ns::CLIENT).text(&body)),
+                        "sent",
+                    )
                     .await
             }
             MucCommand::GetRoomConfig(room) => {
                 let mut fields = room.find(admin)?.config().await?;
                 // Scripts compare this output, which has had no such line for rooms without a linked node.
                 fields.retain(|(name, _, values)| name != "pubsub" || !values.is_empty());
-                let lines: Vec<_> =
-                    fields.iter().map(|(name, _, values)| format!("{name}={values}")).collect();
-                let config: serde_json::Map<_, _> =
-                    fields.into_iter().map(|(name, _, values)| (name, values.into())).collect();
+                let lines: Vec<_> = fields
+                    .iter()
+                    .map(|(name, _, values)| format!("{name}={values}"))
+                    .collect();
+                let config: serde_json::Map<_, _> = fields
+                    .into_iter()
+                    .map(|(name, _, values)| (name, values.into()))
+                    .collect();
                 done(json!({ "config": config, "message": lines.join("\n") }))
             }
-            MucCommand::ChangeRoomConfiguration { room, set } => room.find(admin)?.configure(&set).await,
+            MucCommand::ChangeRoomConfiguration { room, set } => {
+                room.find(admin)?.configure(&set).await
+            }
         }
     }
 }
 
 impl Room {
     fn find(self, admin: &Admin) -> Result<Target<'_>, Refusal> {
-        let jid = BareJid::parse(&self.room).ok().filter(|jid| !jid.is_domain());
+        let jid = BareJid::parse(&self.room)
+            .ok()
+            .filter(|jid| !jid.is_domain());
         let jid = jid.ok_or_else(|| {
             Refusal::new(
                 Code::BadAddress,
-                format!("{} is not the address of a room, NAME@conference.DOMAIN", self.room),
+                format!(
+                    "{} is not the address of a room, NAME@conference.DOMAIN",
+                    self.room
+                ),
             )
         })?;
         check_service(admin, jid.domain())?;
@@ -240,7 +281,9 @@ impl Room {
 
 impl Reason {
     fn within(self, parent: Element) -> Element {
-        let reason = self.reason.map(|reason| Element::new("reason", parent.ns()).text(&reason));
+        let reason = self
+            .reason
+            .map(|reason| Element::new("reason", parent.ns()).text(&reason));
         parent.children(reason)
     }
 }
@@ -249,18 +292,29 @@ impl Target<'_> {
     async fn ask(&self, from: Option<String>, stanza: Stanza) -> Result<Option<Element>, Refusal> {
         let node = &self.admin.node;
         let from = from.map_or(Ok(self.jid.jid()), |from| refusals::address(&from))?;
-        node.rooms.command(&self.jid, from, stanza, &node.router).await.map_err(refusals::of_stanza_error)
+        node.rooms
+            .command(&self.jid, from, stanza, &node.router)
+            .await
+            .map_err(refusals::of_stanza_error)
     }
 
     async fn get(&self, query: Element) -> Result<Element, Refusal> {
-        Ok(self.ask(None, Stanza::iq(Type::Get, "operator").with_child(&query)).await?.unwrap_or(query))
+        Ok(self
+            .ask(None, Stanza::iq(Type::Get, "operator").with_child(&query))
+            .await?
+            .unwrap_or(query))
     }
 
     async fn set(&self, child: Element, outcome: &str) -> Answer {
-        let namespace = if child.ns() == ns::MUC_ADMIN { ns::MUC_ADMIN } else { ns::MUC_OWNER };
+        let namespace = if child.ns() == ns::MUC_ADMIN {
+            ns::MUC_ADMIN
+        } else {
+            ns::MUC_OWNER
+        };
         self.send(
             None,
-            Stanza::iq(Type::Set, "operator").with_child(&Element::new("query", namespace).child(child)),
+            Stanza::iq(Type::Set, "operator")
+                .with_child(&Element::new("query", namespace).child(child)),
             outcome,
         )
         .await
@@ -276,26 +330,39 @@ impl Target<'_> {
         let node = &self.admin.node;
         let owner = refusals::address(owner)?.bare();
         if !self.jid.domain().starts_with(MUC_LABEL) {
-            return Err(Refusal::new(Code::BadAddress, "rooms of MUC Light are made by clients"));
+            return Err(Refusal::new(
+                Code::BadAddress,
+                "rooms of MUC Light are made by clients",
+            ));
         }
         if node.router.is_served(owner.domain()) {
             super::mam::account(self.admin, owner.as_str()).await?;
         }
         // An invalid nick must not leave a room behind.
         if let Some(nick) = nick.as_deref().filter(|nick| !nick.is_empty()) {
-            meerkat_modules::muc::nick::address(&self.jid, nick).map_err(refusals::of_stanza_error)?;
+            meerkat_modules::muc::nick::address(&self.jid, nick)
+                .map_err(refusals::of_stanza_error)?;
         }
-        node.rooms.create(&self.jid, &owner, &node.router).await.map_err(refusals::of_stanza_error)?;
-        let item =
-            Element::new("item", ns::MUC_ADMIN).attr("jid", owner.as_str()).attr("affiliation", "owner");
-        self.set(item.attr_opt("nick", nick), &format!("made, and owned by {owner}")).await
+        node.rooms
+            .create(&self.jid, &owner, &node.router)
+            .await
+            .map_err(refusals::of_stanza_error)?;
+        let item = Element::new("item", ns::MUC_ADMIN)
+            .attr("jid", owner.as_str())
+            .attr("affiliation", "owner");
+        self.set(
+            item.attr_opt("nick", nick),
+            &format!("made, and owned by {owner}"),
+        )
+        .await
     }
 
     async fn list(&self, attribute: &str, values: Vec<&str>, output: &mut Output) -> Answer {
         for value in values {
             let mut after = Some(String::new());
             while let Some(last) = after {
-                let set = Element::new("set", ns::RSM).child(Element::new("after", ns::RSM).text(&last));
+                let set =
+                    Element::new("set", ns::RSM).child(Element::new("after", ns::RSM).text(&last));
                 let page = self
                     .get(
                         Element::new("query", ns::MUC_ADMIN)
@@ -303,12 +370,19 @@ impl Target<'_> {
                             .child(set),
                     )
                     .await?;
-                after =
-                    page.find("set", ns::RSM).and_then(|set| set.find("last", ns::RSM)).map(Element::content);
-                let items: Vec<_> = page.elements().filter(|item| item.name() == "item").collect();
+                after = page
+                    .find("set", ns::RSM)
+                    .and_then(|set| set.find("last", ns::RSM))
+                    .map(Element::content);
+                let items: Vec<_> = page
+                    .elements()
+                    .filter(|item| item.name() == "item")
+                    .collect();
                 for item in items {
-                    let fields: serde_json::Map<_, _> =
-                        item.attributes().map(|(name, text)| (name.to_owned(), text.into())).collect();
+                    let fields: serde_json::Map<_, _> = item
+                        .attributes()
+                        .map(|(name, text)| (name.to_owned(), text.into()))
+                        .collect();
                     output.item(fields).await?;
                 }
             }
@@ -319,11 +393,15 @@ impl Target<'_> {
     /// Each field with its short name, and its values between commas.
     async fn config(&self) -> Result<Vec<(String, Element, String)>, Refusal> {
         let query = self.get(Element::new("query", ns::MUC_OWNER)).await?;
-        let Some(form) = Submitted::within(&query) else { return Ok(Vec::new()) };
+        let Some(form) = Submitted::within(&query) else {
+            return Ok(Vec::new());
+        };
         let named = |field: &Element| {
             let var = field.attribute("var")?;
             Some((
-                var.strip_prefix("muc#")?.trim_start_matches("roomconfig_").to_owned(),
+                var.strip_prefix("muc#")?
+                    .trim_start_matches("roomconfig_")
+                    .to_owned(),
                 field.clone(),
                 form.values(var)?.join(","),
             ))
@@ -336,7 +414,13 @@ impl Target<'_> {
         let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
         for setting in settings {
             let found = setting.split_once('=').and_then(|(name, text)| {
-                Some((&fields.iter().find(|field| field.0.eq_ignore_ascii_case(name))?.1, text))
+                Some((
+                    &fields
+                        .iter()
+                        .find(|field| field.0.eq_ignore_ascii_case(name))?
+                        .1,
+                    text,
+                ))
             });
             let (field, text) = found.ok_or_else(|| {
                 Refusal::new(
@@ -344,16 +428,25 @@ impl Target<'_> {
                     format!("{setting} is not FIELD=VALUE with a field that getRoomConfig prints"),
                 )
             })?;
-            let [type_, var] = ["type", "var"].map(|name| field.attribute(name).unwrap_or_default());
+            let [type_, var] =
+                ["type", "var"].map(|name| field.attribute(name).unwrap_or_default());
             let values = text
                 .split(|letter| letter == ',' && type_.ends_with("multi"))
                 .filter(|text| !text.is_empty());
             form.push(forms::field(type_, var, "").children(values.map(forms::value)));
         }
         // Operators' scripts switch the archive with `enablelogging`.
-        let [logging, archiving] = ["muc#roomconfig_enablelogging", "muc#roomconfig_enablearchiving"];
-        if let (Some(values), None) = (Submitted(&form).values(logging), Submitted(&form).values(archiving)) {
-            form.push(forms::field("boolean", archiving, "").children(values.iter().map(forms::value)));
+        let [logging, archiving] = [
+            "muc#roomconfig_enablelogging",
+            "muc#roomconfig_enablearchiving",
+        ];
+        if let (Some(values), None) = (
+            Submitted(&form).values(logging),
+            Submitted(&form).values(archiving),
+        ) {
+            form.push(
+                forms::field("boolean", archiving, "").children(values.iter().map(forms::value)),
+            );
         }
         self.set(form, "configured").await
     }
@@ -365,13 +458,20 @@ async fn list_rooms(admin: &Admin, only: Option<String>, output: &mut Output) ->
     let names = admin.node.membership.names();
     let domains: Vec<String> = match only.as_deref().map(domain_name).transpose()? {
         Some(domain) => check_service(admin, &domain).map(|()| vec![domain])?,
-        None => config.general.hosts.iter().flat_map(|host| config.room_domains(host)).collect(),
+        None => config
+            .general
+            .hosts
+            .iter()
+            .flat_map(|host| config.room_domains(host))
+            .collect(),
     };
     for domain in domains {
         let mut records = Records::of(&*router.store, &domain);
         while let Some((_, jid, record)) = records.next().await? {
-            let node =
-                names.iter().find(|(id, _)| *id == router.cluster.owner_node(&jid)).map(|(_, name)| name);
+            let node = names
+                .iter()
+                .find(|(id, _)| *id == router.cluster.owner_node(&jid))
+                .map(|(_, name)| name);
             let config = &record.config;
             let title = record.fields.get("roomname").unwrap_or(&record.config.name);
             if record.destroyed.is_none() {

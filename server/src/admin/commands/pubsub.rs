@@ -52,7 +52,8 @@ impl PubsubCommand {
         match self {
             PubsubCommand::Nodes(service) => {
                 let service = service.find(admin).await?;
-                let mut nodes = Nodes::of(&*admin.node.router.store, NodeFilter::OfService(&service));
+                let mut nodes =
+                    Nodes::of(&*admin.node.router.store, NodeFilter::OfService(&service));
                 while let Some(node) = nodes.next().await? {
                     if node.exists() {
                         output.item(describe(&node)).await?;
@@ -61,7 +62,9 @@ impl PubsubCommand {
                 listed()
             }
             PubsubCommand::Items(name) => {
-                list_items(admin, &name.find(admin).await?, output, |item| item).await.and_then(|()| listed())
+                list_items(admin, &name.find(admin).await?, output, |item| item)
+                    .await
+                    .and_then(|()| listed())
             }
             PubsubCommand::Delete(name) => name.ask(admin, "delete").await,
             PubsubCommand::Purge(name) => name.ask(admin, "purge").await,
@@ -86,8 +89,15 @@ impl Service {
 impl NodeName {
     async fn find(&self, admin: &Admin) -> Result<Node, Refusal> {
         let service = self.service.find(admin).await?;
-        let node = Node::find(&*admin.node.router.store, &service, &self.node).await?.filter(Node::exists);
-        node.ok_or_else(|| Refusal::new(Code::NotFound, format!("{service} has no node {}", self.node)))
+        let node = Node::find(&*admin.node.router.store, &service, &self.node)
+            .await?
+            .filter(Node::exists);
+        node.ok_or_else(|| {
+            Refusal::new(
+                Code::NotFound,
+                format!("{service} has no node {}", self.node),
+            )
+        })
     }
 
     /// As an owner would, so that subscribers are told.
@@ -101,7 +111,9 @@ impl NodeName {
         );
         let query = Element::new("pubsub", ns::PUBSUB_OWNER)
             .child(Element::new(verb, ns::PUBSUB_OWNER).attr("node", &at.name));
-        Box::pin(request.answer(&query, true)).await.map_err(refusals::of_stanza_error)?;
+        Box::pin(request.answer(&query, true))
+            .await
+            .map_err(refusals::of_stanza_error)?;
         request.tell().await;
         tracing::info!(service = %at.service, node = at.name, "an operator {verb}d a node of PubSub");
         done(json!({ "message": format!("The node {} of {} was {verb}d", at.name, at.service) }))
@@ -126,10 +138,15 @@ pub(crate) async fn list_items(
     output: &mut Output,
     wrap: fn(Value) -> Value,
 ) -> Result<(), Refusal> {
-    let mut filter = ItemFilter { limit: PAGE, ..ItemFilter::all(node.at.number) };
+    let mut filter = ItemFilter {
+        limit: PAGE,
+        ..ItemFilter::all(node.at.number)
+    };
     loop {
         let page = admin.node.router.store.pubsub().find_items(filter).await?;
-        let Some(last) = page.last() else { return Ok(()) };
+        let Some(last) = page.last() else {
+            return Ok(());
+        };
         filter.after = last.sequence;
         for item in page {
             let item = json!({

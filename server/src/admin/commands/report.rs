@@ -51,10 +51,17 @@ impl ReportCommand {
                 }
                 listed()
             }
-            ReportCommand::Delete { jid } => match reports::delete(store, &refusals::address(&jid)?).await? {
-                0 => Err(Refusal::new(Code::NotFound, format!("there is no report about {jid}"))),
-                count => done(json!({ "deleted": count, "message": format!("Reports deleted: {count}") })),
-            },
+            ReportCommand::Delete { jid } => {
+                match reports::delete(store, &refusals::address(&jid)?).await? {
+                    0 => Err(Refusal::new(
+                        Code::NotFound,
+                        format!("there is no report about {jid}"),
+                    )),
+                    count => done(
+                        json!({ "deleted": count, "message": format!("Reports deleted: {count}") }),
+                    ),
+                }
+            }
         }
     }
 }

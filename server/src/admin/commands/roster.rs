@@ -133,19 +133,37 @@ async fn add(admin: &Admin, arguments: AddContact) -> Answer {
     })?;
     let account = owner(admin, &arguments.user).await?;
     if account.jid == contact {
-        return Err(Refusal::new(Code::BadAddress, "an account is not its own contact"));
+        return Err(Refusal::new(
+            Code::BadAddress,
+            "an account is not its own contact",
+        ));
     }
     let (owner, limit) = (account.number, limits.roster_items);
     let done_so = format!("{contact} is in the roster of {}", account.jid);
     let write = match arguments.subscription {
-        None => Write::SetRosterItem { owner, contact, name: arguments.name, groups, limit },
+        None => Write::SetRosterItem {
+            owner,
+            contact,
+            name: arguments.name,
+            groups,
+            limit,
+        },
         Some(who) => {
             let subscription = who.into();
-            let item = RosterItem { name: arguments.name, groups, subscription, ..RosterItem::new(contact) };
+            let item = RosterItem {
+                name: arguments.name,
+                groups,
+                subscription,
+                ..RosterItem::new(contact)
+            };
             Write::PutRosterItem { owner, item, limit }
         }
     };
-    let changed = admin.node.router.change_rosters(&[account.jid], write).await;
+    let changed = admin
+        .node
+        .router
+        .change_rosters(&[account.jid], write)
+        .await;
     if matches!(changed, Err(StoreError::Full(_))) {
         refused(Bound::RosterItems);
     }
@@ -159,7 +177,11 @@ async fn delete(admin: &Admin, arguments: DeleteContact) -> Answer {
     let done_so = format!("{contact} is no longer in the roster of {owner}");
     let contact_is_local = admin.node.router.is_served(contact.domain());
     let accounts = [owner.clone(), contact.clone()];
-    let write = Write::RemoveRosterItem { owner, contact, contact_is_local };
+    let write = Write::RemoveRosterItem {
+        owner,
+        contact,
+        contact_is_local,
+    };
     admin.node.router.change_rosters(&accounts, write).await?;
     done(done_so)
 }
@@ -176,7 +198,10 @@ fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
     for value in values {
         let named = match value.trim_start().starts_with('[') {
             true => serde_json::from_str(&value).map_err(|_| {
-                Refusal::new(Code::BadRequest, format!("{value} is not a JSON list of groups"))
+                Refusal::new(
+                    Code::BadRequest,
+                    format!("{value} is not a JSON list of groups"),
+                )
             })?,
             false => vec![value],
         };
@@ -195,14 +220,22 @@ fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<B
     if groups.iter().any(String::is_empty) {
         return Err((None, Refusal::new(Code::BadRequest, "a group has a name")));
     }
-    let longest = groups.iter().map(String::len).chain([name.len()]).max().unwrap_or_default();
+    let longest = groups
+        .iter()
+        .map(String::len)
+        .chain([name.len()])
+        .max()
+        .unwrap_or_default();
     if longest > limits.roster_name_bytes as usize {
         let most = limits.roster_name_bytes;
         let why = format!("the name of a contact or of a group has at most {most} bytes");
         return too_much(Bound::RosterNameBytes, why);
     }
     if groups.len() > limits.roster_item_groups as usize {
-        let why = format!("a contact is in at most {} groups", limits.roster_item_groups);
+        let why = format!(
+            "a contact is in at most {} groups",
+            limits.roster_item_groups
+        );
         return too_much(Bound::RosterItemGroups, why);
     }
     Ok(())
@@ -236,6 +269,9 @@ impl From<Subscription> for Who {
 
 impl From<Who> for Subscription {
     fn from(who: Who) -> Subscription {
-        Subscription::new(matches!(who, Who::To | Who::Both), matches!(who, Who::From | Who::Both))
+        Subscription::new(
+            matches!(who, Who::To | Who::Both),
+            matches!(who, Who::From | Who::Both),
+        )
     }
 }

@@ -39,20 +39,34 @@ impl S2sCommand {
 
 async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
     let mut all = Vec::new();
-    for (node, reports) in
-        admin.node.command_all::<Vec<StreamReport>>(NodeCommand::ReportStreams(only.clone())).await
+    for (node, reports) in admin
+        .node
+        .command_all::<Vec<StreamReport>>(NodeCommand::ReportStreams(only.clone()))
+        .await
     {
         let silent = || {
-            vec![StreamReport { error: Some(format!("{node} does not answer")), ..StreamReport::default() }]
+            vec![StreamReport {
+                error: Some(format!("{node} does not answer")),
+                ..StreamReport::default()
+            }]
         };
         all.extend(
             reports
                 .unwrap_or_else(silent)
                 .into_iter()
-                .map(|report| StreamReport { node: node.clone(), ..report }),
+                .map(|report| StreamReport {
+                    node: node.clone(),
+                    ..report
+                }),
         );
     }
-    for name in admin.node.config().component.iter().map(|component| component.name.jid()) {
+    for name in admin
+        .node
+        .config()
+        .component
+        .iter()
+        .map(|component| component.name.jid())
+    {
         if only.as_ref().is_none_or(|only| *only == name)
             && all.iter().all(|report| report.domain != name.as_str())
         {
@@ -60,11 +74,18 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
         }
     }
     // The node that had a route before remembers an error that may be over.
-    if all.iter().any(|report| report.direction == "out" && report.state != "closed") {
+    if all
+        .iter()
+        .any(|report| report.direction == "out" && report.state != "closed")
+    {
         all.retain(|report| report.direction != "out" || report.state != "closed");
     }
     all.sort_by(|one, other| {
-        (&one.domain, &one.host, &other.direction).cmp(&(&other.domain, &other.host, &one.direction))
+        (&one.domain, &one.host, &other.direction).cmp(&(
+            &other.domain,
+            &other.host,
+            &one.direction,
+        ))
     });
     all
 }
@@ -76,24 +97,35 @@ async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal
         return Ok(reports);
     }
     if router.is_ours(domain.as_str()) {
-        return Err(Refusal::new(Code::BadAddress, format!("{domain} is a domain of this server")));
+        return Err(Refusal::new(
+            Code::BadAddress,
+            format!("{domain} is a domain of this server"),
+        ));
     }
     match router.find_route(&router.domains.load().default, domain.as_str()) {
         Ok(_) => Err(Refusal::new(
             Code::NotFound,
             format!("there is no stream with {domain}, and none has failed lately"),
         )),
-        Err(error) => {
-            Ok(vec![StreamReport { error: error.text, ..StreamReport::new(&domain, "out", "closed") }])
-        }
+        Err(error) => Ok(vec![StreamReport {
+            error: error.text,
+            ..StreamReport::new(&domain, "out", "closed")
+        }]),
     }
 }
 
 async fn close(admin: &Admin, domain: Jid) -> Answer {
     let mut closed = 0;
-    for (node, streams) in admin.node.command_all::<usize>(NodeCommand::CloseStreams(domain.clone())).await {
+    for (node, streams) in admin
+        .node
+        .command_all::<usize>(NodeCommand::CloseStreams(domain.clone()))
+        .await
+    {
         closed += streams.ok_or_else(|| {
-            Refusal::new(Code::Unavailable, format!("{node} did not say that it has closed its streams"))
+            Refusal::new(
+                Code::Unavailable,
+                format!("{node} did not say that it has closed its streams"),
+            )
         })?;
     }
     tracing::info!(%domain, closed, "an operator closed streams");

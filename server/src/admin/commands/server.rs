@@ -118,7 +118,9 @@ impl ServerCommand {
     pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
         match self {
             ServerCommand::Status {} => done(status(admin)),
-            ServerCommand::Version {} => done(Version { version: env!("CARGO_PKG_VERSION").to_owned() }),
+            ServerCommand::Version {} => done(Version {
+                version: env!("CARGO_PKG_VERSION").to_owned(),
+            }),
             ServerCommand::GetLoglevel {} => done(word(admin.logging.level())),
             ServerCommand::SetLoglevel(SetLoglevel { level }) => {
                 admin.logging.set_level(level);
@@ -135,7 +137,8 @@ impl ServerCommand {
             }
             ServerCommand::FinishUpgrade {} => {
                 let schema = admin.node.router.store.finish_schema(Finish::Now).await;
-                let schema = schema.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+                let schema =
+                    schema.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
                 done(format!("The schema is {schema}"))
             }
             ServerCommand::Flush {} => {
@@ -149,7 +152,9 @@ impl ServerCommand {
                     Some(file.as_path()).filter(|file| file.exists()),
                     &meerkat_config::environment(),
                 );
-                loaded.map_err(|problems| Refusal::new(Code::BadConfiguration, problems.to_string()))?;
+                loaded.map_err(|problems| {
+                    Refusal::new(Code::BadConfiguration, problems.to_string())
+                })?;
                 admin.node.begin_anew_when_stopped();
                 done("The server restarts")
             }
@@ -174,23 +179,48 @@ fn status(admin: &Admin) -> Status {
         node: name,
         pid: std::process::id(),
         uptime: node.started.elapsed().as_secs(),
-        hosts: node.config().general.hosts.iter().map(|host| host.as_str().to_owned()).collect(),
+        hosts: node
+            .config()
+            .general
+            .hosts
+            .iter()
+            .map(|host| host.as_str().to_owned())
+            .collect(),
         data_dir: data_dir.display().to_string(),
         config_file: Some(config_file(admin).display().to_string()),
         clients: clients
-            .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
+            .map(|(address, tls)| Listener {
+                address: address.to_string(),
+                tls: tls.to_string(),
+            })
             .collect(),
         http: http
-            .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
+            .map(|(address, tls)| Listener {
+                address: address.to_string(),
+                tls: tls.to_string(),
+            })
             .collect(),
         servers: admin
             .listening
             .s2s
             .iter()
-            .map(|(address, tls)| Listener { address: address.to_string(), tls: tls.to_string() })
+            .map(|(address, tls)| Listener {
+                address: address.to_string(),
+                tls: tls.to_string(),
+            })
             .collect(),
-        components: admin.listening.component.iter().map(|address| address.to_string()).collect(),
-        metrics: admin.listening.metrics.iter().map(|address| address.to_string()).collect(),
+        components: admin
+            .listening
+            .component
+            .iter()
+            .map(|address| address.to_string())
+            .collect(),
+        metrics: admin
+            .listening
+            .metrics
+            .iter()
+            .map(|address| address.to_string())
+            .collect(),
         sessions: node.router.sessions.len(),
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),

@@ -106,8 +106,12 @@ impl SessionCommand {
     pub(crate) async fn run(self, admin: &Arc<Admin>, output: &mut Output) -> Answer {
         match self {
             SessionCommand::ListSessions(OfDomain { domain }) => list(admin, domain, output).await,
-            SessionCommand::CountSessions(OfDomain { domain }) => done(sessions(admin, domain)?.len()),
-            SessionCommand::KickUser(Kick { user, reason }) => kick_user(admin, &user, reason).await,
+            SessionCommand::CountSessions(OfDomain { domain }) => {
+                done(sessions(admin, domain)?.len())
+            }
+            SessionCommand::KickUser(Kick { user, reason }) => {
+                kick_user(admin, &user, reason).await
+            }
             SessionCommand::KickUserSession(KickSession { user, reason }) => {
                 kick_session(admin, &user, reason).await
             }
@@ -129,11 +133,23 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<Found>, Refusal
         return Err(DirectoryError::NotServed(domain.to_owned()).into());
     }
     let here = router.sessions.all().into_iter();
-    let here = here.map(|session| Found { jid: session.jid.clone(), id: session.id, here: Some(session) });
+    let here = here.map(|session| Found {
+        jid: session.jid.clone(),
+        id: session.id,
+        here: Some(session),
+    });
     let elsewhere = router.sessions_elsewhere().into_iter();
-    let elsewhere = elsewhere.map(|entry| Found { jid: entry.jid, id: entry.session, here: None });
+    let elsewhere = elsewhere.map(|entry| Found {
+        jid: entry.jid,
+        id: entry.session,
+        here: None,
+    });
     let mut found: Vec<Found> = here.chain(elsewhere).collect();
-    found.retain(|found| domain.as_deref().is_none_or(|domain| found.jid.domain() == domain));
+    found.retain(|found| {
+        domain
+            .as_deref()
+            .is_none_or(|domain| found.jid.domain() == domain)
+    });
     found.sort_by(|one, other| one.jid.cmp(&other.jid));
     Ok(found)
 }
@@ -196,9 +212,14 @@ async fn kick_user(admin: &Admin, user: &str, reason: Option<String>) -> Answer 
         if admin.node.directory.find(&jid).await?.is_none() {
             return Err(DirectoryError::Missing(jid).into());
         }
-        return Err(Refusal::new(Code::NotFound, format!("{jid} has no session")));
+        return Err(Refusal::new(
+            Code::NotFound,
+            format!("{jid} has no session"),
+        ));
     }
-    let kicks = entries.iter().map(|entry| kick(admin, entry, reason.as_deref()));
+    let kicks = entries
+        .iter()
+        .map(|entry| kick(admin, entry, reason.as_deref()));
     done(join_all(kicks).await)
 }
 
@@ -207,7 +228,10 @@ async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Answ
     let reason = said(reason)?;
     let entries = admin.node.router.cluster.find(&jid.bare());
     let Some(entry) = entries.iter().find(|entry| entry.jid == jid) else {
-        return Err(Refusal::new(Code::NotFound, format!("there is no session {jid}")));
+        return Err(Refusal::new(
+            Code::NotFound,
+            format!("there is no session {jid}"),
+        ));
     };
     done(kick(admin, entry, reason.as_deref()).await)
 }
@@ -215,9 +239,10 @@ async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Answ
 /// A reason that is short enough for the stream's last words.
 fn said(reason: Option<String>) -> Result<Option<String>, Refusal> {
     match reason {
-        Some(text) if text.len() > MAX_REASON_BYTES => {
-            Err(Refusal::new(Code::Limit, format!("a reason has at most {MAX_REASON_BYTES} bytes")))
-        }
+        Some(text) if text.len() > MAX_REASON_BYTES => Err(Refusal::new(
+            Code::Limit,
+            format!("a reason has at most {MAX_REASON_BYTES} bytes"),
+        )),
         reason => Ok(reason.filter(|text| !text.is_empty())),
     }
 }
@@ -235,5 +260,9 @@ async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Ki
             format!("{node} did not answer: whether the session {jid} has ended is not known")
         }
     };
-    Kicked { jid: jid.to_string(), kicked: ended != Ended::Unknown, message }
+    Kicked {
+        jid: jid.to_string(),
+        kicked: ended != Ended::Unknown,
+        message,
+    }
 }

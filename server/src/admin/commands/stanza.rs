@@ -57,13 +57,18 @@ impl StanzaCommand {
             StanzaCommand::SendMessage(SendMessage { from, to, body }) => {
                 let (from, to) = (refusals::address(&from)?, refusals::address(&to)?);
                 let body = Element::new("body", ns::CLIENT).text(&body);
-                let message = Stanza::message(Type::Chat).with_from(from).with_to(to).with_child(&body);
+                let message = Stanza::message(Type::Chat)
+                    .with_from(from)
+                    .with_to(to)
+                    .with_child(&body);
                 let mut xml = Vec::new();
                 message.write(&mut xml);
                 // A text may have characters that XML has not.
                 read(&xml, admin)?
             }
-            StanzaCommand::SendStanza(SendStanza { stanza }) => read(stanza.trim().as_bytes(), admin)?,
+            StanzaCommand::SendStanza(SendStanza { stanza }) => {
+                read(stanza.trim().as_bytes(), admin)?
+            }
         };
         let stanza = with_id(stanza);
         check_sender(admin, stanza.from.as_ref()).await?;
@@ -81,7 +86,9 @@ impl StanzaCommand {
 /// An IQ that asks is for a client: what the server itself would answer, it answers to clients.
 async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
     let bad = |why: &str| Err(Refusal::new(Code::BadStanza, why));
-    let (Some(from), Some(to)) = (&iq.from, &iq.to) else { return bad("an IQ has `from` and `to`") };
+    let (Some(from), Some(to)) = (&iq.from, &iq.to) else {
+        return bad("an IQ has `from` and `to`");
+    };
     if from.resource().is_some() {
         return bad("the answer to an IQ comes back here only where its `from` has no resource");
     }
@@ -90,7 +97,10 @@ async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
         return bad("an IQ of type get or set is for a session: its `to` is user@domain/resource");
     }
     if router.session_at(to).is_none() {
-        return Err(Refusal::new(Code::NotFound, format!("there is no session {to}")));
+        return Err(Refusal::new(
+            Code::NotFound,
+            format!("there is no session {to}"),
+        ));
     }
     let (id, to) = (iq.id.clone().unwrap_or_default(), to.clone());
     match router.send_and_wait(iq).await {
@@ -99,7 +109,10 @@ async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
             answer.with_id(&id).write(&mut xml);
             Ok(String::from_utf8_lossy(&xml).into_owned())
         }
-        None => Err(Refusal::new(Code::Unavailable, format!("{to} did not answer"))),
+        None => Err(Refusal::new(
+            Code::Unavailable,
+            format!("{to} did not answer"),
+        )),
     }
 }
 
@@ -108,19 +121,30 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
         admin.node.metrics.refused(Bound::StanzaBytes);
-        return Err(Refusal::new(Code::Limit, format!("a stanza has at most {most} bytes")));
+        return Err(Refusal::new(
+            Code::Limit,
+            format!("a stanza has at most {most} bytes"),
+        ));
     }
     Stanza::read(xml).map_err(|error| {
         let condition = error.condition.as_str();
-        let why = error.text.map_or_else(|| condition.to_owned(), |text| format!("{condition}, {text}"));
-        Refusal::new(Code::BadStanza, format!("this is no stanza that a client could send: {why}"))
+        let why = error.text.map_or_else(
+            || condition.to_owned(),
+            |text| format!("{condition}, {text}"),
+        );
+        Refusal::new(
+            Code::BadStanza,
+            format!("this is no stanza that a client could send: {why}"),
+        )
     })
 }
 
 /// Messages and IQs are told apart by it.
 fn with_id(stanza: Stanza) -> Stanza {
     match (stanza.kind, &stanza.id) {
-        (Kind::Message | Kind::Iq, None) => stanza.with_id(&format!("{:016x}", rand::random::<u64>())),
+        (Kind::Message | Kind::Iq, None) => {
+            stanza.with_id(&format!("{:016x}", rand::random::<u64>()))
+        }
         _ => stanza,
     }
 }
@@ -128,18 +152,31 @@ fn with_id(stanza: Stanza) -> Stanza {
 /// One of ours: a served domain, or an account that is there.
 async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> {
     let Some(from) = from else {
-        return Err(Refusal::new(Code::BadStanza, "the stanza says in whose name it is sent, by `from`"));
+        return Err(Refusal::new(
+            Code::BadStanza,
+            "the stanza says in whose name it is sent, by `from`",
+        ));
     };
     check_account(admin, from).await
 }
 
 /// The router would refuse it to its sender; here that is the operator.
 async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
-    let (router, from) = (&admin.node.router, stanza.from.as_ref().map_or("", Jid::domain));
+    let (router, from) = (
+        &admin.node.router,
+        stanza.from.as_ref().map_or("", Jid::domain),
+    );
     match &stanza.to {
-        Some(to) if !router.is_served(to.domain()) && router.find_route(from, to.domain()).is_ok() => Ok(()),
+        Some(to)
+            if !router.is_served(to.domain()) && router.find_route(from, to.domain()).is_ok() =>
+        {
+            Ok(())
+        }
         Some(to) => check_account(admin, to).await,
-        None => Err(Refusal::new(Code::BadStanza, "the stanza says to whom it is sent, by `to`")),
+        None => Err(Refusal::new(
+            Code::BadStanza,
+            "the stanza says to whom it is sent, by `to`",
+        )),
     }
 }
 

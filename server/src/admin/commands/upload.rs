@@ -99,11 +99,16 @@ impl UploadCommand {
         match self {
             UploadCommand::Test {} => test(admin).await,
             UploadCommand::List(OfUser { user }) => list(admin, user, output).await,
-            UploadCommand::Remove(Remove { name: Some(name), .. }) => remove_one(admin, &name).await,
-            UploadCommand::Remove(Remove { user: Some(user), .. }) => remove_all(admin, &user).await,
-            UploadCommand::Remove(_) => {
-                Err(Refusal::new(Code::BadRequest, "a name or a user says what is to be removed"))
-            }
+            UploadCommand::Remove(Remove {
+                name: Some(name), ..
+            }) => remove_one(admin, &name).await,
+            UploadCommand::Remove(Remove {
+                user: Some(user), ..
+            }) => remove_all(admin, &user).await,
+            UploadCommand::Remove(_) => Err(Refusal::new(
+                Code::BadRequest,
+                "a name or a user says what is to be removed",
+            )),
             UploadCommand::Usage(OfUser { user }) => usage(admin, user).await,
         }
     }
@@ -114,9 +119,14 @@ async fn test(admin: &Admin) -> Answer {
     let tried = try_out(blobs).await?;
     let millis = |time: std::time::Duration| (time.as_secs_f64() * 1e5).round() / 1e2;
     let (place, put, get) = (blobs.place(), millis(tried.put), millis(tried.get));
-    let mut message = format!("Uploads in {place} can be written ({put} ms), read ({get} ms) and removed");
+    let mut message =
+        format!("Uploads in {place} can be written ({put} ms), read ({get} ms) and removed");
     let mut findings = blobs.examine().await;
-    if let Some(found) = admin.node.examine_shared_directory(SharedDirectory::Uploads).await {
+    if let Some(found) = admin
+        .node
+        .examine_shared_directory(SharedDirectory::Uploads)
+        .await
+    {
         match found.level {
             Level::Ok => {}
             Level::Warning => findings.push(found),
@@ -127,9 +137,19 @@ async fn test(admin: &Admin) -> Answer {
         }
     }
     for found in findings {
-        message.extend(["\n", &*found.seen, "; ", found.advice.as_deref().unwrap_or_default()]);
+        message.extend([
+            "\n",
+            &*found.seen,
+            "; ",
+            found.advice.as_deref().unwrap_or_default(),
+        ]);
     }
-    done(Tested { place, put, get, message })
+    done(Tested {
+        place,
+        put,
+        get,
+        message,
+    })
 }
 
 async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> Answer {
@@ -143,7 +163,9 @@ async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> Answe
     }
     let mut after = String::new();
     loop {
-        let page = store.files(owner.as_ref().map(|owner| owner.0), &after, PAGE).await?;
+        let page = store
+            .files(owner.as_ref().map(|owner| owner.0), &after, PAGE)
+            .await?;
         for file in &page {
             output.item(describe(admin, file, &names)).await?;
         }
@@ -159,10 +181,17 @@ async fn addresses(admin: &Admin) -> Result<HashMap<AccountNumber, BareJid>, Ref
     for host in &admin.node.config().general.hosts {
         let mut after: Option<BareJid> = None;
         loop {
-            let page = admin.node.directory.list(host.as_str(), after.as_ref(), PAGE).await?;
+            let page = admin
+                .node
+                .directory
+                .list(host.as_str(), after.as_ref(), PAGE)
+                .await?;
             let is_last = page.len() < PAGE;
             after = page.last().map(|account| account.jid.clone());
-            addresses.extend(page.into_iter().map(|account| (account.number, account.jid)));
+            addresses.extend(
+                page.into_iter()
+                    .map(|account| (account.number, account.jid)),
+            );
             if is_last {
                 break;
             }
@@ -173,7 +202,9 @@ async fn addresses(admin: &Admin) -> Result<HashMap<AccountNumber, BareJid>, Ref
 
 fn describe(admin: &Admin, file: &File, names: &HashMap<AccountNumber, BareJid>) -> Uploaded {
     let user = file.owner.and_then(|owner| names.get(&owner));
-    let url = user.filter(|_| file.stored).map(|user| admin.node.uploads.url(user.domain(), file));
+    let url = user
+        .filter(|_| file.stored)
+        .map(|user| admin.node.uploads.url(user.domain(), file));
     Uploaded {
         name: file.name.clone(),
         user: user.map(BareJid::to_string),
@@ -191,23 +222,40 @@ async fn remove_one(admin: &Admin, name: &str) -> Answer {
     // Of a URL's path, the part that is the name.
     let name = name.split('/').next().unwrap_or_default();
     match admin.node.uploads.remove_file(name).await? {
-        true => done(Removed { removed: 1, message: format!("The file {name} was removed") }),
-        false => Err(Refusal::new(Code::NotFound, format!("there is no file {name}"))),
+        true => done(Removed {
+            removed: 1,
+            message: format!("The file {name} was removed"),
+        }),
+        false => Err(Refusal::new(
+            Code::NotFound,
+            format!("there is no file {name}"),
+        )),
     }
 }
 
 async fn remove_all(admin: &Admin, user: &str) -> Answer {
     let Some((number, jid)) = owner(admin, Some(user.to_owned())).await? else {
-        return Err(Refusal::new(Code::NotFound, format!("there is no account {user}")));
+        return Err(Refusal::new(
+            Code::NotFound,
+            format!("there is no account {user}"),
+        ));
     };
     let mut removed = 0;
     loop {
-        let page = admin.node.router.store.files(Some(number), "", PAGE).await?;
+        let page = admin
+            .node
+            .router
+            .store
+            .files(Some(number), "", PAGE)
+            .await?;
         for file in &page {
             removed += u64::from(admin.node.uploads.remove_file(&file.name).await?);
         }
         if page.len() < PAGE {
-            return done(Removed { removed, message: format!("{removed} files of {jid} were removed") });
+            return done(Removed {
+                removed,
+                message: format!("{removed} files of {jid} were removed"),
+            });
         }
     }
 }
@@ -215,10 +263,16 @@ async fn remove_all(admin: &Admin, user: &str) -> Answer {
 async fn usage(admin: &Admin, user: Option<String>) -> Answer {
     let owner = owner(admin, user).await?.map(|owner| owner.0);
     let usage = admin.node.router.store.file_usage(owner).await?;
-    done(Usage { files: usage.count, bytes: usage.bytes })
+    done(Usage {
+        files: usage.count,
+        bytes: usage.bytes,
+    })
 }
 
-async fn owner(admin: &Admin, user: Option<String>) -> Result<Option<(AccountNumber, BareJid)>, Refusal> {
+async fn owner(
+    admin: &Admin,
+    user: Option<String>,
+) -> Result<Option<(AccountNumber, BareJid)>, Refusal> {
     let Some(user) = user else { return Ok(None) };
     let jid = refusals::account(&user)?;
     let account = admin.node.directory.find(&jid).await?;

@@ -41,9 +41,10 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
         let request = match timeout(REQUEST_TIME, read_line(&mut reading, &mut line)).await {
             Ok(Ok(true)) => parse(&line),
             Ok(Ok(false)) | Err(_) => return Ok(()),
-            Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => {
-                Err(Refusal::new(Code::BadRequest, format!("a request has at most {MAX_LINE_BYTES} bytes")))
-            }
+            Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => Err(Refusal::new(
+                Code::BadRequest,
+                format!("a request has at most {MAX_LINE_BYTES} bytes"),
+            )),
             Ok(Err(error)) => return Err(error),
         };
         match request {
@@ -86,12 +87,16 @@ async fn read_line(reading: &mut BufReader<OwnedReadHalf>, line: &mut Vec<u8>) -
 fn parse(line: &[u8]) -> Result<Request, Refusal> {
     // Serde's own words may repeat an argument, and an argument may be a password: its place must do.
     let bad = |error: serde_json::Error| {
-        let what = format!("not a request of version {VERSION} (column {})", error.column());
+        let what = format!(
+            "not a request of version {VERSION} (column {})",
+            error.column()
+        );
         Refusal::new(Code::BadRequest, what)
     };
     let Versioned { version } = serde_json::from_slice(line).map_err(bad)?;
     if version != VERSION {
-        let what = format!("this server speaks version {VERSION} of the control protocol, not {version}");
+        let what =
+            format!("this server speaks version {VERSION} of the control protocol, not {version}");
         return Err(Refusal::new(Code::BadVersion, what));
     }
     serde_json::from_slice(line).map_err(bad)
@@ -99,29 +104,51 @@ fn parse(line: &[u8]) -> Result<Request, Refusal> {
 
 impl Output {
     fn new(stream: OwnedWriteHalf) -> Output {
-        Output { stream: Some(stream), ..Output::in_memory() }
+        Output {
+            stream: Some(stream),
+            ..Output::in_memory()
+        }
     }
 
     pub(crate) fn in_memory() -> Output {
-        Output { stream: None, gathered: Vec::new(), items: 0 }
+        Output {
+            stream: None,
+            gathered: Vec::new(),
+            items: 0,
+        }
     }
 
     pub(crate) fn into_items(self) -> Vec<Value> {
         let lines = serde_json::Deserializer::from_slice(&self.gathered).into_iter();
-        lines.filter_map(|line| if let Ok(Line::Item(item)) = line { Some(item) } else { None }).collect()
+        lines
+            .filter_map(|line| {
+                if let Ok(Line::Item(item)) = line {
+                    Some(item)
+                } else {
+                    None
+                }
+            })
+            .collect()
     }
 
     /// One item of a list. Fails when nobody reads any more; then the command has no further use.
     pub async fn item(&mut self, item: impl Serialize) -> Result<(), Refusal> {
         let gone = |_| Refusal::new(Code::Unavailable, "nobody reads the answer");
-        let item =
-            serde_json::to_value(item).map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+        let item = serde_json::to_value(item)
+            .map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
         if self.stream.is_none() && self.gathered.len() >= IN_MEMORY_BYTES {
-            return Err(Refusal::new(Code::Limit, "the list goes on; meerkatctl prints all of it"));
+            return Err(Refusal::new(
+                Code::Limit,
+                "the list goes on; meerkatctl prints all of it",
+            ));
         }
         self.items += 1;
         self.line(&Line::Item(item));
-        if self.gathered.len() >= GATHERED_BYTES { self.flush().await.map_err(gone) } else { Ok(()) }
+        if self.gathered.len() >= GATHERED_BYTES {
+            self.flush().await.map_err(gone)
+        } else {
+            Ok(())
+        }
     }
 
     async fn finish(&mut self, answer: Answer) -> io::Result<()> {
@@ -136,13 +163,16 @@ impl Output {
 
     fn line(&mut self, line: &Line) {
         // A line is made of values, numbers and texts: there is nothing in it that JSON cannot say.
-        let text = serde_json::to_vec(line).unwrap_or_else(|_| Value::Null.to_string().into_bytes());
+        let text =
+            serde_json::to_vec(line).unwrap_or_else(|_| Value::Null.to_string().into_bytes());
         self.gathered.extend_from_slice(&text);
         self.gathered.push(b'\n');
     }
 
     async fn flush(&mut self) -> io::Result<()> {
-        let Some(stream) = &mut self.stream else { return Ok(()) };
+        let Some(stream) = &mut self.stream else {
+            return Ok(());
+        };
         let gathered = std::mem::take(&mut self.gathered);
         for part in gathered.chunks(GATHERED_BYTES) {
             match timeout(ANSWER_TIME, stream.write_all(part)).await {

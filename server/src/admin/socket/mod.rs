@@ -46,7 +46,10 @@ impl ControlSocket {
         socket.listen(BACKLOG).map_err(failed)?;
         socket.set_nonblocking(true).map_err(failed)?;
         let listener: std::os::unix::net::UnixListener = socket.into();
-        Ok(ControlSocket { listener: UnixListener::from_std(listener).map_err(failed)?, file })
+        Ok(ControlSocket {
+            listener: UnixListener::from_std(listener).map_err(failed)?,
+            file,
+        })
     }
 
     pub fn path(&self) -> &Path {
@@ -82,13 +85,20 @@ struct Owned {
 
 impl Owned {
     fn new(path: &Path) -> io::Result<Owned> {
-        Ok(Owned { path: path.to_owned(), inode: path.symlink_metadata()?.ino() })
+        Ok(Owned {
+            path: path.to_owned(),
+            inode: path.symlink_metadata()?.ino(),
+        })
     }
 }
 
 impl Drop for Owned {
     fn drop(&mut self) {
-        if self.path.symlink_metadata().is_ok_and(|metadata| metadata.ino() == self.inode) {
+        if self
+            .path
+            .symlink_metadata()
+            .is_ok_and(|metadata| metadata.ino() == self.inode)
+        {
             let _ = std::fs::remove_file(&self.path);
         }
     }
@@ -114,7 +124,11 @@ impl fmt::Display for SocketError {
                 path.display()
             ),
             SocketError::Io(path, error) => {
-                write!(f, "the control socket {} cannot be made: {error}", path.display())
+                write!(
+                    f,
+                    "the control socket {} cannot be made: {error}",
+                    path.display()
+                )
             }
         }
     }
@@ -132,7 +146,10 @@ mod tests {
         let path = folder.path().join("ctl.sock");
         let socket = ControlSocket::bind(&path).unwrap();
         assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
-        assert!(matches!(ControlSocket::bind(&path), Err(SocketError::Taken(_))));
+        assert!(matches!(
+            ControlSocket::bind(&path),
+            Err(SocketError::Taken(_))
+        ));
         assert!(UnixStream::connect(&path).is_ok());
         drop(socket);
         assert!(!path.exists());
@@ -159,7 +176,10 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ctl.sock");
         std::fs::write(&path, "a diary").unwrap();
-        assert!(matches!(ControlSocket::bind(&path), Err(SocketError::NoSocket(_))));
+        assert!(matches!(
+            ControlSocket::bind(&path),
+            Err(SocketError::NoSocket(_))
+        ));
         assert_eq!(std::fs::read(&path).unwrap(), b"a diary");
     }
 

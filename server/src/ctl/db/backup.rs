@@ -6,27 +6,48 @@ use std::os::fd::AsFd;
 use std::path::Path;
 use std::time::Instant;
 
-use meerkat_backends::maintenance::backup::{self, ArchiveError, BackupError, Contents, Files, Source};
+use meerkat_backends::maintenance::backup::{
+    self, ArchiveError, BackupError, Contents, Files, Source,
+};
 use meerkat_config::{Config, MainStore};
 
 use super::{Outcome, is_stream};
 
 const BUFFER_BYTES: usize = 256 << 10;
 
-pub async fn save(config: &Config, data_dir: &Path, folder: &Path, files: bool) -> Result<Outcome, String> {
+pub async fn save(
+    config: &Config,
+    data_dir: &Path,
+    folder: &Path,
+    files: bool,
+) -> Result<Outcome, String> {
     let begun = Instant::now();
     refuse_others(config)?;
     let (saved, name) = match is_stream(folder) {
-        true => (stream(config, data_dir, files).await, "the archive".to_owned()),
-        false => (backup::save(config, data_dir, folder, files).await, folder.display().to_string()),
+        true => (
+            stream(config, data_dir, files).await,
+            "the archive".to_owned(),
+        ),
+        false => (
+            backup::save(config, data_dir, folder, files).await,
+            folder.display().to_string(),
+        ),
     };
-    let message = format!("{name} has all of it, after {:.1} s", begun.elapsed().as_secs_f64());
+    let message = format!(
+        "{name} has all of it, after {:.1} s",
+        begun.elapsed().as_secs_f64()
+    );
     Ok(outcome(&saved.map_err(sentence)?, files, message))
 }
 
 async fn stream(config: &Config, data_dir: &Path, files: bool) -> Result<Contents, BackupError> {
     // Not through `Stdout`, which flushes at every newline byte.
-    let out = File::from(io::stdout().as_fd().try_clone_to_owned().map_err(ArchiveError::Write)?);
+    let out = File::from(
+        io::stdout()
+            .as_fd()
+            .try_clone_to_owned()
+            .map_err(ArchiveError::Write)?,
+    );
     let mut buffered = BufWriter::with_capacity(BUFFER_BYTES, &out);
     let contents = backup::stream(config, data_dir, &mut buffered, files).await?;
     if out.metadata().is_ok_and(|metadata| metadata.is_file()) {
@@ -47,8 +68,17 @@ pub async fn restore(
         true => (Source::Archive(&mut input), "the archive".to_owned()),
         false => (Source::Folder(folder), folder.display().to_string()),
     };
-    let restored = backup::restore(config, data_dir, source, replace).await.map_err(sentence)?;
-    Ok(outcome(&restored, true, format!("{} has the data of {name}: start the server", data_dir.display())))
+    let restored = backup::restore(config, data_dir, source, replace)
+        .await
+        .map_err(sentence)?;
+    Ok(outcome(
+        &restored,
+        true,
+        format!(
+            "{} has the data of {name}: start the server",
+            data_dir.display()
+        ),
+    ))
 }
 
 fn refuse_others(config: &Config) -> Result<(), String> {
@@ -65,23 +95,39 @@ fn refuse_others(config: &Config) -> Result<(), String> {
 
 fn outcome(contents: &Contents, files: bool, message: String) -> Outcome {
     let line = |name: &str, value: String| format!("{name:<14}{value}");
-    let mut lines =
-        vec![line("database", format!("{} accounts, {}", contents.accounts, megabytes(contents.bytes)))];
+    let mut lines = vec![line(
+        "database",
+        format!(
+            "{} accounts, {}",
+            contents.accounts,
+            megabytes(contents.bytes)
+        ),
+    )];
     if files {
         lines.push(line("uploads", count(&contents.uploads)));
         lines.push(line("cold archive", count(&contents.cold)));
-        lines.push(line("certificates", format!("{} files that the server made", contents.tls.files)));
+        lines.push(line(
+            "certificates",
+            format!("{} files that the server made", contents.tls.files),
+        ));
     }
     lines.push(message.clone());
     let mut result = serde_json::to_value(contents).unwrap_or_default();
     result["message"] = message.into();
-    Outcome { result, lines, is_bad: false }
+    Outcome {
+        result,
+        lines,
+        is_bad: false,
+    }
 }
 
 fn count(files: &Files) -> String {
     let mut text = format!("{} files, {}", files.files, megabytes(files.bytes));
     if files.in_s3 > 0 {
-        text += &format!("; {} more are in the bucket of storage.s3, and not here", files.in_s3);
+        text += &format!(
+            "; {} more are in the bucket of storage.s3, and not here",
+            files.in_s3
+        );
     }
     if files.gone > 0 {
         text += &format!("; {} were not there any more", files.gone);

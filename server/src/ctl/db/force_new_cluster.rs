@@ -17,13 +17,20 @@ pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
     config.settle(data_dir.clone());
     let around = membership::read_environment(&meerkat_config::environment(), &data_dir)?;
     let plan = membership::plan(&around, &config.cluster).map_err(|error| error.to_string())?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build();
     runtime.map_err(|error| error.to_string())?.block_on(async {
         let opened = meerkat_backends::open(&config, &data_dir, Arc::new(Metrics::default())).await;
         let store = opened.map_err(|error| error.to_string())?;
         let begun = match store.is_shared() {
             true => membership::force_new_cluster(&plan, &data_dir, &*store, force).await,
-            false => return Err(format!("{} keeps its accounts for itself: it has no cluster", plan.name)),
+            false => {
+                return Err(format!(
+                    "{} keeps its accounts for itself: it has no cluster",
+                    plan.name
+                ));
+            }
         };
         store.close().await;
         begun.map_err(|error| error.to_string())

@@ -142,8 +142,16 @@ impl DatabaseCommand {
 
     /// Is it the end of an upgrade, of a file that one server has for itself?
     pub fn finishes_a_file(&self) -> bool {
-        let DatabaseCommand::Migrate { finish: true, place } = self else { return false };
-        place.read().is_ok_and(|(config, _)| config.storage.main == MainStore::Sqlite)
+        let DatabaseCommand::Migrate {
+            finish: true,
+            place,
+        } = self
+        else {
+            return false;
+        };
+        place
+            .read()
+            .is_ok_and(|(config, _)| config.storage.main == MainStore::Sqlite)
     }
 
     /// How the same database is.
@@ -155,59 +163,85 @@ impl DatabaseCommand {
     pub fn run(self) -> Result<Outcome, String> {
         // The one TLS provider; whoever asks for the default gets this one.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build();
         let runtime = runtime.map_err(|error| error.to_string())?;
         let (config, data_dir) = self.place().read()?;
-        runtime.block_on(self.perform(&config, &data_dir)).map_err(|error| {
-            // Commands to PostgreSQL may run on any machine, and a message of several lines has its explanation.
-            let denied = permissions::audit(&config, &data_dir);
-            let is_relevant = config.storage.main == MainStore::Sqlite && !error.contains('\n');
-            permissions::explain(&error, denied.filter(|_| is_relevant))
-        })
+        runtime
+            .block_on(self.perform(&config, &data_dir))
+            .map_err(|error| {
+                // Commands to PostgreSQL may run on any machine, and a message of several lines has its explanation.
+                let denied = permissions::audit(&config, &data_dir);
+                let is_relevant = config.storage.main == MainStore::Sqlite && !error.contains('\n');
+                permissions::explain(&error, denied.filter(|_| is_relevant))
+            })
     }
 
     async fn perform(self, config: &Config, data_dir: &Path) -> Result<Outcome, String> {
         match self {
-            DatabaseCommand::Status(_) => status::status(config, data_dir).await.map(|status| shown(&status)),
-            DatabaseCommand::Migrate { finish: false, .. } => {
-                status::migrate(config, data_dir).await.map(|status| shown(&status))
-            }
-            DatabaseCommand::Migrate { finish: true, .. } => {
-                status::finish(config, data_dir).await.map(|status| shown(&status))
-            }
+            DatabaseCommand::Status(_) => status::status(config, data_dir)
+                .await
+                .map(|status| shown(&status)),
+            DatabaseCommand::Migrate { finish: false, .. } => status::migrate(config, data_dir)
+                .await
+                .map(|status| shown(&status)),
+            DatabaseCommand::Migrate { finish: true, .. } => status::finish(config, data_dir)
+                .await
+                .map(|status| shown(&status)),
             DatabaseCommand::Check(_) => match status::check(config, data_dir).await {
-                Ok(findings) => {
-                    status::schema_status(config, data_dir).await.map(|schema| found(findings, schema))
-                }
+                Ok(findings) => status::schema_status(config, data_dir)
+                    .await
+                    .map(|schema| found(findings, schema)),
                 Err(error) => Err(error),
             },
-            DatabaseCommand::Accept(_) => {
-                status::accept(config, data_dir).await.map(|found| accepted(&found))
-            }
-            DatabaseCommand::Copy { from: From::Sqlite, to: To::Postgres, .. } => {
+            DatabaseCommand::Accept(_) => status::accept(config, data_dir)
+                .await
+                .map(|found| accepted(&found)),
+            DatabaseCommand::Copy {
+                from: From::Sqlite,
+                to: To::Postgres,
+                ..
+            } => {
                 let mut bar = Bar::default();
-                let copied = status::copy(config, data_dir, &mut |thousandths| bar.tell(thousandths)).await;
+                let copied =
+                    status::copy(config, data_dir, &mut |thousandths| bar.tell(thousandths)).await;
                 bar.clear();
                 copied.map(|mut lines| {
                     let result = serde_json::json!({ "copied": lines });
                     if config.storage.main != MainStore::Postgres {
-                        lines.push("Now set storage.main = \"postgres\" and start the server.".to_owned());
+                        lines.push(
+                            "Now set storage.main = \"postgres\" and start the server.".to_owned(),
+                        );
                     }
-                    Outcome { result, lines, is_bad: false }
+                    Outcome {
+                        result,
+                        lines,
+                        is_bad: false,
+                    }
                 })
             }
             DatabaseCommand::ForgetCluster(_) => return forget_cluster(data_dir),
             #[cfg(feature = "sqlite")]
-            DatabaseCommand::Backup { folder, without_files, .. } => {
+            DatabaseCommand::Backup {
+                folder,
+                without_files,
+                ..
+            } => {
                 return backup::save(config, data_dir, &folder, !without_files).await;
             }
             #[cfg(feature = "sqlite")]
-            DatabaseCommand::Restore { folder, replace, .. } => {
+            DatabaseCommand::Restore {
+                folder, replace, ..
+            } => {
                 return backup::restore(config, data_dir, &folder, replace).await;
             }
             #[cfg(not(feature = "sqlite"))]
             DatabaseCommand::Backup { .. } | DatabaseCommand::Restore { .. } => {
-                return Err("this binary was built without SQLite: build with `--features sqlite`".to_owned());
+                return Err(
+                    "this binary was built without SQLite: build with `--features sqlite`"
+                        .to_owned(),
+                );
             }
         }
         .map_err(|error| error.to_string())
@@ -224,8 +258,8 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
     let folder = membership::ClusterFolder::of(data_dir);
     let name = folder.folder().display();
     let deleted = folder.delete().map_err(|error| {
-        let denied =
-            permissions::Denied::writing(folder.folder()).or_else(|| permissions::Denied::writing(data_dir));
+        let denied = permissions::Denied::writing(folder.folder())
+            .or_else(|| permissions::Denied::writing(data_dir));
         permissions::explain(&format!("failed to delete {name}: {error}"), denied)
     })?;
     let message = match deleted {
@@ -233,7 +267,11 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
         false => format!("{name} does not exist. This node has no cluster state."),
     };
     let result = serde_json::json!({ "deleted": deleted, "message": message });
-    Ok(Outcome { result, lines: vec![message], is_bad: false })
+    Ok(Outcome {
+        result,
+        lines: vec![message],
+        is_bad: false,
+    })
 }
 
 impl Place {
@@ -257,8 +295,11 @@ impl Place {
         let named = self.config.is_some() || self.data.is_some();
         let environment = meerkat_config::environment();
         let config = || {
-            let file =
-                meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
+            let file = meerkat_config::config_file(
+                self.config.as_deref(),
+                self.data.as_deref(),
+                &environment,
+            );
             meerkat_config::load(file.as_deref(), &environment).unwrap_or_default()
         };
         named.then(|| self.data_dir(&config()).join(SOCKET_NAME))
@@ -266,11 +307,15 @@ impl Place {
 
     fn read(&self) -> Result<(Config, PathBuf), String> {
         let environment = meerkat_config::environment();
-        let file = meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
-        let mut config =
-            meerkat_config::load(file.as_deref(), &environment).map_err(|problems| problems.to_string())?;
+        let file =
+            meerkat_config::config_file(self.config.as_deref(), self.data.as_deref(), &environment);
+        let mut config = meerkat_config::load(file.as_deref(), &environment)
+            .map_err(|problems| problems.to_string())?;
         let data_dir = meerkat_config::data_dir(self.data.as_deref(), &environment, &config);
-        config.storage.choose_main(&data_dir, meerkat_backends::maintenance::status::sqlite_has_data);
+        config.storage.choose_main(
+            &data_dir,
+            meerkat_backends::maintenance::status::sqlite_has_data,
+        );
         Ok((config, data_dir))
     }
 }
@@ -291,7 +336,12 @@ impl Bar {
             return;
         }
         let full = (thousandths / 25).min(40) as usize;
-        eprint!("\r[{}{}] {:3} %", "#".repeat(full), " ".repeat(40 - full), thousandths / 10);
+        eprint!(
+            "\r[{}{}] {:3} %",
+            "#".repeat(full),
+            " ".repeat(40 - full),
+            thousandths / 10
+        );
     }
 
     fn clear(&self) {
@@ -308,7 +358,10 @@ fn shown(status: &Status) -> Outcome {
     let schema = status.schema_status();
     let schema = match schema.version {
         0 => {
-            format!("none yet: `meerkatctl db migrate`, or a starting server, makes schema {}", schema.newest)
+            format!(
+                "none yet: `meerkatctl db migrate`, or a starting server, makes schema {}",
+                schema.newest
+            )
         }
         _ => schema.to_string(),
     };
@@ -327,45 +380,90 @@ fn shown(status: &Status) -> Outcome {
             Some(time) => format!("from {} on by itself, or at once by", format_utc(time)),
             None => "by".to_owned(),
         };
-        lines.push(line("finish", &format!("{by_itself} `meerkatctl db migrate --finish`")));
+        lines.push(line(
+            "finish",
+            &format!("{by_itself} `meerkatctl db migrate --finish`"),
+        ));
     }
     lines.extend(status.servers.iter().map(|server| {
-        let older =
-            if i64::from(server.knows) < status.newest_schema { ", and is to be upgraded" } else { "" };
-        line("server", &format!("{} knows schema {}{older}", server.name, server.knows))
+        let older = if i64::from(server.knows) < status.newest_schema {
+            ", and is to be upgraded"
+        } else {
+            ""
+        };
+        line(
+            "server",
+            &format!("{} knows schema {}{older}", server.name, server.knows),
+        )
     }));
     lines.extend(status.unindexed.map(|messages| match messages {
         0 => line("words", "of all messages can be found"),
-        _ => line("words", &format!("of {messages} messages cannot be found yet")),
+        _ => line(
+            "words",
+            &format!("of {messages} messages cannot be found yet"),
+        ),
     }));
     lines.extend(status.leases.iter().map(|held| {
         let since = format_utc(held.since);
-        line("job", &format!("{}: {} since {since}, epoch {}", held.job, held.holder, held.epoch))
+        line(
+            "job",
+            &format!(
+                "{}: {} since {since}, epoch {}",
+                held.job, held.holder, held.epoch
+            ),
+        )
     }));
-    Outcome { result: json(status), lines, is_bad: false }
+    Outcome {
+        result: json(status),
+        lines,
+        is_bad: false,
+    }
 }
 
 fn accepted(database: &Accepted) -> Outcome {
-    let Accepted { host, system, timeline, .. } = database;
+    let Accepted {
+        host,
+        system,
+        timeline,
+        ..
+    } = database;
     let lines = vec![
-        format!("Accepted the database at {host} (system identifier {system}, timeline {timeline})."),
+        format!(
+            "Accepted the database at {host} (system identifier {system}, timeline {timeline})."
+        ),
         "All nodes now refuse the previous database. Running nodes need no restart.".to_owned(),
     ];
-    Outcome { result: json(database), lines, is_bad: false }
+    Outcome {
+        result: json(database),
+        lines,
+        is_bad: false,
+    }
 }
 
 fn found(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
     let is_bad = !findings.is_empty();
-    let mut lines = if is_bad { findings.clone() } else { vec!["nothing contradicts itself".to_owned()] };
+    let mut lines = if is_bad {
+        findings.clone()
+    } else {
+        vec!["nothing contradicts itself".to_owned()]
+    };
     // An upgrade that is under way is no fault.
-    lines.extend(schema.can_be_finished().then(|| format!("the schema is {schema}")));
+    lines.extend(
+        schema
+            .can_be_finished()
+            .then(|| format!("the schema is {schema}")),
+    );
     let result = serde_json::json!({
         "findings": findings,
         "schema": schema.version,
         "newestSchema": schema.newest,
         "preparedSchema": schema.prepared,
     });
-    Outcome { result, lines, is_bad }
+    Outcome {
+        result,
+        lines,
+        is_bad,
+    }
 }
 
 fn json(value: &impl Serialize) -> Value {

@@ -33,10 +33,15 @@ pub fn begin_anew(
 /// Whoever has an SQLite file has it for himself: a server that runs finishes the upgrade of its own. Without one it is
 /// left to this tool.
 fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
-    let Ok(mut connection) = Connection::open(socket) else { return Ok(false) };
+    let Ok(mut connection) = Connection::open(socket) else {
+        return Ok(false);
+    };
     connection.send(&Command::Server(ServerCommand::FinishUpgrade {}))?;
     match connection.next()? {
-        Line::Refused(Refusal { code: Code::BadRequest, .. }) => {
+        Line::Refused(Refusal {
+            code: Code::BadRequest,
+            ..
+        }) => {
             let why = "the server that runs is of an earlier release, which cannot use a finished database: upgrade it first";
             Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
         }
@@ -48,10 +53,14 @@ fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
 /// A server knows for a moment longer than its database which messages have arrived: a backup is to know it too. One of an
 /// earlier release has no such command, and its backup may have the last of them waiting.
 fn flush_server(socket: &FilePath) -> Result<(), Failure> {
-    let Ok(mut connection) = Connection::open(socket) else { return Ok(()) };
+    let Ok(mut connection) = Connection::open(socket) else {
+        return Ok(());
+    };
     connection.send(&Command::Server(ServerCommand::Flush {}))?;
     match connection.next()? {
-        Line::Refused(refusal) if refusal.code != Code::BadRequest => Err(Failure::Refused(refusal)),
+        Line::Refused(refusal) if refusal.code != Code::BadRequest => {
+            Err(Failure::Refused(refusal))
+        }
         _ => Ok(()),
     }
 }
@@ -74,11 +83,15 @@ fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), Failure
 fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
     match Connection::open(socket) {
         Ok(_) => {
-            let why =
-                format!("a server answers on {}: stop it, then run this command again", socket.display());
+            let why = format!(
+                "a server answers on {}: stop it, then run this command again",
+                socket.display()
+            );
             Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
         }
-        Err(Failure::NoServer { error, .. }) if error.kind() != io::ErrorKind::PermissionDenied => Ok(()),
+        Err(Failure::NoServer { error, .. }) if error.kind() != io::ErrorKind::PermissionDenied => {
+            Ok(())
+        }
         Err(failure) => Err(failure),
     }
 }
@@ -109,8 +122,15 @@ pub fn run(
     }
     match as_json {
         true => json::done(out, path, &outcome.result),
-        false => outcome.lines.iter().try_for_each(|line| writeln!(out, "{line}")),
+        false => outcome
+            .lines
+            .iter()
+            .try_for_each(|line| writeln!(out, "{line}")),
     }
     .map_err(Failure::Output)?;
-    Ok(if outcome.is_bad { failure::REFUSED.into() } else { ExitCode::SUCCESS })
+    Ok(if outcome.is_bad {
+        failure::REFUSED.into()
+    } else {
+        ExitCode::SUCCESS
+    })
 }

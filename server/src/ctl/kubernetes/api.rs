@@ -17,14 +17,19 @@ const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 /// Whether the StatefulSet has a pod of this name once this one has ended. Zero replicas is a stop, after which all pods
 /// are expected back: if they all left at once, an arbitrary one would remain as the only member.
 pub fn is_wanted() -> Result<bool, String> {
-    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
+    let host =
+        std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
     let host = host.trim();
     let (name, ordinal) = host
         .rsplit_once('-')
         .and_then(|(name, ordinal)| Some((name, ordinal.parse().ok()?)))
         .ok_or_else(|| format!("{host} is no pod of a StatefulSet"))?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let found = runtime.map_err(|error| error.to_string())?.block_on(stateful_set(name));
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build();
+    let found = runtime
+        .map_err(|error| error.to_string())?
+        .block_on(stateful_set(name));
     Ok(found?.spec.wants(ordinal))
 }
 
@@ -59,9 +64,14 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
         let path = format!("{ACCOUNT}/{name}");
         std::fs::read_to_string(&path).map_err(|error| format!("{path}: {error}"))
     };
-    let (server, port) = (variable("KUBERNETES_SERVICE_HOST")?, variable("KUBERNETES_SERVICE_PORT")?);
+    let (server, port) = (
+        variable("KUBERNETES_SERVICE_HOST")?,
+        variable("KUBERNETES_SERVICE_PORT")?,
+    );
     let (namespace, token) = (file("namespace")?, file("token")?);
-    let port: u16 = port.parse().map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is no port"))?;
+    let port: u16 = port
+        .parse()
+        .map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is no port"))?;
     let (address, namespace) = (meerkat_config::address(&server, port), namespace.trim());
     let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
     let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
@@ -70,7 +80,10 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let request = Request::get(&url)
         .header(AUTHORIZATION, format!("Bearer {}", token.trim()))
         .header(ACCEPT, "application/json");
-    let body = client.map_err(|error| error.to_string())?.send(request, Bytes::new()).await;
+    let body = client
+        .map_err(|error| error.to_string())?
+        .send(request, Bytes::new())
+        .await;
     serde_json::from_slice(&body.map_err(|error| failed(&error))?).map_err(|error| failed(&error))
 }
 
@@ -80,16 +93,26 @@ mod tests {
 
     #[test]
     fn a_pod_is_wanted_whose_ordinal_is_one_of_the_replicas() {
-        let set =
-            |spec: &str| serde_json::from_str::<StatefulSet>(&format!("{{\"spec\":{spec}}}")).unwrap().spec;
+        let set = |spec: &str| {
+            serde_json::from_str::<StatefulSet>(&format!("{{\"spec\":{spec}}}"))
+                .unwrap()
+                .spec
+        };
         let three = set(r#"{"replicas":3,"serviceName":"meerkat"}"#);
-        assert_eq!([0, 2, 3].map(|ordinal| three.wants(ordinal)), [true, true, false]);
+        assert_eq!(
+            [0, 2, 3].map(|ordinal| three.wants(ordinal)),
+            [true, true, false]
+        );
         let from_five = set(r#"{"replicas":2,"ordinals":{"start":5}}"#);
         assert_eq!(
             [0, 4, 5, 6, 7].map(|ordinal| from_five.wants(ordinal)),
             [false, false, true, true, false]
         );
         let stopped = set(r#"{"replicas":0}"#);
-        assert_eq!([0, 2].map(|ordinal| stopped.wants(ordinal)), [true, true], "no node leaves");
+        assert_eq!(
+            [0, 2].map(|ordinal| stopped.wants(ordinal)),
+            [true, true],
+            "no node leaves"
+        );
     }
 }

@@ -20,12 +20,23 @@ const BALANCERS: Duration = Duration::from_secs(5);
 pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<ExitCode, Failure> {
     let begun = Instant::now();
     let is_wanted = is_wanted().unwrap_or_else(|why| {
-        eprintln!("whether this pod is wanted again is not known ({why}): the node stays in its cluster");
+        eprintln!(
+            "whether this pod is wanted again is not known ({why}): the node stays in its cluster"
+        );
         true
     });
     sleep(BALANCERS.saturating_sub(begun.elapsed()));
-    let drain = DrainNode { stop: false, leave: !is_wanted, kubernetes: false };
-    match super::ask(Command::Cluster(ClusterCommand::Drain(drain)), socket, json, out) {
+    let drain = DrainNode {
+        stop: false,
+        leave: !is_wanted,
+        kubernetes: false,
+    };
+    match super::ask(
+        Command::Cluster(ClusterCommand::Drain(drain)),
+        socket,
+        json,
+        out,
+    ) {
         // A node alone has nobody to send its clients to: they wait for it. That is no failure of the pod's.
         Err(Failure::Refused(refusal)) => {
             eprintln!("{}", refusal.message);

@@ -8,7 +8,12 @@ use crate::admin::commands::s2s::StreamReport;
 pub fn stream(report: StreamReport) -> String {
     let mut parts = vec![heading(&report)];
     parts.extend(report.tls.into_iter().chain(report.authentication));
-    parts.extend(report.waiting.filter(|waiting| *waiting > 0).map(|waiting| format!("{waiting} waiting")));
+    parts.extend(
+        report
+            .waiting
+            .filter(|waiting| *waiting > 0)
+            .map(|waiting| format!("{waiting} waiting")),
+    );
     parts.extend(report.error);
     parts.retain(|part| !part.is_empty());
     parts.join(", ")
@@ -16,15 +21,32 @@ pub fn stream(report: StreamReport) -> String {
 
 pub fn stream_in_full(report: StreamReport) -> String {
     let heading = heading(&report);
-    let ways = if report.bidirectional { "both directions" } else { "one direction" };
+    let ways = if report.bidirectional {
+        "both directions"
+    } else {
+        "one direction"
+    };
     let next = report
         .next_try_seconds
-        .map_or("one is under way".to_owned(), |next| format!("the next in {}", duration(next)));
+        .map_or("one is under way".to_owned(), |next| {
+            format!("the next in {}", duration(next))
+        });
     let fields = [
         ("error", report.error),
-        ("attempts", report.attempts.map(|attempts| format!("{attempts} failed, {next}"))),
+        (
+            "attempts",
+            report
+                .attempts
+                .map(|attempts| format!("{attempts} failed, {next}")),
+        ),
         ("address", report.address),
-        ("TLS", report.tls.zip(report.cipher).map(|(version, cipher)| format!("{version}, {cipher}"))),
+        (
+            "TLS",
+            report
+                .tls
+                .zip(report.cipher)
+                .map(|(version, cipher)| format!("{version}, {cipher}")),
+        ),
         ("certificate", report.certificate),
         ("verified by", report.verified_by),
         (
@@ -50,7 +72,12 @@ pub fn stream_in_full(report: StreamReport) -> String {
 }
 
 fn heading(report: &StreamReport) -> String {
-    let StreamReport { domain, state, node, .. } = report;
+    let StreamReport {
+        domain,
+        state,
+        node,
+        ..
+    } = report;
     let way = match (report.direction.as_str(), &report.host) {
         ("", _) => return String::new(),
         ("out", Some(host)) => format!("out from {host}"),
@@ -59,15 +86,31 @@ fn heading(report: &StreamReport) -> String {
     };
     match node.is_empty() || state == "closed" {
         true => format!("{domain}  {way}, {state}"),
-        false => format!("{domain}  {way}, {state} for {}, on {node}", duration(report.seconds)),
+        false => format!(
+            "{domain}  {way}, {state} for {}, on {node}",
+            duration(report.seconds)
+        ),
     }
 }
 
 pub fn domain(report: DomainReport) -> String {
-    let accounts =
-        if report.accounts == 1 { "1 account".to_owned() } else { format!("{} accounts", report.accounts) };
+    let accounts = if report.accounts == 1 {
+        "1 account".to_owned()
+    } else {
+        format!("{} accounts", report.accounts)
+    };
     let mut parts = vec![format!("{:?}", report.state).to_lowercase(), accounts];
-    parts.push(report.changed.map_or("in general.hosts".to_owned(), |time| format!("changed {time}")));
-    parts.extend(report.certificate.map(|certificate| format!("certificate {certificate}")));
+    parts.push(
+        report
+            .changed
+            .map_or("in general.hosts".to_owned(), |time| {
+                format!("changed {time}")
+            }),
+    );
+    parts.extend(
+        report
+            .certificate
+            .map(|certificate| format!("certificate {certificate}")),
+    );
     format!("{}  {}", report.domain, parts.join(", "))
 }

@@ -59,25 +59,33 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
     match command {
         Command::Server(ServerCommand::Status {}) => write!(out, "{}", typed(result, status)),
         Command::Server(ServerCommand::Reload {}) => write!(out, "{}", typed(result, reloaded)),
-        Command::Server(ServerCommand::Version {}) => writeln!(out, "meerkat {}", text(&result["version"])),
+        Command::Server(ServerCommand::Version {}) => {
+            writeln!(out, "meerkat {}", text(&result["version"]))
+        }
         Command::Server(ServerCommand::GetLoglevel {}) => {
             let level = parse_level(&text(result)).map(|level| level.to_string());
             writeln!(out, "{}", level.unwrap_or_else(|_| text(result)))
         }
         Command::Mam(MamCommand::Verify {}) => write!(out, "{}", typed(result, looked)),
-        Command::Mam(MamCommand::Cold(ColdCommand::Verify {})) => write!(out, "{}", typed(result, looked_at)),
+        Command::Mam(MamCommand::Cold(ColdCommand::Verify {})) => {
+            write!(out, "{}", typed(result, looked_at))
+        }
         Command::Upload(UploadCommand::Usage(_)) => writeln!(out, "{}", typed(result, usage)),
         Command::Events(EventsCommand::Status {}) => write!(out, "{}", typed(result, events)),
-        Command::Domain(DomainCommand::Details(_)) => writeln!(out, "{}", typed(result, federation::domain)),
+        Command::Domain(DomainCommand::Details(_)) => {
+            writeln!(out, "{}", typed(result, federation::domain))
+        }
         Command::Stanza(_) => writeln!(out, "{}", sent(result)),
         Command::Cluster(ClusterCommand::Status {}) => write!(out, "{}", typed(result, here)),
         // It has its line break.
         Command::Mnesia(MnesiaCommand::RunningDbNodes {}) => write!(out, "{}", text(result)),
         _ => match result {
-            Value::Array(several) => {
-                several.iter().try_for_each(|one| writeln!(out, "{}", text(&one["message"])))
+            Value::Array(several) => several
+                .iter()
+                .try_for_each(|one| writeln!(out, "{}", text(&one["message"]))),
+            Value::Object(one) => {
+                writeln!(out, "{}", one.get("message").map(text).unwrap_or_default())
             }
-            Value::Object(one) => writeln!(out, "{}", one.get("message").map(text).unwrap_or_default()),
             other => writeln!(out, "{}", text(other)),
         },
     }
@@ -91,15 +99,22 @@ pub fn says_no(command: &Command, result: &Value) -> Option<String> {
         Command::Session(SessionCommand::KickUserSession(_)) => result["kicked"] == false,
         Command::Session(SessionCommand::KickUser(_)) => {
             let all = result.as_array().into_iter().flatten();
-            let not: Vec<String> =
-                all.filter(|one| one["kicked"] == false).map(|one| text(&one["message"])).collect();
+            let not: Vec<String> = all
+                .filter(|one| one["kicked"] == false)
+                .map(|one| text(&one["message"]))
+                .collect();
             return (!not.is_empty()).then(|| not.join("\n"));
         }
         Command::Mam(MamCommand::Verify {} | MamCommand::Cold(ColdCommand::Verify {})) => {
             result["faults"] != 0
         }
         Command::Server(ServerCommand::Reload {}) => {
-            let refused: Vec<String> = result["refused"].as_array().into_iter().flatten().map(text).collect();
+            let refused: Vec<String> = result["refused"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .map(text)
+                .collect();
             return (!refused.is_empty()).then(|| refused.join("\n"));
         }
         _ => false,
@@ -127,7 +142,11 @@ fn events(status: EventsStatus) -> String {
         "stream     {}\nis         {stream}\nrelayed by {}\noutbox     {} rows, {} of {} bytes (then: {}), the oldest of {oldest}\n\
          events     {} confirmed, {} thrown away, {} lost of those that may be\n",
         status.stream,
-        if status.relays { "this server" } else { "another server, or nobody yet" },
+        if status.relays {
+            "this server"
+        } else {
+            "another server, or nobody yet"
+        },
         status.rows,
         status.bytes,
         status.max_bytes,
@@ -138,7 +157,13 @@ fn events(status: EventsStatus) -> String {
     )
 }
 
-fn counted(Counted { jid, domain, messages }: Counted) -> String {
+fn counted(
+    Counted {
+        jid,
+        domain,
+        messages,
+    }: Counted,
+) -> String {
     match domain {
         Some(domain) => format!("{domain}  {messages} in all"),
         None => format!("{}  {messages}", jid.unwrap_or_default()),
@@ -146,8 +171,17 @@ fn counted(Counted { jid, domain, messages }: Counted) -> String {
 }
 
 fn looked_at(looked: LookedAt) -> String {
-    let LookedAt { files, messages, entries, bytes, findings, faults, message } = looked;
-    let seen = format!("{files} files, {bytes} bytes, {messages} messages, {entries} entries in archives");
+    let LookedAt {
+        files,
+        messages,
+        entries,
+        bytes,
+        findings,
+        faults,
+        message,
+    } = looked;
+    let seen =
+        format!("{files} files, {bytes} bytes, {messages} messages, {entries} entries in archives");
     let mut lines = vec![seen];
     lines.extend(findings);
     // The reason of an exit code that says no is told apart.
@@ -156,18 +190,33 @@ fn looked_at(looked: LookedAt) -> String {
     lines.join("\n")
 }
 
-fn looked(Looked { verified, faults, message }: Looked) -> String {
+fn looked(
+    Looked {
+        verified,
+        faults,
+        message,
+    }: Looked,
+) -> String {
     let mut lines = vec![format!(
         "{} messages, {} entries in archives, {} waiting",
         verified.messages, verified.archived, verified.waiting
     )];
     let found = [
-        (verified.without_message, "entries whose message is not there"),
+        (
+            verified.without_message,
+            "entries whose message is not there",
+        ),
         (verified.without_entry, "messages that no entry needs"),
-        (verified.not_named, "entries that their message does not name"),
+        (
+            verified.not_named,
+            "entries that their message does not name",
+        ),
         (verified.unreadable, "messages that cannot be read"),
         (verified.wrong_ids, "ids that do not increase"),
-        (verified.out_of_order, "messages out of the order of time, which is no fault"),
+        (
+            verified.out_of_order,
+            "messages out of the order of time, which is no fault",
+        ),
     ];
     let found = found.iter().filter(|(count, _)| *count > 0);
     lines.extend(found.map(|(count, what)| format!("  {count} {what}")));
@@ -178,51 +227,101 @@ fn looked(Looked { verified, faults, message }: Looked) -> String {
 }
 
 fn status(status: Status) -> String {
-    let Status { message, version, pid, uptime, .. } = &status;
-    let mut lines = vec![format!("{message}, version {version}, process {pid}, up {}", duration(*uptime))];
+    let Status {
+        message,
+        version,
+        pid,
+        uptime,
+        ..
+    } = &status;
+    let mut lines = vec![format!(
+        "{message}, version {version}, process {pid}, up {}",
+        duration(*uptime)
+    )];
     let mut line = |name: &str, value: &str| lines.push(format!("  {name:<10}{value}"));
     line("serves", &status.hosts.join(", "));
     for (whom, listeners) in [("clients", &status.clients), ("servers", &status.servers)] {
         for listener in listeners {
             let tls = listener.tls.parse().map(how).unwrap_or(&listener.tls);
-            line(whom, &format!("{} ({tls})", address(&listener.address, place)));
+            line(
+                whom,
+                &format!("{} ({tls})", address(&listener.address, place)),
+            );
         }
     }
-    status.components.iter().for_each(|listener| line("component", &address(listener, place)));
+    status
+        .components
+        .iter()
+        .for_each(|listener| line("component", &address(listener, place)));
     for listener in &status.http {
         let tls = listener.tls.parse().unwrap_or(HttpTls::None);
-        line("HTTP", &address(&listener.address, |address| url(address, tls)));
+        line(
+            "HTTP",
+            &address(&listener.address, |address| url(address, tls)),
+        );
     }
     for address in &status.metrics {
-        line("metrics", &format!("http://{}/metrics", self::address(address, reached)));
+        line(
+            "metrics",
+            &format!("http://{}/metrics", self::address(address, reached)),
+        );
     }
-    if let Some(cluster) = status.cluster.as_ref().filter(|cluster| cluster.state != "alone") {
+    if let Some(cluster) = status
+        .cluster
+        .as_ref()
+        .filter(|cluster| cluster.state != "alone")
+    {
         line("cluster", &in_short(cluster));
     }
     line("data", &status.data_dir);
     line("sessions", &status.sessions.to_string());
     line("ready", if status.ready { "yes" } else { "no" });
-    for condition in status.conditions.iter().filter(|condition| !condition.ends_with(": good")) {
+    for condition in status
+        .conditions
+        .iter()
+        .filter(|condition| !condition.ends_with(": good"))
+    {
         line("", condition);
     }
     lines.join("\n") + "\n"
 }
 
 fn in_short(here: &ClusterReport) -> String {
-    let led =
-        here.leader.as_ref().map_or("no leader is heard".to_owned(), |leader| format!("{leader} leads"));
-    format!("{}, {} of {} nodes up, {led}", here.state, here.nodes_up, here.nodes)
+    let led = here
+        .leader
+        .as_ref()
+        .map_or("no leader is heard".to_owned(), |leader| {
+            format!("{leader} leads")
+        });
+    format!(
+        "{}, {} of {} nodes up, {led}",
+        here.state, here.nodes_up, here.nodes
+    )
 }
 
 fn here(here: ClusterReport) -> String {
     let mut lines = vec![format!("{}  {}", here.node, in_short(&here))];
     let mut line = |name: &str, value: String| lines.push(format!("  {name:<10}{value}"));
-    here.reason.iter().for_each(|reason| line("reason", reason.clone()));
+    here.reason
+        .iter()
+        .for_each(|reason| line("reason", reason.clone()));
     here.id.iter().for_each(|id| line("id", id.to_string()));
-    here.identity.iter().for_each(|identity| line("cluster", identity.clone()));
+    here.identity
+        .iter()
+        .for_each(|identity| line("cluster", identity.clone()));
     if here.id.is_some() {
-        line("majority", if here.quorum { "yes" } else { "no: nobody can log in" }.to_owned());
-        here.advice.iter().for_each(|advice| line("advice", advice.clone()));
+        line(
+            "majority",
+            if here.quorum {
+                "yes"
+            } else {
+                "no: nobody can log in"
+            }
+            .to_owned(),
+        );
+        here.advice
+            .iter()
+            .for_each(|advice| line("advice", advice.clone()));
         line("voters", here.voters.to_string());
         line(
             "term",
@@ -231,10 +330,26 @@ fn here(here: ClusterReport) -> String {
                 here.term, here.elections, here.leader_changes
             ),
         );
-        line("log", format!("{}, applied {}, snapshot {}", here.log, here.applied, here.snapshot));
-        line("links", format!("{} messages wait, {} bytes", here.queued_messages, here.queued_bytes));
-        here.cluster_version.iter().for_each(|version| line("version", versions(*version, &here.members)));
-        here.upgrade_waits_for.iter().for_each(|what| line("upgrade", format!("waits for {what}")));
+        line(
+            "log",
+            format!(
+                "{}, applied {}, snapshot {}",
+                here.log, here.applied, here.snapshot
+            ),
+        );
+        line(
+            "links",
+            format!(
+                "{} messages wait, {} bytes",
+                here.queued_messages, here.queued_bytes
+            ),
+        );
+        here.cluster_version
+            .iter()
+            .for_each(|version| line("version", versions(*version, &here.members)));
+        here.upgrade_waits_for
+            .iter()
+            .for_each(|what| line("upgrade", format!("waits for {what}")));
     }
     lines.join("\n") + "\n"
 }
@@ -244,8 +359,10 @@ fn versions(version: u8, members: &[MemberReport]) -> String {
     if members.iter().all(|member| member.reads == version) {
         return format!("{version}, which all members read");
     }
-    let each: Vec<String> =
-        members.iter().map(|member| format!("{} reads {}", member.node, member.reads)).collect();
+    let each: Vec<String> = members
+        .iter()
+        .map(|member| format!("{} reads {}", member.node, member.reads))
+        .collect();
     format!("{version}; {}", each.join(", "))
 }
 
@@ -254,7 +371,11 @@ fn node(node: NodeReport) -> String {
         1 => "1 session".to_owned(),
         count => format!("{count} sessions"),
     };
-    let version = node.version.map_or("version unknown".to_owned(), |version| format!("version {version}"));
+    let version = node
+        .version
+        .map_or("version unknown".to_owned(), |version| {
+            format!("version {version}")
+        });
     let mut parts = vec![node.role, node.state, sessions, version];
     parts.push(format!("id {}", node.id));
     parts.push(format!("boot {}", node.boot));
@@ -285,12 +406,20 @@ fn usage(usage: Usage) -> String {
 }
 
 fn address(text: &str, show: impl FnOnce(&SocketAddr) -> String) -> String {
-    text.parse().map_or_else(|_| text.to_owned(), |address| show(&address))
+    text.parse()
+        .map_or_else(|_| text.to_owned(), |address| show(&address))
 }
 
 fn session(session: Listed) -> String {
-    let Listed { user, node, own, details } = session;
-    let Some(session) = details else { return format!("{user}  on {node}, which does not answer") };
+    let Listed {
+        user,
+        node,
+        own,
+        details,
+    } = session;
+    let Some(session) = details else {
+        return format!("{user}  on {node}, which does not answer");
+    };
     let address = match session.ip.contains(':') {
         true => format!("[{}]:{}", session.ip, session.port),
         false => format!("{}:{}", session.ip, session.port),
@@ -306,7 +435,10 @@ fn session(session: Listed) -> String {
     });
     parts.push(format!("for {}", duration(session.uptime)));
     match session.sleeping {
-        true => parts.push(format!("waiting to be resumed, silent for {}", duration(session.idle))),
+        true => parts.push(format!(
+            "waiting to be resumed, silent for {}",
+            duration(session.idle)
+        )),
         false => parts.push(format!("silent for {}", duration(session.idle))),
     }
     if session.queued > 0 {
@@ -338,7 +470,11 @@ fn contact(contact: Contact) -> String {
         parts.push(format!("name {:?}", contact.name));
     }
     if !contact.groups.is_empty() {
-        let groups: Vec<String> = contact.groups.iter().map(|group| format!("{group:?}")).collect();
+        let groups: Vec<String> = contact
+            .groups
+            .iter()
+            .map(|group| format!("{group:?}"))
+            .collect();
         parts.push(format!("groups {}", groups.join(" ")));
     }
     format!("{}  {}", contact.jid, parts.join(", "))
@@ -394,5 +530,7 @@ fn typed<'de, T: Deserialize<'de>>(value: &'de Value, show: impl FnOnce(T) -> St
 }
 
 fn text(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
 }

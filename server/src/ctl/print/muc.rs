@@ -13,5 +13,12 @@ pub fn line(Listed { jid, fields }: Listed) -> String {
         }
         _ => None,
     };
-    format!("{jid}  {}", fields.into_iter().filter_map(word).collect::<Vec<_>>().join(", "))
+    format!(
+        "{jid}  {}",
+        fields
+            .into_iter()
+            .filter_map(word)
+            .collect::<Vec<_>>()
+            .join(", ")
+    )
 }

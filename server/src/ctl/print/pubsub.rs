@@ -4,10 +4,22 @@ use serde_json::Value;
 
 pub fn line(listed: &Value) -> String {
     // These are anybody's texts, and this is a terminal.
-    let text = |value: &Value| value.as_str().unwrap_or_default().replace(char::is_control, " ");
+    let text = |value: &Value| {
+        value
+            .as_str()
+            .unwrap_or_default()
+            .replace(char::is_control, " ")
+    };
     if listed.get("id").is_some() {
-        return ["id", "published", "publisher", "payload"].map(|key| text(&listed[key])).join("  ");
+        return ["id", "published", "publisher", "payload"]
+            .map(|key| text(&listed[key]))
+            .join("  ");
     }
     let counts = ["items", "subscribers", "bytes"].map(|key| format!("{key} {}", listed[key]));
-    format!("{}  {}, {}", text(&listed["node"]), text(&listed["config"]["access_model"]), counts.join(", "))
+    format!(
+        "{}  {}, {}",
+        text(&listed["node"]),
+        text(&listed["config"]["access_model"]),
+        counts.join(", ")
+    )
 }

@@ -22,30 +22,47 @@ pub(super) fn invite(
     console: &mut Console,
 ) -> Result<Option<Value>, Failure> {
     let Some(admin) = &plan.admin else {
-        console
-            .say(&format!("general.admins names no account of {}, so there is no invitation", plan.domain))?;
+        console.say(&format!(
+            "general.admins names no account of {}, so there is no invitation",
+            plan.domain
+        ))?;
         return Ok(None);
     };
-    if server.ask(&Command::Account(AccountCommand::CheckUser(User { user: admin.to_string() })))?["exist"]
+    if server.ask(&Command::Account(AccountCommand::CheckUser(User {
+        user: admin.to_string(),
+    })))?["exist"]
         == true
     {
         console.say(&format!("The administrator {admin} has an account already"))?;
         return Ok(None);
     }
-    let (domain, username) = (plan.domain.to_string(), admin.local().unwrap_or_default().to_owned());
+    let (domain, username) = (
+        plan.domain.to_string(),
+        admin.local().unwrap_or_default().to_owned(),
+    );
     // The server stores only a hash of each token, so an earlier invitation cannot be shown again.
     for earlier in server.list(&Command::Invite(InviteCommand::List {}))? {
-        if let Some(id) =
-            earlier["id"].as_str().filter(|_| earlier["domain"] == domain && earlier["username"] == username)
+        if let Some(id) = earlier["id"]
+            .as_str()
+            .filter(|_| earlier["domain"] == domain && earlier["username"] == username)
         {
-            server.ask(&Command::Invite(InviteCommand::Revoke { id: id.to_owned() }))?;
+            server.ask(&Command::Invite(InviteCommand::Revoke {
+                id: id.to_owned(),
+            }))?;
         }
     }
-    let invitation =
-        server.ask(&Command::Invite(InviteCommand::Create { domain, username: Some(username), uses: 1 }))?;
+    let invitation = server.ask(&Command::Invite(InviteCommand::Create {
+        domain,
+        username: Some(username),
+        uses: 1,
+    }))?;
     if shows_it {
         let text = |key: &str| invitation[key].as_str().unwrap_or_default();
-        let link = if text("page").is_empty() { text("uri") } else { text("page") };
+        let link = if text("page").is_empty() {
+            text("uri")
+        } else {
+            text("page")
+        };
         console.say(&format!(
             "\nOpen this link or scan the code to create the administrator {admin}.\n\
              It works once, until {}. Keep it secret.\n\n  {}\n",
@@ -59,8 +76,21 @@ pub(super) fn invite(
 
 /// Light modules are drawn as blocks. A terminal gets explicit colours, so that the code scans with a light theme too.
 fn qr_code(link: &str, has_colours: bool) -> String {
-    let Ok(code) = QrCode::with_error_correction_level(link, EcLevel::L) else { return String::new() };
-    let image = code.render::<Dense1x2>().dark_color(Dense1x2::Light).light_color(Dense1x2::Dark).build();
-    let (start, end) = if has_colours { ("\x1b[97;40m", "\x1b[0m") } else { ("", "") };
-    image.lines().map(|line| format!("  {start}{line}{end}\n")).collect()
+    let Ok(code) = QrCode::with_error_correction_level(link, EcLevel::L) else {
+        return String::new();
+    };
+    let image = code
+        .render::<Dense1x2>()
+        .dark_color(Dense1x2::Light)
+        .light_color(Dense1x2::Dark)
+        .build();
+    let (start, end) = if has_colours {
+        ("\x1b[97;40m", "\x1b[0m")
+    } else {
+        ("", "")
+    };
+    image
+        .lines()
+        .map(|line| format!("  {start}{line}{end}\n"))
+        .collect()
 }

@@ -43,7 +43,11 @@ pub fn run(
         plan.write(options)?;
         console.say(&format!("Wrote {}", plan.file.display()))?;
     } else {
-        console.say(&format!("{} is set up for {} already", plan.file.display(), plan.domain))?;
+        console.say(&format!(
+            "{} is set up for {} already",
+            plan.file.display(),
+            plan.domain
+        ))?;
     }
     server.start(&plan, options, &mut console)?;
 
@@ -51,14 +55,19 @@ pub fn run(
     let records = setup::records(&plan, &addresses);
     console.say(&instructions(options, &plan, &records, &addresses))?;
     let deadline = Instant::now() + Duration::from_secs(options.timeout);
-    await_dns(|| network.dns_problems(&records, &addresses), deadline, &mut console)?;
+    await_dns(
+        || network.dns_problems(&records, &addresses),
+        deadline,
+        &mut console,
+    )?;
     let certificate = await_certificate(&server, &plan, deadline, &mut console)?;
     let invitation = invitation::invite(&server, &plan, !as_json, &mut console)?;
     console.say("\n`meerkatctl doctor` checks the whole installation, and `meerkatctl invite create` invites more users.")?;
 
     if as_json {
-        let records =
-            records.iter().map(|one| json!({ "name": one.name, "type": one.kind(), "data": one.value() }));
+        let records = records
+            .iter()
+            .map(|one| json!({ "name": one.name, "type": one.kind(), "data": one.value() }));
         let result = json!({
             "domain": plan.domain.as_str(),
             "configFile": plan.file.display().to_string(),
@@ -83,7 +92,10 @@ impl Console<'_> {
     }
 
     fn write(&mut self, text: &str) -> Result<(), Failure> {
-        self.0.write_all(text.as_bytes()).and_then(|()| self.0.flush()).map_err(Failure::Output)
+        self.0
+            .write_all(text.as_bytes())
+            .and_then(|()| self.0.flush())
+            .map_err(Failure::Output)
     }
 }
 
@@ -103,13 +115,16 @@ fn accept_terms(
         Err(error) => return Err(error.into()),
     };
     if options.accept_terms {
-        return console.say(&format!("You have accepted the CA's terms of service: {terms}"));
+        return console.say(&format!(
+            "You have accepted the CA's terms of service: {terms}"
+        ));
     }
     if !io::stdin().is_terminal() {
         return Err(SetupError::NeedsTerms(escape(&terms)).into());
     }
-    console
-        .say(&format!("The certificate is ordered from {directory}\nThe CA's terms of service: {terms}"))?;
+    console.say(&format!(
+        "The certificate is ordered from {directory}\nThe CA's terms of service: {terms}"
+    ))?;
     console.write("Do you accept them? [y/N] ")?;
     let mut answer = String::new();
     // An unreadable answer is no consent.
@@ -120,10 +135,27 @@ fn accept_terms(
     }
 }
 
-fn instructions(options: &Options, plan: &Plan, records: &[Record], addresses: &Addresses) -> String {
-    let width = records.iter().map(|record| record.name.len() + 1).max().unwrap_or(0);
-    let mut lines = vec![String::new(), "Create these DNS records:".to_owned(), String::new()];
-    lines.extend(records.iter().map(|record| format!("  {}", record.line(width))));
+fn instructions(
+    options: &Options,
+    plan: &Plan,
+    records: &[Record],
+    addresses: &Addresses,
+) -> String {
+    let width = records
+        .iter()
+        .map(|record| record.name.len() + 1)
+        .max()
+        .unwrap_or(0);
+    let mut lines = vec![
+        String::new(),
+        "Create these DNS records:".to_owned(),
+        String::new(),
+    ];
+    lines.extend(
+        records
+            .iter()
+            .map(|record| format!("  {}", record.line(width))),
+    );
     if addresses.needs_ipv4 {
         lines.push(
             "\nThis machine does not know its public IPv4 address. Use the one that is forwarded to it."
@@ -131,8 +163,17 @@ fn instructions(options: &Options, plan: &Plan, records: &[Record], addresses: &
         );
     }
     lines.push("\nOpen these TCP ports:\n".to_owned());
-    lines.extend(setup::ports(plan).iter().map(|(port, purpose)| format!("  {port:<5} {purpose}")));
-    let challenges = plan.config.listen.http.iter().find(|listener| listener.redirect);
+    lines.extend(
+        setup::ports(plan)
+            .iter()
+            .map(|(port, purpose)| format!("  {port:<5} {purpose}")),
+    );
+    let challenges = plan
+        .config
+        .listen
+        .http
+        .iter()
+        .find(|listener| listener.redirect);
     if let Some(listener) = challenges.filter(|listener| listener.port != 80) {
         lines.push(format!(
             "\nForward /.well-known/acme-challenge/ from port 80 to port {} of this machine.",
@@ -191,7 +232,9 @@ fn await_certificate(
 ) -> Result<Option<OrderStatus>, Failure> {
     let (mut has_requested, mut reported) = (false, None);
     loop {
-        let Some(status) = server.certificate(&plan.domain)? else { return Ok(None) };
+        let Some(status) = server.certificate(&plan.domain)? else {
+            return Ok(None);
+        };
         let is_valid = status.phase == Phase::Valid;
         if is_valid && !status.is_ordering && (status.omitted.is_empty() || has_requested) {
             let expires = status.expires.as_deref().unwrap_or_default();

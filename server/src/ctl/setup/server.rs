@@ -44,15 +44,33 @@ impl<'a> Server<'a> {
         let deadline = Instant::now() + CONTAINER_START;
         loop {
             match lifecycle::status(socket, ANSWER_TIMEOUT) {
-                Ok((status, _)) => return Ok(Server { socket, running: Some(status) }),
-                Err(Failure::NoServer { error, .. }) if error.kind() == io::ErrorKind::PermissionDenied => {
-                    return Err(SetupError::File { file: socket.to_owned(), error }.into());
+                Ok((status, _)) => {
+                    return Ok(Server {
+                        socket,
+                        running: Some(status),
+                    });
+                }
+                Err(Failure::NoServer { error, .. })
+                    if error.kind() == io::ErrorKind::PermissionDenied =>
+                {
+                    return Err(SetupError::File {
+                        file: socket.to_owned(),
+                        error,
+                    }
+                    .into());
                 }
                 // `docker exec` directly after `docker run` must not start a second server.
-                Err(Failure::NoServer { .. }) if is_starting_in_container() && Instant::now() < deadline => {
+                Err(Failure::NoServer { .. })
+                    if is_starting_in_container() && Instant::now() < deadline =>
+                {
                     sleep(START_POLL)
                 }
-                Err(Failure::NoServer { .. }) => return Ok(Server { socket, running: None }),
+                Err(Failure::NoServer { .. }) => {
+                    return Ok(Server {
+                        socket,
+                        running: None,
+                    });
+                }
                 Err(failure) => return Err(failure),
             }
         }
@@ -60,15 +78,24 @@ impl<'a> Server<'a> {
 
     /// The file that the server reads when it starts.
     pub fn config_file(&self, options: &Options) -> PathBuf {
-        if let Some(file) = self.running.as_ref().and_then(|status| status.config_file.as_ref()) {
+        if let Some(file) = self
+            .running
+            .as_ref()
+            .and_then(|status| status.config_file.as_ref())
+        {
             // The operator has deleted the package's file to start over.
             let is_deleted = !Path::new(file).exists() && has_unit(options);
-            return if is_deleted { PACKAGE_FILE.into() } else { file.into() };
+            return if is_deleted {
+                PACKAGE_FILE.into()
+            } else {
+                file.into()
+            };
         }
         let (data, environment) = (options.place.data_option(), meerkat_config::environment());
         let file = meerkat_config::config_file(options.place.config_option(), data, &environment);
         let file = file.or_else(|| has_unit(options).then(|| PACKAGE_FILE.into()));
-        let file = file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
+        let file =
+            file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
         std::path::absolute(&file).unwrap_or(file)
     }
 
@@ -78,11 +105,18 @@ impl<'a> Server<'a> {
 
     pub fn http_ports(&self) -> Vec<u16> {
         let listeners = self.running.iter().flat_map(|status| &status.http);
-        listeners.filter_map(|listener| Some(listener.address.parse::<SocketAddr>().ok()?.port())).collect()
+        listeners
+            .filter_map(|listener| Some(listener.address.parse::<SocketAddr>().ok()?.port()))
+            .collect()
     }
 
     /// Starts or restarts the server unless it runs with the plan's configuration, and waits until it is ready.
-    pub(super) fn start(&self, plan: &Plan, options: &Options, console: &mut Console) -> Result<(), Failure> {
+    pub(super) fn start(
+        &self,
+        plan: &Plan,
+        options: &Options,
+        console: &mut Console,
+    ) -> Result<(), Failure> {
         let mut child = None;
         let advice = match &self.running {
             Some(_) if !plan.writes_file() && self.reload_suffices()? => return Ok(()),
@@ -96,15 +130,19 @@ impl<'a> Server<'a> {
             }
             None if has_unit(options) => {
                 let advice = format!("see `journalctl -u {UNIT}`");
-                match Process::new("systemctl").args(["restart", UNIT]).stdout(Stdio::null()).status() {
+                match Process::new("systemctl")
+                    .args(["restart", UNIT])
+                    .stdout(Stdio::null())
+                    .status()
+                {
                     Ok(status) if status.success() => advice,
                     _ => return Err(SetupError::Start(advice).into()),
                 }
             }
             None => {
                 let log = options.place.data_dir(&plan.config).join("meerkat.log");
-                let spawned =
-                    spawn(plan, options, &log).map_err(|error| SetupError::Start(error.to_string()))?;
+                let spawned = spawn(plan, options, &log)
+                    .map_err(|error| SetupError::Start(error.to_string()))?;
                 console.say(&format!(
                     "Started the server as process {}, with its log in {}. No service manager restarts it (docs/install/debian.md)",
                     spawned.id(),
@@ -118,15 +156,20 @@ impl<'a> Server<'a> {
         if !status.hosts.iter().any(|host| host == plan.domain.as_str()) {
             return Err(SetupError::NotServed(plan.file.clone()).into());
         }
-        console.say(&format!("The server is running, and serves {}", plan.domain))
+        console.say(&format!(
+            "The server is running, and serves {}",
+            plan.domain
+        ))
     }
 
     pub fn certificate(&self, domain: &str) -> Result<Option<OrderStatus>, Failure> {
         let all = self.list(&Command::Certificate(CertificateCommand::List {}))?;
-        Ok(all.iter().find_map(|report| match CertificateReport::deserialize(report) {
-            Ok(CertificateReport::Acme(status)) if status.domain == domain => Some(status),
-            _ => None,
-        }))
+        Ok(all
+            .iter()
+            .find_map(|report| match CertificateReport::deserialize(report) {
+                Ok(CertificateReport::Acme(status)) if status.domain == domain => Some(status),
+                _ => None,
+            }))
     }
 
     /// The result is in the certificate's status.
@@ -177,8 +220,9 @@ impl<'a> Server<'a> {
     ) -> Result<(), Failure> {
         let is_dropped = |host: &&String| *host == "localhost" && plan.config.host(host).is_none();
         for domain in status.hosts.iter().filter(is_dropped) {
-            let count =
-                self.ask(&Command::Account(AccountCommand::CountUsers(OfDomain { domain: domain.clone() })))?;
+            let count = self.ask(&Command::Account(AccountCommand::CountUsers(OfDomain {
+                domain: domain.clone(),
+            })))?;
             if count != 0 {
                 console.say(&format!(
                     "The accounts of {domain} ({count}) are kept; add it to general.hosts to use them"
@@ -191,7 +235,9 @@ impl<'a> Server<'a> {
     fn await_ready(&self, mut child: Option<Child>) -> Option<Status> {
         let deadline = Instant::now() + START_TIMEOUT;
         while Instant::now() < deadline
-            && child.as_mut().is_none_or(|child| matches!(child.try_wait(), Ok(None)))
+            && child
+                .as_mut()
+                .is_none_or(|child| matches!(child.try_wait(), Ok(None)))
         {
             match lifecycle::status(self.socket, ANSWER_TIMEOUT) {
                 Ok((status, _)) if status.ready => return Some(status),
@@ -205,7 +251,9 @@ impl<'a> Server<'a> {
 /// Whether systemd runs this machine's server. A server in another directory is not the unit's.
 fn has_unit(options: &Options) -> bool {
     let is_elsewhere = options.place.socket().is_some()
-        || ["MEERKAT_CONFIG", "MEERKAT_DATA"].iter().any(|name| std::env::var_os(name).is_some());
+        || ["MEERKAT_CONFIG", "MEERKAT_DATA"]
+            .iter()
+            .any(|name| std::env::var_os(name).is_some());
     let is_installed = || {
         let status = Process::new("systemctl")
             .args(["cat", UNIT])
@@ -220,7 +268,10 @@ fn has_unit(options: &Options) -> bool {
 /// In the image, process 1 is `tini -- meerkat`.
 fn is_starting_in_container() -> bool {
     let command = fs::read("/proc/1/cmdline").unwrap_or_default();
-    command.split(|byte| *byte == 0).take(3).any(|word| word == b"meerkat" || word.ends_with(b"/meerkat"))
+    command
+        .split(|byte| *byte == 0)
+        .take(3)
+        .any(|word| word == b"meerkat" || word.ends_with(b"/meerkat"))
 }
 
 /// Starts the server in the background, where no service manager does.
@@ -230,15 +281,27 @@ fn spawn(plan: &Plan, options: &Options, log: &Path) -> io::Result<Child> {
     if fs::metadata(&data_dir)?.uid() != rustix::process::geteuid().as_raw()
         && rustix::process::geteuid().is_root()
     {
-        let why =
-            format!("start `meerkat` as the owner of {}, and run this command again", data_dir.display());
+        let why = format!(
+            "start `meerkat` as the owner of {}, and run this command again",
+            data_dir.display()
+        );
         return Err(io::Error::other(why));
     }
     let output = File::options().create(true).append(true).open(log)?;
     let program = std::env::current_exe()?.with_file_name("meerkat");
     let mut server = Process::new(&program);
-    server.arg("--config").arg(&plan.file).arg("--data").arg(&data_dir);
+    server
+        .arg("--config")
+        .arg(&plan.file)
+        .arg("--data")
+        .arg(&data_dir);
     // Its own process group keeps it alive when the operator interrupts setup.
-    server.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).process_group(0);
-    server.spawn().map_err(|error| io::Error::other(format!("{}: {error}", program.display())))
+    server
+        .stdin(Stdio::null())
+        .stdout(output.try_clone()?)
+        .stderr(output)
+        .process_group(0);
+    server
+        .spawn()
+        .map_err(|error| io::Error::other(format!("{}: {error}", program.display())))
 }

@@ -16,11 +16,16 @@ pub fn judge(
     name: &str,
 ) -> Option<Problem> {
     let examined = trust.examine(Some(chain));
-    let description = examined.as_ref().map(|shown| shown.description.clone()).unwrap_or_default();
+    let description = examined
+        .as_ref()
+        .map(|shown| shown.description.clone())
+        .unwrap_or_default();
     let distrust = examined.and_then(|shown| shown.check(name)).err()?;
     let uses_files = !config.tls.certificates.is_empty();
     let obtain = match uses_files {
-        true => format!("obtain a certificate that includes {name}, and list it in [[tls.certificates]]"),
+        true => format!(
+            "obtain a certificate that includes {name}, and list it in [[tls.certificates]]"
+        ),
         false => format!(
             "obtain a certificate that includes {name} (docs/configure/tls.md); with ACME, `meerkatctl certificate list` shows why there is none"
         ),
@@ -35,18 +40,24 @@ pub fn judge(
     let seen = format!("the certificate for {name} {distrust}");
     Some(match distrust {
         Distrust::SelfSigned => Problem::warning(seen, obtain),
-        Distrust::UnknownAuthority(_) => {
-            Problem::warning(seen, "serve the whole chain; a private CA must be installed on every peer")
-        }
+        Distrust::UnknownAuthority(_) => Problem::warning(
+            seen,
+            "serve the whole chain; a private CA must be installed on every peer",
+        ),
         Distrust::Expired(_) | Distrust::NotYetValid(_) => {
             Problem::failure(seen, "check the clock, and renew it")
         }
-        Distrust::Missing | Distrust::OtherName(_) | Distrust::Invalid(_) => Problem::warning(seen, obtain),
+        Distrust::Missing | Distrust::OtherName(_) | Distrust::Invalid(_) => {
+            Problem::warning(seen, obtain)
+        }
     })
 }
 
 pub fn has_name(chain: &[CertificateDer<'static>], name: &str) -> bool {
-    let leaf = chain.first().and_then(|leaf| ParsedCertificate::try_from(leaf).ok());
+    let leaf = chain
+        .first()
+        .and_then(|leaf| ParsedCertificate::try_from(leaf).ok());
     let name = ServerName::try_from(ascii(name).into_owned()).ok();
-    leaf.zip(name).is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
+    leaf.zip(name)
+        .is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
 }

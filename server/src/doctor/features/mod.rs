@@ -52,25 +52,43 @@ struct Problem {
 pub async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let config = subject.config;
     // The check `dns` reports a missing resolver.
-    let (Ok(names), Ok(trust)) = (Names::new(config), Trust::new(None)) else { return Vec::new() };
+    let (Ok(names), Ok(trust)) = (Names::new(config), Trust::new(None)) else {
+        return Vec::new();
+    };
     let running = subject
         .listening
         .zip(subject.node)
-        .map(|(listening, node)| Running { listening, probe_token: node.uploads.probe_token() });
-    let context = Context { config, names, trust, running };
+        .map(|(listening, node)| Running {
+            listening,
+            probe_token: node.uploads.probe_token(),
+        });
+    let context = Context {
+        config,
+        names,
+        trust,
+        running,
+    };
     let hosts = &config.general.hosts;
     let (checked, unchecked) = hosts.split_at(hosts.len().min(MAX_DOMAINS));
     let mut findings = Vec::new();
     for batch in checked.chunks(CONCURRENT_DOMAINS) {
-        let checks: Vec<_> = batch.iter().map(|domain| context.domain(domain.as_str())).collect();
+        let checks: Vec<_> = batch
+            .iter()
+            .map(|domain| context.domain(domain.as_str()))
+            .collect();
         findings.extend(join_all(checks).await.into_iter().flatten());
     }
     if !unchecked.is_empty() {
-        let seen = format!("features are checked for the first {MAX_DOMAINS} of {} domains", hosts.len());
+        let seen = format!(
+            "features are checked for the first {MAX_DOMAINS} of {} domains",
+            hosts.len()
+        );
         findings.push(Finding::ok("domains", seen));
     }
     if config.general.environment == Environment::Development {
-        findings.iter_mut().for_each(|finding| finding.level = finding.level.min(Level::Warning));
+        findings
+            .iter_mut()
+            .for_each(|finding| finding.level = finding.level.min(Level::Warning));
     }
     findings
 }
@@ -78,30 +96,54 @@ pub async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
 impl Context<'_> {
     async fn domain(&self, domain: &str) -> Vec<Finding> {
         let checks = async {
-            let (xmpp, web) =
-                tokio::join!(Box::pin(xmpp::examine(self, domain)), Box::pin(web::examine(self, domain)));
+            let (xmpp, web) = tokio::join!(
+                Box::pin(xmpp::examine(self, domain)),
+                Box::pin(web::examine(self, domain))
+            );
             [xmpp, web].concat()
         };
-        tokio::time::timeout(DOMAIN_TIMEOUT, checks).await.unwrap_or_else(|_| {
-            let seen = format!("the checks did not finish within {} s", DOMAIN_TIMEOUT.as_secs());
-            vec![Finding::warning(format!("chat {domain}"), seen, "check the name servers and the firewall")]
-        })
+        tokio::time::timeout(DOMAIN_TIMEOUT, checks)
+            .await
+            .unwrap_or_else(|_| {
+                let seen = format!(
+                    "the checks did not finish within {} s",
+                    DOMAIN_TIMEOUT.as_secs()
+                );
+                vec![Finding::warning(
+                    format!("chat {domain}"),
+                    seen,
+                    "check the name servers and the firewall",
+                )]
+            })
     }
 }
 
 impl Problem {
     fn warning(seen: impl Into<String>, advice: impl Into<String>) -> Problem {
-        Problem { level: Level::Warning, seen: seen.into(), advice: advice.into() }
+        Problem {
+            level: Level::Warning,
+            seen: seen.into(),
+            advice: advice.into(),
+        }
     }
 
     fn failure(seen: impl Into<String>, advice: impl Into<String>) -> Problem {
-        Problem { level: Level::Failed, ..Problem::warning(seen, advice) }
+        Problem {
+            level: Level::Failed,
+            ..Problem::warning(seen, advice)
+        }
     }
 
     fn unreachable(what: &str, errors: &[(SocketAddr, &io::Error)]) -> Problem {
-        let errors: Vec<_> = errors.iter().map(|(address, error)| format!("{address}: {error}")).collect();
+        let errors: Vec<_> = errors
+            .iter()
+            .map(|(address, error)| format!("{address}: {error}"))
+            .collect();
         Problem::warning(
-            format!("cannot reach {what} from this machine ({})", errors.join("; ")),
+            format!(
+                "cannot reach {what} from this machine ({})",
+                errors.join("; ")
+            ),
             "check the DNS records and the firewall; behind NAT without hairpinning this is expected, so test from outside",
         )
     }
@@ -110,8 +152,16 @@ impl Problem {
 /// One finding for each distinct problem, or else the finding that all is well.
 fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for Problem { level, seen, advice } in problems {
-        let finding = Finding { level, ..Finding::warning(check, seen, advice) };
+    for Problem {
+        level,
+        seen,
+        advice,
+    } in problems
+    {
+        let finding = Finding {
+            level,
+            ..Finding::warning(check, seen, advice)
+        };
         if !findings.contains(&finding) {
             findings.push(finding);
         }
@@ -127,9 +177,15 @@ fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec
 fn errors<T>(attempts: &[(SocketAddr, io::Result<T>)]) -> Vec<(SocketAddr, &io::Error)> {
     let any_succeeded = attempts.iter().any(|(_, result)| result.is_ok());
     let has_no_route = |error: &io::Error| {
-        matches!(error.kind(), io::ErrorKind::NetworkUnreachable | io::ErrorKind::AddrNotAvailable)
-            || error.raw_os_error() == Some(libc::EAFNOSUPPORT)
+        matches!(
+            error.kind(),
+            io::ErrorKind::NetworkUnreachable | io::ErrorKind::AddrNotAvailable
+        ) || error.raw_os_error() == Some(libc::EAFNOSUPPORT)
     };
-    let failed = attempts.iter().filter_map(|(address, result)| Some((*address, result.as_ref().err()?)));
-    failed.filter(|(_, error)| !(any_succeeded && has_no_route(error))).collect()
+    let failed = attempts
+        .iter()
+        .filter_map(|(address, result)| Some((*address, result.as_ref().err()?)));
+    failed
+        .filter(|(_, error)| !(any_succeeded && has_no_route(error)))
+        .collect()
 }

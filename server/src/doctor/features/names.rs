@@ -35,12 +35,18 @@ pub struct Endpoint {
 
 impl Names {
     pub fn new(config: &Config) -> Result<Names, DnsError> {
-        Ok(Names { dns: Dns::without_hosts_file(config)?, with_hosts_file: Dns::new(config)? })
+        Ok(Names {
+            dns: Dns::without_hosts_file(config)?,
+            with_hosts_file: Dns::new(config)?,
+        })
     }
 
     pub async fn resolve(&self, host: &str) -> Result<Resolved, Problem> {
         if let Ok(address) = host.parse() {
-            return Ok(Resolved { addresses: vec![address], is_from_hosts_file: false });
+            return Ok(Resolved {
+                addresses: vec![address],
+                is_from_hosts_file: false,
+            });
         }
         let (found, is_from_hosts_file) = match self.dns.addresses(host).await {
             Ok(found) if !found.is_empty() => (found, false),
@@ -54,7 +60,10 @@ impl Names {
             family.sort();
             family.truncate(MAX_ADDRESSES_PER_FAMILY);
         }
-        Ok(Resolved { addresses: [four, six].concat(), is_from_hosts_file })
+        Ok(Resolved {
+            addresses: [four, six].concat(),
+            is_from_hosts_file,
+        })
     }
 
     /// The endpoints with STARTTLS come first.
@@ -64,25 +73,39 @@ impl Names {
             Peer::Client => ("_xmpp-client", "_xmpps-client", 5222),
             Peer::Server => ("_xmpp-server", "_xmpps-server", 5269),
         };
-        let (starttls, direct) =
-            tokio::join!(Box::pin(self.dns.srv(starttls, &domain)), Box::pin(self.dns.srv(direct, &domain)));
+        let (starttls, direct) = tokio::join!(
+            Box::pin(self.dns.srv(starttls, &domain)),
+            Box::pin(self.dns.srv(direct, &domain))
+        );
         let starttls = starttls.map_err(|error| query_failed(&domain, &error))?;
         let mut targets = Vec::new();
         if starttls.is_empty() {
             targets.push((domain.clone(), default_port, false));
         }
-        for (mut records, is_direct_tls) in [(starttls, false), (direct.unwrap_or_default(), true)] {
+        for (mut records, is_direct_tls) in [(starttls, false), (direct.unwrap_or_default(), true)]
+        {
             records.sort();
-            let offered = records.into_iter().filter(|record| !record.host.is_empty()).take(MAX_TARGETS);
+            let offered = records
+                .into_iter()
+                .filter(|record| !record.host.is_empty())
+                .take(MAX_TARGETS);
             targets.extend(offered.map(|record| (record.host, record.port, is_direct_tls)));
         }
-        let queries: Vec<_> = targets.iter().map(|(host, ..)| Box::pin(self.resolve(host))).collect();
+        let queries: Vec<_> = targets
+            .iter()
+            .map(|(host, ..)| Box::pin(self.resolve(host)))
+            .collect();
         let answers = join_all(queries).await;
         let mut endpoints = Vec::new();
         for ((host, port, is_direct_tls), resolved) in targets.into_iter().zip(answers) {
             let addresses = resolved?.addresses;
             if !addresses.is_empty() {
-                endpoints.push(Endpoint { host, port, is_direct_tls, addresses });
+                endpoints.push(Endpoint {
+                    host,
+                    port,
+                    is_direct_tls,
+                    addresses,
+                });
             }
         }
         Ok(endpoints)

@@ -54,23 +54,47 @@ impl<'a> Site<'a> {
         let (scheme, rest) = base.split_once("://").unwrap_or_default();
         let is_https = scheme.eq_ignore_ascii_case("https");
         let (authority, prefix) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-        let with_port = authority.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
+        let with_port = authority
+            .rsplit_once(':')
+            .and_then(|(host, port)| Some((host, port.parse().ok()?)));
         let (host, port) = with_port.unwrap_or((authority, if is_https { 443 } else { 80 }));
         let host = ascii(host).into_owned();
-        let authority = if authority.is_ascii() { authority.to_owned() } else { format!("{host}:{port}") };
+        let authority = if authority.is_ascii() {
+            authority.to_owned()
+        } else {
+            format!("{host}:{port}")
+        };
         let (key, prefix) = (configured.map(|(key, _)| key), prefix.to_owned());
-        Site { context, domain, key, place, base, is_https, authority, host, port, prefix }
+        Site {
+            context,
+            domain,
+            key,
+            place,
+            base,
+            is_https,
+            authority,
+            host,
+            port,
+            prefix,
+        }
     }
 
     /// Resolves the host, and sends a probe to each of its addresses.
     pub async fn visit(&self, probe_path: &str) -> Visit {
-        let mut visit = Visit { problems: Vec::new(), summary: "reaches this server", reached: None };
+        let mut visit = Visit {
+            problems: Vec::new(),
+            summary: "reaches this server",
+            reached: None,
+        };
         // Nothing is fetched, because a container's published port is not at the container's own localhost.
         if is_loopback_name(&self.host) {
             visit.summary = "works only on this machine";
             if !is_local_name(self.domain) {
                 let advice = format!("set {} to a URL that clients can reach", self.key());
-                visit.problems.push(Problem::warning(format!("{} {}", self.base, visit.summary), advice));
+                visit.problems.push(Problem::warning(
+                    format!("{} {}", self.base, visit.summary),
+                    advice,
+                ));
             }
             return visit;
         }
@@ -82,18 +106,31 @@ impl<'a> Site<'a> {
         let chat = chat.unwrap_or_default();
         let resolved = match resolved {
             Ok(resolved) => resolved,
-            Err(problem) => return Visit { problems: vec![problem], ..visit },
+            Err(problem) => {
+                return Visit {
+                    problems: vec![problem],
+                    ..visit
+                };
+            }
         };
         let Site { base, host, .. } = self;
         if resolved.addresses.is_empty() {
-            let problem =
-                Problem::failure(format!("{base} is dead: {host} has no address"), self.advice(&chat));
-            return Visit { problems: vec![problem], ..visit };
+            let problem = Problem::failure(
+                format!("{base} is dead: {host} has no address"),
+                self.advice(&chat),
+            );
+            return Visit {
+                problems: vec![problem],
+                ..visit
+            };
         }
         if resolved.is_from_hosts_file {
-            let seen =
-                format!("{base} resolves only on this machine: {host} is in /etc/hosts, but not in DNS");
-            visit.problems.push(Problem::warning(seen, self.advice(&chat)));
+            let seen = format!(
+                "{base} resolves only on this machine: {host} is in /etc/hosts, but not in DNS"
+            );
+            visit
+                .problems
+                .push(Problem::warning(seen, self.advice(&chat)));
         }
         if !self.is_https && !is_local_name(self.domain) {
             visit.problems.push(Problem::warning(
@@ -106,8 +143,10 @@ impl<'a> Site<'a> {
         }
         let Some(running) = &self.context.running else {
             visit.summary = "resolves";
-            let elsewhere =
-                resolved.addresses.iter().find(|ip| self.key.is_none() && is_elsewhere(**ip, &chat));
+            let elsewhere = resolved
+                .addresses
+                .iter()
+                .find(|ip| self.key.is_none() && is_elsewhere(**ip, &chat));
             visit.problems.extend(elsewhere.map(|ip| {
                 Problem::warning(
                     format!("{base} leads to {ip}, which is not this server's address"),
@@ -117,24 +156,35 @@ impl<'a> Site<'a> {
             return visit;
         };
         let path = format!("{probe_path}{}", running.probe_token);
-        let addresses = resolved.addresses.iter().map(|ip| SocketAddr::new(*ip, self.port));
-        let probes: Vec<_> = addresses.map(|address| self.attempt(address, &path)).collect();
+        let addresses = resolved
+            .addresses
+            .iter()
+            .map(|ip| SocketAddr::new(*ip, self.port));
+        let probes: Vec<_> = addresses
+            .map(|address| self.attempt(address, &path))
+            .collect();
         let attempts = join_all(probes).await;
         for (address, result) in &attempts {
             let Ok(response) = result else { continue };
             if response.header(probe::HEADER) == Some(probe::SAME) {
                 visit.reached = Some(*address);
-                visit.problems.extend(response.chain.as_ref().and_then(|chain| self.judge(chain)));
+                visit
+                    .problems
+                    .extend(response.chain.as_ref().and_then(|chain| self.judge(chain)));
             } else {
                 visit.problems.push(self.foreign(*address, response, &chat));
             }
         }
-        visit.problems.extend(self.unreachable(&errors(&attempts), &chat));
+        visit
+            .problems
+            .extend(self.unreachable(&errors(&attempts), &chat));
         let leads_to_listener =
             self.key.is_none() || resolved.addresses.iter().any(|ip| serves_chat(*ip, &chat));
         if visit.reached.is_none() && leads_to_listener {
             let chain = Box::pin(self.own_chain()).await;
-            visit.problems.extend(chain.and_then(|chain| self.judge(&chain)));
+            visit
+                .problems
+                .extend(chain.and_then(|chain| self.judge(&chain)));
         }
         visit
     }
@@ -142,7 +192,9 @@ impl<'a> Site<'a> {
     /// The problems of the visit, and those of these pages. A reverse proxy may forward only some paths.
     pub async fn problems_with(&self, visit: &Visit, paths: &[&str]) -> Vec<Problem> {
         let mut problems = visit.problems.clone();
-        let Some(address) = visit.reached else { return problems };
+        let Some(address) = visit.reached else {
+            return problems;
+        };
         for path in paths {
             let outcome = match self.attempt(address, path).await.1 {
                 Ok(response) if response.status == 200 => continue,
@@ -158,9 +210,20 @@ impl<'a> Site<'a> {
     }
 
     async fn attempt(&self, address: SocketAddr, path: &str) -> (SocketAddr, io::Result<Response>) {
-        let (target, tls_name) =
-            (format!("{}{path}", self.prefix), self.is_https.then_some(self.host.as_str()));
-        (address, Box::pin(probe_client::http_get(address, tls_name, &self.authority, &target)).await)
+        let (target, tls_name) = (
+            format!("{}{path}", self.prefix),
+            self.is_https.then_some(self.host.as_str()),
+        );
+        (
+            address,
+            Box::pin(probe_client::http_get(
+                address,
+                tls_name,
+                &self.authority,
+                &target,
+            ))
+            .await,
+        )
     }
 
     /// The problem with a response that is not this server's.
@@ -183,26 +246,37 @@ impl<'a> Site<'a> {
         }
         let seen = format!("{base} leads to another web server at {address} (status {status})");
         // Without hairpinning, a router answers requests for its public address itself.
-        let is_the_host =
-            response.chain.as_ref().is_some_and(|chain| certificate::has_name(chain, &self.host));
+        let is_the_host = response
+            .chain
+            .as_ref()
+            .is_some_and(|chain| certificate::has_name(chain, &self.host));
         if !is_the_host && serves_chat(ip, chat) && !is_own(ip) {
-            return Problem::warning(seen, "behind NAT this may be the router, so test from outside");
+            return Problem::warning(
+                seen,
+                "behind NAT this may be the router, so test from outside",
+            );
         }
         Problem::failure(seen, self.advice(chat))
     }
 
     /// Only a derived URL can be shown to be wrong: a configured one may name a proxy that this machine cannot reach.
-    fn unreachable(&self, errors: &[(SocketAddr, &io::Error)], chat: &[Endpoint]) -> Option<Problem> {
+    fn unreachable(
+        &self,
+        errors: &[(SocketAddr, &io::Error)],
+        chat: &[Endpoint],
+    ) -> Option<Problem> {
         let base = &self.base;
         for (address, error) in errors.iter().filter(|_| self.key.is_none()) {
             let ip = address.ip();
             if is_elsewhere(ip, chat) {
-                let seen = format!("{base} leads to {ip}, which is not this server's address ({error})");
+                let seen =
+                    format!("{base} leads to {ip}, which is not this server's address ({error})");
                 return Some(Problem::failure(seen, self.advice(chat)));
             }
             if error.kind() == io::ErrorKind::ConnectionRefused && is_own(ip) && ip.is_ipv4() {
-                let seen =
-                    format!("{base} leads to {address} on this machine, where the server does not listen");
+                let seen = format!(
+                    "{base} leads to {address} on this machine, where the server does not listen"
+                );
                 return Some(Problem::failure(
                     seen,
                     "correct listen.http, or set general.http_url to the proxy's URL",
@@ -215,28 +289,40 @@ impl<'a> Site<'a> {
     /// The chain that this node presents on the URL's port, if it listens there with TLS.
     async fn own_chain(&self) -> Option<Chain> {
         let listeners = &self.context.running.as_ref()?.listening.http;
-        let (address, _) =
-            listeners.iter().find(|(address, tls)| address.port() == self.port && *tls == HttpTls::Direct)?;
+        let (address, _) = listeners
+            .iter()
+            .find(|(address, tls)| address.port() == self.port && *tls == HttpTls::Direct)?;
         let stream =
-            probe_client::tls(probe_client::connect(own(*address)).await.ok()?, &self.host).await.ok()?;
+            probe_client::tls(probe_client::connect(own(*address)).await.ok()?, &self.host)
+                .await
+                .ok()?;
         Some(probe_client::chain(&stream))
     }
 
     fn judge(&self, chain: &Chain) -> Option<Problem> {
-        let problem = certificate::judge(self.context.config, &self.context.trust, chain, &self.host)?;
-        Some(Problem { seen: format!("{}: {}", self.base, problem.seen), ..problem })
+        let problem =
+            certificate::judge(self.context.config, &self.context.trust, chain, &self.host)?;
+        Some(Problem {
+            seen: format!("{}: {}", self.base, problem.seen),
+            ..problem
+        })
     }
 
     /// How to make the URL lead to this server.
     fn advice(&self, chat: &[Endpoint]) -> String {
         let host = &self.host;
-        match (self.key, chat.iter().find(|endpoint| endpoint.host != *host)) {
+        match (
+            self.key,
+            chat.iter().find(|endpoint| endpoint.host != *host),
+        ) {
             (None, Some(Endpoint { host: machine, .. })) => format!(
                 "set general.http_url = \"{}\" and add {machine} to the certificate",
                 self.place.base(None, machine)
             ),
             (None, None) => {
-                format!("point the A and AAAA records of {host} at this server, or set general.http_url")
+                format!(
+                    "point the A and AAAA records of {host} at this server, or set general.http_url"
+                )
             }
             (Some(key), _) => format!(
                 "point the A and AAAA records of {host} at this server or at a proxy that forwards to it, or correct {key}"
@@ -260,7 +346,11 @@ fn is_elsewhere(ip: IpAddr, chat: &[Endpoint]) -> bool {
     let is_private = |ip: IpAddr| !is_public(ip) && !ip.is_loopback();
     let is_comparable =
         |known: &IpAddr| known.is_ipv4() == ip.is_ipv4() && !(is_private(*known) && is_public(ip));
-    !serves_chat(ip, chat) && chat.iter().flat_map(|endpoint| &endpoint.addresses).any(is_comparable)
+    !serves_chat(ip, chat)
+        && chat
+            .iter()
+            .flat_map(|endpoint| &endpoint.addresses)
+            .any(is_comparable)
 }
 
 /// Whether an interface of this machine has the address.

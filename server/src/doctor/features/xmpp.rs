@@ -16,12 +16,29 @@ use crate::doctor::probe_client::{self, Chain, Peer};
 pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let modules = &context.config.modules;
     // The check `s2s` reports an unusable `s2s.ca`.
-    let partners = context.config.s2s.ca.as_deref().and_then(|file| Trust::new(Some(file)).ok());
+    let partners = context
+        .config
+        .s2s
+        .ca
+        .as_deref()
+        .and_then(|file| Trust::new(Some(file)).ok());
     let trust = partners.as_ref().unwrap_or(&context.trust);
     let (chat, rooms, pubsub, federation) = tokio::join!(
         Box::pin(chat(context, domain)),
-        Box::pin(service(context, trust, domain, ("rooms", MUC_LABEL), modules.muc.enabled)),
-        Box::pin(service(context, trust, domain, ("pubsub", PUBSUB_LABEL), modules.pubsub.enabled)),
+        Box::pin(service(
+            context,
+            trust,
+            domain,
+            ("rooms", MUC_LABEL),
+            modules.muc.enabled
+        )),
+        Box::pin(service(
+            context,
+            trust,
+            domain,
+            ("pubsub", PUBSUB_LABEL),
+            modules.pubsub.enabled
+        )),
         Box::pin(federation(context, trust, domain)),
     );
     [chat, rooms, pubsub, federation].concat()
@@ -30,7 +47,10 @@ pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
 async fn chat(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let check = format!("chat {domain}");
     if is_local_name(domain) {
-        return vec![Finding::ok(check, "a name for tests: clients connect without DNS")];
+        return vec![Finding::ok(
+            check,
+            "a name for tests: clients connect without DNS",
+        )];
     }
     let unlisted = Problem::failure(
         "DNS leads clients to no address",
@@ -47,7 +67,9 @@ async fn federation(context: &Context<'_>, trust: &Trust, domain: &str) -> Vec<F
     }
     let unlisted = Problem::warning(
         "DNS leads other servers to no address",
-        format!("add the records that `dns {domain}` names, or disable federation with listen.s2s = []"),
+        format!(
+            "add the records that `dns {domain}` names, or disable federation with listen.s2s = []"
+        ),
     );
     let (problems, well) = reach(context, trust, Peer::Server, domain, unlisted).await;
     findings(&check, as_warnings(problems), well)
@@ -66,9 +88,14 @@ async fn service(
         return vec![Finding::ok(check, "disabled")];
     }
     if let Some(reason) = why_not_federated(context, domain) {
-        return vec![Finding::ok(check, format!("{name} is for local users only: {reason}"))];
+        return vec![Finding::ok(
+            check,
+            format!("{name} is for local users only: {reason}"),
+        )];
     }
-    let parent = Box::pin(context.names.endpoints(Peer::Server, domain)).await.unwrap_or_default();
+    let parent = Box::pin(context.names.endpoints(Peer::Server, domain))
+        .await
+        .unwrap_or_default();
     let unlisted = Problem::warning(
         format!("{name} has no DNS record, so users of other servers cannot reach it"),
         format!("add to the zone: {}", record(&ascii(&name), parent.first())),
@@ -80,11 +107,21 @@ async fn service(
 /// The record that sends other servers to the same endpoint as for the parent domain.
 fn record(name: &str, parent: Option<&Endpoint>) -> String {
     match parent {
-        Some(Endpoint { host, port, is_direct_tls, .. })
-            if *is_direct_tls || *port != S2sTls::Starttls.usual_port() =>
-        {
-            let tls = if *is_direct_tls { S2sTls::Direct } else { S2sTls::Starttls };
-            format!("{}._tcp.{name}. 3600 IN SRV 0 5 {port} {host}.", tls.service())
+        Some(Endpoint {
+            host,
+            port,
+            is_direct_tls,
+            ..
+        }) if *is_direct_tls || *port != S2sTls::Starttls.usual_port() => {
+            let tls = if *is_direct_tls {
+                S2sTls::Direct
+            } else {
+                S2sTls::Starttls
+            };
+            format!(
+                "{}._tcp.{name}. 3600 IN SRV 0 5 {port} {host}.",
+                tls.service()
+            )
         }
         Some(Endpoint { host, .. }) => format!("{name}. 3600 IN CNAME {host}."),
         None => format!("{name}. 3600 IN CNAME THIS-MACHINE."),
@@ -100,7 +137,13 @@ fn why_not_federated(context: &Context<'_>, domain: &str) -> Option<String> {
 
 /// A server that does not federate still serves its own users.
 fn as_warnings(problems: Vec<Problem>) -> Vec<Problem> {
-    problems.into_iter().map(|problem| Problem { level: Level::Warning, ..problem }).collect()
+    problems
+        .into_iter()
+        .map(|problem| Problem {
+            level: Level::Warning,
+            ..problem
+        })
+        .collect()
 }
 
 /// Opens a stream to every endpoint of `name`. Returns the problems, and the description for the case that there is none.
@@ -116,7 +159,10 @@ async fn reach(
         Ok(endpoints) => (endpoints, Vec::new()),
         Err(problem) => (Vec::new(), vec![problem]),
     };
-    let places: Vec<_> = endpoints.iter().map(|at| format!("{}:{}", at.host, at.port)).collect();
+    let places: Vec<_> = endpoints
+        .iter()
+        .map(|at| format!("{}:{}", at.host, at.port))
+        .collect();
     let places = places.join(", ");
     if context.running.is_none() {
         return (problems, format!("{name} leads to {places}"));
@@ -124,13 +170,20 @@ async fn reach(
     let mut handshakes = Vec::new();
     for endpoint in &endpoints {
         for ip in &endpoint.addresses {
-            let (address, is_direct_tls) = (SocketAddr::new(*ip, endpoint.port), endpoint.is_direct_tls);
+            let (address, is_direct_tls) =
+                (SocketAddr::new(*ip, endpoint.port), endpoint.is_direct_tls);
             handshakes.push(async move {
-                (address, Box::pin(probe_client::xmpp_chain(address, peer, is_direct_tls, name)).await)
+                (
+                    address,
+                    Box::pin(probe_client::xmpp_chain(address, peer, is_direct_tls, name)).await,
+                )
             });
         }
     }
-    let (attempts, own_chain) = tokio::join!(join_all(handshakes), Box::pin(own_chain(context, peer, name)));
+    let (attempts, own_chain) = tokio::join!(
+        join_all(handshakes),
+        Box::pin(own_chain(context, peer, name))
+    );
     let errors = errors(&attempts);
     if !errors.is_empty() {
         problems.push(Problem::unreachable(name, &errors));
@@ -142,20 +195,28 @@ async fn reach(
     for (address, result) in &attempts {
         let Ok(chain) = result else { continue };
         problems.extend(judge(chain));
-        if own_chain.as_ref().is_some_and(|own| own.first() != chain.first()) {
+        if own_chain
+            .as_ref()
+            .is_some_and(|own| own.first() != chain.first())
+        {
             problems.push(Problem::warning(
                 format!("{name} leads to {address}, which presents a different certificate than this server"),
                 "correct the DNS records, unless that is another node or a proxy that terminates TLS",
             ));
         }
     }
-    (problems, format!("{name} reaches this server at {places}, with a valid certificate"))
+    (
+        problems,
+        format!("{name} reaches this server at {places}, with a valid certificate"),
+    )
 }
 
 /// The chain that this node presents. The checks of the listeners report a failed handshake.
 async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chain> {
     let (address, is_direct_tls) = own_listener(context, peer)?;
-    probe_client::xmpp_chain(address, peer, is_direct_tls, name).await.ok()
+    probe_client::xmpp_chain(address, peer, is_direct_tls, name)
+        .await
+        .ok()
 }
 
 /// The first listener with TLS that expects no PROXY header from this machine, and whether it uses direct TLS.
@@ -163,15 +224,38 @@ fn own_listener(context: &Context<'_>, peer: Peer) -> Option<(SocketAddr, bool)>
     let (listening, listen) = (context.running.as_ref()?.listening, &context.config.listen);
     let usable = |address: SocketAddr, proxies: &[Network], is_direct_tls: bool| {
         let address = own(address);
-        proxies.iter().all(|proxy| !proxy.contains(address.ip())).then_some((address, is_direct_tls))
+        proxies
+            .iter()
+            .all(|proxy| !proxy.contains(address.ip()))
+            .then_some((address, is_direct_tls))
     };
     match peer {
-        Peer::Client => listening.c2s.iter().zip(listen.c2s.iter()).find_map(|((address, tls), settings)| {
-            usable(*address, &settings.proxy_protocol_from, *tls == TlsMode::Direct)
-                .filter(|_| *tls != TlsMode::None)
-        }),
-        Peer::Server => listening.s2s.iter().zip(listen.s2s.iter()).find_map(|((address, tls), settings)| {
-            usable(*address, &settings.proxy_protocol_from, *tls == S2sTls::Direct)
-        }),
+        Peer::Client => {
+            listening
+                .c2s
+                .iter()
+                .zip(listen.c2s.iter())
+                .find_map(|((address, tls), settings)| {
+                    usable(
+                        *address,
+                        &settings.proxy_protocol_from,
+                        *tls == TlsMode::Direct,
+                    )
+                    .filter(|_| *tls != TlsMode::None)
+                })
+        }
+        Peer::Server => {
+            listening
+                .s2s
+                .iter()
+                .zip(listen.s2s.iter())
+                .find_map(|((address, tls), settings)| {
+                    usable(
+                        *address,
+                        &settings.proxy_protocol_from,
+                        *tls == S2sTls::Direct,
+                    )
+                })
+        }
     }
 }

@@ -85,14 +85,22 @@ pub struct Other {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Proof {
     Cookie(Secret),
-    Certificates { ca: PathBuf, certificate: PathBuf, key: PathBuf },
+    Certificates {
+        ca: PathBuf,
+        certificate: PathBuf,
+        key: PathBuf,
+    },
 }
 
 /// What makes no sense, and so cannot be started with.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PlanError {
     /// A variable has a value that it cannot have.
-    Variable { name: &'static str, found: String, wanted: &'static str },
+    Variable {
+        name: &'static str,
+        found: String,
+        wanted: &'static str,
+    },
     /// The parts do not make a name.
     Name(String),
     /// A cluster was asked for, and nothing is there by which nodes would know each other.
@@ -106,15 +114,22 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
     let name = own.node(&own.host)?;
     let mut warnings = Vec::new();
     if own.is_short_for_full {
-        warnings.push(format!("NODE_TYPE is name, and no full name of this host is known: it is {name}"));
+        warnings.push(format!(
+            "NODE_TYPE is name, and no full name of this host is known: it is {name}"
+        ));
     }
     let part = match (Others::of(around, config, &own)?, proof(around, config)) {
         (None, _) | (Some(Others::WhoeverComes), None) => None,
         (Some(others), Some(proof)) => Some(part(&name, others, proof, config)),
         (Some(Others::With(_)), None) => return Err(PlanError::NoProof { by: "CLUSTER_WITH" }),
-        (Some(Others::Configured), None) => return Err(PlanError::NoProof { by: "cluster.seeds" }),
+        (Some(Others::Configured), None) => {
+            return Err(PlanError::NoProof {
+                by: "cluster.seeds",
+            });
+        }
         (Some(Others::Numbered { .. }), None) => {
-            let why = "this host's name says that it is one of several, and there is no CLUSTER_COOKIE";
+            let why =
+                "this host's name says that it is one of several, and there is no CLUSTER_COOKIE";
             warnings.push(format!("{why}: it stands alone"));
             None
         }
@@ -126,7 +141,11 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
                 .to_owned(),
         );
     }
-    Ok(Plan { name, part, warnings })
+    Ok(Plan {
+        name,
+        part,
+        warnings,
+    })
 }
 
 /// The others that a node is to be one of, as far as that is said.
@@ -161,14 +180,18 @@ impl Others {
                 .map_err(|()| around.wrong("CLUSTER_WITH", wanted));
         }
         let master = match around.text("MASTER_ORDINAL") {
-            Some(text) => ordinal(text).ok_or_else(|| around.wrong("MASTER_ORDINAL", "a number"))?,
+            Some(text) => {
+                ordinal(text).ok_or_else(|| around.wrong("MASTER_ORDINAL", "a number"))?
+            }
             None => 1,
         };
         let is_container = || VARIABLES.iter().any(|name| around.text(name).is_some());
         if by_host_name.unwrap_or_else(is_container)
             && let Some((prefix, _, tail)) = numbered(&own.host)
         {
-            return Ok(Some(Others::Numbered { primary: own.node(&format!("{prefix}-{master}{tail}"))? }));
+            return Ok(Some(Others::Numbered {
+                primary: own.node(&format!("{prefix}-{master}{tail}"))?,
+            }));
         }
         // A cookie of the environment alone makes no cluster of a node that knows nobody.
         let is_configured = !config.seeds.is_empty() || config.dns.is_some() || config.is_several();
@@ -185,17 +208,39 @@ fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::
     };
     let role = match others {
         Others::With(with) | Others::Numbered { primary: with } if with != *name => {
-            Role::Joins(Other { address: meerkat_config::address(with.host(), port), name: Some(with) })
+            Role::Joins(Other {
+                address: meerkat_config::address(with.host(), port),
+                name: Some(with),
+            })
         }
         Others::With(_) | Others::Numbered { .. } => Role::Primary,
         Others::WhoeverComes => Role::JoinsNobody,
         Others::Configured => Role::Any,
     };
-    let seed = |seed: &Seed| Other { name: seed.name.clone(), address: seed.place.with_port(port) };
-    let seeds = config.seeds.iter().map(seed).filter(|other| other.address != address).collect();
-    let dns = config.dns.as_ref().map(|place: &HostPort| place.with_port(port));
-    let is_cookie_well_known = matches!(&proof, Proof::Cookie(cookie) if is_well_known(cookie.reveal()));
-    Part { address, role, seeds, dns, proof, is_cookie_well_known }
+    let seed = |seed: &Seed| Other {
+        name: seed.name.clone(),
+        address: seed.place.with_port(port),
+    };
+    let seeds = config
+        .seeds
+        .iter()
+        .map(seed)
+        .filter(|other| other.address != address)
+        .collect();
+    let dns = config
+        .dns
+        .as_ref()
+        .map(|place: &HostPort| place.with_port(port));
+    let is_cookie_well_known =
+        matches!(&proof, Proof::Cookie(cookie) if is_well_known(cookie.reveal()));
+    Part {
+        address,
+        role,
+        seeds,
+        dns,
+        proof,
+        is_cookie_well_known,
+    }
 }
 
 /// By what it knows the others; an image always has something.
@@ -203,9 +248,14 @@ fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<P
     if let Some(cookie) = around.text("CLUSTER_COOKIE") {
         return Some(Proof::Cookie(Secret::new(cookie)));
     }
-    if let (Some(ca), Some(certificate), Some(key)) = (&config.ca, &config.certificate, &config.key) {
+    if let (Some(ca), Some(certificate), Some(key)) = (&config.ca, &config.certificate, &config.key)
+    {
         let (ca, certificate, key) = (ca.clone(), certificate.clone(), key.clone());
-        return Some(Proof::Certificates { ca, certificate, key });
+        return Some(Proof::Certificates {
+            ca,
+            certificate,
+            key,
+        });
     }
     let is_image = around.text(BY_HOSTNAME) == Some("true");
     let well_known = is_image.then(|| Secret::new(WELL_KNOWN_COOKIE));
@@ -222,13 +272,27 @@ struct OwnName {
 
 impl OwnName {
     fn of(around: &HostEnvironment, configured: Option<&NodeName>) -> Result<OwnName, PlanError> {
-        let is_given = ["NODE_TYPE", "NODE_NAME", "NODE_HOST"].iter().any(|name| around.text(name).is_some());
-        if let Some((name, host)) =
-            configured.filter(|_| !is_given).and_then(|name| name.as_str().split_once('@'))
+        let is_given = ["NODE_TYPE", "NODE_NAME", "NODE_HOST"]
+            .iter()
+            .any(|name| around.text(name).is_some());
+        if let Some((name, host)) = configured
+            .filter(|_| !is_given)
+            .and_then(|name| name.as_str().split_once('@'))
         {
-            return Ok(OwnName { name: name.to_owned(), host: host.to_owned(), is_short_for_full: false });
+            return Ok(OwnName {
+                name: name.to_owned(),
+                host: host.to_owned(),
+                is_short_for_full: false,
+            });
         }
-        let short = || around.host.split('.').next().filter(|host| !host.is_empty()).unwrap_or("localhost");
+        let short = || {
+            around
+                .host
+                .split('.')
+                .next()
+                .filter(|host| !host.is_empty())
+                .unwrap_or("localhost")
+        };
         let found = match around.text("NODE_TYPE") {
             None | Some("sname") => short(),
             Some("name") => around.full_host.as_deref().unwrap_or(&around.host),
@@ -236,9 +300,14 @@ impl OwnName {
         };
         let host = around.text("NODE_HOST").unwrap_or(found).to_owned();
         let name = around.text("NODE_NAME").unwrap_or("meerkat").to_owned();
-        let is_full =
-            around.full_host.is_some() || around.host.contains('.') || around.text("NODE_HOST").is_some();
-        Ok(OwnName { name, host, is_short_for_full: around.text("NODE_TYPE") == Some("name") && !is_full })
+        let is_full = around.full_host.is_some()
+            || around.host.contains('.')
+            || around.text("NODE_HOST").is_some();
+        Ok(OwnName {
+            name,
+            host,
+            is_short_for_full: around.text("NODE_TYPE") == Some("name") && !is_full,
+        })
     }
 
     fn node(&self, host: &str) -> Result<NodeName, PlanError> {
@@ -256,12 +325,17 @@ fn numbered(host: &str) -> Option<(&str, u32, &str)> {
 
 /// A number as it would be written: `meerkat-01` is no `meerkat-1`.
 fn ordinal(text: &str) -> Option<u32> {
-    text.parse::<u32>().ok().filter(|number| number.to_string() == text)
+    text.parse::<u32>()
+        .ok()
+        .filter(|number| number.to_string() == text)
 }
 
 impl HostEnvironment {
     fn text(&self, name: &str) -> Option<&str> {
-        self.variables.get(name).map(String::as_str).filter(|text| !text.is_empty())
+        self.variables
+            .get(name)
+            .map(String::as_str)
+            .filter(|text| !text.is_empty())
     }
 
     fn flag(&self, name: &'static str) -> Result<Option<bool>, PlanError> {
@@ -275,14 +349,22 @@ impl HostEnvironment {
 
     /// The error of a variable whose value makes no sense.
     fn wrong(&self, name: &'static str, wanted: &'static str) -> PlanError {
-        PlanError::Variable { name, found: self.text(name).unwrap_or_default().to_owned(), wanted }
+        PlanError::Variable {
+            name,
+            found: self.text(name).unwrap_or_default().to_owned(),
+            wanted,
+        }
     }
 }
 
 impl std::fmt::Display for PlanError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            PlanError::Variable { name, found, wanted } => {
+            PlanError::Variable {
+                name,
+                found,
+                wanted,
+            } => {
                 write!(f, "{name}: must be {wanted}, not {found:?}")
             }
             PlanError::Name(name) => {

@@ -25,8 +25,14 @@ enum Step {
 }
 
 impl Step {
-    const ALL: [Step; 6] =
-        [Step::Events, Step::Rooms, Step::PubsubItems, Step::Devices, Step::Invitations, Step::Archives];
+    const ALL: [Step; 6] = [
+        Step::Events,
+        Step::Rooms,
+        Step::PubsubItems,
+        Step::Devices,
+        Step::Invitations,
+        Step::Archives,
+    ];
 
     /// As the job's cursor stores it.
     fn name(self) -> &'static str {
@@ -73,16 +79,33 @@ impl Node {
         }
         let tended = retention::tend(turn, &config, now).await?;
         if tended != Tended::default() {
-            let Tended { made, dropped, still_waiting } = tended;
-            tracing::info!(?made, ?dropped, still_waiting, "updated the monthly archive partitions");
+            let Tended {
+                made,
+                dropped,
+                still_waiting,
+            } = tended;
+            tracing::info!(
+                ?made,
+                ?dropped,
+                still_waiting,
+                "updated the monthly archive partitions"
+            );
         }
         Ok(())
     }
 
     /// Continues where the last holder of the lease stopped. A step that fails does not keep later ones from running.
-    async fn expire_all(&self, turn: &mut JobLease, config: &Config, now: Millis) -> Result<(), StoreError> {
+    async fn expire_all(
+        &self,
+        turn: &mut JobLease,
+        config: &Config,
+        now: Millis,
+    ) -> Result<(), StoreError> {
         let resumed = turn.load_cursor().await?;
-        let first = Step::ALL.iter().position(|step| Some(step.name()) == resumed.as_deref()).unwrap_or(0);
+        let first = Step::ALL
+            .iter()
+            .position(|step| Some(step.name()) == resumed.as_deref())
+            .unwrap_or(0);
         let (mut outcome, mut last) = (Ok(()), Ok(()));
         for step in &Step::ALL[first..] {
             outcome = outcome.and(last);
@@ -110,7 +133,9 @@ impl Node {
             Step::Rooms => self.rooms.sweep(&self.router).await?,
             Step::PubsubItems => self.pubsub.remove_expired(now, &self.router).await?,
             Step::Devices => {
-                let resumed = turn.position(step.name()).and_then(|number| number.parse().ok());
+                let resumed = turn
+                    .position(step.name())
+                    .and_then(|number| number.parse().ok());
                 let mut after = AccountNumber(resumed.unwrap_or(0));
                 while let Some(last) = self.c2s.devices.forget_old(now, after).await?
                     && turn.advance(step.name(), &last.0.to_string()).await?
@@ -118,7 +143,13 @@ impl Node {
                     after = last;
                 }
             }
-            Step::Invitations => _ = self.c2s.invites.remove(|_, invite| !invite.is_open(now)).await?,
+            Step::Invitations => {
+                _ = self
+                    .c2s
+                    .invites
+                    .remove(|_, invite| !invite.is_open(now))
+                    .await?
+            }
             Step::Archives => {
                 let dropped = retention::keep(turn, config, now).await?;
                 if dropped > 0 {
@@ -132,10 +163,15 @@ impl Node {
     /// Events that an earlier configuration left in the outbox hold message bodies, and expire as sent ones would.
     async fn discard_old_events(&self, config: &Config) {
         const BATCH: u32 = 256;
-        let oldest_kept = Duration::from_secs(u64::from(config.outbox.max_days) * 86_400).as_millis() as u64;
+        let oldest_kept =
+            Duration::from_secs(u64::from(config.outbox.max_days) * 86_400).as_millis() as u64;
         let before = self.expiry.now().saturating_sub(oldest_kept);
         while self.events.is_none() {
-            let discard = Write::DiscardEvents { bytes: 0, before, limit: BATCH };
+            let discard = Write::DiscardEvents {
+                bytes: 0,
+                before,
+                limit: BATCH,
+            };
             match self.router.store.write(discard).await {
                 Ok(Written::Deleted(deleted)) if deleted.rows > 0 => {
                     tracing::warn!(

@@ -19,23 +19,46 @@ async fn slow_store() -> Arc<Memory> {
     let store = Arc::new(Memory::new());
     for number in 0..ACCOUNTS {
         let jid = BareJid::parse(&format!("user{number:03}@localhost")).expect("an address");
-        let create = Write::CreateAccount { jid, secrets: Vec::new(), time: 1, roster_epoch: 7 };
-        let Ok(Written::Account(account)) = store.write(create).await else { panic!("no account") };
-        let owner = Owner { role: Role { archived: true, ..Role::default() }, ..Owner::queued(account) };
-        let draft =
-            Draft { time: 1, owners: [owner].into_iter().collect(), stanza: Bytes::from("<message/>") };
+        let create = Write::CreateAccount {
+            jid,
+            secrets: Vec::new(),
+            time: 1,
+            roster_epoch: 7,
+        };
+        let Ok(Written::Account(account)) = store.write(create).await else {
+            panic!("no account")
+        };
+        let owner = Owner {
+            role: Role {
+                archived: true,
+                ..Role::default()
+            },
+            ..Owner::queued(account)
+        };
+        let draft = Draft {
+            time: 1,
+            owners: [owner].into_iter().collect(),
+            stanza: Bytes::from("<message/>"),
+        };
         store.save(vec![draft]).await.expect("saves");
     }
     store
 }
 
 async fn node(store: &Arc<Memory>, directory: &TempDir) -> Arc<Node> {
-    let config =
-        meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[]).expect("valid");
+    let config = meerkat_config::parse("modules.mam.retention_days = 1", Path::new("test"), &[])
+        .expect("valid");
     let (store, among) = (store.clone(), ClusterParts::nobody());
-    Node::build(config, directory.path(), store, Clock::runtime(), Arc::default(), among)
-        .await
-        .expect("a node")
+    Node::build(
+        config,
+        directory.path(),
+        store,
+        Clock::runtime(),
+        Arc::default(),
+        among,
+    )
+    .await
+    .expect("a node")
 }
 
 async fn until_messages_left(store: &Memory, count: usize) {
@@ -44,26 +67,43 @@ async fn until_messages_left(store: &Memory, count: usize) {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
     };
-    timeout(Duration::from_secs(3_600), left).await.expect("retention makes progress");
+    timeout(Duration::from_secs(3_600), left)
+        .await
+        .expect("retention makes progress");
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_step_that_outlasts_the_lease_keeps_it() {
     let (store, directory) = (slow_store().await, TempDir::new().expect("a directory"));
-    let nodes = [node(&store, &directory).await, node(&store, &directory).await];
+    let nodes = [
+        node(&store, &directory).await,
+        node(&store, &directory).await,
+    ];
     // The steps before the archives only read, and take several leases' time for it.
     store.delay_reads(Duration::from_secs(100));
-    nodes.iter().for_each(|node| _ = tokio::spawn(node.clone().daily(Job::Retention)));
+    nodes
+        .iter()
+        .for_each(|node| _ = tokio::spawn(node.clone().daily(Job::Retention)));
     until_messages_left(&store, 0).await;
     let holder = &nodes[0].holder;
-    let lease = store.lease(Job::Retention, holder, Duration::from_secs(1)).await.expect("a store");
-    assert_eq!(lease.map(|lease| lease.epoch), Some(1), "the lease never changed hands");
+    let lease = store
+        .lease(Job::Retention, holder, Duration::from_secs(1))
+        .await
+        .expect("a store");
+    assert_eq!(
+        lease.map(|lease| lease.epoch),
+        Some(1),
+        "the lease never changed hands"
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_next_holder_continues_at_the_cursor() {
     let (store, directory) = (slow_store().await, TempDir::new().expect("a directory"));
-    let (first, second) = (node(&store, &directory).await, node(&store, &directory).await);
+    let (first, second) = (
+        node(&store, &directory).await,
+        node(&store, &directory).await,
+    );
     store.delay(Duration::from_secs(1));
     let job = tokio::spawn(first.daily(Job::Retention));
     until_messages_left(&store, 20).await;
@@ -73,5 +113,9 @@ async fn the_next_holder_continues_at_the_cursor() {
     tokio::spawn(second.daily(Job::Retention));
     until_messages_left(&store, 0).await;
     // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on top of that.
-    assert!(began.elapsed() < Duration::from_secs(240), "{:?}", began.elapsed());
+    assert!(
+        began.elapsed() < Duration::from_secs(240),
+        "{:?}",
+        began.elapsed()
+    );
 }

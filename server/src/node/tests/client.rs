@@ -21,7 +21,13 @@ pub struct Client {
 
 impl Client {
     pub fn new(socket: MemorySocket) -> Client {
-        Client { socket, scanner: Scanner::new(Limits::default()), h: 0, error: None, is_closed: false }
+        Client {
+            socket,
+            scanner: Scanner::new(Limits::default()),
+            h: 0,
+            error: None,
+            is_closed: false,
+        }
     }
 
     /// Another stream comes.
@@ -79,9 +85,12 @@ impl Client {
                     return Some(stanza);
                 }
                 Frame::Element(element) if element.name() == "r" => {
-                    self.say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.h)).await;
+                    self.say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.h))
+                        .await;
                 }
-                Frame::Element(element) if element.name() == "error" => self.error = Some(element.to_xml()),
+                Frame::Element(element) if element.name() == "error" => {
+                    self.error = Some(element.to_xml())
+                }
                 _ => {}
             }
         }
@@ -92,7 +101,10 @@ impl Client {
         let mut all = Vec::new();
         while let Some(stanza) = self.stanza().await {
             all.push(match stanza.kind {
-                Kind::Message => stanza.payload.text_of("body", ns::CLIENT).unwrap_or_default(),
+                Kind::Message => stanza
+                    .payload
+                    .text_of("body", ns::CLIENT)
+                    .unwrap_or_default(),
                 Kind::Presence => format!("{:?} {}", stanza.type_, stanza.from.expect("from")),
                 Kind::Iq => format!("iq {:?}", stanza.id),
             });
@@ -112,6 +124,9 @@ impl Client {
     }
 
     pub async fn message(&self, to: &str, body: &str) {
-        self.say(&format!("<message to='{to}' type='chat'><body>{body}</body></message>")).await;
+        self.say(&format!(
+            "<message to='{to}' type='chat'><body>{body}</body></message>"
+        ))
+        .await;
     }
 }

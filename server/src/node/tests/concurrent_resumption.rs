@@ -21,14 +21,23 @@ async fn who_has_it(clients: Vec<Client>, when: &str) -> Vec<(Client, Vec<String
         got.extend(then.into_iter().filter(|body| body != "body: still here"));
         match &client.error {
             None if is_alive => have.push((client, got)),
-            error => assert!(error.as_ref().is_some_and(|e| e.contains("<conflict")), "{when}: {error:?}"),
+            error => assert!(
+                error.as_ref().is_some_and(|e| e.contains("<conflict")),
+                "{when}: {error:?}"
+            ),
         }
     }
     assert!(have.len() <= 1, "{when}: {}", have.len());
     have
 }
 
-async fn later(servers: &Servers, node: usize, lag: u64, id: &str, h: u32) -> Result<Client, Vec<String>> {
+async fn later(
+    servers: &Servers,
+    node: usize,
+    lag: u64,
+    id: &str,
+    h: u32,
+) -> Result<Client, Vec<String>> {
     pause(lag).await;
     servers.resume(node, "juliet", id, h).await
 }
@@ -39,8 +48,14 @@ async fn of_two_who_resume_at_once_one_has_it() {
         for (one, other) in [(1, 2), (2, 0), (2, 2)] {
             let (servers, romeo, id, h) = scene().await;
             let when = format!("{one}, and {other} {lag} ms later");
-            let tried = tokio::join!(later(&servers, one, 0, &id, h), later(&servers, other, lag, &id, h));
-            for refused in [&tried.0, &tried.1].into_iter().filter_map(|tried| tried.as_ref().err()) {
+            let tried = tokio::join!(
+                later(&servers, one, 0, &id, h),
+                later(&servers, other, lag, &id, h)
+            );
+            for refused in [&tried.0, &tried.1]
+                .into_iter()
+                .filter_map(|tried| tried.as_ref().err())
+            {
                 assert!(
                     refused[0].contains("<failed") && refused[0].contains("item-not-found"),
                     "{refused:?}"
@@ -78,7 +93,11 @@ async fn of_three_who_resume_at_once_on_three_nodes_one_has_it_and_nothing_is_lo
         assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
         if lag % 3 == 0 {
             pause(SETTLED).await;
-            let left: usize = servers.nodes.iter().map(|node| node.router.sessions.len()).sum();
+            let left: usize = servers
+                .nodes
+                .iter()
+                .map(|node| node.router.sessions.len())
+                .sum();
             assert_eq!(left, 2, "{when}: nothing is left of the others");
         }
     }
@@ -92,8 +111,14 @@ async fn a_second_resumption_right_behind_the_first_finds_the_session_on_whateve
             let when = format!("{first}, then {second} after {lag} ms");
             let (servers, romeo, id, h) = scene().await;
             let delay = Duration::from_millis(1)..Duration::from_millis(20);
-            servers.network.set_weather(Weather { delay, lost_per_mille: 0 });
-            let was = servers.resume(first, "juliet", &id, h).await.expect("resumed");
+            servers.network.set_weather(Weather {
+                delay,
+                lost_per_mille: 0,
+            });
+            let was = servers
+                .resume(first, "juliet", &id, h)
+                .await
+                .expect("resumed");
             was.socket.close();
             send(&romeo, 3..4).await;
             pause(lag).await;
@@ -127,7 +152,11 @@ async fn a_session_arrives_whose_client_is_gone_meanwhile() {
         let when = format!("{early} ms");
         assert_all(&bodies(juliet.all().await), 5, &when);
         assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
-        let left: usize = servers.nodes.iter().map(|node| node.router.sessions.len()).sum();
+        let left: usize = servers
+            .nodes
+            .iter()
+            .map(|node| node.router.sessions.len())
+            .sum();
         assert_eq!(left, 2, "{when}: Romeo's and Juliet's");
     }
 }

@@ -9,12 +9,23 @@ use xmpp_core::ns;
 use super::{Client, Servers, pause, sessions};
 
 async fn bind(client: &Client) {
-    client.say(&format!("<iq type='set' id='b'><bind xmlns='{}'/></iq>", ns::BIND)).await;
+    client
+        .say(&format!(
+            "<iq type='set' id='b'><bind xmlns='{}'/></iq>",
+            ns::BIND
+        ))
+        .await;
 }
 
 fn assert_nobody(servers: &Servers, when: &str) {
     assert_eq!(sessions(servers, &[0, 1, 2]), 0, "{when}: in the table");
-    assert!(servers.nodes.iter().all(|node| node.router.sessions.is_empty()), "{when}: on its node");
+    assert!(
+        servers
+            .nodes
+            .iter()
+            .all(|node| node.router.sessions.is_empty()),
+        "{when}: on its node"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -52,7 +63,11 @@ async fn a_bind_that_is_cut_off_leaves_no_session() {
         pause(9_000).await;
         if stops {
             stopping.await.expect("it stops");
-            assert!(begun.elapsed() < Duration::from_secs(15), "{:?}", begun.elapsed());
+            assert!(
+                begun.elapsed() < Duration::from_secs(15),
+                "{:?}",
+                begun.elapsed()
+            );
         }
         assert_nobody(&servers, &format!("{stops}"));
     }

@@ -37,7 +37,11 @@ async fn a_session_that_is_packed_and_does_not_arrive_in_time_is_not_lost() {
         };
         let ((mut juliet, is_resumed), ()) = tokio::join!(come_back(&servers, 2, &id, h), broken);
         pause(SETTLED).await;
-        assert_all(&bodies(juliet.all().await), 5, &format!("{lag} ms, resumed: {is_resumed}"));
+        assert_all(
+            &bodies(juliet.all().await),
+            5,
+            &format!("{lag} ms, resumed: {is_resumed}"),
+        );
         assert_eq!(sessions(&servers, &[0, 1, 2]), 1);
     }
 }
@@ -52,7 +56,11 @@ async fn a_question_that_comes_late_touches_nothing() {
     servers.network.heal();
     pause(SETTLED).await;
     send(&romeo, 3..5).await;
-    assert_all(&bodies(juliet.all().await), 5, "on the connection that it has");
+    assert_all(
+        &bodies(juliet.all().await),
+        5,
+        "on the connection that it has",
+    );
     assert_eq!(sessions(&servers, &[1]), 1);
 }
 
@@ -90,13 +98,21 @@ async fn a_large_mailbox_comes_in_several_parts_and_in_order() {
     let (servers, romeo, id, h) = scene().await;
     let filling = "x".repeat(50_000);
     for number in 0..15 {
-        romeo.message("juliet@localhost", &format!("body {number} {filling}")).await;
+        romeo
+            .message("juliet@localhost", &format!("body {number} {filling}"))
+            .await;
         pause(20).await;
     }
     let mut juliet = servers.resume(2, "juliet", &id, h).await.expect("resumed");
     let got = bodies(juliet.all().await);
-    let numbers: Vec<&str> = got.iter().filter_map(|body| body.split(' ').nth(1)).collect();
-    let expected: Vec<String> = (0..3).chain(0..15).map(|number| number.to_string()).collect();
+    let numbers: Vec<&str> = got
+        .iter()
+        .filter_map(|body| body.split(' ').nth(1))
+        .collect();
+    let expected: Vec<String> = (0..3)
+        .chain(0..15)
+        .map(|number| number.to_string())
+        .collect();
     assert_eq!(numbers, expected);
     assert!(got.iter().skip(3).all(|body| body.ends_with(&filling)));
 }

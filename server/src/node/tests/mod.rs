@@ -54,13 +54,17 @@ async fn come_back(servers: &Servers, node: usize, id: &str, h: u32) -> (Client,
 
 async fn send(romeo: &Client, range: std::ops::Range<usize>) {
     for number in range {
-        romeo.message("juliet@localhost", &format!("body {number}")).await;
+        romeo
+            .message("juliet@localhost", &format!("body {number}"))
+            .await;
     }
     pause(1).await;
 }
 
 fn bodies(got: Stanzas) -> Stanzas {
-    got.into_iter().filter(|got| got.starts_with("body")).collect()
+    got.into_iter()
+        .filter(|got| got.starts_with("body"))
+        .collect()
 }
 
 /// All of them, each once, in their order.
@@ -71,7 +75,15 @@ fn assert_all(got: &Stanzas, count: usize, when: &str) {
 
 /// How many sessions of Juliet's these nodes have, by their tables.
 fn sessions(servers: &Servers, nodes: &[usize]) -> usize {
-    nodes.iter().map(|node| servers.nodes[*node].router.sessions_of(&bare("juliet")).len()).sum()
+    nodes
+        .iter()
+        .map(|node| {
+            servers.nodes[*node]
+                .router
+                .sessions_of(&bare("juliet"))
+                .len()
+        })
+        .sum()
 }
 
 fn bare(name: &str) -> BareJid {
@@ -80,10 +92,14 @@ fn bare(name: &str) -> BareJid {
 
 /// Runs `MEERKAT_SEEDS` seeds. Each has a runtime of its own, with which its nodes end.
 fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
-    let seeds = 0..std::env::var("MEERKAT_SEEDS").map_or(3, |count| count.parse().expect("a number"));
+    let seeds =
+        0..std::env::var("MEERKAT_SEEDS").map_or(3, |count| count.parse().expect("a number"));
     let run = |seed| {
         println!("seed {seed}");
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .start_paused(true)
+            .build();
         runtime.expect("a runtime").block_on(simulation(seed))
     };
     seeds.map(run).collect()

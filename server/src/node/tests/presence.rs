@@ -3,7 +3,10 @@
 use super::{Client, SETTLED, Servers, Stanzas, pause};
 
 /// Romeo is on each of these nodes, and Juliet on the second.
-async fn scene(nodes: std::ops::Range<usize>, befriended: bool) -> (Servers, Vec<Client>, Client, String) {
+async fn scene(
+    nodes: std::ops::Range<usize>,
+    befriended: bool,
+) -> (Servers, Vec<Client>, Client, String) {
     let servers = Servers::new(3).await;
     if befriended {
         servers.befriend().await;
@@ -18,7 +21,9 @@ async fn scene(nodes: std::ops::Range<usize>, befriended: bool) -> (Servers, Vec
 
 async fn ends(client: &mut Client, of: &str) -> Stanzas {
     let all = client.all().await;
-    all.into_iter().filter(|got| got.starts_with("Unavailable ") && got.contains(of)).collect()
+    all.into_iter()
+        .filter(|got| got.starts_with("Unavailable ") && got.contains(of))
+        .collect()
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -32,13 +37,26 @@ enum Going {
 
 /// Where Juliet's session comes to be, and how it ends there.
 async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize {
-    let juliet = servers.resume(2, "juliet", id, juliet.h).await.expect("resumed");
+    let juliet = servers
+        .resume(2, "juliet", id, juliet.h)
+        .await
+        .expect("resumed");
     let (juliet, node) = match going {
         Going::Leaves | Going::Dies => (juliet, 2),
-        Going::ReturnsAndLeaves => (servers.resume(1, "juliet", id, juliet.h).await.expect("resumed"), 1),
-        Going::GoesOnAndLeaves | Going::GoesOnAndDies => {
-            (servers.resume(0, "juliet", id, juliet.h).await.expect("resumed"), 0)
-        }
+        Going::ReturnsAndLeaves => (
+            servers
+                .resume(1, "juliet", id, juliet.h)
+                .await
+                .expect("resumed"),
+            1,
+        ),
+        Going::GoesOnAndLeaves | Going::GoesOnAndDies => (
+            servers
+                .resume(0, "juliet", id, juliet.h)
+                .await
+                .expect("resumed"),
+            0,
+        ),
     };
     pause(1_500).await;
     match going {
@@ -46,20 +64,35 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize 
         _ => juliet.say("</stream:stream>").await,
     }
     // By then the log's news has been sent, too.
-    pause(if matches!(going, Going::Dies | Going::GoesOnAndDies) { SETTLED } else { 3_000 }).await;
+    pause(if matches!(going, Going::Dies | Going::GoesOnAndDies) {
+        SETTLED
+    } else {
+        3_000
+    })
+    .await;
     node
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_session_that_moved_is_seen_to_go_once_on_every_node() {
-    let goings =
-        [Going::Leaves, Going::Dies, Going::ReturnsAndLeaves, Going::GoesOnAndLeaves, Going::GoesOnAndDies];
-    for (befriended, going) in goings.into_iter().flat_map(|going| [(true, going), (false, going)]) {
+    let goings = [
+        Going::Leaves,
+        Going::Dies,
+        Going::ReturnsAndLeaves,
+        Going::GoesOnAndLeaves,
+        Going::GoesOnAndDies,
+    ];
+    for (befriended, going) in goings
+        .into_iter()
+        .flat_map(|going| [(true, going), (false, going)])
+    {
         let (servers, mut romeos, mut juliet, id) = scene(0..3, befriended).await;
         if !befriended {
             // RFC 6121 section 4.6: who was sent directed presence is told of the end too.
             for node in 0..3 {
-                juliet.say(&format!("<presence to='romeo@localhost/r{node}'/>")).await;
+                juliet
+                    .say(&format!("<presence to='romeo@localhost/r{node}'/>"))
+                    .await;
             }
             pause(50).await;
         }
@@ -89,7 +122,10 @@ async fn a_session_that_moved_sees_everybody_go_once() {
                 pause(50).await;
             }
             juliet.all().await;
-            let mut juliet = servers.resume(2, "juliet", &id, juliet.h).await.expect("resumed");
+            let mut juliet = servers
+                .resume(2, "juliet", &id, juliet.h)
+                .await
+                .expect("resumed");
             pause(1_500).await;
             match killed {
                 Some(node) => servers.kill(node).await,
@@ -103,11 +139,16 @@ async fn a_session_that_moved_sees_everybody_go_once() {
             let mut seen = ends(&mut juliet, "romeo").await;
             seen.sort();
             let gone = |node: &usize| killed.is_none_or(|killed| killed == *node);
-            let expected: Vec<String> =
-                (0..2).filter(gone).map(|node| format!("Unavailable romeo@localhost/r{node}")).collect();
+            let expected: Vec<String> = (0..2)
+                .filter(gone)
+                .map(|node| format!("Unavailable romeo@localhost/r{node}"))
+                .collect();
             // A session that directed presence, and dies with its node, is forgotten where the transferred one was.
             if befriended || killed.is_none() {
-                assert_eq!(seen, expected, "befriended: {befriended}, killed: {killed:?}");
+                assert_eq!(
+                    seen, expected,
+                    "befriended: {befriended}, killed: {killed:?}"
+                );
             }
         }
     }

@@ -28,9 +28,17 @@ impl Viewer {
         let server = number % servers.nodes.len();
         let (client, resume_id) = servers.log_in(server, "romeo", &number.to_string()).await;
         client
-            .say(&format!("<presence><c xmlns='{}' hash='none' node='viewer' ver='1'/></presence>", ns::CAPS))
+            .say(&format!(
+                "<presence><c xmlns='{}' hash='none' node='viewer' ver='1'/></presence>",
+                ns::CAPS
+            ))
             .await;
-        let mut viewer = Viewer { client, resume_id, server, screen: BTreeMap::new() };
+        let mut viewer = Viewer {
+            client,
+            resume_id,
+            server,
+            screen: BTreeMap::new(),
+        };
         viewer.read(100).await;
         viewer
     }
@@ -40,7 +48,10 @@ impl Viewer {
             "<publish node='{node}'><item id='{id}'><text xmlns='test'>{text}</text></item></publish>"
         );
         self.client
-            .say(&format!("<iq type='set' id='{id}'><pubsub xmlns='{}'>{publish}</pubsub></iq>", ns::PUBSUB))
+            .say(&format!(
+                "<iq type='set' id='{id}'><pubsub xmlns='{}'>{publish}</pubsub></iq>",
+                ns::PUBSUB
+            ))
             .await;
     }
 
@@ -50,21 +61,34 @@ impl Viewer {
             let stanza = match frame {
                 Frame::Stanza(stanza) => stanza,
                 Frame::Element(element) if element.ns() == ns::SM => {
-                    self.client.say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h)).await;
+                    self.client
+                        .say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h))
+                        .await;
                     continue;
                 }
                 _ => panic!("a stream has ended"),
             };
             self.client.h += 1;
             if stanza.type_ == Type::Get {
-                let features = NODES.map(|node| format!("<feature var='{node}+notify'/>")).concat();
+                let features = NODES
+                    .map(|node| format!("<feature var='{node}+notify'/>"))
+                    .concat();
                 let id = stanza.id.expect("an id");
                 let query = format!("<query xmlns='{}'>{features}</query>", ns::DISCO_INFO);
-                self.client.say(&format!("<iq type='result' id='{id}' to='localhost'>{query}</iq>")).await;
+                self.client
+                    .say(&format!(
+                        "<iq type='result' id='{id}' to='localhost'>{query}</iq>"
+                    ))
+                    .await;
             } else if let Some(event) = stanza.payload.get("event", ns::PUBSUB_EVENT) {
                 let items = event.elements().next().expect("items");
-                let id = items.elements().find_map(|item| item.attribute("id")?.parse().ok()).expect("an id");
-                let before = self.screen.insert(items.attribute("node").expect("a node").into(), id);
+                let id = items
+                    .elements()
+                    .find_map(|item| item.attribute("id")?.parse().ok())
+                    .expect("an id");
+                let before = self
+                    .screen
+                    .insert(items.attribute("node").expect("a node").into(), id);
                 assert!(before <= Some(id), "{id} came behind {before:?}");
             }
         }
@@ -75,8 +99,14 @@ async fn stored(servers: &Servers) -> BTreeMap<String, u32> {
     let romeo = BareJid::parse("romeo@localhost").expect("an address");
     let mut last = BTreeMap::new();
     for name in NODES {
-        let node = Node::find(&*servers.store, &romeo, name).await.expect("a store").expect("a node");
-        let (items, _) = node.read_items(node.items(0), u64::MAX, &*servers.store).await.expect("a store");
+        let node = Node::find(&*servers.store, &romeo, name)
+            .await
+            .expect("a store")
+            .expect("a node");
+        let (items, _) = node
+            .read_items(node.items(0), u64::MAX, &*servers.store)
+            .await
+            .expect("a store");
         last.insert(name.to_owned(), items[0].id.parse().expect("a number"));
     }
     last
@@ -95,9 +125,14 @@ async fn storm(seed: u64) {
     let id = NodeId(victim as u32 + 1);
     for step in 0..steps {
         if step == 30 && seed % 3 == 2 {
-            servers.network.stall(id, Duration::from_millis(50) * (steps - step));
+            servers
+                .network
+                .stall(id, Duration::from_millis(50) * (steps - step));
         } else if step == 30 {
-            (1..=3).map(NodeId).filter(|other| *other != id).for_each(|other| servers.network.cut(id, other));
+            (1..=3)
+                .map(NodeId)
+                .filter(|other| *other != id)
+                .for_each(|other| servers.network.cut(id, other));
         } else if step == steps - 1 && seed % 3 == 1 {
             servers.kill(victim).await;
             all.retain(|viewer| viewer.server != victim);
@@ -126,15 +161,24 @@ async fn storm(seed: u64) {
     }
     let last = stored(&servers).await;
     all.iter().for_each(|viewer| {
-        assert_eq!(viewer.screen, last, "seed {seed}, server {} of which {victim} failed", viewer.server)
+        assert_eq!(
+            viewer.screen, last,
+            "seed {seed}, server {} of which {victim} failed",
+            viewer.server
+        )
     });
 }
 
 #[test]
 fn events_outlive_cuts_kills_and_stalls() {
-    for seed in 0..3 * std::env::var("MEERKAT_SEEDS").map_or(2, |count| count.parse().expect("a number")) {
+    for seed in
+        0..3 * std::env::var("MEERKAT_SEEDS").map_or(2, |count| count.parse().expect("a number"))
+    {
         println!("seed {seed}");
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .start_paused(true)
+            .build();
         runtime.expect("a runtime").block_on(storm(seed));
     }
 }
@@ -145,9 +189,13 @@ async fn a_client_that_reads_no_events_keeps_its_session_and_ends_with_the_newes
     let mut busy = Viewer::come(&servers, 0).await;
     let mut asleep = Viewer::come(&servers, 1).await;
     for id in 0..90 {
-        busy.publish(NODES[id as usize % 3], id, &"x".repeat(50_000)).await;
+        busy.publish(NODES[id as usize % 3], id, &"x".repeat(50_000))
+            .await;
         busy.read(10).await;
     }
     asleep.read(3_000).await;
-    assert_eq!((asleep.screen["tune"], asleep.screen), (89, stored(&servers).await));
+    assert_eq!(
+        (asleep.screen["tune"], asleep.screen),
+        (89, stored(&servers).await)
+    );
 }

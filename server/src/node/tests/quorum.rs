@@ -17,7 +17,9 @@ fn assert_agreed(servers: &Servers, when: &str) {
 async fn the_old_node_is_cut_off_altogether() {
     for cut in [3_000, 10_000, 60_000] {
         let (servers, romeo, id, h) = scene().await;
-        servers.network.partition(&[NodeId(2)], &[NodeId(1), NodeId(3)]);
+        servers
+            .network
+            .partition(&[NodeId(2)], &[NodeId(1), NodeId(3)]);
         let healed = async {
             send(&romeo, 3..5).await;
             pause(cut).await;
@@ -41,23 +43,43 @@ async fn the_old_node_does_not_hear_the_leader() {
         // A stanza that is saved nowhere is neither delivered twice nor answered by somebody else.
         let (mut asking, _) = servers.log_in(1, "romeo", "garden").await;
         let ping = "<ping xmlns='urn:xmpp:ping'/>";
-        asking.say(&format!("<iq type='get' id='q' to='juliet@localhost/balcony'>{ping}</iq>")).await;
+        asking
+            .say(&format!(
+                "<iq type='get' id='q' to='juliet@localhost/balcony'>{ping}</iq>"
+            ))
+            .await;
         asking.all().await;
         servers.network.cut(NodeId(1), NodeId(2));
         let mut juliet = servers.resume(2, "juliet", &id, 0).await.expect("resumed");
         send(&romeo, 3..5).await;
-        juliet.say("<iq type='result' id='q' to='romeo@localhost/garden'/>").await;
+        juliet
+            .say("<iq type='result' id='q' to='romeo@localhost/garden'/>")
+            .await;
         pause(cut).await;
         servers.network.heal();
         pause(SETTLED).await;
         send(&romeo, 5..6).await;
         let got = juliet.all().await;
         assert_all(&bodies(got.clone()), 6, &format!("{cut} ms"));
-        assert_eq!(got.iter().filter(|got| got.starts_with("iq Some(\"q\")")).count(), 1, "{got:?}");
+        assert_eq!(
+            got.iter()
+                .filter(|got| got.starts_with("iq Some(\"q\")"))
+                .count(),
+            1,
+            "{got:?}"
+        );
         assert_agreed(&servers, &format!("{cut} ms"));
         let answers = asking.all().await;
-        assert!(answers.iter().filter(|got| got.starts_with("iq")).count() <= 1, "{answers:?}");
-        assert!(!answers.iter().any(|got| got == "Unavailable juliet@localhost/balcony"), "{answers:?}");
+        assert!(
+            answers.iter().filter(|got| got.starts_with("iq")).count() <= 1,
+            "{answers:?}"
+        );
+        assert!(
+            !answers
+                .iter()
+                .any(|got| got == "Unavailable juliet@localhost/balcony"),
+            "{answers:?}"
+        );
     }
 }
 
@@ -90,7 +112,9 @@ async fn the_new_node_hears_too_late_that_it_has_the_session() {
         let (mut phone, _) = servers.log_in(0, "juliet", "phone").await;
         phone.all().await;
         for number in 3..6 {
-            romeo.message("juliet@localhost/balcony", &format!("body {number}")).await;
+            romeo
+                .message("juliet@localhost/balcony", &format!("body {number}"))
+                .await;
         }
         pause(50 + lag).await;
         assert!(bodies(phone.all().await).is_empty());
@@ -121,7 +145,10 @@ async fn the_new_node_hears_too_late_that_it_has_the_session() {
         heard_too_late += 1;
         let got = phone.all().await;
         assert_all(&bodies(got.clone()), 6, &when);
-        let ends = got.iter().filter(|got| *got == "Unavailable juliet@localhost/balcony").count();
+        let ends = got
+            .iter()
+            .filter(|got| *got == "Unavailable juliet@localhost/balcony")
+            .count();
         assert_eq!(ends, 1, "{when}: {got:?}");
         assert_agreed(&servers, &when);
         assert_eq!(servers.nodes[2].router.sessions.len(), 0, "{when}");

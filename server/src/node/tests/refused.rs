@@ -15,8 +15,15 @@ async fn what_no_node_has_is_refused_at_once() {
     let servers = Servers::new(2).await;
     let (_juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     let begun = tokio::time::Instant::now();
-    let refused = servers.resume(1, "romeo", &id, 0).await.err().expect("refused");
-    assert!(refused[0].contains("item-not-found") && !refused[0].contains("h="), "{refused:?}");
+    let refused = servers
+        .resume(1, "romeo", &id, 0)
+        .await
+        .err()
+        .expect("refused");
+    assert!(
+        refused[0].contains("item-not-found") && !refused[0].contains("h="),
+        "{refused:?}"
+    );
     assert!(begun.elapsed() < Duration::from_millis(100));
 }
 
@@ -32,18 +39,36 @@ async fn a_session_that_nobody_takes_over_ends_and_what_it_had_waits() {
     // The asking node dies with all that it was given.
     let router = &servers.nodes[0].router;
     let to = router.cluster.next_session();
-    let fetched = router.fetch_session(&bare("juliet"), &id, juliet.h, to, Duration::from_secs(5)).await;
+    let fetched = router
+        .fetch_session(&bare("juliet"), &id, juliet.h, to, Duration::from_secs(5))
+        .await;
     let fetched = fetched.expect("all of it");
-    assert!(fetched.deliveries.iter().any(|delivery| delivery.stanza.kind == Kind::Message));
+    assert!(
+        fetched
+            .deliveries
+            .iter()
+            .any(|delivery| delivery.stanza.kind == Kind::Message)
+    );
     romeo.message("juliet@localhost", "two").await;
     pause(1_000).await;
-    assert!(servers.resume(1, "juliet", &id, juliet.h).await.is_err(), "it is on its way");
+    assert!(
+        servers.resume(1, "juliet", &id, juliet.h).await.is_err(),
+        "it is on its way"
+    );
     pause(6_000).await;
     assert_eq!(romeo.all().await, ["Unavailable juliet@localhost/balcony"]);
-    let late = router.cluster.take_over(&fetched.snapshot.jid, to, fetched.snapshot.from).await;
+    let late = router
+        .cluster
+        .take_over(&fetched.snapshot.jid, to, fetched.snapshot.from)
+        .await;
     assert!(late.is_err(), "too late");
     let (mut juliet, _) = servers.log_in(0, "juliet", "balcony").await;
-    let got: Vec<String> = juliet.all().await.into_iter().filter(|got| got.len() < 10).collect();
+    let got: Vec<String> = juliet
+        .all()
+        .await
+        .into_iter()
+        .filter(|got| got.len() < 10)
+        .collect();
     assert_eq!(got, ["one", "two"]);
 }
 
@@ -53,14 +78,21 @@ async fn a_node_without_room_refuses_and_the_session_stays_where_it_is() {
     let (servers, romeo, id, h) = scene().await;
     servers.network.cut_one_way(NodeId(2), NodeId(3));
     let router = &servers.nodes[2].router;
-    let (juliet, nobodys) = (bare("juliet"), SmId::new(2, 1, 77, &mut |bytes| bytes.fill(7)).encode());
+    let (juliet, nobodys) = (
+        bare("juliet"),
+        SmId::new(2, 1, 77, &mut |bytes| bytes.fill(7)).encode(),
+    );
     let others = join_all((0..4_096).map(|_| {
         let to = router.cluster.next_session();
         router.fetch_session(&juliet, &nobodys, 0, to, Duration::from_secs(2))
     }));
     let refused = async {
         pause(100).await;
-        servers.resume(2, "juliet", &id, h).await.err().expect("refused")
+        servers
+            .resume(2, "juliet", &id, h)
+            .await
+            .err()
+            .expect("refused")
     };
     let (_, refused) = tokio::join!(others, refused);
     assert!(refused[0].contains("item-not-found"), "{refused:?}");
@@ -77,7 +109,9 @@ async fn a_session_goes_on_where_the_store_cannot_be_read_for_a_moment() {
     let (servers, romeo, id, h) = scene().await;
     let client = servers.authenticate(2, "juliet").await;
     pause(10).await;
-    servers.store.fail_reads(StoreError::Unavailable("a test".into()));
+    servers
+        .store
+        .fail_reads(StoreError::Unavailable("a test".into()));
     let mut juliet = servers.resume_as(client, &id, h).await.expect("resumed");
     servers.store.heal();
     send(&romeo, 3..5).await;
@@ -92,13 +126,23 @@ async fn an_h_that_is_too_high_ends_the_stream_with_the_same_error() {
     for node in [1, 2] {
         let (servers, romeo, id, h) = scene().await;
         let mut juliet = servers.authenticate(node, "juliet").await;
-        juliet.say(&format!("<resume xmlns='{}' previd='{id}' h='{}'/>", ns::SM, h + 100)).await;
+        juliet
+            .say(&format!(
+                "<resume xmlns='{}' previd='{id}' h='{}'/>",
+                ns::SM,
+                h + 100
+            ))
+            .await;
         errors.push(error_of(&mut juliet).await);
         pause(100).await;
         assert_eq!(sessions(&servers, &[0, 1, 2]), 0, "it ends");
         send(&romeo, 3..5).await;
         let (mut juliet, _) = servers.log_in(0, "juliet", "balcony").await;
-        assert_all(&bodies(juliet.all().await), 5, "nothing of it counts as taken");
+        assert_all(
+            &bodies(juliet.all().await),
+            5,
+            "nothing of it counts as taken",
+        );
     }
     assert!(errors[0].contains("handled-count-too-high"), "{errors:?}");
     assert_eq!(errors[0], errors[1]);

@@ -31,7 +31,11 @@ async fn five_hundred_messages_follow_a_client_that_resumes_back_and_forth() {
 }
 
 fn seeds(usual: u64) -> std::ops::Range<u64> {
-    let number = |name| std::env::var(name).ok().and_then(|seed| seed.parse::<u64>().ok());
+    let number = |name| {
+        std::env::var(name)
+            .ok()
+            .and_then(|seed| seed.parse::<u64>().ok())
+    };
     match number("MEERKAT_SEED") {
         Some(seed) => seed..seed + 1,
         None => 0..number("MEERKAT_SEEDS").unwrap_or(usual),
@@ -49,20 +53,27 @@ async fn follow(seed: u64) {
     while sent < MESSAGES {
         for _ in 0..chance.below(20) {
             if sent < MESSAGES {
-                let to = if chance.below(2) == 0 { "juliet@localhost" } else { "juliet@localhost/balcony" };
+                let to = if chance.below(2) == 0 {
+                    "juliet@localhost"
+                } else {
+                    "juliet@localhost/balcony"
+                };
                 romeo.message(to, &sent.to_string()).await;
                 sent += 1;
             }
         }
         pause(chance.below(4)).await;
         for _ in 0..chance.below(12) {
-            if let Ok(Some(stanza)) = tokio::time::timeout(Duration::from_millis(1), juliet.stanza()).await {
+            if let Ok(Some(stanza)) =
+                tokio::time::timeout(Duration::from_millis(1), juliet.stanza()).await
+            {
                 note(&stanza, &mut got);
             }
         }
-        while tokio::time::timeout(Duration::from_millis(1), romeo.stanza()).await.is_ok_and(|s| s.is_some())
-        {
-        }
+        while tokio::time::timeout(Duration::from_millis(1), romeo.stanza())
+            .await
+            .is_ok_and(|s| s.is_some())
+        {}
         if chance.below(3) == 0 {
             if chance.below(2) == 0 {
                 juliet.socket.close();
@@ -86,7 +97,10 @@ async fn follow(seed: u64) {
 
 fn note(stanza: &Stanza, got: &mut Vec<u64>) {
     if stanza.kind == Kind::Message && stanza.type_ == Type::Chat {
-        let body = stanza.payload.text_of("body", ns::CLIENT).unwrap_or_default();
+        let body = stanza
+            .payload
+            .text_of("body", ns::CLIENT)
+            .unwrap_or_default();
         got.push(body.parse().expect("a number"));
     }
 }
@@ -140,7 +154,11 @@ async fn follow_three(seed: u64) {
         let mut chance = Chance(!seed);
         for number in 0..OF_EACH {
             for (at, romeo) in senders.iter_mut().enumerate() {
-                let to = if chance.below(2) == 0 { "juliet@localhost" } else { "juliet@localhost/balcony" };
+                let to = if chance.below(2) == 0 {
+                    "juliet@localhost"
+                } else {
+                    "juliet@localhost/balcony"
+                };
                 romeo.message(to, &format!("{at} {number}")).await;
                 let read = async { while romeo.stanza().await.is_some() {} };
                 let _ = tokio::time::timeout(Duration::from_millis(1), read).await;
@@ -157,14 +175,23 @@ async fn follow_three(seed: u64) {
     }
     for at in 0..3 {
         let expected: Vec<u64> = (0..OF_EACH).collect();
-        assert_eq!(got.remove(&at.to_string()).unwrap_or_default(), expected, "seed {seed}, sender {at}");
+        assert_eq!(
+            got.remove(&at.to_string()).unwrap_or_default(),
+            expected,
+            "seed {seed}, sender {at}"
+        );
     }
 }
 
 fn note_of_each(stanza: &Stanza, got: &mut BTreeMap<String, Vec<u64>>) {
     if stanza.kind == Kind::Message && stanza.type_ == Type::Chat {
-        let body = stanza.payload.text_of("body", ns::CLIENT).unwrap_or_default();
+        let body = stanza
+            .payload
+            .text_of("body", ns::CLIENT)
+            .unwrap_or_default();
         let (sender, number) = body.split_once(' ').expect("a sender and a number");
-        got.entry(sender.to_owned()).or_default().push(number.parse().expect("a number"));
+        got.entry(sender.to_owned())
+            .or_default()
+            .push(number.parse().expect("a number"));
     }
 }

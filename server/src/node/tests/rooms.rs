@@ -48,9 +48,19 @@ impl Occupant {
         let nick = format!("nick{number}");
         let (client, resume_id) = servers.log_in(node, "romeo", &nick).await;
         let (screens, unanswered) = Default::default();
-        let mut occupant = Occupant { client, resume_id, node, nick, screens, unanswered, refused: 0 };
+        let mut occupant = Occupant {
+            client,
+            resume_id,
+            node,
+            nick,
+            screens,
+            unanswered,
+            refused: 0,
+        };
         for number in 0..rooms {
-            occupant.send_presence(number, &format!("<x xmlns='{}'/>", ns::MUC)).await;
+            occupant
+                .send_presence(number, &format!("<x xmlns='{}'/>", ns::MUC))
+                .await;
             occupant.read(100).await;
         }
         assert_eq!(occupant.screens.len(), rooms);
@@ -58,13 +68,21 @@ impl Occupant {
     }
 
     async fn send_presence(&self, number: usize, child: &str) {
-        self.client.say(&format!("<presence to='{}/{}'>{child}</presence>", room(number), self.nick)).await;
+        self.client
+            .say(&format!(
+                "<presence to='{}/{}'>{child}</presence>",
+                room(number),
+                self.nick
+            ))
+            .await;
     }
 
     async fn say(&mut self, number: usize, id: String, body: &str) {
         let to = room(number);
         self.client
-            .say(&format!("<message to='{to}' type='groupchat' id='{id}'><body>{body}</body></message>"))
+            .say(&format!(
+                "<message to='{to}' type='groupchat' id='{id}'><body>{body}</body></message>"
+            ))
             .await;
         self.unanswered.insert(id);
     }
@@ -75,7 +93,9 @@ impl Occupant {
             match frame {
                 Frame::Stanza(stanza) => self.show(&stanza),
                 Frame::Element(element) if element.name() == "r" => {
-                    self.client.say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h)).await
+                    self.client
+                        .say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h))
+                        .await
                 }
                 Frame::Element(element) => assert_eq!(element.name(), "a", "{}", element.to_xml()),
                 _ => panic!("the stream of {} has ended", self.nick),
@@ -85,10 +105,17 @@ impl Occupant {
 
     fn show(&mut self, stanza: &Stanza) {
         self.client.h += 1;
-        let Some(from) = stanza.from.as_ref().filter(|from| from.domain() != "localhost") else { return };
+        let Some(from) = stanza
+            .from
+            .as_ref()
+            .filter(|from| from.domain() != "localhost")
+        else {
+            return;
+        };
         let screen = self.screens.entry(from.bare()).or_default();
         let nick = from.resource().unwrap_or_default().to_owned();
-        self.unanswered.remove(stanza.id.as_deref().unwrap_or_default());
+        self.unanswered
+            .remove(stanza.id.as_deref().unwrap_or_default());
         match (stanza.kind, stanza.type_) {
             (_, Type::Error) => self.refused += 1,
             (Kind::Presence, Type::Unavailable) => {
@@ -97,18 +124,26 @@ impl Occupant {
                 screen.seen_to_go.insert(nick);
             }
             (Kind::Presence, _) => {
-                _ = screen
-                    .present
-                    .insert(nick, stanza.payload.text_of("status", ns::CLIENT).unwrap_or_default())
+                _ = screen.present.insert(
+                    nick,
+                    stanza
+                        .payload
+                        .text_of("status", ns::CLIENT)
+                        .unwrap_or_default(),
+                )
             }
-            _ => screen.messages.extend(stanza.id.as_deref().map(str::to_owned)),
+            _ => screen
+                .messages
+                .extend(stanza.id.as_deref().map(str::to_owned)),
         }
     }
 
     async fn move_to(&mut self, node: usize, servers: &Servers) {
         self.client.socket.close();
-        self.client =
-            servers.resume(node, "romeo", &self.resume_id, self.client.h).await.expect("it is resumed");
+        self.client = servers
+            .resume(node, "romeo", &self.resume_id, self.client.h)
+            .await
+            .expect("it is resumed");
         self.node = node;
     }
 }
@@ -118,17 +153,38 @@ fn room(number: usize) -> BareJid {
 }
 
 async fn archive(servers: &Servers, room: &BareJid) -> Vec<String> {
-    let room = servers.store.account(room).await.expect("a store").expect("a room").number;
-    let saved =
-        servers.store.archived(room, &Filter::default(), End::Oldest, 100_000).await.expect("a store");
+    let room = servers
+        .store
+        .account(room)
+        .await
+        .expect("a store")
+        .expect("a room")
+        .number;
+    let saved = servers
+        .store
+        .archived(room, &Filter::default(), End::Oldest, 100_000)
+        .await
+        .expect("a store");
     saved
         .iter()
-        .map(|saved| Stanza::read(&saved.stanza).expect("a stanza").id.expect("an id").to_string())
+        .map(|saved| {
+            Stanza::read(&saved.stanza)
+                .expect("a stanza")
+                .id
+                .expect("an id")
+                .to_string()
+        })
         .collect()
 }
 
 /// Six occupants talk for so many steps of 50 ms. Those that the fault spares move between the nodes that it spares.
-async fn talk(all: &mut [Occupant], steps: u32, victim: usize, servers: &Servers, chance: &mut StdRng) {
+async fn talk(
+    all: &mut [Occupant],
+    steps: u32,
+    victim: usize,
+    servers: &Servers,
+    chance: &mut StdRng,
+) {
     for _ in 0..steps {
         pause(50).await;
         for occupant in all.iter_mut() {
@@ -141,7 +197,10 @@ async fn talk(all: &mut [Occupant], steps: u32, victim: usize, servers: &Servers
             0 if one.node != victim && one.unanswered.is_empty() => {
                 one.move_to(3 - victim - one.node, servers).await
             }
-            1 => one.send_presence(room, &format!("<status>{word}</status>")).await,
+            1 => {
+                one.send_presence(room, &format!("<status>{word}</status>"))
+                    .await
+            }
             _ => one.say(room, word, "Peace").await,
         }
     }
@@ -154,19 +213,27 @@ async fn storm(fault: Fault, seed: u64) {
     for number in 0..6 {
         all.push(Occupant::join(&servers, number, ROOMS).await);
     }
-    servers.store.delay(Duration::from_millis(chance.random_range(0..80)));
+    servers
+        .store
+        .delay(Duration::from_millis(chance.random_range(0..80)));
     talk(&mut all, 30, victim, &servers, &mut chance).await;
     pause(chance.random_range(0..10)).await;
     let id = NodeId(victim as u32 + 1);
     let steps = chance.random_range(20..400);
-    let struck: BTreeSet<String> =
-        all.iter().filter(|one| one.node == victim).map(|one| one.nick.clone()).collect();
-    let dead: Vec<Occupant> = all.extract_if(.., |one| fault == Fault::Kill && one.node == victim).collect();
+    let struck: BTreeSet<String> = all
+        .iter()
+        .filter(|one| one.node == victim)
+        .map(|one| one.nick.clone())
+        .collect();
+    let dead: Vec<Occupant> = all
+        .extract_if(.., |one| fault == Fault::Kill && one.node == victim)
+        .collect();
     match fault {
         Fault::Kill => servers.kill(victim).await,
-        Fault::Cut => {
-            (1..=3).map(NodeId).filter(|other| *other != id).for_each(|other| servers.network.cut(id, other))
-        }
+        Fault::Cut => (1..=3)
+            .map(NodeId)
+            .filter(|other| *other != id)
+            .for_each(|other| servers.network.cut(id, other)),
         Fault::Stall => servers.network.stall(id, Duration::from_millis(50) * steps),
     }
     talk(&mut all, steps, victim, &servers, &mut chance).await;
@@ -179,26 +246,45 @@ async fn storm(fault: Fault, seed: u64) {
     // A message that its room has not answered for 20 seconds is in doubt (delivery: unanswered-commit).
     for closed in all.extract_if(.., |one| one.client.is_closed) {
         let is_in_doubt = closed.node == victim && steps >= 300 && !closed.unanswered.is_empty();
-        assert!(is_in_doubt, "{fault:?}, seed {seed}: the session of {} has ended", closed.nick);
+        assert!(
+            is_in_doubt,
+            "{fault:?}, seed {seed}: the session of {} has ended",
+            closed.nick
+        );
     }
     for room in (0..ROOMS).map(room) {
         let archive = archive(&servers, &room).await;
         let what = format!("{fault:?}, seed {seed}, {room}");
-        assert_eq!(archive.iter().collect::<BTreeSet<_>>().len(), archive.len(), "{what}: saved twice");
-        assert!(dead.iter().all(|one| archive.starts_with(&one.screens[&room].messages)), "{what}");
+        assert_eq!(
+            archive.iter().collect::<BTreeSet<_>>().len(),
+            archive.len(),
+            "{what}: saved twice"
+        );
+        assert!(
+            dead.iter()
+                .all(|one| archive.starts_with(&one.screens[&room].messages)),
+            "{what}"
+        );
         for one in &all {
             let screen = &one.screens[&room];
             let what = format!("{what}, {}", one.nick);
             let is_spared = one.node != victim;
             assert_eq!(screen.messages, archive, "{what}");
             assert!(
-                screen.present.keys().eq(all.iter().map(|other| &other.nick)),
+                screen
+                    .present
+                    .keys()
+                    .eq(all.iter().map(|other| &other.nick)),
                 "{what}: {:?}",
                 screen.present
             );
             assert_eq!(screen.present, all[0].screens[&room].present, "{what}");
             assert_eq!(one.unanswered.len(), 0, "{what}");
-            assert!(!is_spared || one.refused == 0, "{what}: {} were refused", one.refused);
+            assert!(
+                !is_spared || one.refused == 0,
+                "{what}: {} were refused",
+                one.refused
+            );
             assert!(
                 !is_spared || screen.seen_to_go.is_subset(&struck),
                 "{what}: {:?} went",
@@ -230,14 +316,19 @@ fn rooms_outlive_a_node_that_stands_still() {
 #[tokio::test(start_paused = true)]
 async fn a_client_that_reads_nothing_in_200_rooms_keeps_its_session_and_misses_nothing() {
     let servers = Servers::with(2, |config| {
-        (config.modules.muc.lock_new_rooms, config.limits.mailbox_stanzas) = (false, 100);
+        (
+            config.modules.muc.lock_new_rooms,
+            config.limits.mailbox_stanzas,
+        ) = (false, 100);
         config.limits.bytes_per_second = meerkat_config::Limit::None;
     })
     .await;
     let mut talker = Occupant::join(&servers, 0, 200).await;
     let mut deaf = Occupant::join(&servers, 1, 200).await;
     for number in 0..1_000 {
-        talker.say(number % 200, number.to_string(), &"a".repeat(1_000)).await;
+        talker
+            .say(number % 200, number.to_string(), &"a".repeat(1_000))
+            .await;
         talker.read(10).await;
     }
     talker.read(100).await;

@@ -7,7 +7,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use cluster::transport::{MemoryNetwork, Weather};
 use cluster::{
-    Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable, Settings,
+    Disk, Member, MemberParts, MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionTable,
+    Settings,
 };
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
@@ -52,13 +53,17 @@ impl Servers {
     ) -> Servers {
         let network = MemoryNetwork::new(u64::from(count), Weather::calm());
         let (store, folder) = (Arc::new(Memory::new()), TempDir::new().expect("a folder"));
-        let (mut nodes, mut members, mut all_arrivals) = (Vec::new(), Vec::<Arc<Member>>::new(), Vec::new());
+        let (mut nodes, mut members, mut all_arrivals) =
+            (Vec::new(), Vec::<Arc<Member>>::new(), Vec::new());
         for id in 1..=count {
             let id = NodeId(id);
             let arrivals = Arc::new(PeerReceiver::default());
             let parts = MemberParts {
                 id,
-                peer: NodeAddress { name: format!("meerkat@meerkat-{}", id.0), address: String::new() },
+                peer: NodeAddress {
+                    name: format!("meerkat@meerkat-{}", id.0),
+                    address: String::new(),
+                },
                 disk: Disk::Memory(MemoryDisk::default()),
                 transport: Arc::new(network.transport(id)),
                 sender: Arc::new(network.message_sender(id)),
@@ -68,7 +73,13 @@ impl Servers {
                 table: Arc::new(SessionTable::seeded(1)),
                 events: on_server_runtime(arrivals.clone()),
             };
-            let member = Arc::new(network.stalls_of(id).scope(Member::start(parts)).await.expect("a member"));
+            let member = Arc::new(
+                network
+                    .stalls_of(id)
+                    .scope(Member::start(parts))
+                    .await
+                    .expect("a member"),
+            );
             network.attach(id, &member.answers());
             let receives: Arc<dyn MessageReceiver> = arrivals.clone();
             network.receive(id, &receives);
@@ -82,12 +93,27 @@ impl Servers {
             config.auth.plain_without_tls = true;
             configure(&mut config);
             let (store, metrics) = (view(&store), Arc::new(Metrics::default()));
-            let node = Node::build(config, folder.path(), store, Clock::runtime(), metrics, among).await;
+            let node = Node::build(
+                config,
+                folder.path(),
+                store,
+                Clock::runtime(),
+                metrics,
+                among,
+            )
+            .await;
             nodes.push(node.expect("a node"));
             members.push(member);
             all_arrivals.push(arrivals);
         }
-        let servers = Servers { nodes, store, network, members, _arrivals: all_arrivals, _folder: folder };
+        let servers = Servers {
+            nodes,
+            store,
+            network,
+            members,
+            _arrivals: all_arrivals,
+            _folder: folder,
+        };
         pause(1500).await;
         for name in ["romeo", "juliet"] {
             servers.create_account(name).await;
@@ -97,18 +123,35 @@ impl Servers {
 
     pub async fn create_account(&self, name: &str) {
         let hashes = [ScramHash::Sha1, ScramHash::Sha256, ScramHash::Sha512];
-        let secrets =
-            hashes.map(|hash| ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 1).expect("a secret"));
-        let write =
-            Write::CreateAccount { jid: bare(name), secrets: secrets.to_vec(), time: 1, roster_epoch: 7 };
+        let secrets = hashes.map(|hash| {
+            ScramSecret::derive(hash, "secret", b"a salt of 16 byt", 1).expect("a secret")
+        });
+        let write = Write::CreateAccount {
+            jid: bare(name),
+            secrets: secrets.to_vec(),
+            time: 1,
+            roster_epoch: 7,
+        };
         self.store.write(write).await.expect("a store");
     }
 
     pub async fn befriend(&self) {
         for (owner, contact) in [("romeo", "juliet"), ("juliet", "romeo")] {
-            let account = self.store.account(&bare(owner)).await.expect("a store").expect("an account");
-            let item = RosterItem { subscription: Subscription::Both, ..RosterItem::new(bare(contact)) };
-            let write = Write::PutRosterItem { owner: account.number, item, limit: 10 };
+            let account = self
+                .store
+                .account(&bare(owner))
+                .await
+                .expect("a store")
+                .expect("an account");
+            let item = RosterItem {
+                subscription: Subscription::Both,
+                ..RosterItem::new(bare(contact))
+            };
+            let write = Write::PutRosterItem {
+                owner: account.number,
+                item,
+                limit: 10,
+            };
             self.store.write(write).await.expect("a store");
         }
     }
@@ -122,10 +165,20 @@ impl Servers {
 
     pub async fn authenticate(&self, node: usize, name: &str) -> Client {
         let (server, client) = pair(([192, 0, 2, 1], 5000).into());
-        tokio::spawn(self.nodes[node].c2s.clone().serve_memory_socket(server, TlsMode::None));
+        tokio::spawn(
+            self.nodes[node]
+                .c2s
+                .clone()
+                .serve_memory_socket(server, TlsMode::None),
+        );
         let mut client = Client::new(client);
         let plain = BASE64.encode(format!("\0{name}\0secret"));
-        client.say(&format!("{HEADER}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>", ns::SASL)).await;
+        client
+            .say(&format!(
+                "{HEADER}<auth xmlns='{}' mechanism='PLAIN'>{plain}</auth>",
+                ns::SASL
+            ))
+            .await;
         client.element("success", "failure").await;
         client.begin_stream();
         client.say(HEADER).await;
@@ -148,13 +201,24 @@ impl Servers {
     }
 
     /// `Err`: what it was refused with.
-    pub async fn resume(&self, node: usize, name: &str, id: &str, h: u32) -> Result<Client, Stanzas> {
+    pub async fn resume(
+        &self,
+        node: usize,
+        name: &str,
+        id: &str,
+        h: u32,
+    ) -> Result<Client, Stanzas> {
         let client = self.authenticate(node, name).await;
         self.resume_as(client, id, h).await
     }
 
     pub async fn resume_as(&self, mut client: Client, id: &str, h: u32) -> Result<Client, Stanzas> {
-        client.say(&format!("<resume xmlns='{}' previd='{id}' h='{h}'/>", ns::SM)).await;
+        client
+            .say(&format!(
+                "<resume xmlns='{}' previd='{id}' h='{h}'/>",
+                ns::SM
+            ))
+            .await;
         let answer = client.element("resumed", "failed").await;
         client.h = h;
         match answer {

@@ -59,7 +59,12 @@ fn room(number: usize) -> BareJid {
 }
 
 impl<'a> App<'a> {
-    async fn start(servers: &'a Servers, healthy: usize, number: usize, chance: &mut StdRng) -> App<'a> {
+    async fn start(
+        servers: &'a Servers,
+        healthy: usize,
+        number: usize,
+        chance: &mut StdRng,
+    ) -> App<'a> {
         servers.create_account(&name(number)).await;
         let (client, id) = servers.log_in(number % 3, &name(number), "phone").await;
         let mut app = App {
@@ -88,7 +93,11 @@ impl<'a> App<'a> {
         let xml = match &message {
             Some(Message { id, to }) => format!(
                 "<message to='{to}' id='{id}' type='{}'><body>{id}</body><origin-id xmlns='{}' id='{id}'/></message>",
-                if to.domain() == "localhost" { "chat" } else { "groupchat" },
+                if to.domain() == "localhost" {
+                    "chat"
+                } else {
+                    "groupchat"
+                },
                 ns::STANZA_ID
             ),
             None => format!(
@@ -102,15 +111,23 @@ impl<'a> App<'a> {
             self.progress = Instant::now();
         }
         self.uncounted.push_back(message);
-        self.client.say(&format!("{xml}<r xmlns='{}'/>", ns::SM)).await;
+        self.client
+            .say(&format!("{xml}<r xmlns='{}'/>", ns::SM))
+            .await;
     }
 
     async fn run(mut self, mut chance: StdRng, is_over: &Cell<bool>) -> App<'a> {
         while !is_over.get() || !self.uncounted.is_empty() {
             if !is_over.get() && self.uncounted.len() < 10 {
-                let to =
-                    if chance.random_bool(0.5) { room(self.number) } else { bare(&name(self.number + 1)) };
-                let message = Message { id: format!("{}-{}", self.number, self.sent.len()), to };
+                let to = if chance.random_bool(0.5) {
+                    room(self.number)
+                } else {
+                    bare(&name(self.number + 1))
+                };
+                let message = Message {
+                    id: format!("{}-{}", self.number, self.sent.len()),
+                    to,
+                };
                 self.sent.push(message.clone());
                 self.write(Some(message)).await;
             }
@@ -130,7 +147,9 @@ impl<'a> App<'a> {
             match frame {
                 Frame::Stanza(stanza) => self.receive(&stanza),
                 Frame::Element(element) if element.name() == "r" => {
-                    self.client.say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h)).await;
+                    self.client
+                        .say(&format!("<a xmlns='{}' h='{}'/>", ns::SM, self.client.h))
+                        .await;
                 }
                 Frame::Element(element) => self.count(&element),
                 _ => {}
@@ -153,7 +172,9 @@ impl<'a> App<'a> {
     }
 
     fn count(&mut self, answer: &Element) {
-        let Some(h) = answer.attribute("h").and_then(|h| h.parse::<u32>().ok()) else { return };
+        let Some(h) = answer.attribute("h").and_then(|h| h.parse::<u32>().ok()) else {
+            return;
+        };
         if h > self.counted {
             self.uncounted.drain(..(h - self.counted) as usize);
             (self.counted, self.progress) = (h, Instant::now());
@@ -167,7 +188,12 @@ impl<'a> App<'a> {
             Some(id) => {
                 self.client = self.servers.authenticate(self.healthy, &name).await;
                 self.client.h = h;
-                self.client.say(&format!("<resume xmlns='{}' previd='{id}' h='{h}'/>", ns::SM)).await;
+                self.client
+                    .say(&format!(
+                        "<resume xmlns='{}' previd='{id}' h='{h}'/>",
+                        ns::SM
+                    ))
+                    .await;
                 let answer = self.client.element("resumed", "failed").await;
                 answer.iter().for_each(|answer| self.count(answer));
                 answer.is_some_and(|answer| answer.name() == "resumed")
@@ -177,13 +203,19 @@ impl<'a> App<'a> {
         let mut again = std::mem::take(&mut self.uncounted);
         if !is_resumed {
             self.client.socket.close();
-            let resource =
-                if self.keeps_resource { "phone".to_owned() } else { chance.random::<u32>().to_string() };
+            let resource = if self.keeps_resource {
+                "phone".to_owned()
+            } else {
+                chance.random::<u32>().to_string()
+            };
             let (client, id) = self.servers.log_in(self.healthy, &name, &resource).await;
-            (self.client, self.counted, self.resume_id) = (client, 1, self.resume_id.as_ref().map(|_| id));
+            (self.client, self.counted, self.resume_id) =
+                (client, 1, self.resume_id.as_ref().map(|_| id));
             self.received.values_mut().for_each(|times| *times = 0);
             again.retain(|message| {
-                message.as_ref().is_some_and(|message| !self.refused.contains(&message.id))
+                message
+                    .as_ref()
+                    .is_some_and(|message| !self.refused.contains(&message.id))
             });
             again.push_front(None);
         }
@@ -204,16 +236,34 @@ async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
     let count = |messages: Vec<Saved>| {
         let mut counts = BTreeMap::new();
         for saved in messages {
-            let id = Stanza::read(&saved.stanza).expect("a stanza").id.expect("an id");
+            let id = Stanza::read(&saved.stanza)
+                .expect("a stanza")
+                .id
+                .expect("an id");
             *counts.entry(id.to_string()).or_default() += 1;
         }
         counts
     };
     let (store, all) = (&servers.store, 100_000);
-    let owner = store.account(owner).await.expect("reads").expect("an owner").number;
+    let owner = store
+        .account(owner)
+        .await
+        .expect("reads")
+        .expect("an owner")
+        .number;
     Stored {
-        archive: count(store.archived(owner, &Filter::default(), End::Oldest, all).await.expect("reads")),
-        queue: count(store.waiting(owner, MessageId(0), all).await.expect("reads")),
+        archive: count(
+            store
+                .archived(owner, &Filter::default(), End::Oldest, all)
+                .await
+                .expect("reads"),
+        ),
+        queue: count(
+            store
+                .waiting(owner, MessageId(0), all)
+                .await
+                .expect("reads"),
+        ),
     }
 }
 
@@ -239,7 +289,10 @@ async fn storm(seed: u64) -> usize {
         connection
     };
     let configure = |config: &mut Config| {
-        (config.modules.muc.lock_new_rooms, config.modules.muc.persistent) = (false, true);
+        (
+            config.modules.muc.lock_new_rooms,
+            config.modules.muc.persistent,
+        ) = (false, true);
     };
     let servers = Servers::on(3, configure, connect).await;
     let (healthy, mut apps, is_over) = (seed as usize % 3, Vec::new(), Cell::new(false));
@@ -248,14 +301,22 @@ async fn storm(seed: u64) -> usize {
     }
     let mut connections = connections.into_inner();
     connections.remove(healthy);
-    let faults: Vec<_> =
-        connections.iter().map(|connection| interrupt(connection, StdRng::from_rng(&mut chance))).collect();
+    let faults: Vec<_> = connections
+        .iter()
+        .map(|connection| interrupt(connection, StdRng::from_rng(&mut chance)))
+        .collect();
     let faults = async {
         join_all(faults).await;
         is_over.set(true);
     };
-    let running = join_all(apps.into_iter().map(|app| app.run(StdRng::from_rng(&mut chance), &is_over)));
-    let (running, ()) = tokio::join!(tokio::time::timeout(Duration::from_secs(120), running), faults);
+    let running = join_all(
+        apps.into_iter()
+            .map(|app| app.run(StdRng::from_rng(&mut chance), &is_over)),
+    );
+    let (running, ()) = tokio::join!(
+        tokio::time::timeout(Duration::from_secs(120), running),
+        faults
+    );
     let mut apps = running.expect("every message gets an answer");
     pause(10_000).await;
     for app in &mut apps {
@@ -267,15 +328,25 @@ async fn storm(seed: u64) -> usize {
         let room = stored(&servers, &room(app.number)).await;
         for Message { id, to } in &app.sent {
             let expected = usize::from(!app.refused.contains(id));
-            for Stored { archive, .. } in
-                if to.domain() == "localhost" { vec![&recipient, &own] } else { vec![&room] }
-            {
-                assert_eq!(archive.get(id).copied().unwrap_or(0), expected, "{id} to {to} in an archive");
+            for Stored { archive, .. } in if to.domain() == "localhost" {
+                vec![&recipient, &own]
+            } else {
+                vec![&room]
+            } {
+                assert_eq!(
+                    archive.get(id).copied().unwrap_or(0),
+                    expected,
+                    "{id} to {to} in an archive"
+                );
             }
             // A session that its client has abandoned keeps a message queued until the session expires.
-            let is_delivered =
-                apps[(app.number + 1) % USERS].received.contains_key(id) || recipient.queue.contains_key(id);
-            assert_eq!(is_delivered, expected == 1 && to.domain() == "localhost", "delivery of {id}");
+            let is_delivered = apps[(app.number + 1) % USERS].received.contains_key(id)
+                || recipient.queue.contains_key(id);
+            assert_eq!(
+                is_delivered,
+                expected == 1 && to.domain() == "localhost",
+                "delivery of {id}"
+            );
         }
     }
     apps.iter().map(|app| app.retries).sum()

@@ -24,14 +24,19 @@ async fn got(client: &mut Client) -> Vec<String> {
 }
 
 fn ends(got: &[String], of: &str) -> usize {
-    got.iter().filter(|stanza| stanza.contains("type='unavailable'") && stanza.contains(of)).count()
+    got.iter()
+        .filter(|stanza| stanza.contains("type='unavailable'") && stanza.contains(of))
+        .count()
 }
 
 async fn moved(servers: &Servers, node: usize, juliet: Client, id: &str) -> Client {
     let h = juliet.h;
     juliet.socket.close();
     pause(20).await;
-    let juliet = servers.resume(node, "juliet", id, h).await.expect("resumed");
+    let juliet = servers
+        .resume(node, "juliet", id, h)
+        .await
+        .expect("resumed");
     // By then everything that its last node forwards has come.
     pause(4_000).await;
     juliet
@@ -45,13 +50,22 @@ async fn whom_it_saw_before_it_moved_it_sees_go_when_their_node_dies() {
         servers.befriend().await;
         let (_romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
         let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
-        assert!(got(&mut juliet).await.concat().contains("romeo@localhost/orchard"));
+        assert!(
+            got(&mut juliet)
+                .await
+                .concat()
+                .contains("romeo@localhost/orchard")
+        );
         let mut juliet = moved(&servers, 1, juliet, &id).await;
         assert_eq!(got(&mut juliet).await.len(), 0);
         servers.kill(romeos).await;
         pause(MISSED).await;
         let told = got(&mut juliet).await;
-        assert_eq!((told.len(), ends(&told, "romeo@localhost/orchard")), (1, 1), "{romeos}: {told:?}");
+        assert_eq!(
+            (told.len(), ends(&told, "romeo@localhost/orchard")),
+            (1, 1),
+            "{romeos}: {told:?}"
+        );
     }
 }
 
@@ -68,7 +82,12 @@ async fn who_saw_it_before_it_moved_sees_it_go_once() {
             servers.befriend().await;
             let (mut romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
             let (juliet, id) = servers.log_in(0, "juliet", "balcony").await;
-            assert!(got(&mut romeo).await.concat().contains("juliet@localhost/balcony"));
+            assert!(
+                got(&mut romeo)
+                    .await
+                    .concat()
+                    .contains("juliet@localhost/balcony")
+            );
             let juliet = moved(&servers, 1, juliet, &id).await;
             assert_eq!(got(&mut romeo).await.len(), 0);
             match dies {
@@ -100,7 +119,12 @@ async fn who_directed_presence_to_it_is_seen_to_go_where_it_goes_on() {
             got(&mut juliet).await;
             romeo.say("<presence to='juliet@localhost/balcony'/>").await;
             pause(50).await;
-            assert!(got(&mut juliet).await.concat().contains("romeo@localhost/orchard"));
+            assert!(
+                got(&mut juliet)
+                    .await
+                    .concat()
+                    .contains("romeo@localhost/orchard")
+            );
             let mut juliet = moved(&servers, 1, juliet, &id).await;
             match dies {
                 true => servers.kill(romeos).await,
@@ -130,7 +154,11 @@ async fn presence_that_was_directed_to_a_contact_ends_once() {
     romeo.say("</stream:stream>").await;
     pause(MISSED).await;
     let told = got(&mut juliet).await;
-    assert_eq!((told.len(), ends(&told, "romeo@localhost/orchard")), (1, 1), "{told:?}");
+    assert_eq!(
+        (told.len(), ends(&told, "romeo@localhost/orchard")),
+        (1, 1),
+        "{told:?}"
+    );
 }
 
 /// Carbons, and the interest in its lists.
@@ -144,17 +172,28 @@ async fn what_it_asked_for_it_is_given_where_it_goes_on() {
     pause(50).await;
     got(&mut juliet).await;
     let mut juliet = moved(&servers, 1, juliet, &id).await;
-    romeo.message("juliet@localhost/tablet", "to the tablet").await;
+    romeo
+        .message("juliet@localhost/tablet", "to the tablet")
+        .await;
     tablet.say("<iq type='set' id='r'><query xmlns='jabber:iq:roster'><item jid='nurse@localhost'/></query></iq>").await;
     tablet.say("<iq type='set' id='k'><block xmlns='urn:xmpp:blocking'><item jid='paris@localhost'/></block></iq>").await;
     pause(3_000).await;
     let told = got(&mut juliet).await;
-    for what in
-        ["<received xmlns='urn:xmpp:carbons:2'", "<item jid='nurse@localhost'", "<item jid='paris@localhost'"]
-    {
-        assert_eq!(told.iter().filter(|stanza| stanza.contains(what)).count(), 1, "{what}: {told:?}");
+    for what in [
+        "<received xmlns='urn:xmpp:carbons:2'",
+        "<item jid='nurse@localhost'",
+        "<item jid='paris@localhost'",
+    ] {
+        assert_eq!(
+            told.iter().filter(|stanza| stanza.contains(what)).count(),
+            1,
+            "{what}: {told:?}"
+        );
     }
-    assert!(!got(&mut tablet).await.concat().contains("nurse"), "it never asked");
+    assert!(
+        !got(&mut tablet).await.concat().contains("nurse"),
+        "it never asked"
+    );
 }
 
 /// Changes that its client did not know when the snapshot was taken.
@@ -167,11 +206,27 @@ async fn what_its_client_had_not_been_told_of_it_is_told_where_it_goes_on() {
     let mut juliet = juliet;
     got(&mut juliet).await;
     let store = &servers.nodes[0].router.store;
-    let owner = store.account(&bare("juliet")).await.expect("a store").expect("an account").number;
+    let owner = store
+        .account(&bare("juliet"))
+        .await
+        .expect("a store")
+        .expect("an account")
+        .number;
     let nurse = Jid::parse("nurse@localhost").expect("an address");
-    let item = Write::PutRosterItem { owner, item: RosterItem::new(nurse.bare()), limit: 10 };
+    let item = Write::PutRosterItem {
+        owner,
+        item: RosterItem::new(nurse.bare()),
+        limit: 10,
+    };
     store.write(item).await.expect("a store");
-    store.write(Write::Block { owner, jids: vec![nurse], limit: 10 }).await.expect("a store");
+    store
+        .write(Write::Block {
+            owner,
+            jids: vec![nurse],
+            limit: 10,
+        })
+        .await
+        .expect("a store");
     servers.nodes[1].router.accounts.forget_all();
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     pause(3_000).await;
@@ -180,7 +235,11 @@ async fn what_its_client_had_not_been_told_of_it_is_told_where_it_goes_on() {
         "<block xmlns='urn:xmpp:blocking'><item jid='nurse@localhost'",
         "<item jid='nurse@localhost' subscription",
     ] {
-        assert_eq!(told.iter().filter(|stanza| stanza.contains(what)).count(), 1, "{what}: {told:?}");
+        assert_eq!(
+            told.iter().filter(|stanza| stanza.contains(what)).count(),
+            1,
+            "{what}: {told:?}"
+        );
     }
 }
 
@@ -192,15 +251,29 @@ async fn whom_it_directed_presence_to_sees_it_go_and_an_inactive_client_is_activ
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     got(&mut juliet).await;
-    juliet.say("<presence to='romeo@localhost/orchard'/><inactive xmlns='urn:xmpp:csi:0'/>").await;
-    romeo.say("<presence to='juliet@localhost/balcony'><show>away</show></presence>").await;
+    juliet
+        .say("<presence to='romeo@localhost/orchard'/><inactive xmlns='urn:xmpp:csi:0'/>")
+        .await;
+    romeo
+        .say("<presence to='juliet@localhost/balcony'><show>away</show></presence>")
+        .await;
     pause(50).await;
     assert_eq!(got(&mut juliet).await.len(), 0, "nobody looks at it");
     let mut juliet = moved(&servers, 1, juliet, &id).await;
-    assert!(got(&mut juliet).await.concat().contains("<show>away</show>"));
-    romeo.say("<presence to='juliet@localhost/balcony'><show>dnd</show></presence>").await;
+    assert!(
+        got(&mut juliet)
+            .await
+            .concat()
+            .contains("<show>away</show>")
+    );
+    romeo
+        .say("<presence to='juliet@localhost/balcony'><show>dnd</show></presence>")
+        .await;
     pause(50).await;
-    assert!(got(&mut juliet).await.concat().contains("<show>dnd</show>"), "it is active again");
+    assert!(
+        got(&mut juliet).await.concat().contains("<show>dnd</show>"),
+        "it is active again"
+    );
     got(&mut romeo).await;
     juliet.say("</stream:stream>").await;
     pause(MISSED).await;

@@ -61,7 +61,9 @@ impl Cold {
         let _renewal = turn.renew_in_background();
         let border = self.files()?.cold_border(before).await?;
         loop {
-            let slice = self.slice(self.files()?.cold_reach().await?, border, before).await?;
+            let slice = self
+                .slice(self.files()?.cold_reach().await?, border, before)
+                .await?;
             let (last, is_last) = (slice.last, slice.is_last);
             if !slice.entries.is_empty() {
                 let moving = self.move_slice(turn, slice, now);
@@ -73,7 +75,9 @@ impl Cold {
                 moved.entries += file.entries;
                 moved.bytes += file.bytes;
             }
-            let Some(lease) = turn.take().await? else { return Ok(None) };
+            let Some(lease) = turn.take().await? else {
+                return Ok(None);
+            };
             self.files()?.clear_cold(&lease, last).await?;
             if is_last {
                 return Ok(Some(moved));
@@ -98,15 +102,36 @@ impl Cold {
         }
     }
 
-    async fn slice(&self, reach: MessageId, border: MessageId, before: Millis) -> Result<Slice, StoreError> {
+    async fn slice(
+        &self,
+        reach: MessageId,
+        border: MessageId,
+        before: Millis,
+    ) -> Result<Slice, StoreError> {
         let first = MessageId(reach.0.saturating_add(1));
-        let mut slice = Slice { first, last: reach, messages: 0, entries: Vec::new(), is_last: false };
+        let mut slice = Slice {
+            first,
+            last: reach,
+            messages: 0,
+            entries: Vec::new(),
+            is_last: false,
+        };
         let mut bytes = 0;
         while slice.messages < self.bounds.messages && bytes < self.bounds.bytes {
-            let limit = PAGE.min(usize::try_from(self.bounds.messages - slice.messages).unwrap_or(PAGE));
-            let page = self.files()?.cold_candidates(slice.last, border, limit).await?;
+            let limit =
+                PAGE.min(usize::try_from(self.bounds.messages - slice.messages).unwrap_or(PAGE));
+            let page = self
+                .files()?
+                .cold_candidates(slice.last, border, limit)
+                .await?;
             let is_last = page.len() < limit;
-            for Candidate { id, time, owners, stanza } in page {
+            for Candidate {
+                id,
+                time,
+                owners,
+                stanza,
+            } in page
+            {
                 if time >= before {
                     slice.is_last = true;
                     return Ok(slice);
@@ -139,11 +164,28 @@ impl Cold {
         slice: Slice,
         now: Millis,
     ) -> Result<Option<ColdFile>, StoreError> {
-        let Slice { first, last, entries, .. } = slice;
+        let Slice {
+            first,
+            last,
+            entries,
+            ..
+        } = slice;
         let written = packed(entries).await?;
-        let Some(place) = self.put_new(turn, &written, now).await? else { return Ok(None) };
-        let file = catalogued(&written, ColdFile { first, last, ..new_file(place) });
-        let change = ColdChange::Add { file: file.clone(), parts: written.parts };
+        let Some(place) = self.put_new(turn, &written, now).await? else {
+            return Ok(None);
+        };
+        let file = catalogued(
+            &written,
+            ColdFile {
+                first,
+                last,
+                ..new_file(place)
+            },
+        );
+        let change = ColdChange::Add {
+            file: file.clone(),
+            parts: written.parts,
+        };
         Ok(self.under(turn, change).await?.then_some(file))
     }
 
@@ -154,10 +196,18 @@ impl Cold {
         written: &format::Written,
         now: Millis,
     ) -> Result<Option<String>, StoreError> {
-        let Some(blobs) = self.places.first() else { return Err(StoreError::no_catalogue()) };
-        let place = BlobPlace { kind: blobs.kind(), name: BlobName::new(random()).attempt(random()) };
+        let Some(blobs) = self.places.first() else {
+            return Err(StoreError::no_catalogue());
+        };
+        let place = BlobPlace {
+            kind: blobs.kind(),
+            name: BlobName::new(random()).attempt(random()),
+        };
         let place = place.to_string();
-        let note = ColdChange::Note { place: place.clone(), due: now.saturating_add(WHEN_DUE) };
+        let note = ColdChange::Note {
+            place: place.clone(),
+            due: now.saturating_add(WHEN_DUE),
+        };
         if !self.under(turn, note).await? {
             return Ok(None);
         }
@@ -166,14 +216,27 @@ impl Cold {
         let is_same = read.is_some_and(|read| read == written.bytes);
         match is_same {
             true => Ok(Some(place)),
-            false => Err(StoreError::Damaged(format!("{place}: what was read is not what was written"))),
+            false => Err(StoreError::Damaged(format!(
+                "{place}: what was read is not what was written"
+            ))),
         }
     }
 
     /// A part of the job; false where it is another's by now.
-    pub(super) async fn under(&self, turn: &mut JobLease, change: ColdChange) -> Result<bool, StoreError> {
-        let Some(lease) = turn.take().await? else { return Ok(false) };
-        self.store.write(Write::Under { lease, write: Box::new(Write::Cold(change)) }).await?;
+    pub(super) async fn under(
+        &self,
+        turn: &mut JobLease,
+        change: ColdChange,
+    ) -> Result<bool, StoreError> {
+        let Some(lease) = turn.take().await? else {
+            return Ok(false);
+        };
+        self.store
+            .write(Write::Under {
+                lease,
+                write: Box::new(Write::Cold(change)),
+            })
+            .await?;
         Ok(true)
     }
 }
@@ -182,7 +245,8 @@ impl Cold {
 pub(super) async fn packed(entries: Vec<Entry>) -> Result<format::Written, StoreError> {
     let packed = tokio::task::spawn_blocking(move || format::write(entries)).await;
     let packed = packed.map_err(|_| StoreError::closed())?;
-    packed.map_err(|error| StoreError::Unavailable(format!("a cold file cannot be packed: {error}")))
+    packed
+        .map_err(|error| StoreError::Unavailable(format!("a cold file cannot be packed: {error}")))
 }
 
 fn new_file(place: String) -> ColdFile {

@@ -30,11 +30,21 @@ struct Parts {
 
 impl Blocks {
     pub fn new(most_bytes: usize) -> Blocks {
-        Blocks { parts: Mutex::new(Parts { by_key: LruCache::unbounded(), bytes: 0 }), most_bytes }
+        Blocks {
+            parts: Mutex::new(Parts {
+                by_key: LruCache::unbounded(),
+                bytes: 0,
+            }),
+            most_bytes,
+        }
     }
 
     pub fn find(&self, place: &str, number: Option<usize>) -> Option<Part> {
-        self.parts.lock().by_key.get(&(place.into(), number)).map(|(part, _)| part.clone())
+        self.parts
+            .lock()
+            .by_key
+            .get(&(place.into(), number))
+            .map(|(part, _)| part.clone())
     }
 
     /// `bytes`: about what it takes.
@@ -45,7 +55,9 @@ impl Blocks {
         }
         parts.bytes += bytes;
         while parts.bytes > self.most_bytes {
-            let Some((_, (_, bytes))) = parts.by_key.pop_lru() else { break };
+            let Some((_, (_, bytes))) = parts.by_key.pop_lru() else {
+                break;
+            };
             parts.bytes -= bytes;
         }
     }
@@ -53,8 +65,12 @@ impl Blocks {
     /// The file is gone.
     pub fn forget(&self, place: &str) {
         let mut parts = self.parts.lock();
-        let keys: Vec<Key> =
-            parts.by_key.iter().map(|(key, _)| key.clone()).filter(|key| &*key.0 == place).collect();
+        let keys: Vec<Key> = parts
+            .by_key
+            .iter()
+            .map(|(key, _)| key.clone())
+            .filter(|key| &*key.0 == place)
+            .collect();
         for key in keys {
             if let Some((_, bytes)) = parts.by_key.pop(&key) {
                 parts.bytes -= bytes;

@@ -94,25 +94,37 @@ impl Index {
         last: MessageId,
     ) -> impl DoubleEndedIterator<Item = (usize, &Block)> {
         // The one before the first that begins behind may end with what is looked for.
-        let from = self.blocks.partition_point(|block| block.first <= (owner, first)).saturating_sub(1);
-        let to = self.blocks.partition_point(|block| block.first <= (owner, last));
+        let from = self
+            .blocks
+            .partition_point(|block| block.first <= (owner, first))
+            .saturating_sub(1);
+        let to = self
+            .blocks
+            .partition_point(|block| block.first <= (owner, last));
         self.blocks.iter().enumerate().take(to).skip(from)
     }
 
     /// Reads what is behind `index_at` in the file.
     pub fn read(bytes: &[u8], index_at: u64) -> Result<Index, Garbled> {
-        let packed = bytes.len().checked_sub(TAIL).and_then(|end| bytes.split_at_checked(end));
+        let packed = bytes
+            .len()
+            .checked_sub(TAIL)
+            .and_then(|end| bytes.split_at_checked(end));
         let (packed, tail) = packed.ok_or(Garbled("its index is cut off"))?;
         if tail != index_at.to_be_bytes() {
             return Err(Garbled("its index begins elsewhere"));
         }
-        let index =
-            zstd::bulk::decompress(packed, INDEX_MOST).map_err(|_| Garbled("its index is garbled"))?;
-        read_index(&index).filter(|index| index.end() == index_at).ok_or(Garbled("its index is wrong"))
+        let index = zstd::bulk::decompress(packed, INDEX_MOST)
+            .map_err(|_| Garbled("its index is garbled"))?;
+        read_index(&index)
+            .filter(|index| index.end() == index_at)
+            .ok_or(Garbled("its index is wrong"))
     }
 
     fn end(&self) -> u64 {
-        self.blocks.last().map_or(MAGIC.len() as u64, |block| block.at + block.length)
+        self.blocks
+            .last()
+            .map_or(MAGIC.len() as u64, |block| block.at + block.length)
     }
 }
 
@@ -131,7 +143,9 @@ impl Block {
         let unpacked = zstd::bulk::decompress(bytes, self.unpacked).map_err(|_| garbled.clone())?;
         let unpacked = Bytes::from(unpacked);
         let entries = read_entries(&unpacked).ok_or(garbled.clone())?;
-        match entries.len() as u64 == self.entries && entries.first().map(Entry::key) == Some(self.first) {
+        match entries.len() as u64 == self.entries
+            && entries.first().map(Entry::key) == Some(self.first)
+        {
             true => Ok(entries),
             false => Err(garbled),
         }
@@ -153,8 +167,16 @@ pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
         }
     }
     open.close(&mut packer, &mut bytes, &mut blocks)?;
-    let messages = entries.iter().map(|entry| entry.id).collect::<BTreeSet<_>>().len() as u64;
-    let index = Index { messages, entries: entries.len() as u64, blocks };
+    let messages = entries
+        .iter()
+        .map(|entry| entry.id)
+        .collect::<BTreeSet<_>>()
+        .len() as u64;
+    let index = Index {
+        messages,
+        entries: entries.len() as u64,
+        blocks,
+    };
     let index_at = bytes.len() as u64;
     bytes.extend_from_slice(&packer.compress(&write_index(&index))?);
     bytes.extend_from_slice(&index_at.to_be_bytes());
@@ -186,7 +208,11 @@ pub fn read(bytes: &[u8], expected: &str, index_at: u64) -> Result<(Index, Vec<E
         let (from, to) = (block.at as usize, (block.at + block.length) as usize);
         entries.extend(block.read(bytes.get(from..to).unwrap_or_default())?);
     }
-    let messages = entries.iter().map(|entry| entry.id).collect::<BTreeSet<_>>().len() as u64;
+    let messages = entries
+        .iter()
+        .map(|entry| entry.id)
+        .collect::<BTreeSet<_>>()
+        .len() as u64;
     let is_ordered = entries.is_sorted_by(|one, next| one.key() < next.key());
     match is_ordered && index.entries == entries.len() as u64 && index.messages == messages {
         true => Ok((index, entries)),
@@ -199,7 +225,12 @@ pub fn parts(entries: &[Entry]) -> Vec<ColdPart> {
     let of_owner = entries.chunk_by(|one, next| one.owner == next.owner);
     let parts = of_owner.filter_map(|entries| {
         let (first, last) = (entries.first()?, entries.last()?);
-        Some(ColdPart { owner: first.owner, first: first.id, last: last.id, entries: entries.len() as u64 })
+        Some(ColdPart {
+            owner: first.owner,
+            first: first.id,
+            last: last.id,
+            entries: entries.len() as u64,
+        })
     });
     parts.collect()
 }
@@ -240,7 +271,9 @@ impl Open {
         blocks: &mut Vec<Block>,
     ) -> Result<(), std::io::Error> {
         let open = std::mem::take(self);
-        let (Some(first), Some((oldest, newest))) = (open.first, open.times) else { return Ok(()) };
+        let (Some(first), Some((oldest, newest))) = (open.first, open.times) else {
+            return Ok(());
+        };
         let packed = packer.compress(&open.bytes)?;
         blocks.push(Block {
             at: file.len() as u64,
@@ -270,25 +303,45 @@ fn write_index(index: &Index) -> Vec<u8> {
     for block in &index.blocks {
         let (owner, id) = block.first;
         let times = [block.oldest, block.newest - block.oldest];
-        for number in
-            [block.length, block.unpacked as u64, owner.0, id.0, block.entries].into_iter().chain(times)
+        for number in [
+            block.length,
+            block.unpacked as u64,
+            owner.0,
+            id.0,
+            block.entries,
+        ]
+        .into_iter()
+        .chain(times)
         {
             write_number(number, &mut bytes);
         }
         write_number(block.peers.len() as u64, &mut bytes);
-        block.peers.iter().for_each(|peer| bytes.extend_from_slice(&peer.to_be_bytes()));
+        block
+            .peers
+            .iter()
+            .for_each(|peer| bytes.extend_from_slice(&peer.to_be_bytes()));
     }
     bytes
 }
 
 fn read_index(mut bytes: &[u8]) -> Option<Index> {
     let bytes = &mut bytes;
-    let (messages, entries, count) = (read_number(bytes)?, read_number(bytes)?, read_number(bytes)?);
+    let (messages, entries, count) = (
+        read_number(bytes)?,
+        read_number(bytes)?,
+        read_number(bytes)?,
+    );
     let mut blocks = Vec::new();
     let mut at = MAGIC.len() as u64;
     for _ in 0..count {
-        let (length, unpacked) = (read_number(bytes)?, usize::try_from(read_number(bytes)?).ok()?);
-        let first = (AccountNumber(read_number(bytes)?), MessageId(read_number(bytes)?));
+        let (length, unpacked) = (
+            read_number(bytes)?,
+            usize::try_from(read_number(bytes)?).ok()?,
+        );
+        let first = (
+            AccountNumber(read_number(bytes)?),
+            MessageId(read_number(bytes)?),
+        );
         let (entries, oldest) = (read_number(bytes)?, read_number(bytes)?);
         let newest = oldest.checked_add(read_number(bytes)?)?;
         let mut peers = Vec::new();
@@ -297,10 +350,23 @@ fn read_index(mut bytes: &[u8]) -> Option<Index> {
             peers.push(u16::from_be_bytes(*peer));
             *bytes = rest;
         }
-        blocks.push(Block { at, length, unpacked, first, entries, oldest, newest, peers });
+        blocks.push(Block {
+            at,
+            length,
+            unpacked,
+            first,
+            entries,
+            oldest,
+            newest,
+            peers,
+        });
         at = at.checked_add(length)?;
     }
-    bytes.is_empty().then_some(Index { messages, entries, blocks })
+    bytes.is_empty().then_some(Index {
+        messages,
+        entries,
+        blocks,
+    })
 }
 
 fn read_entries(block: &Bytes) -> Option<Vec<Entry>> {
@@ -337,7 +403,11 @@ mod tests {
             time: 1_700_000_000_000 + n * 1_000,
             sent: n.is_multiple_of(2),
             peer: RemoteJidHash(n % 7 * 0x0123_4567_89ab_cdef),
-            stanza: format!("<message><body>{n} {}</body></message>", "x".repeat(n as usize % 500)).into(),
+            stanza: format!(
+                "<message><body>{n} {}</body></message>",
+                "x".repeat(n as usize % 500)
+            )
+            .into(),
         };
         let mut entries: Vec<Entry> = (0..count).map(entry).collect();
         entries.sort_by_key(Entry::key);
@@ -350,12 +420,19 @@ mod tests {
         for count in [1, 2, 3_000] {
             let entries = entries(count);
             let written = write(entries.clone()).expect("writes");
-            let (index, read) = read(&written.bytes, &written.sum, written.index_at).expect("reads");
+            let (index, read) =
+                read(&written.bytes, &written.sum, written.index_at).expect("reads");
             assert_eq!(read, entries);
-            assert_eq!((index.entries, written.entries), (entries.len() as u64, entries.len() as u64));
+            assert_eq!(
+                (index.entries, written.entries),
+                (entries.len() as u64, entries.len() as u64)
+            );
             assert_eq!(index.messages, written.messages);
             assert_eq!(written.parts, parts(&entries));
-            assert_eq!(written.parts.iter().map(|part| part.entries).sum::<u64>(), written.entries);
+            assert_eq!(
+                written.parts.iter().map(|part| part.entries).sum::<u64>(),
+                written.entries
+            );
         }
     }
 
@@ -371,16 +448,28 @@ mod tests {
                 .blocks_of(entry.owner, entry.id, entry.id)
                 .filter(|(_, block)| block.has_peer(entry.peer))
                 .flat_map(|(_, block)| {
-                    let bytes = &written.bytes[block.at as usize..(block.at + block.length) as usize];
+                    let bytes =
+                        &written.bytes[block.at as usize..(block.at + block.length) as usize];
                     block.read(bytes).expect("reads")
                 })
                 .filter(|found| found.key() == entry.key())
                 .collect();
             assert_eq!(found, std::slice::from_ref(entry));
         }
-        let hers = index.blocks_of(AccountNumber(2), MessageId(0), MessageId(u64::MAX)).count();
-        assert!(hers <= index.blocks.len() / 2, "{hers} of {} blocks", index.blocks.len());
-        assert_eq!(index.blocks_of(AccountNumber(0), MessageId(0), MessageId(u64::MAX)).count(), 0);
+        let hers = index
+            .blocks_of(AccountNumber(2), MessageId(0), MessageId(u64::MAX))
+            .count();
+        assert!(
+            hers <= index.blocks.len() / 2,
+            "{hers} of {} blocks",
+            index.blocks.len()
+        );
+        assert_eq!(
+            index
+                .blocks_of(AccountNumber(0), MessageId(0), MessageId(u64::MAX))
+                .count(),
+            0
+        );
     }
 
     /// A file of another sum is refused as a whole; and so is each block that differs in a byte.
@@ -394,7 +483,10 @@ mod tests {
             bytes[place] ^= 1;
             assert!(read(&bytes, &written.sum, written.index_at).is_err());
             if place >= at {
-                assert!(Index::read(&bytes[at..], written.index_at).is_err(), "byte {place}");
+                assert!(
+                    Index::read(&bytes[at..], written.index_at).is_err(),
+                    "byte {place}"
+                );
             }
             for block in &index.blocks {
                 let range = block.at as usize..(block.at + block.length) as usize;

@@ -66,15 +66,26 @@ impl Cold {
         let tidied = self.tidy(turn, now).await?;
         if tidied != Default::default() {
             let (rewritten, removed) = (tidied.rewritten, tidied.removed);
-            tracing::info!(rewritten, removed, "what was given up left the cold archive");
+            tracing::info!(
+                rewritten,
+                removed,
+                "what was given up left the cold archive"
+            );
         }
-        let Some(before) = before(now).filter(|_| *next_move <= Instant::now()) else { return Ok(()) };
+        let Some(before) = before(now).filter(|_| *next_move <= Instant::now()) else {
+            return Ok(());
+        };
         *next_move = Instant::now() + AFTER_ERROR;
         if let Some(moved) = self.move_before(turn, before, now).await? {
             *next_move = Instant::now() + EVERY;
             if moved.files > 0 {
                 let (files, messages, bytes) = (moved.files, moved.messages, moved.bytes);
-                tracing::info!(files, messages, bytes, "old messages were moved into the cold archive");
+                tracing::info!(
+                    files,
+                    messages,
+                    bytes,
+                    "old messages were moved into the cold archive"
+                );
             }
         }
         Ok(())

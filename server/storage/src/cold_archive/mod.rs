@@ -62,7 +62,10 @@ pub struct Bounds {
 
 impl Default for Bounds {
     fn default() -> Bounds {
-        Bounds { messages: 65_536, bytes: 32 << 20 }
+        Bounds {
+            messages: 65_536,
+            bytes: 32 << 20,
+        }
     }
 }
 
@@ -95,7 +98,10 @@ impl Cold {
 
     /// Where files are written, for the operator.
     pub fn place(&self) -> String {
-        self.places.first().map(|blobs| blobs.place()).unwrap_or_default()
+        self.places
+            .first()
+            .map(|blobs| blobs.place())
+            .unwrap_or_default()
     }
 
     /// The catalogue. It was there when this was made.
@@ -109,7 +115,9 @@ impl Cold {
         let blobs = self.places.iter().find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
             let (kind, name) = (place.kind, &place.name);
-            StoreError::Unavailable(format!("the cold file {name} is kept in {kind}: set storage.{kind}"))
+            StoreError::Unavailable(format!(
+                "the cold file {name} is kept in {kind}: set storage.{kind}"
+            ))
         })?;
         Ok((&**blobs, place.name))
     }
@@ -118,18 +126,25 @@ impl Cold {
     async fn fetch(&self, place: &str, from: u64, to: u64) -> Result<Option<Bytes>, StoreError> {
         let fetch = async {
             let (blobs, name) = self.blobs(place)?;
-            let Some(mut content) = blobs.read(&name, from..to).await? else { return Ok(None) };
+            let Some(mut content) = blobs.read(&name, from..to).await? else {
+                return Ok(None);
+            };
             let length = usize::try_from(to.saturating_sub(from)).unwrap_or(usize::MAX);
             let mut bytes = BytesMut::new();
             while let Some(part) = content.next().await {
                 let part = part.map_err(|error| {
-                    StoreError::Unavailable(format!("the cold file {name} in {}: {error}", blobs.place()))
+                    StoreError::Unavailable(format!(
+                        "the cold file {name} in {}: {error}",
+                        blobs.place()
+                    ))
                 })?;
                 bytes.extend_from_slice(&part);
             }
             match bytes.len() == length {
                 true => Ok(Some(bytes.freeze())),
-                false => Err(StoreError::Damaged(format!("the cold file {name} is shorter than it was"))),
+                false => Err(StoreError::Damaged(format!(
+                    "the cold file {name} is shorter than it was"
+                ))),
             }
         };
         watched(&self.watch, Operation::ColdRead, fetch).await
@@ -138,10 +153,18 @@ impl Cold {
     async fn put(&self, place: &str, bytes: Bytes) -> Result<(), StoreError> {
         let put = async {
             let (blobs, name) = self.blobs(place)?;
-            let shown = Shown { media_type: None, disposition: "attachment".to_owned() };
+            let shown = Shown {
+                media_type: None,
+                disposition: "attachment".to_owned(),
+            };
             let size = bytes.len() as u64;
-            let parts: Vec<_> = bytes.chunks(PART_BYTES).map(|part| Ok(bytes.slice_ref(part))).collect();
-            let put = blobs.put(&name, size, &shown, Box::pin(stream::iter(parts))).await;
+            let parts: Vec<_> = bytes
+                .chunks(PART_BYTES)
+                .map(|part| Ok(bytes.slice_ref(part)))
+                .collect();
+            let put = blobs
+                .put(&name, size, &shown, Box::pin(stream::iter(parts)))
+                .await;
             put.map_err(|error| match error {
                 PutError::Store(error) => error,
                 PutError::Incomplete(why) => StoreError::Unavailable(why),
@@ -161,7 +184,10 @@ impl Cold {
     }
 
     fn damaged(&self, file: &ColdFile, why: &format::Garbled) -> StoreError {
-        StoreError::Damaged(format!("the cold file {} ({}): {}", file.number, file.place, why.0))
+        StoreError::Damaged(format!(
+            "the cold file {} ({}): {}",
+            file.number, file.place, why.0
+        ))
     }
 }
 

@@ -21,7 +21,9 @@ const ATTEMPTS: usize = 4;
 /// The likely reason why a file is missing, to append to the error.
 pub(super) fn missing_hint(place: &str) -> &'static str {
     match BlobPlace::parse(place).map(|place| place.kind) {
-        Some(BlobKind::Disk) => "; in a cluster, all nodes must share the directory modules.mam.cold.path",
+        Some(BlobKind::Disk) => {
+            "; in a cluster, all nodes must share the directory modules.mam.cold.path"
+        }
         _ => "",
     }
 }
@@ -106,7 +108,10 @@ impl Cold {
         let (mut after, mut count) = (MessageId(0), 0);
         while count < at_most {
             let ever = MessageId(u64::MAX);
-            let parts = self.files()?.cold_parts(owner, after, ever, End::Oldest, PARTS).await?;
+            let parts = self
+                .files()?
+                .cold_parts(owner, after, ever, End::Oldest, PARTS)
+                .await?;
             let Some((_, last)) = parts.last() else { break };
             after = last.last;
             count += parts.iter().map(|(_, part)| part.entries).sum::<u64>();
@@ -133,12 +138,23 @@ impl Cold {
         let mut looked_at = 0;
         loop {
             let (low, high) = (MessageId(after), MessageId(before));
-            let parts = self.files()?.cold_parts(owner, low, high, end, PARTS).await?;
-            let Some(furthest) = parts.last().map(|(_, part)| *part) else { return Ok(()) };
+            let parts = self
+                .files()?
+                .cold_parts(owner, low, high, end, PARTS)
+                .await?;
+            let Some(furthest) = parts.last().map(|(_, part)| *part) else {
+                return Ok(());
+            };
             for (file, part) in &parts {
                 let first = MessageId(part.first.0.max(after.saturating_add(1)));
                 let last = MessageId(part.last.0.min(before.saturating_sub(1)));
-                let of = Of { owner, first, last, filter, end };
+                let of = Of {
+                    owner,
+                    first,
+                    last,
+                    filter,
+                    end,
+                };
                 if first <= last && !self.visit_part(file, &of, &mut looked_at, take).await? {
                     return Ok(());
                 }
@@ -162,28 +178,38 @@ impl Cold {
             return Ok(true);
         }
         let index = self.index(file).await?;
-        let blocks = index.blocks_of(of.owner, of.first, of.last).filter(|(_, block)| {
-            of.may_be_in(block.oldest, block.newest) && of.filter.with.is_none_or(|peer| block.has_peer(peer))
-        });
+        let blocks = index
+            .blocks_of(of.owner, of.first, of.last)
+            .filter(|(_, block)| {
+                of.may_be_in(block.oldest, block.newest)
+                    && of.filter.with.is_none_or(|peer| block.has_peer(peer))
+            });
         let mut numbers: Vec<usize> = blocks.map(|(number, _)| number).collect();
         if of.end == End::Newest {
             numbers.reverse();
         }
         for number in numbers {
             let entries = self.block(file, &index, number).await?;
-            *looked_at += entries.iter().map(|entry| entry.stanza.len() + ENTRY_BYTES).sum::<usize>();
+            *looked_at += entries
+                .iter()
+                .map(|entry| entry.stanza.len() + ENTRY_BYTES)
+                .sum::<usize>();
             let is_enough = match of.end {
-                End::Oldest => entries.iter().filter(|entry| of.matches(entry)).any(|entry| !take(entry)),
-                End::Newest => {
-                    entries.iter().rev().filter(|entry| of.matches(entry)).any(|entry| !take(entry))
-                }
+                End::Oldest => entries
+                    .iter()
+                    .filter(|entry| of.matches(entry))
+                    .any(|entry| !take(entry)),
+                End::Newest => entries
+                    .iter()
+                    .rev()
+                    .filter(|entry| of.matches(entry))
+                    .any(|entry| !take(entry)),
             };
             if is_enough {
                 return Ok(false);
             }
             if *looked_at > LOOKED_AT_BYTES {
-                let why =
-                    "too many old messages were looked through for what is asked: ask for a shorter time";
+                let why = "too many old messages were looked through for what is asked: ask for a shorter time";
                 return Err(StoreError::Full(why.to_owned()).into());
             }
         }
@@ -199,20 +225,38 @@ impl Cold {
         let index = Index::read(&bytes, file.index_at).map_err(|why| self.damaged(file, &why))?;
         let index = Arc::new(index);
         let size = index.blocks.len() * BLOCK_BYTES;
-        self.blocks.put(&file.place, None, Part::Index(index.clone()), size);
+        self.blocks
+            .put(&file.place, None, Part::Index(index.clone()), size);
         Ok(index)
     }
 
-    async fn block(&self, file: &ColdFile, index: &Index, number: usize) -> Result<Arc<Vec<Entry>>, Stopped> {
+    async fn block(
+        &self,
+        file: &ColdFile,
+        index: &Index,
+        number: usize,
+    ) -> Result<Arc<Vec<Entry>>, Stopped> {
         if let Some(Part::Block(entries)) = self.blocks.find(&file.place, Some(number)) {
             return Ok(entries);
         }
-        let Some(block) = index.blocks.get(number) else { return Ok(Arc::default()) };
-        let bytes = self.fetch(&file.place, block.at, block.at + block.length).await?;
+        let Some(block) = index.blocks.get(number) else {
+            return Ok(Arc::default());
+        };
+        let bytes = self
+            .fetch(&file.place, block.at, block.at + block.length)
+            .await?;
         let bytes = bytes.ok_or_else(|| Stopped::Gone(file.place.clone()))?;
         let entries = Arc::new(block.read(&bytes).map_err(|why| self.damaged(file, &why))?);
-        let size = entries.iter().map(|entry| entry.stanza.len() + ENTRY_BYTES).sum();
-        self.blocks.put(&file.place, Some(number), Part::Block(entries.clone()), size);
+        let size = entries
+            .iter()
+            .map(|entry| entry.stanza.len() + ENTRY_BYTES)
+            .sum();
+        self.blocks.put(
+            &file.place,
+            Some(number),
+            Part::Block(entries.clone()),
+            size,
+        );
         Ok(entries)
     }
 }
@@ -237,7 +281,15 @@ impl Of<'_> {
     }
 
     fn matches(&self, entry: &Entry) -> bool {
-        let Filter { with, start, end, ids, sent, text, .. } = self.filter;
+        let Filter {
+            with,
+            start,
+            end,
+            ids,
+            sent,
+            text,
+            ..
+        } = self.filter;
         entry.owner == self.owner
             && (self.first..=self.last).contains(&entry.id)
             && with.is_none_or(|peer| entry.peer == peer)
@@ -251,8 +303,13 @@ impl Of<'_> {
 
 /// Has a body all of the words? (`storage::archive::words`)
 fn says(stanza: &[u8], text: &str) -> bool {
-    let Ok(stanza) = Stanza::read(stanza) else { return false };
-    let bodies = stanza.payload.children().filter(|child| child.name == "body" && child.ns == ns::CLIENT);
+    let Ok(stanza) = Stanza::read(stanza) else {
+        return false;
+    };
+    let bodies = stanza
+        .payload
+        .children()
+        .filter(|child| child.name == "body" && child.ns == ns::CLIENT);
     let bodies: Vec<String> = bodies.map(|child| child.element().content()).collect();
     let said: Vec<String> = bodies.iter().flat_map(|body| words(body)).collect();
     words(text).next().is_some() && words(text).all(|word| said.contains(&word))
@@ -261,9 +318,10 @@ fn says(stanza: &[u8], text: &str) -> bool {
 impl Stopped {
     fn error(self) -> StoreError {
         match self {
-            Stopped::Gone(place) => {
-                StoreError::Unavailable(format!("the cold file {place} is not there{}", missing_hint(&place)))
-            }
+            Stopped::Gone(place) => StoreError::Unavailable(format!(
+                "the cold file {place} is not there{}",
+                missing_hint(&place)
+            )),
             Stopped::Failed(error) => error,
         }
     }

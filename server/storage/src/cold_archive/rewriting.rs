@@ -58,21 +58,35 @@ impl Cold {
     ) -> Result<(), StoreError> {
         let parts = self.parts_of(file.number).await?;
         if parts.is_empty() {
-            if self.under(turn, ColdChange::Remove { number: file.number }).await? {
+            if self
+                .under(
+                    turn,
+                    ColdChange::Remove {
+                        number: file.number,
+                    },
+                )
+                .await?
+            {
                 tidied.removed += 1;
             }
             return Ok(());
         }
         let mut entries = self.entries_of(&file).await?;
         entries.retain(|entry| {
-            parts.get(&entry.owner).is_some_and(|part| (part.first..=part.last).contains(&entry.id))
+            parts
+                .get(&entry.owner)
+                .is_some_and(|part| (part.first..=part.last).contains(&entry.id))
         });
         let mut tombstones = self.tombstones();
         for entry in &mut entries {
-            tombstones.apply(entry.owner, entry.id, &mut entry.stanza).await?;
+            tombstones
+                .apply(entry.owner, entry.id, &mut entry.stanza)
+                .await?;
         }
         let written = packed(entries).await?;
-        let Some(place) = self.put_new(turn, &written, now).await? else { return Ok(()) };
+        let Some(place) = self.put_new(turn, &written, now).await? else {
+            return Ok(());
+        };
         let old = file.place.clone();
         let file = catalogued(&written, ColdFile { place, ..file });
         if self.under(turn, ColdChange::Swap { file }).await? {
@@ -83,7 +97,12 @@ impl Cold {
     }
 
     /// Removes what is due, wherever it is, and forgets it.
-    async fn sweep(&self, turn: &mut JobLease, now: Millis, tidied: &mut Tidied) -> Result<(), StoreError> {
+    async fn sweep(
+        &self,
+        turn: &mut JobLease,
+        now: Millis,
+        tidied: &mut Tidied,
+    ) -> Result<(), StoreError> {
         loop {
             let places = self.files()?.cold_notes(now, NOTES).await?;
             if places.is_empty() {
@@ -106,19 +125,27 @@ impl Cold {
         let bytes = self.fetch(&file.place, 0, file.bytes).await?;
         let bytes = bytes.ok_or_else(|| {
             let (number, place, hint) = (file.number, &file.place, missing_hint(&file.place));
-            StoreError::Unavailable(format!("the cold file {number} ({place}): it is not there{hint}"))
+            StoreError::Unavailable(format!(
+                "the cold file {number} ({place}): it is not there{hint}"
+            ))
         })?;
         let (sum, index_at) = (file.sum.clone(), file.index_at);
         let read = tokio::task::spawn_blocking(move || format::read(&bytes, &sum, index_at)).await;
         let read = read.map_err(|_| StoreError::closed())?;
-        read.map(|(_, entries)| entries).map_err(|why| self.damaged(file, &why))
+        read.map(|(_, entries)| entries)
+            .map_err(|why| self.damaged(file, &why))
     }
 
-    pub(super) async fn parts_of(&self, number: u64) -> Result<HashMap<AccountNumber, ColdPart>, StoreError> {
+    pub(super) async fn parts_of(
+        &self,
+        number: u64,
+    ) -> Result<HashMap<AccountNumber, ColdPart>, StoreError> {
         let (mut parts, mut after) = (HashMap::new(), AccountNumber(0));
         loop {
             let page = self.files()?.cold_parts_of(number, after, PARTS).await?;
-            let Some(last) = page.last() else { return Ok(parts) };
+            let Some(last) = page.last() else {
+                return Ok(parts);
+            };
             after = last.owner;
             parts.extend(page.into_iter().map(|part| (part.owner, part)));
         }

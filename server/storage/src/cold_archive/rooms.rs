@@ -10,11 +10,20 @@ impl RoomStore for Cold {
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
         Box::pin(async move {
             let mut claimed = self.store.claim_rooms(rooms).await?;
-            for room in claimed.iter_mut().filter(|room| room.newest == MessageId(0)) {
+            for room in claimed
+                .iter_mut()
+                .filter(|room| room.newest == MessageId(0))
+            {
                 // The catalogue knows, also while the files cannot be read.
                 let parts = self
                     .files()?
-                    .cold_parts(room.fence.room, MessageId(0), MessageId(u64::MAX), End::Newest, 1)
+                    .cold_parts(
+                        room.fence.room,
+                        MessageId(0),
+                        MessageId(u64::MAX),
+                        End::Newest,
+                        1,
+                    )
                     .await?;
                 room.newest = parts.first().map_or(room.newest, |(_, part)| part.last);
             }
@@ -22,7 +31,11 @@ impl RoomStore for Cold {
         })
     }
 
-    fn save_for_room<'a>(&'a self, fence: Fence, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save_for_room<'a>(
+        &'a self,
+        fence: Fence,
+        drafts: Vec<Draft>,
+    ) -> StoreFut<'a, Vec<MessageId>> {
         self.store.save_for_room(fence, drafts)
     }
 

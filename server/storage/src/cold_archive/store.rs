@@ -39,7 +39,9 @@ impl Archive for Cold {
             let mut page = self.page(owner, &of_files, end, missing).await?;
             let mut tombstones = self.tombstones();
             for message in &mut page {
-                tombstones.apply(owner, message.id, &mut message.stanza).await?;
+                tombstones
+                    .apply(owner, message.id, &mut message.stanza)
+                    .await?;
             }
             match end {
                 End::Newest => page.extend(own),
@@ -61,12 +63,17 @@ impl Archive for Cold {
     ) -> StoreFut<'a, u64> {
         Box::pin(async move {
             if filter.ids.is_some() {
-                let page = self.archived(owner, filter, End::Oldest, Filter::IDS + 1).await?;
+                let page = self
+                    .archived(owner, filter, End::Oldest, Filter::IDS + 1)
+                    .await?;
                 return Ok((page.len() as u64).min(at_most));
             }
             for _ in 0..ATTEMPTS {
                 let reach = self.files()?.cold_reach().await?;
-                let own = Filter { after: filter.after.max(Some(reach)), ..filter.clone() };
+                let own = Filter {
+                    after: filter.after.max(Some(reach)),
+                    ..filter.clone()
+                };
                 let own = self.store.count_archived(owner, &own, at_most).await?;
                 let files = match own < at_most {
                     true => self.count(owner, filter, at_most - own).await?,
@@ -77,7 +84,9 @@ impl Archive for Cold {
                     return Ok(own + files);
                 }
             }
-            Err(StoreError::Unavailable("messages are being moved: count them again".to_owned()))
+            Err(StoreError::Unavailable(
+                "messages are being moved: count them again".to_owned(),
+            ))
         })
     }
 
@@ -102,17 +111,30 @@ impl Cold {
     /// Files of which no domain keeps anything go as a whole.
     async fn expire(&self, lease: &Lease, keep: &Keep) -> Result<Vec<String>, StoreError> {
         let mut gone = Vec::new();
-        let Some(before) = keep.before else { return Ok(gone) };
+        let Some(before) = keep.before else {
+            return Ok(gone);
+        };
         loop {
             let oldest = self.files()?.cold_files(0, false, 1).await?;
-            let Some(file) = oldest.into_iter().next().filter(|file| file.newest < before) else {
+            let Some(file) = oldest
+                .into_iter()
+                .next()
+                .filter(|file| file.newest < before)
+            else {
                 return Ok(gone);
             };
             if self.files()?.has_other_domains(&keep.domains).await? {
                 return Ok(gone);
             }
-            let remove = Box::new(Write::Cold(ColdChange::Remove { number: file.number }));
-            self.store.write(Write::Under { lease: lease.clone(), write: remove }).await?;
+            let remove = Box::new(Write::Cold(ColdChange::Remove {
+                number: file.number,
+            }));
+            self.store
+                .write(Write::Under {
+                    lease: lease.clone(),
+                    write: remove,
+                })
+                .await?;
             self.blocks.forget(&file.place);
             gone.push(format!("cold file {}", file.number));
         }
@@ -128,8 +150,13 @@ impl Cold {
         let mut dropped = 0;
         loop {
             let (after, ever) = (MessageId(0), MessageId(u64::MAX));
-            let parts = self.files()?.cold_parts(owner, after, ever, End::Oldest, 1).await?;
-            let Some((file, part)) = parts.into_iter().next() else { return Ok(dropped) };
+            let parts = self
+                .files()?
+                .cold_parts(owner, after, ever, End::Oldest, 1)
+                .await?;
+            let Some((file, part)) = parts.into_iter().next() else {
+                return Ok(dropped);
+            };
             let left = match file.newest < before {
                 true => None,
                 false => self.left_of(owner, &part, before).await?,
@@ -138,9 +165,16 @@ impl Cold {
             if left.is_some() && first == part.first {
                 return Ok(dropped);
             }
-            let mut write = Write::Cold(ColdChange::Trim { number: file.number, owner, left });
+            let mut write = Write::Cold(ColdChange::Trim {
+                number: file.number,
+                owner,
+                left,
+            });
             if let Some(lease) = lease {
-                write = Write::Under { lease: lease.clone(), write: Box::new(write) };
+                write = Write::Under {
+                    lease: lease.clone(),
+                    write: Box::new(write),
+                };
             }
             self.store.write(write).await?;
             dropped += part.entries.saturating_sub(entries);
@@ -159,11 +193,21 @@ impl Cold {
     ) -> Result<Option<(MessageId, u64)>, StoreError> {
         let below = Some(MessageId(part.last.0.saturating_add(1)));
         let after = |id: MessageId| Some(MessageId(id.0.saturating_sub(1)));
-        let young =
-            Filter { start: Some(before), after: after(part.first), before: below, ..Filter::default() };
+        let young = Filter {
+            start: Some(before),
+            after: after(part.first),
+            before: below,
+            ..Filter::default()
+        };
         let young = self.page(owner, &young, End::Oldest, 1).await?;
-        let Some(first) = young.first().map(|message| message.id) else { return Ok(None) };
-        let rest = Filter { after: after(first), before: below, ..Filter::default() };
+        let Some(first) = young.first().map(|message| message.id) else {
+            return Ok(None);
+        };
+        let rest = Filter {
+            after: after(first),
+            before: below,
+            ..Filter::default()
+        };
         Ok(Some((first, self.count(owner, &rest, u64::MAX).await?)))
     }
 }

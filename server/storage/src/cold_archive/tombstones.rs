@@ -22,11 +22,28 @@ impl Cold {
     /// Also for a message that is still in the database: it may be on its way into a file.
     pub(super) async fn keep_tombstone(&self, write: &Write) -> Result<(), StoreError> {
         match write {
-            Write::Room(RoomWrite::Retract { fence, id, tombstone }) => {
-                let items = vec![ItemChange::new(RETRACTED, &id.0.to_string(), Some(tombstone.clone()))];
-                self.store.write(Write::Room(RoomWrite::Change { fence: *fence, items })).await?;
+            Write::Room(RoomWrite::Retract {
+                fence,
+                id,
+                tombstone,
+            }) => {
+                let items = vec![ItemChange::new(
+                    RETRACTED,
+                    &id.0.to_string(),
+                    Some(tombstone.clone()),
+                )];
+                self.store
+                    .write(Write::Room(RoomWrite::Change {
+                        fence: *fence,
+                        items,
+                    }))
+                    .await?;
             }
-            Write::Retract { id, tombstone, owners } => {
+            Write::Retract {
+                id,
+                tombstone,
+                owners,
+            } => {
                 for owner in owners {
                     let item = Write::SetItem {
                         owner: *owner,
@@ -44,7 +61,10 @@ impl Cold {
     }
 
     pub(super) fn tombstones(&self) -> Tombstones<'_> {
-        Tombstones { store: &*self.store, has_any: HashMap::new() }
+        Tombstones {
+            store: &*self.store,
+            has_any: HashMap::new(),
+        }
     }
 }
 
@@ -57,10 +77,17 @@ impl Tombstones<'_> {
     ) -> Result<(), StoreError> {
         let has_any = match self.has_any.get(&owner) {
             Some(has_any) => *has_any,
-            None => self.store.collections(owner).await?.iter().any(|name| name == RETRACTED),
+            None => self
+                .store
+                .collections(owner)
+                .await?
+                .iter()
+                .any(|name| name == RETRACTED),
         };
         self.has_any.insert(owner, has_any);
-        if has_any && let Some(tombstone) = self.store.item(owner, RETRACTED, &id.0.to_string()).await? {
+        if has_any
+            && let Some(tombstone) = self.store.item(owner, RETRACTED, &id.0.to_string()).await?
+        {
             *stanza = tombstone;
         }
         Ok(())

@@ -33,17 +33,27 @@ impl Cold {
             for file in files {
                 let name = format!("file {} ({})", file.number, file.place);
                 if file.first <= reach || file.last < file.first {
-                    looked.findings.push(format!("{name}: its ids are another file's too"));
+                    looked
+                        .findings
+                        .push(format!("{name}: its ids are another file's too"));
                 }
                 reach = reach.max(file.last);
                 let findings = self.verify_file(&file, &mut looked).await?;
-                looked.findings.extend(findings.into_iter().map(|finding| format!("{name}: {finding}")));
+                looked.findings.extend(
+                    findings
+                        .into_iter()
+                        .map(|finding| format!("{name}: {finding}")),
+                );
             }
         }
         Ok(looked)
     }
 
-    async fn verify_file(&self, file: &ColdFile, looked: &mut Looked) -> Result<Vec<String>, StoreError> {
+    async fn verify_file(
+        &self,
+        file: &ColdFile,
+        looked: &mut Looked,
+    ) -> Result<Vec<String>, StoreError> {
         looked.files += 1;
         looked.bytes += file.bytes;
         let mut known = self.parts_of(file.number).await?;
@@ -51,27 +61,45 @@ impl Cold {
             Ok(entries) => entries,
             Err(error) => {
                 // It may have been written anew while this was looked for.
-                let now = self.files()?.cold_files(file.number.saturating_sub(1), false, 1).await?;
+                let now = self
+                    .files()?
+                    .cold_files(file.number.saturating_sub(1), false, 1)
+                    .await?;
                 let is_same = now.first().is_some_and(|now| now == file);
-                return Ok(if is_same { vec![error.to_string()] } else { Vec::new() });
+                return Ok(if is_same {
+                    vec![error.to_string()]
+                } else {
+                    Vec::new()
+                });
             }
         };
         looked.messages += file.messages;
         looked.entries += entries.len() as u64;
         let mut findings = Vec::new();
         if entries.len() as u64 != file.entries {
-            findings.push(format!("it has {} entries, and not {}", entries.len(), file.entries));
+            findings.push(format!(
+                "it has {} entries, and not {}",
+                entries.len(),
+                file.entries
+            ));
         }
-        if entries.iter().any(|entry| !(file.first..=file.last).contains(&entry.id)) {
+        if entries
+            .iter()
+            .any(|entry| !(file.first..=file.last).contains(&entry.id))
+        {
             findings.push("it has messages of other ids".to_owned());
         }
-        let found: BTreeMap<AccountNumber, ColdPart> =
-            parts(&entries).into_iter().map(|part| (part.owner, part)).collect();
+        let found: BTreeMap<AccountNumber, ColdPart> = parts(&entries)
+            .into_iter()
+            .map(|part| (part.owner, part))
+            .collect();
         for (owner, part) in found {
             match known.remove(&owner) {
                 Some(known) if known == part => {}
                 // What was given up is still there until the file is written anew.
-                Some(known) if file.stale > 0 && known.last == part.last && known.first >= part.first => {
+                Some(known)
+                    if file.stale > 0 && known.last == part.last && known.first >= part.first =>
+                {
                     let counts = |entry: &&super::format::Entry| {
                         entry.owner == owner && (known.first..=known.last).contains(&entry.id)
                     };
@@ -84,11 +112,21 @@ impl Cold {
                     }
                 }
                 None if file.stale > 0 => {}
-                Some(_) => findings.push(format!("the catalogue says other things of account {}", owner.0)),
-                None => findings.push(format!("the catalogue does not know account {} there", owner.0)),
+                Some(_) => findings.push(format!(
+                    "the catalogue says other things of account {}",
+                    owner.0
+                )),
+                None => findings.push(format!(
+                    "the catalogue does not know account {} there",
+                    owner.0
+                )),
             }
         }
-        findings.extend(known.keys().map(|owner| format!("it has nothing of account {}", owner.0)));
+        findings.extend(
+            known
+                .keys()
+                .map(|owner| format!("it has nothing of account {}", owner.0)),
+        );
         Ok(findings)
     }
 }

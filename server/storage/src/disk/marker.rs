@@ -28,10 +28,18 @@ pub fn exists(directory: &Path, node: u32, nonce: u64) -> io::Result<bool> {
 pub fn prune(directory: &Path, is_stale: impl Fn(u32, u64) -> bool) -> io::Result<()> {
     let parse = |name: &str| {
         let (node, nonce) = name.split_once('.')?;
-        Some((node.parse::<u32>().ok()?, u64::from_str_radix(nonce, 16).ok()?))
+        Some((
+            node.parse::<u32>().ok()?,
+            u64::from_str_radix(nonce, 16).ok()?,
+        ))
     };
     for entry in entries(&directory.join(MARKERS))? {
-        if entry.file_name().to_str().and_then(parse).is_some_and(|(node, nonce)| is_stale(node, nonce)) {
+        if entry
+            .file_name()
+            .to_str()
+            .and_then(parse)
+            .is_some_and(|(node, nonce)| is_stale(node, nonce))
+        {
             match fs::remove_file(entry.path()) {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                 removed => removed?,

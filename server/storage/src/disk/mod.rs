@@ -36,7 +36,10 @@ pub struct Disk {
 impl Disk {
     /// The folder is made when the first blob comes.
     pub fn new(folder: impl Into<PathBuf>) -> Disk {
-        Disk { folder: folder.into(), watch: Arc::new(Unwatched) }
+        Disk {
+            folder: folder.into(),
+            watch: Arc::new(Unwatched),
+        }
     }
 
     pub fn watched(self, watch: Arc<dyn StoreObserver>) -> Disk {
@@ -50,11 +53,11 @@ impl Disk {
     fn error(&self, error: io::Error) -> StoreError {
         let folder = self.folder.display();
         match error.kind() {
-            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => {
-                StoreError::Full(format!(
-                    "there is no room left for files in {folder}: free space on its disk ({error})"
-                ))
-            }
+            io::ErrorKind::StorageFull
+            | io::ErrorKind::QuotaExceeded
+            | io::ErrorKind::FileTooLarge => StoreError::Full(format!(
+                "there is no room left for files in {folder}: free space on its disk ({error})"
+            )),
             _ => StoreError::Unavailable(format!("files cannot be kept in {folder}: {error}")),
         }
     }
@@ -64,13 +67,23 @@ impl Disk {
         let place = self.path(name);
         let shelf = place.parent().unwrap_or(&self.folder).to_owned();
         let incoming = self.folder.join(INCOMING);
-        make(&incoming).and_then(|()| make(&shelf)).map_err(failed)?;
+        make(&incoming)
+            .and_then(|()| make(&shelf))
+            .map_err(failed)?;
 
-        let unfinished = Unfinished(incoming.join(format!("{name}.{:016x}", rand::random::<u64>())));
+        let unfinished =
+            Unfinished(incoming.join(format!("{name}.{:016x}", rand::random::<u64>())));
         let mut options = File::options();
-        let file = options.write(true).create_new(true).mode(0o600).open(&unfinished.0).await;
+        let file = options
+            .write(true)
+            .create_new(true)
+            .mode(0o600)
+            .open(&unfinished.0)
+            .await;
         self.fill(file.map_err(failed)?, size, content).await?;
-        tokio::fs::rename(&unfinished.0, &place).await.map_err(failed)?;
+        tokio::fs::rename(&unfinished.0, &place)
+            .await
+            .map_err(failed)?;
         // The name is durable once its folder is.
         let shelf = File::open(&shelf).await.map_err(failed)?;
         shelf.sync_all().await.map_err(failed)
@@ -83,7 +96,9 @@ impl Disk {
             let part = part.map_err(|error| PutError::Incomplete(error.to_string()))?;
             came += part.len() as u64;
             if came > size {
-                return Err(PutError::Incomplete(format!("more than the {size} bytes that were said came")));
+                return Err(PutError::Incomplete(format!(
+                    "more than the {size} bytes that were said came"
+                )));
             }
             file.write_all(&part).await.map_err(failed)?;
         }
@@ -101,7 +116,9 @@ impl Disk {
     ) -> Result<T, StoreError> {
         let folder = self.folder.clone();
         let walked = tokio::task::spawn_blocking(move || walk(&folder)).await;
-        walked.map_err(|_| StoreError::closed())?.map_err(|error| self.error(error))
+        walked
+            .map_err(|_| StoreError::closed())?
+            .map_err(|error| self.error(error))
     }
 }
 
@@ -117,7 +134,10 @@ impl Blobs for Disk {
     }
 
     fn place(&self) -> String {
-        std::path::absolute(&self.folder).unwrap_or_else(|_| self.folder.clone()).display().to_string()
+        std::path::absolute(&self.folder)
+            .unwrap_or_else(|_| self.folder.clone())
+            .display()
+            .to_string()
     }
 
     /// What a disk cannot take it says at once, to who puts.
@@ -137,7 +157,8 @@ impl Blobs for Disk {
             let put = self.receive(name, size, content).await;
             // What did not come whole is its client's doing.
             if !matches!(put, Err(PutError::Incomplete(_))) {
-                self.watch.operated(Operation::DiskPut, begun.elapsed(), put.is_ok());
+                self.watch
+                    .operated(Operation::DiskPut, begun.elapsed(), put.is_ok());
             }
             put
         })
@@ -149,7 +170,9 @@ impl Blobs for Disk {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
                 file => file.map_err(|error| self.error(error))?,
             };
-            file.seek(SeekFrom::Start(range.start)).await.map_err(|error| self.error(error))?;
+            file.seek(SeekFrom::Start(range.start))
+                .await
+                .map_err(|error| self.error(error))?;
             let left = range.end.saturating_sub(range.start);
             let parts = stream::try_unfold((file, left), |(mut file, left)| async move {
                 let part = read_part(&mut file, left).await?;
@@ -176,7 +199,11 @@ impl Blobs for Disk {
         let file = file.file().to_owned();
         let walked = self.walk(move |folder| {
             for entry in entries(path.parent().unwrap_or(folder))? {
-                if entry.file_name().to_str().is_some_and(|name| name.starts_with(&file)) {
+                if entry
+                    .file_name()
+                    .to_str()
+                    .is_some_and(|name| name.starts_with(&file))
+                {
                     match std::fs::remove_file(entry.path()) {
                         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                         removed => removed?,
@@ -209,9 +236,14 @@ async fn read_part(file: &mut File, left: u64) -> io::Result<Option<Bytes>> {
     if left == 0 {
         return Ok(None);
     }
-    let mut part = BytesMut::with_capacity(READ_BYTES.min(usize::try_from(left).unwrap_or(READ_BYTES)));
+    let mut part =
+        BytesMut::with_capacity(READ_BYTES.min(usize::try_from(left).unwrap_or(READ_BYTES)));
     file.take(left).read_buf(&mut part).await?;
-    if part.is_empty() { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(Some(part.freeze())) }
+    if part.is_empty() {
+        Err(io::ErrorKind::UnexpectedEof.into())
+    } else {
+        Ok(Some(part.freeze()))
+    }
 }
 
 /// A file that is not whole; it goes with this, unless it was renamed.
@@ -225,7 +257,10 @@ impl Drop for Unfinished {
 }
 
 fn make(folder: &Path) -> io::Result<()> {
-    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)
+    std::fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(folder)
 }
 
 /// Nothing where there is no such folder yet.

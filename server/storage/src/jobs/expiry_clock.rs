@@ -44,12 +44,23 @@ impl ExpiryClock {
     pub async fn open(clock: Clock, store: &dyn Store) -> Result<ExpiryClock, StoreError> {
         let kept = store.shared_item(COLLECTION, KEY).await?;
         let kept = kept.and_then(|kept| std::str::from_utf8(&kept).ok()?.parse().ok());
-        Ok(ExpiryClock::since(clock, kept.unwrap_or_else(|| clock.now())))
+        Ok(ExpiryClock::since(
+            clock,
+            kept.unwrap_or_else(|| clock.now()),
+        ))
     }
 
     fn since(clock: Clock, time: Millis) -> ExpiryClock {
-        let believed = Believed { time, at: Instant::now(), leap: None };
-        ExpiryClock { clock, believed: Mutex::new(believed), kept: Mutex::default() }
+        let believed = Believed {
+            time,
+            at: Instant::now(),
+            leap: None,
+        };
+        ExpiryClock {
+            clock,
+            believed: Mutex::new(believed),
+            kept: Mutex::default(),
+        }
     }
 
     pub fn now(&self) -> Millis {
@@ -58,12 +69,23 @@ impl ExpiryClock {
 
     /// Lets the store know, now and then.
     pub async fn keep(&self, store: &dyn Store) -> Result<(), StoreError> {
-        if self.kept.lock().is_some_and(|kept| kept.elapsed() < KEEP_EVERY) {
+        if self
+            .kept
+            .lock()
+            .is_some_and(|kept| kept.elapsed() < KEEP_EVERY)
+        {
             return Ok(());
         }
         let value = self.now().to_string().into();
         let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
-        store.write(Write::SetSharedItem { collection, key, value, limit: 1 }).await?;
+        store
+            .write(Write::SetSharedItem {
+                collection,
+                key,
+                value,
+                limit: 1,
+            })
+            .await?;
         *self.kept.lock() = Some(Instant::now());
         Ok(())
     }
@@ -81,7 +103,9 @@ impl Believed {
             }
             Some((before, since)) if ahead.abs_diff(before) <= LEAP => {
                 if now.duration_since(since) >= HOLDS_FOR {
-                    tracing::warn!("the clock has held for a day: what is old by it is deleted again");
+                    tracing::warn!(
+                        "the clock has held for a day: what is old by it is deleted again"
+                    );
                     self.leap = None;
                     clock
                 } else {
@@ -113,7 +137,14 @@ mod tests {
 
     fn believed() -> (Believed, Instant) {
         let at = Instant::now();
-        (Believed { time: START, at, leap: None }, at)
+        (
+            Believed {
+                time: START,
+                at,
+                leap: None,
+            },
+            at,
+        )
     }
 
     #[test]
@@ -121,11 +152,17 @@ mod tests {
         let (mut believed, start) = believed();
         for hour in 1..24 {
             let expected = START + u64::from(hour) * LEAP;
-            assert_eq!(believed.look(expected + 40 * DAY, start + HOUR * hour), expected);
+            assert_eq!(
+                believed.look(expected + 40 * DAY, start + HOUR * hour),
+                expected
+            );
         }
         let (expected, now) = (START + 25 * LEAP, start + HOUR * 25);
         assert_eq!(believed.look(expected + 40 * DAY, now), expected + 40 * DAY);
-        assert_eq!(believed.look(expected + 40 * DAY + 1, now), expected + 40 * DAY + 1);
+        assert_eq!(
+            believed.look(expected + 40 * DAY + 1, now),
+            expected + 40 * DAY + 1
+        );
     }
 
     #[test]
@@ -142,15 +179,32 @@ mod tests {
     #[test]
     fn days_that_really_pass_are_followed() {
         let (mut believed, start) = believed();
-        assert_eq!(believed.look(START + 31 * DAY, start + HOUR * 24 * 31), START + 31 * DAY);
+        assert_eq!(
+            believed.look(START + 31 * DAY, start + HOUR * 24 * 31),
+            START + 31 * DAY
+        );
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_server_that_starts_with_a_wrong_clock_knows_better() {
         let store = Memory::new();
-        let right = Clock::Runtime { start: Instant::now(), at: START };
-        ExpiryClock::open(right, &store).await.expect("reads").keep(&store).await.expect("keeps");
-        let wrong = Clock::Runtime { start: Instant::now(), at: START + 40 * DAY };
-        assert_eq!(ExpiryClock::open(wrong, &store).await.expect("reads").now(), START);
+        let right = Clock::Runtime {
+            start: Instant::now(),
+            at: START,
+        };
+        ExpiryClock::open(right, &store)
+            .await
+            .expect("reads")
+            .keep(&store)
+            .await
+            .expect("keeps");
+        let wrong = Clock::Runtime {
+            start: Instant::now(),
+            at: START + 40 * DAY,
+        };
+        assert_eq!(
+            ExpiryClock::open(wrong, &store).await.expect("reads").now(),
+            START
+        );
     }
 }

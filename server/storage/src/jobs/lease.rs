@@ -38,7 +38,13 @@ pub struct Renewal {
 
 impl JobLease {
     pub fn new(store: Arc<dyn Store>, job: Job, holder: Arc<str>) -> JobLease {
-        JobLease { store, job, holder, held: None, cursor: (String::new(), Instant::now()) }
+        JobLease {
+            store,
+            job,
+            holder,
+            held: None,
+            cursor: (String::new(), Instant::now()),
+        }
     }
 
     /// The lease, for what is done now; `None`: it is another's turn. To be asked before each part of the job.
@@ -54,7 +60,11 @@ impl JobLease {
         if let Some(lease) = &lease
             && had != Some(lease.epoch)
         {
-            tracing::debug!(job = self.job.name(), epoch = lease.epoch, "this server does it from now on");
+            tracing::debug!(
+                job = self.job.name(),
+                epoch = lease.epoch,
+                "this server does it from now on"
+            );
         }
         self.held = lease.clone().map(|lease| (lease, asked));
         Ok(lease)
@@ -77,9 +87,20 @@ impl JobLease {
 
     /// Reads how far an unfinished run of the job came, and returns the name of that step.
     pub async fn load_cursor(&mut self) -> Result<Option<String>, StoreError> {
-        let stored = self.store.shared_item(CURSORS, self.job.name()).await?.unwrap_or_default();
-        self.cursor = (String::from_utf8_lossy(&stored).into_owned(), Instant::now());
-        Ok(self.cursor.0.split_once(' ').map(|(step, _)| step.to_owned()))
+        let stored = self
+            .store
+            .shared_item(CURSORS, self.job.name())
+            .await?
+            .unwrap_or_default();
+        self.cursor = (
+            String::from_utf8_lossy(&stored).into_owned(),
+            Instant::now(),
+        );
+        Ok(self
+            .cursor
+            .0
+            .split_once(' ')
+            .map(|(step, _)| step.to_owned()))
     }
 
     /// The position at which a step is to continue, if the cursor is in that step.
@@ -104,7 +125,9 @@ impl JobLease {
     }
 
     async fn store_cursor(&mut self, cursor: String) -> Result<bool, StoreError> {
-        let Some(lease) = self.take().await? else { return Ok(false) };
+        let Some(lease) = self.take().await? else {
+            return Ok(false);
+        };
         let (collection, key) = (CURSORS.to_owned(), self.job.name().to_owned());
         let write = Write::SetSharedItem {
             collection,
@@ -112,7 +135,12 @@ impl JobLease {
             value: cursor.clone().into(),
             limit: Job::ALL.len() as u32,
         };
-        self.store.write(Write::Under { lease, write: Box::new(write) }).await?;
+        self.store
+            .write(Write::Under {
+                lease,
+                write: Box::new(write),
+            })
+            .await?;
         self.cursor = (cursor, Instant::now());
         Ok(true)
     }
@@ -137,5 +165,11 @@ pub fn holder() -> Arc<str> {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let mut chance = [0; 4];
     random_bytes(&mut chance);
-    format!("{} process {} {}", host.trim(), std::process::id(), hex::encode(chance)).into()
+    format!(
+        "{} process {} {}",
+        host.trim(),
+        std::process::id(),
+        hex::encode(chance)
+    )
+    .into()
 }

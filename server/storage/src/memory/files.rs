@@ -18,7 +18,10 @@ impl Files for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<File>> {
         self.read(|state| {
-            let behind = state.files.values().filter(|file| file.name.as_str() > after);
+            let behind = state
+                .files
+                .values()
+                .filter(|file| file.name.as_str() > after);
             let files = behind.filter(|file| owner.is_none() || file.owner == owner);
             Ok(files.take(limit).cloned().collect())
         })
@@ -31,8 +34,10 @@ impl Files for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<(Millis, u64)>> {
         self.read(|state| {
-            let mut granted: Vec<_> =
-                state.files_of(owner, since).map(|file| (file.created, file.size)).collect();
+            let mut granted: Vec<_> = state
+                .files_of(owner, since)
+                .map(|file| (file.created, file.size))
+                .collect();
             granted.sort_unstable();
             granted.truncate(limit);
             Ok(granted)
@@ -63,8 +68,9 @@ impl State {
         let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
         self.owner(owner)?;
         let granted = self.files_of(owner, quota.since);
-        let (files, bytes) =
-            granted.fold((1, file.size), |(files, bytes), one| (files + 1, bytes + one.size));
+        let (files, bytes) = granted.fold((1, file.size), |(files, bytes), one| {
+            (files + 1, bytes + one.size)
+        });
         if files > quota.files || bytes > quota.bytes {
             return Err(StoreError::quota_reached());
         }
@@ -78,7 +84,10 @@ impl State {
         blob: String,
         media_type: Option<String>,
     ) -> Result<Written, StoreError> {
-        let file = self.files.get_mut(name).filter(|file| !file.stored && file.owner.is_some());
+        let file = self
+            .files
+            .get_mut(name)
+            .filter(|file| !file.stored && file.owner.is_some());
         let file = file.ok_or_else(|| StoreError::no_slot(name))?;
         file.stored = true;
         file.blob = Some(blob);
@@ -87,12 +96,18 @@ impl State {
     }
 
     pub fn disown_files(&mut self, owner: AccountNumber) {
-        for file in self.files.values_mut().filter(|file| file.owner == Some(owner)) {
+        for file in self
+            .files
+            .values_mut()
+            .filter(|file| file.owner == Some(owner))
+        {
             file.owner = None;
         }
     }
 
     fn files_of(&self, owner: AccountNumber, since: Millis) -> impl Iterator<Item = &File> {
-        self.files.values().filter(move |file| file.owner == Some(owner) && file.created >= since)
+        self.files
+            .values()
+            .filter(move |file| file.owner == Some(owner) && file.created >= since)
     }
 }

@@ -66,12 +66,19 @@ impl Memory {
 
     /// One that keeps events for an event stream.
     pub fn with_outbox(gate: Option<Arc<Gate>>) -> Memory {
-        Memory { gate, ..Memory::default() }
+        Memory {
+            gate,
+            ..Memory::default()
+        }
     }
 
     /// The same, as another server has it that never comes to write down what its sessions took.
     pub fn shared(&self) -> Memory {
-        Memory { state: self.state.clone(), own_acks: Some(Mutex::default()), ..Memory::default() }
+        Memory {
+            state: self.state.clone(),
+            own_acks: Some(Mutex::default()),
+            ..Memory::default()
+        }
     }
 
     /// Every write and save fails with this, changing nothing, until [`Memory::heal`].
@@ -135,7 +142,10 @@ impl Memory {
         }
     }
 
-    fn read<'a, T: Send + 'a>(&self, read: impl FnOnce(&State) -> Result<T, StoreError>) -> StoreFut<'a, T> {
+    fn read<'a, T: Send + 'a>(
+        &self,
+        read: impl FnOnce(&State) -> Result<T, StoreError>,
+    ) -> StoreFut<'a, T> {
         let faults = self.faults.lock().clone();
         let answer = match faults.reads {
             _ if faults.closed => Err(StoreError::closed()),
@@ -182,27 +192,43 @@ impl Users for Memory {
     }
 
     fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64> {
-        self.read(|state| Ok(state.accounts.keys().filter(|jid| jid.domain() == domain).count() as u64))
+        self.read(|state| {
+            Ok(state
+                .accounts
+                .keys()
+                .filter(|jid| jid.domain() == domain)
+                .count() as u64)
+        })
     }
 
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>> {
-        self.read(|state| Ok(state.owned(owner).and_then(|record| record.last_logout.clone())))
+        self.read(|state| {
+            Ok(state
+                .owned(owner)
+                .and_then(|record| record.last_logout.clone()))
+        })
     }
 
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
-        Box::pin(
-            self.change(move |state| {
-                Ok(state.shared_secrets.entry(name.to_owned()).or_insert(proposed).clone())
-            }),
-        )
+        Box::pin(self.change(move |state| {
+            Ok(state
+                .shared_secrets
+                .entry(name.to_owned())
+                .or_insert(proposed)
+                .clone())
+        }))
     }
 }
 
 impl Rosters for Memory {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
         self.read(|state| {
-            let roster = state.owned(owner).map(|record| record.roster.all()).unwrap_or_default();
-            self.roster_rows.fetch_add(roster.items.len(), Ordering::Relaxed);
+            let roster = state
+                .owned(owner)
+                .map(|record| record.roster.all())
+                .unwrap_or_default();
+            self.roster_rows
+                .fetch_add(roster.items.len(), Ordering::Relaxed);
             Ok(roster)
         })
     }
@@ -213,23 +239,35 @@ impl Rosters for Memory {
         version: RosterVersion,
     ) -> StoreFut<'a, Option<Vec<RosterChange>>> {
         self.read(|state| {
-            let changes = state.owned(owner).and_then(|record| record.roster.since(version));
-            self.roster_rows.fetch_add(changes.as_ref().map_or(0, Vec::len), Ordering::Relaxed);
+            let changes = state
+                .owned(owner)
+                .and_then(|record| record.roster.since(version));
+            self.roster_rows
+                .fetch_add(changes.as_ref().map_or(0, Vec::len), Ordering::Relaxed);
             Ok(changes)
         })
     }
 
-    fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
+    fn subscription_requests<'a>(
+        &'a self,
+        owner: AccountNumber,
+    ) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
         self.read(|state| {
-            let requests = state.owned(owner).map(|record| record.roster.requests()).unwrap_or_default();
-            self.roster_rows.fetch_add(requests.len(), Ordering::Relaxed);
+            let requests = state
+                .owned(owner)
+                .map(|record| record.roster.requests())
+                .unwrap_or_default();
+            self.roster_rows
+                .fetch_add(requests.len(), Ordering::Relaxed);
             Ok(requests)
         })
     }
 
     fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>> {
         self.read(|state| {
-            let blocked = state.owned(owner).map(|record| record.blocked.iter().cloned().collect());
+            let blocked = state
+                .owned(owner)
+                .map(|record| record.blocked.iter().cloned().collect());
             Ok(blocked.unwrap_or_default())
         })
     }
@@ -252,7 +290,11 @@ impl OfflineQueue for Memory {
     }
 
     fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64> {
-        self.read(|state| Ok(state.owned(owner).map_or(0, |record| record.waiting.len() as u64)))
+        self.read(|state| {
+            Ok(state
+                .owned(owner)
+                .map_or(0, |record| record.waiting.len() as u64))
+        })
     }
 
     fn acknowledged(&self, owner: AccountNumber, id: MessageId) {
@@ -263,8 +305,13 @@ impl OfflineQueue for Memory {
     }
 
     fn unwritten_acks(&self, owner: AccountNumber) -> Vec<MessageId> {
-        let Some(acks) = &self.own_acks else { return Vec::new() };
-        acks.lock().range((owner, MessageId(0))..=(owner, MessageId(u64::MAX))).map(|(_, id)| *id).collect()
+        let Some(acks) = &self.own_acks else {
+            return Vec::new();
+        };
+        acks.lock()
+            .range((owner, MessageId(0))..=(owner, MessageId(u64::MAX)))
+            .map(|(_, id)| *id)
+            .collect()
     }
 }
 
@@ -277,7 +324,9 @@ impl Archive for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<Saved>> {
         self.read(|state| {
-            let matching = state.archived(owner, filter).map(|(id, kept)| kept.saved(id, owner));
+            let matching = state
+                .archived(owner, filter)
+                .map(|(id, kept)| kept.saved(id, owner));
             Ok(match end {
                 End::Oldest => matching.take(limit).collect(),
                 End::Newest => {
@@ -311,23 +360,39 @@ impl Items for Memory {
         key: &'a str,
     ) -> StoreFut<'a, Option<Bytes>> {
         self.read(|state| {
-            let collection = state.owned(owner).and_then(|record| record.items.get(collection));
+            let collection = state
+                .owned(owner)
+                .and_then(|record| record.items.get(collection));
             Ok(collection.and_then(|items| items.get(key)).cloned())
         })
     }
 
-    fn items<'a>(&'a self, owner: AccountNumber, collection: &'a str) -> StoreFut<'a, Vec<(String, Bytes)>> {
+    fn items<'a>(
+        &'a self,
+        owner: AccountNumber,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
         self.read(|state| {
-            let collection = state.owned(owner).and_then(|record| record.items.get(collection));
+            let collection = state
+                .owned(owner)
+                .and_then(|record| record.items.get(collection));
             let items = collection.into_iter().flatten();
-            Ok(items.map(|(key, value)| (key.clone(), value.clone())).collect())
+            Ok(items
+                .map(|(key, value)| (key.clone(), value.clone()))
+                .collect())
         })
     }
 
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>> {
         self.read(|state| {
-            let collections = state.owned(owner).into_iter().flat_map(|record| &record.items);
-            Ok(collections.filter(|(_, items)| !items.is_empty()).map(|(name, _)| name.clone()).collect())
+            let collections = state
+                .owned(owner)
+                .into_iter()
+                .flat_map(|record| &record.items);
+            Ok(collections
+                .filter(|(_, items)| !items.is_empty())
+                .map(|(name, _)| name.clone())
+                .collect())
         })
     }
 
@@ -342,7 +407,11 @@ impl Items for Memory {
                 Some(LoginItem {
                     owner: record.account.number,
                     banned: record.account.banned.is_some(),
-                    salts: record.secrets.iter().map(|secret| secret.salt.clone()).collect(),
+                    salts: record
+                        .secrets
+                        .iter()
+                        .map(|secret| secret.salt.clone())
+                        .collect(),
                     value: record.items.get(collection)?.get(key)?.clone(),
                 })
             }))
@@ -356,14 +425,21 @@ impl Items for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>> {
         self.read(|state| {
-            let records = state
-                .accounts
-                .values()
-                .filter(|record| record.items.get(collection).is_some_and(|items| !items.is_empty()));
-            let mut owners: Vec<_> =
-                records.map(|record| (record.account.number, record.account.jid.clone())).collect();
+            let records = state.accounts.values().filter(|record| {
+                record
+                    .items
+                    .get(collection)
+                    .is_some_and(|items| !items.is_empty())
+            });
+            let mut owners: Vec<_> = records
+                .map(|record| (record.account.number, record.account.jid.clone()))
+                .collect();
             owners.sort();
-            Ok(owners.into_iter().filter(|(number, _)| *number > after).take(limit).collect())
+            Ok(owners
+                .into_iter()
+                .filter(|(number, _)| *number > after)
+                .take(limit)
+                .collect())
         })
     }
 
@@ -379,7 +455,12 @@ impl Items for Memory {
 has_own_nodes!(Memory);
 
 impl Leases for Memory {
-    fn lease<'a>(&'a self, job: Job, holder: &'a str, time: Duration) -> StoreFut<'a, Option<Lease>> {
+    fn lease<'a>(
+        &'a self,
+        job: Job,
+        holder: &'a str,
+        time: Duration,
+    ) -> StoreFut<'a, Option<Lease>> {
         Box::pin(self.change(move |_| Ok(self.leases.lease(job, holder, time))))
     }
 
@@ -398,7 +479,10 @@ impl Store for Memory {
 
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written> {
         Box::pin(self.change(move |state| {
-            let event = self.gate.as_ref().and_then(|_| AccountEvent::of(&write, now()));
+            let event = self
+                .gate
+                .as_ref()
+                .and_then(|_| AccountEvent::of(&write, now()));
             let written = state.apply(&self.leases, write)?;
             if let Some(gate) = &self.gate {
                 let (rows, bytes) = event.map_or((0, 0), |event| state.put_event(&event));
@@ -426,5 +510,7 @@ impl Store for Memory {
 }
 
 fn now() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |time| time.as_millis() as u64)
 }

@@ -30,14 +30,18 @@ pub(super) type Outage = (Interruption, watch::Receiver<()>);
 impl Memory {
     /// The same data, as another node has it: with faults of its own.
     pub fn connect(&self) -> Memory {
-        Memory { state: self.state.clone(), ..Memory::default() }
+        Memory {
+            state: self.state.clone(),
+            ..Memory::default()
+        }
     }
 
     /// Interrupts the next save. From then on all reads and writes fail, until [`Memory::heal`].
     pub fn interrupt_next_save(&self, interruption: Interruption) {
         let (healed, until_healed) = watch::channel(());
         let mut faults = self.faults.lock();
-        (faults.outage, faults.healed) = (Some((interruption, until_healed)), Some(Arc::new(healed)));
+        (faults.outage, faults.healed) =
+            (Some((interruption, until_healed)), Some(Arc::new(healed)));
     }
 
     pub(super) async fn commit(
@@ -45,7 +49,9 @@ impl Memory {
         save: impl FnOnce(&mut State) -> Result<Vec<MessageId>, StoreError>,
     ) -> Result<Vec<MessageId>, StoreError> {
         let outage = self.faults.lock().outage.take();
-        let Some((interruption, mut healed)) = outage else { return self.change(save).await };
+        let Some((interruption, mut healed)) = outage else {
+            return self.change(save).await;
+        };
         let error = StoreError::Unavailable("the connection is broken".to_owned());
         {
             let faults: &mut Faults = &mut self.faults.lock();

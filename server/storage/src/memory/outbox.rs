@@ -30,7 +30,14 @@ impl Rows {
             self.last += 1;
             rows += 1;
             bytes += packed.content.len() as u64;
-            self.rows.insert(OutboxPosition(self.last), Row { first, written, packed });
+            self.rows.insert(
+                OutboxPosition(self.last),
+                Row {
+                    first,
+                    written,
+                    packed,
+                },
+            );
         }
         (rows, bytes)
     }
@@ -60,9 +67,16 @@ impl Rows {
 
 impl State {
     /// Saves messages and tells of them.
-    pub fn save_with_events(&mut self, drafts: Vec<Draft>, now: Millis) -> (Vec<MessageId>, (u64, u64)) {
+    pub fn save_with_events(
+        &mut self,
+        drafts: Vec<Draft>,
+        now: Millis,
+    ) -> (Vec<MessageId>, (u64, u64)) {
         let mut packer = Packer::default();
-        drafts.iter().zip(0..).for_each(|(draft, offset)| packer.message(offset, draft));
+        drafts
+            .iter()
+            .zip(0..)
+            .for_each(|(draft, offset)| packer.message(offset, draft));
         let ids: Vec<MessageId> = drafts.into_iter().map(|draft| self.save(draft)).collect();
         let first = ids.first().copied().unwrap_or_default();
         let put = self.outbox.put(first, packer, now);
@@ -77,7 +91,12 @@ impl State {
 }
 
 impl Outbox for Memory {
-    fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>> {
+    fn outbox<'a>(
+        &'a self,
+        after: OutboxPosition,
+        bytes: u64,
+        rows: u32,
+    ) -> StoreFut<'a, Vec<OutboxRow>> {
         self.read(move |state| {
             let mut together = 0;
             let behind = state.outbox.rows.range(OutboxPosition(after.0 + 1)..);
@@ -98,9 +117,16 @@ impl Outbox for Memory {
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize> {
         self.read(|state| {
             let rows = &state.outbox.rows;
-            let bytes = rows.values().map(|row| row.packed.content.len() as u64).sum();
+            let bytes = rows
+                .values()
+                .map(|row| row.packed.content.len() as u64)
+                .sum();
             let oldest = rows.values().map(|row| row.written).min();
-            Ok(OutboxSize { rows: rows.len() as u64, bytes, oldest })
+            Ok(OutboxSize {
+                rows: rows.len() as u64,
+                bytes,
+                oldest,
+            })
         })
     }
 

@@ -33,12 +33,20 @@ impl PubsubStore for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredNode>> {
         let order = |at: &NodeRef| {
-            (if matches!(filter, NodeFilter::OfService(_)) { 0 } else { at.number }, at.name.clone())
+            (
+                if matches!(filter, NodeFilter::OfService(_)) {
+                    0
+                } else {
+                    at.number
+                },
+                at.name.clone(),
+            )
         };
         self.read(|state| {
             let all = state.pubsub.by_name.values();
-            let mut found: Vec<_> =
-                all.filter(|node| node.matches(filter) && Some(order(&node.at)) > after.map(order)).collect();
+            let mut found: Vec<_> = all
+                .filter(|node| node.matches(filter) && Some(order(&node.at)) > after.map(order))
+                .collect();
             found.sort_by_key(|node| order(&node.at));
             Ok(found.into_iter().take(limit).map(Node::stored).collect())
         })
@@ -46,24 +54,43 @@ impl PubsubStore for Memory {
 
     fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>> {
         self.read(|state| {
-            let mut items =
-                state.pubsub.numbered(filter.node).map(|node| node.items.clone()).unwrap_or_default();
+            let mut items = state
+                .pubsub
+                .numbered(filter.node)
+                .map(|node| node.items.clone())
+                .unwrap_or_default();
             items.retain(|item| {
                 item.sequence > filter.after
                     && item.sequence < filter.before
                     && item.published >= filter.since
                     && filter.ids.is_none_or(|ids| ids.contains(&item.id))
             });
-            items.drain(..if filter.newest { items.len().saturating_sub(filter.limit as usize) } else { 0 });
+            items.drain(
+                ..if filter.newest {
+                    items.len().saturating_sub(filter.limit as usize)
+                } else {
+                    0
+                },
+            );
             items.truncate(filter.limit as usize);
-            items.iter_mut().filter(|_| !filter.with_payloads).for_each(|item| item.payload.clear());
+            items
+                .iter_mut()
+                .filter(|_| !filter.with_payloads)
+                .for_each(|item| item.payload.clear());
             Ok(items)
         })
     }
 
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
         Box::pin(async move {
-            Ok(self.find_items(ItemFilter { since, before, ..ItemFilter::all(node) }).await?.len() as u64)
+            Ok(self
+                .find_items(ItemFilter {
+                    since,
+                    before,
+                    ..ItemFilter::all(node)
+                })
+                .await?
+                .len() as u64)
         })
     }
 
@@ -89,23 +116,42 @@ impl PubsubStore for Memory {
         })
     }
 
-    fn subscriptions<'a>(&'a self, node: u64, of: Option<&'a BareJid>) -> StoreFut<'a, Vec<(Jid, String)>> {
+    fn subscriptions<'a>(
+        &'a self,
+        node: u64,
+        of: Option<&'a BareJid>,
+    ) -> StoreFut<'a, Vec<(Jid, String)>> {
         self.read(|state| {
-            let all =
-                state.pubsub.numbered(node).into_iter().flat_map(|node| node.related(Relation::Subscription));
-            Ok(all.filter(|(jid, _)| of.is_none_or(|of| *of == jid.bare())).collect())
+            let all = state
+                .pubsub
+                .numbered(node)
+                .into_iter()
+                .flat_map(|node| node.related(Relation::Subscription));
+            Ok(all
+                .filter(|(jid, _)| of.is_none_or(|of| *of == jid.bare()))
+                .collect())
         })
     }
 
-    fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
+    fn hidden_from<'a>(
+        &'a self,
+        accounts: &'a [BareJid],
+        viewer: &'a Jid,
+    ) -> StoreFut<'a, Vec<BareJid>> {
         Box::pin(async move {
             let mut hidden = Vec::new();
             let forms = [viewer.as_str(), viewer.bare_str(), viewer.domain()];
             for jid in accounts {
-                let owner = self.account(jid).await?.map_or(AccountNumber(0), |account| account.number);
+                let owner = self
+                    .account(jid)
+                    .await?
+                    .map_or(AccountNumber(0), |account| account.number);
                 let roster = self.roster(owner).await?;
                 let blocked = self.blocked(owner).await?;
-                if !roster.items.iter().any(|item| item.contact == viewer.bare() && item.subscription.from())
+                if !roster
+                    .items
+                    .iter()
+                    .any(|item| item.contact == viewer.bare() && item.subscription.from())
                     || blocked.iter().any(|entry| forms.contains(&entry.as_str()))
                 {
                     hidden.push(jid.clone());
@@ -119,7 +165,11 @@ impl PubsubStore for Memory {
 impl State {
     pub(super) fn write_pubsub(&mut self, write: PubsubWrite) -> Result<Written, StoreError> {
         let key = |at: &NodeRef| (at.service.clone(), at.name.clone());
-        let before = write.changes.first().map(|change| self.pubsub.usage(&change.at)).unwrap_or_default();
+        let before = write
+            .changes
+            .first()
+            .map(|change| self.pubsub.usage(&change.at))
+            .unwrap_or_default();
         let mut after = before;
         let mut nodes = Vec::new();
         let mut changed = Vec::new();
@@ -127,13 +177,19 @@ impl State {
             let mut node = match self.pubsub.by_name.get(&key(&change.at)) {
                 Some(node) if node.at == change.at => node.clone(),
                 None if change.at.number == 0
-                    && change.at.account.is_some_and(|account| self.owned(account).is_some()) =>
+                    && change
+                        .at
+                        .account
+                        .is_some_and(|account| self.owned(account).is_some()) =>
                 {
                     after.nodes += 1;
                     self.pubsub.last_number += 1;
                     let (counters, config, items, entities) = Default::default();
                     Node {
-                        at: NodeRef { number: self.pubsub.last_number, ..change.at.clone() },
+                        at: NodeRef {
+                            number: self.pubsub.last_number,
+                            ..change.at.clone()
+                        },
                         counters,
                         config,
                         items,
@@ -160,7 +216,8 @@ impl State {
 
 impl PubsubNodes {
     pub fn remove_all_of(&mut self, account: AccountNumber) {
-        self.by_name.retain(|_, node| node.at.account != Some(account));
+        self.by_name
+            .retain(|_, node| node.at.account != Some(account));
     }
 
     fn numbered(&self, number: u64) -> Option<&Node> {
@@ -171,19 +228,32 @@ impl PubsubNodes {
         let own = self.by_name.values().filter(|node| {
             node.at.number == at.number || at.account.is_some() && node.at.account == at.account
         });
-        PubsubUsage { nodes: own.clone().count() as u64, bytes: own.map(|node| node.counters.bytes).sum() }
+        PubsubUsage {
+            nodes: own.clone().count() as u64,
+            bytes: own.map(|node| node.counters.bytes).sum(),
+        }
     }
 }
 
 impl Node {
     fn apply(&mut self, change: &NodeChange) -> Result<ChangedNode, StoreError> {
         let ChangedNode { at, counters, .. } = change.advance(self.counters, 0)?;
-        self.at = NodeRef { number: self.at.number, ..at };
-        change.config.iter().for_each(|config| self.config.clone_from(config));
+        self.at = NodeRef {
+            number: self.at.number,
+            ..at
+        };
+        change
+            .config
+            .iter()
+            .for_each(|config| self.config.clone_from(config));
         self.entities.extend(
-            change.entities.iter().map(|entity| ((entity.relation, entity.jid.clone()), entity.clone())),
+            change
+                .entities
+                .iter()
+                .map(|entity| ((entity.relation, entity.jid.clone()), entity.clone())),
         );
-        self.entities.retain(|_, entity| entity.state.is_some() && change.removal < Removal::Contents);
+        self.entities
+            .retain(|_, entity| entity.state.is_some() && change.removal < Removal::Contents);
         self.items.retain(|old| {
             change.removal == Removal::Nothing
                 && !change.retract.contains(&old.id)
@@ -206,7 +276,11 @@ impl Node {
                 .sum(),
             ..counters
         };
-        Ok(ChangedNode { at: self.at.clone(), counters: self.counters, evicted })
+        Ok(ChangedNode {
+            at: self.at.clone(),
+            counters: self.counters,
+            evicted,
+        })
     }
 
     fn matches(&self, filter: NodeFilter) -> bool {
@@ -216,10 +290,13 @@ impl Node {
             NodeFilter::OfAccount(account) => self.at.account == Some(account),
             NodeFilter::RelatedTo(bare) => self.entities.keys().any(|(_, jid)| jid.bare() == *bare),
             NodeFilter::Expiring => self.config.expires,
-            NodeFilter::PublishedSince(time) => self.items.iter().any(|item| item.published >= time),
+            NodeFilter::PublishedSince(time) => {
+                self.items.iter().any(|item| item.published >= time)
+            }
             NodeFilter::PublishedFor(time, services, jid) => {
                 self.matches(NodeFilter::PublishedSince(time))
-                    && (services.contains(&self.at.service) || self.matches(NodeFilter::RelatedTo(jid)))
+                    && (services.contains(&self.at.service)
+                        || self.matches(NodeFilter::RelatedTo(jid)))
             }
         }
     }
@@ -232,8 +309,10 @@ impl Node {
     }
 
     fn stored(&self) -> StoredNode {
-        let affiliations =
-            self.related(Relation::Affiliation).map(|(jid, state)| (jid.bare(), state)).collect();
+        let affiliations = self
+            .related(Relation::Affiliation)
+            .map(|(jid, state)| (jid.bare(), state))
+            .collect();
         StoredNode {
             at: self.at.clone(),
             counters: self.counters,

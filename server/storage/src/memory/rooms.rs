@@ -13,9 +13,15 @@ impl RoomStore for Memory {
             for jid in rooms {
                 let raise = |record: &mut Record| {
                     record.epoch += 1;
-                    Fence { room: record.account.number, epoch: record.epoch }
+                    Fence {
+                        room: record.account.number,
+                        epoch: record.epoch,
+                    }
                 };
-                if let Some(fence) = self.change(|state| Ok(state.accounts.get_mut(jid).map(raise))).await? {
+                if let Some(fence) = self
+                    .change(|state| Ok(state.accounts.get_mut(jid).map(raise)))
+                    .await?
+                {
                     claimed.push(rooms::read_claimed(self, jid, fence).await?);
                 }
             }
@@ -23,7 +29,11 @@ impl RoomStore for Memory {
         })
     }
 
-    fn save_for_room<'a>(&'a self, fence: Fence, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>> {
+    fn save_for_room<'a>(
+        &'a self,
+        fence: Fence,
+        drafts: Vec<Draft>,
+    ) -> StoreFut<'a, Vec<MessageId>> {
         Box::pin(self.commit(move |state| {
             state.fenced(fence)?;
             self.save_in(state, drafts)
@@ -38,9 +48,14 @@ impl RoomStore for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
         self.read(|state| {
-            let behind =
-                state.accounts.iter().filter(|(jid, _)| jid.domain() == domain && jid.as_str() > after);
-            Ok(behind.filter_map(|(_, record)| record.room_item(collection, "")).take(limit).collect())
+            let behind = state
+                .accounts
+                .iter()
+                .filter(|(jid, _)| jid.domain() == domain && jid.as_str() > after);
+            Ok(behind
+                .filter_map(|(_, record)| record.room_item(collection, ""))
+                .take(limit)
+                .collect())
         })
     }
 
@@ -51,9 +66,13 @@ impl RoomStore for Memory {
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>> {
         self.read(|state| {
-            let behind = state.accounts.values().filter(|record| record.account.number > after);
-            let mut found: Vec<_> =
-                behind.filter_map(|record| record.room_item(rooms::AFFILIATION, jid.as_str())).collect();
+            let behind = state
+                .accounts
+                .values()
+                .filter(|record| record.account.number > after);
+            let mut found: Vec<_> = behind
+                .filter_map(|record| record.room_item(rooms::AFFILIATION, jid.as_str()))
+                .collect();
             found.sort();
             found.truncate(limit);
             Ok(found)
@@ -70,9 +89,15 @@ impl State {
                 return Ok(created);
             }
             RoomWrite::Change { fence, items } => self.fenced(fence)?.change_items(items),
-            RoomWrite::Retract { fence, id, tombstone } => {
+            RoomWrite::Retract {
+                fence,
+                id,
+                tombstone,
+            } => {
                 self.fenced(fence)?;
-                self.messages.entry(id).and_modify(|kept| kept.stanza = tombstone);
+                self.messages
+                    .entry(id)
+                    .and_modify(|kept| kept.stanza = tombstone);
             }
             RoomWrite::Remove { fence, jid } => {
                 self.fenced(fence)?;
@@ -92,7 +117,12 @@ impl State {
 
 impl Record {
     fn change_items(&mut self, items: Vec<ItemChange>) {
-        for ItemChange { collection, key, value } in items {
+        for ItemChange {
+            collection,
+            key,
+            value,
+        } in items
+        {
             let collection = self.items.entry(collection).or_default();
             match value {
                 Some(value) => collection.insert(key, value),
@@ -102,6 +132,10 @@ impl Record {
     }
 
     fn room_item(&self, collection: &str, key: &str) -> Option<RoomItem> {
-        Some((self.account.number, self.account.jid.clone(), self.items.get(collection)?.get(key)?.clone()))
+        Some((
+            self.account.number,
+            self.account.jid.clone(),
+            self.items.get(collection)?.get(key)?.clone(),
+        ))
     }
 }

@@ -23,11 +23,19 @@ pub struct OwnRoster {
 impl OwnRoster {
     pub fn new(epoch: u64) -> OwnRoster {
         let version = RosterVersion { epoch, counter: 0 };
-        OwnRoster { version, items: BTreeMap::new(), removed: BTreeMap::new(), forgotten: 0 }
+        OwnRoster {
+            version,
+            items: BTreeMap::new(),
+            removed: BTreeMap::new(),
+            forgotten: 0,
+        }
     }
 
     pub fn all(&self) -> Roster {
-        Roster { version: self.version, items: self.items.values().map(|item| item.0.clone()).collect() }
+        Roster {
+            version: self.version,
+            items: self.items.values().map(|item| item.0.clone()).collect(),
+        }
     }
 
     pub fn since(&self, version: RosterVersion) -> Option<Vec<RosterChange>> {
@@ -36,20 +44,32 @@ impl OwnRoster {
         if !known {
             return None;
         }
-        let at = |counter| RosterVersion { counter, ..self.version };
+        let at = |counter| RosterVersion {
+            counter,
+            ..self.version
+        };
         let mut changes = BTreeMap::new();
-        for (item, counter) in self.items.values().filter(|item| item.1 > version.counter && item.0.listed) {
+        for (item, counter) in self
+            .items
+            .values()
+            .filter(|item| item.1 > version.counter && item.0.listed)
+        {
             changes.insert(*counter, RosterChange::Put(item.clone(), at(*counter)));
         }
         for (counter, contact) in self.removed.range(version.counter + 1..) {
-            changes.insert(*counter, RosterChange::Removed(contact.clone(), at(*counter)));
+            changes.insert(
+                *counter,
+                RosterChange::Removed(contact.clone(), at(*counter)),
+            );
         }
         Some(changes.into_values().collect())
     }
 
     pub fn requests(&self) -> Vec<(BareJid, Bytes)> {
         let items = self.items.values().map(|item| &item.0);
-        items.filter_map(|item| Some((item.contact.clone(), item.request.clone()?))).collect()
+        items
+            .filter_map(|item| Some((item.contact.clone(), item.request.clone()?)))
+            .collect()
     }
 
     /// A client's roster set.
@@ -62,36 +82,64 @@ impl OwnRoster {
     ) -> Result<Written, StoreError> {
         let item = self.items.get(&contact).map(|item| item.0.clone());
         let item = item.unwrap_or_else(|| RosterItem::unlisted(contact));
-        self.list(RosterItem { name, groups, ..item }, limit)
+        self.list(
+            RosterItem {
+                name,
+                groups,
+                ..item
+            },
+            limit,
+        )
     }
 
     /// The operator's hand.
     pub fn put(&mut self, item: RosterItem, limit: u32) -> Result<Written, StoreError> {
-        let request = self.items.get(&item.contact).and_then(|item| item.0.request.clone());
+        let request = self
+            .items
+            .get(&item.contact)
+            .and_then(|item| item.0.request.clone());
         self.list(item.put_by_hand(request), limit)
     }
 
     fn list(&mut self, mut item: RosterItem, limit: u32) -> Result<Written, StoreError> {
-        let listed = self.items.get(&item.contact).is_some_and(|item| item.0.listed);
+        let listed = self
+            .items
+            .get(&item.contact)
+            .is_some_and(|item| item.0.listed);
         if !listed && limit < u32::MAX && self.count(true) >= limit {
             return Err(StoreError::roster_full(limit));
         }
         item.listed = true;
         self.version.counter += 1;
         self.removed.retain(|_, contact| *contact != item.contact);
-        self.items.insert(item.contact.clone(), (item.clone(), self.version.counter));
+        self.items
+            .insert(item.contact.clone(), (item.clone(), self.version.counter));
         Ok(Written::Item(item, self.version))
     }
 
     fn count(&self, listed: bool) -> u32 {
-        self.items.values().filter(|item| item.0.listed == listed).count() as u32
+        self.items
+            .values()
+            .filter(|item| item.0.listed == listed)
+            .count() as u32
     }
 
     /// Counts only what is bounded.
     fn side(&self, contact: &BareJid, limits: RosterLimits) -> Side {
         let item = self.items.get(contact).map(|item| item.0.clone());
-        let count = |limit, listed| if limit == u32::MAX { 0 } else { self.count(listed) };
-        Side::new(self.version, item, count(limits.items, true), count(limits.requests, false))
+        let count = |limit, listed| {
+            if limit == u32::MAX {
+                0
+            } else {
+                self.count(listed)
+            }
+        };
+        Side::new(
+            self.version,
+            item,
+            count(limits.items, true),
+            count(limits.requests, false),
+        )
     }
 
     fn write_back(&mut self, contact: &BareJid, side: Side) {
@@ -102,7 +150,11 @@ impl OwnRoster {
         let before = self.items.remove(contact);
         if let Some(item) = side.item {
             let unpushed = before.map_or(0, |item| item.1);
-            let counter = if side.pushed { side.version.counter } else { unpushed };
+            let counter = if side.pushed {
+                side.version.counter
+            } else {
+                unpushed
+            };
             // A mere request does not bring back what was removed.
             if side.pushed {
                 self.removed.retain(|_, removed| removed != contact);
@@ -131,13 +183,19 @@ impl State {
             Party { jid, home }
         };
         let from_party = party(from.0.clone(), from.1, &to.0);
-        Pair { from: from_party, to: party(to.0, to.1, &from.0), limits }
+        Pair {
+            from: from_party,
+            to: party(to.0, to.1, &from.0),
+            limits,
+        }
     }
 
     pub fn write_back(&mut self, pair: Pair) {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
-            if let (Home::Here(side), Some(record)) = (party.home, self.accounts.get_mut(&party.jid)) {
+            if let (Home::Here(side), Some(record)) =
+                (party.home, self.accounts.get_mut(&party.jid))
+            {
                 record.roster.write_back(&contact, side);
             }
         }
@@ -149,7 +207,11 @@ impl State {
         contact: BareJid,
         contact_is_local: bool,
     ) -> Result<Written, StoreError> {
-        let mut pair = self.pair((owner, true), (contact, contact_is_local), RosterLimits::NONE);
+        let mut pair = self.pair(
+            (owner, true),
+            (contact, contact_is_local),
+            RosterLimits::NONE,
+        );
         let effects = pair.remove()?;
         let written = pair.written(effects);
         self.write_back(pair);
@@ -158,7 +220,10 @@ impl State {
 
     /// The subscriptions of an account that goes.
     pub fn leave_rosters(&mut self, jid: &BareJid) -> Vec<Effect> {
-        let contacts = self.accounts.get(jid).map(|record| record.roster.items.keys().cloned().collect());
+        let contacts = self
+            .accounts
+            .get(jid)
+            .map(|record| record.roster.items.keys().cloned().collect());
         let contacts: Vec<BareJid> = contacts.unwrap_or_default();
         let mut effects = Vec::new();
         for contact in contacts {

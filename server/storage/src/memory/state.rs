@@ -56,16 +56,30 @@ pub struct Kept {
 impl Kept {
     /// Has a body all of these words?
     fn says(&self, text: &str) -> bool {
-        let Ok(stanza) = xmpp_core::Stanza::read(&self.stanza) else { return false };
-        let bodies = stanza.payload.children().filter(|child| child.name == "body");
-        let said: Vec<String> =
-            bodies.flat_map(|body| words(&body.element().content()).collect::<Vec<_>>()).collect();
+        let Ok(stanza) = xmpp_core::Stanza::read(&self.stanza) else {
+            return false;
+        };
+        let bodies = stanza
+            .payload
+            .children()
+            .filter(|child| child.name == "body");
+        let said: Vec<String> = bodies
+            .flat_map(|body| words(&body.element().content()).collect::<Vec<_>>())
+            .collect();
         words(text).next().is_some() && words(text).all(|word| said.contains(&word))
     }
 
     pub fn saved(&self, id: MessageId, owner: AccountNumber) -> Saved {
-        let archived = self.owners.iter().any(|of| of.account == owner && of.role.archived);
-        Saved { id, time: self.time, archived, stanza: self.stanza.clone() }
+        let archived = self
+            .owners
+            .iter()
+            .any(|of| of.account == owner && of.role.archived);
+        Saved {
+            id,
+            time: self.time,
+            archived,
+            stanza: self.stanza.clone(),
+        }
     }
 }
 
@@ -76,16 +90,27 @@ impl State {
 
     pub fn apply(&mut self, leases: &OwnLeases, write: Write) -> Result<Written, StoreError> {
         match write {
-            Write::CreateAccount { jid, secrets, time, roster_epoch } => {
-                self.create_account(jid, secrets, time, roster_epoch)
-            }
+            Write::CreateAccount {
+                jid,
+                secrets,
+                time,
+                roster_epoch,
+            } => self.create_account(jid, secrets, time, roster_epoch),
             Write::SetSecrets { jid, secrets } => {
                 self.existing(&jid)?.secrets = secrets;
                 Ok(Written::Done)
             }
-            Write::SwapSecrets { jid, expected, secrets } => {
+            Write::SwapSecrets {
+                jid,
+                expected,
+                secrets,
+            } => {
                 let record = self.existing(&jid)?;
-                if record.secrets.iter().all(|secret| secret.stored_key != expected) {
+                if record
+                    .secrets
+                    .iter()
+                    .all(|secret| secret.stored_key != expected)
+                {
                     return Err(StoreError::another_password(&jid));
                 }
                 record.secrets = secrets;
@@ -96,18 +121,38 @@ impl State {
                 Ok(Written::Done)
             }
             Write::RemoveAccount { jid } => self.remove_account(&jid),
-            Write::SetLastLogout { owner, time, status } => {
+            Write::SetLastLogout {
+                owner,
+                time,
+                status,
+            } => {
                 self.owner(owner)?.last_logout = Some((time, status));
                 Ok(Written::Done)
             }
-            Write::SetRosterItem { owner, contact, name, groups, limit } => {
-                self.owner(owner)?.roster.set(contact, name, groups, limit)
+            Write::SetRosterItem {
+                owner,
+                contact,
+                name,
+                groups,
+                limit,
+            } => self.owner(owner)?.roster.set(contact, name, groups, limit),
+            Write::PutRosterItem { owner, item, limit } => {
+                self.owner(owner)?.roster.put(item, limit)
             }
-            Write::PutRosterItem { owner, item, limit } => self.owner(owner)?.roster.put(item, limit),
-            Write::RemoveRosterItem { owner, contact, contact_is_local } => {
-                self.remove_roster_item(owner, contact, contact_is_local)
-            }
-            Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits } => {
+            Write::RemoveRosterItem {
+                owner,
+                contact,
+                contact_is_local,
+            } => self.remove_roster_item(owner, contact, contact_is_local),
+            Write::Subscribe {
+                from,
+                to,
+                verb,
+                from_is_local,
+                to_is_local,
+                stanza,
+                limits,
+            } => {
                 let mut pair = self.pair((from, from_is_local), (to, to_is_local), limits);
                 let effects = pair.send(verb, &stanza)?;
                 let written = pair.written(effects);
@@ -116,26 +161,61 @@ impl State {
             }
             Write::Block { owner, jids, limit } => block(self.owner(owner)?, jids, limit),
             Write::Unblock { owner, jids } => Ok(Written::Jids(unblock(self.owner(owner)?, &jids))),
-            Write::SetItem { owner, collection, key, value, limit_bytes } => {
-                set_item(self.owner(owner)?, collection, key, value, limit_bytes)
-            }
-            Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
-                if self.owner(owner)?.items.get(&collection).and_then(|items| items.get(&key))
+            Write::SetItem {
+                owner,
+                collection,
+                key,
+                value,
+                limit_bytes,
+            } => set_item(self.owner(owner)?, collection, key, value, limit_bytes),
+            Write::SwapItem {
+                owner,
+                collection,
+                key,
+                expected,
+                value,
+                limit_bytes,
+            } => {
+                if self
+                    .owner(owner)?
+                    .items
+                    .get(&collection)
+                    .and_then(|items| items.get(&key))
                     != expected.as_ref()
                 {
                     return Err(StoreError::another_value(&collection, &key));
                 }
                 match value {
-                    Some(value) => set_item(self.owner(owner)?, collection, key, value, limit_bytes),
-                    None => self.apply(leases, Write::RemoveItem { owner, collection, key }),
+                    Some(value) => {
+                        set_item(self.owner(owner)?, collection, key, value, limit_bytes)
+                    }
+                    None => self.apply(
+                        leases,
+                        Write::RemoveItem {
+                            owner,
+                            collection,
+                            key,
+                        },
+                    ),
                 }
             }
-            Write::RemoveItem { owner, collection, key } => {
+            Write::RemoveItem {
+                owner,
+                collection,
+                key,
+            } => {
                 let items = &mut self.owner(owner)?.items;
-                items.get_mut(&collection).and_then(|items| items.remove(&key));
+                items
+                    .get_mut(&collection)
+                    .and_then(|items| items.remove(&key));
                 Ok(Written::Done)
             }
-            Write::SetSharedItem { collection, key, value, limit } => {
+            Write::SetSharedItem {
+                collection,
+                key,
+                value,
+                limit,
+            } => {
                 check_key(&key)?;
                 let items = self.shared_items.entry(collection).or_default();
                 items.retain(|item| item.0 != key);
@@ -143,7 +223,12 @@ impl State {
                 items.drain(..items.len().saturating_sub(limit as usize));
                 Ok(Written::Done)
             }
-            Write::SwapSharedItem { collection, key, expected, value } => {
+            Write::SwapSharedItem {
+                collection,
+                key,
+                expected,
+                value,
+            } => {
                 check_key(&key)?;
                 let items = self.shared_items.entry(collection.clone()).or_default();
                 match (items.iter_mut().find(|item| item.0 == key), expected) {
@@ -153,19 +238,31 @@ impl State {
                 }
                 Ok(Written::Done)
             }
-            Write::PurgeArchive { owner, before, limit } => Ok(self.purge(owner, before, limit)),
+            Write::PurgeArchive {
+                owner,
+                before,
+                limit,
+            } => Ok(self.purge(owner, before, limit)),
             Write::GrantFile { file, quota } => self.grant_file(file, quota),
-            Write::StoreFile { name, blob, media_type } => self.store_file(&name, blob, media_type),
+            Write::StoreFile {
+                name,
+                blob,
+                media_type,
+            } => self.store_file(&name, blob, media_type),
             Write::RemoveFile { name } => {
                 self.files.remove(&name);
                 Ok(Written::Done)
             }
             Write::ConfirmEvents { places } => Ok(Written::Deleted(self.outbox.confirm(&places))),
-            Write::DiscardEvents { bytes, before, limit } => {
-                Ok(Written::Deleted(self.outbox.discard(bytes, before, limit)))
-            }
+            Write::DiscardEvents {
+                bytes,
+                before,
+                limit,
+            } => Ok(Written::Deleted(self.outbox.discard(bytes, before, limit))),
             Write::Retract { id, tombstone, .. } => {
-                self.messages.entry(id).and_modify(|kept| kept.stanza = tombstone);
+                self.messages
+                    .entry(id)
+                    .and_modify(|kept| kept.stanza = tombstone);
                 Ok(Written::Done)
             }
             Write::Room(write) => self.write_room(write),
@@ -184,7 +281,9 @@ impl State {
         let mut owners = Vec::with_capacity(draft.owners.len());
         for owner in draft.owners {
             // An account that was removed meanwhile owns nothing.
-            let Ok(record) = self.owner(owner.account) else { continue };
+            let Ok(record) = self.owner(owner.account) else {
+                continue;
+            };
             if owner.role.waits {
                 record.waiting.insert(id);
             }
@@ -193,15 +292,29 @@ impl State {
             }
         }
         if !owners.is_empty() {
-            self.messages.insert(id, Kept { time: draft.time, owners, stanza: draft.stanza });
+            self.messages.insert(
+                id,
+                Kept {
+                    time: draft.time,
+                    owners,
+                    stanza: draft.stanza,
+                },
+            );
         }
         id
     }
 
     pub fn waiting(&self, owner: AccountNumber, after: MessageId, limit: usize) -> Vec<Saved> {
-        let Some(record) = self.owned(owner) else { return Vec::new() };
-        let behind = record.waiting.range(MessageId(after.0.saturating_add(1))..).take(limit);
-        behind.filter_map(|id| Some(self.messages.get(id)?.saved(*id, owner))).collect()
+        let Some(record) = self.owned(owner) else {
+            return Vec::new();
+        };
+        let behind = record
+            .waiting
+            .range(MessageId(after.0.saturating_add(1))..)
+            .take(limit);
+        behind
+            .filter_map(|id| Some(self.messages.get(id)?.saved(*id, owner)))
+            .collect()
     }
 
     /// What matches of the owner's archive, in order.
@@ -211,7 +324,10 @@ impl State {
         filter: &Filter,
     ) -> impl DoubleEndedIterator<Item = (MessageId, &Kept)> {
         let behind = filter.after.map_or(0, |after| after.0.saturating_add(1));
-        let rows = self.messages.range(MessageId(behind)..).map(|(id, kept)| (*id, kept));
+        let rows = self
+            .messages
+            .range(MessageId(behind)..)
+            .map(|(id, kept)| (*id, kept));
         rows.filter(move |(id, kept)| {
             filter.before.is_none_or(|before| *id < before)
                 && filter.ids.as_ref().is_none_or(|ids| ids.contains(id))
@@ -229,12 +345,20 @@ impl State {
 
     fn purge(&mut self, owner: AccountNumber, before: Millis, limit: u32) -> Written {
         let all = Filter::default();
-        let oldest = self.archived(owner, &all).take_while(|(_, kept)| kept.time < before);
+        let oldest = self
+            .archived(owner, &all)
+            .take_while(|(_, kept)| kept.time < before);
         let oldest: Vec<MessageId> = oldest.map(|(id, _)| id).take(limit as usize).collect();
         for id in &oldest {
-            let waits = self.owned(owner).is_some_and(|record| record.waiting.contains(id));
+            let waits = self
+                .owned(owner)
+                .is_some_and(|record| record.waiting.contains(id));
             self.let_go(*id, |of| of.account == owner && !waits);
-            let owners = self.messages.get_mut(id).into_iter().flat_map(|kept| &mut kept.owners);
+            let owners = self
+                .messages
+                .get_mut(id)
+                .into_iter()
+                .flat_map(|kept| &mut kept.owners);
             for own in owners.filter(|of| of.account == owner) {
                 own.role.archived = false;
             }
@@ -251,15 +375,25 @@ impl State {
             messages: self.messages.len() as u64,
             archived: owners().filter(|owner| owner.role.archived).count() as u64,
             waiting: waiting().count() as u64,
-            without_message: waiting().filter(|id| !self.messages.contains_key(id)).count() as u64,
-            without_entry: self.messages.values().filter(|kept| kept.owners.is_empty()).count() as u64,
-            unreadable: (self.messages.len() - self.messages.values().filter(readable).count()) as u64,
+            without_message: waiting()
+                .filter(|id| !self.messages.contains_key(id))
+                .count() as u64,
+            without_entry: self
+                .messages
+                .values()
+                .filter(|kept| kept.owners.is_empty())
+                .count() as u64,
+            unreadable: (self.messages.len() - self.messages.values().filter(readable).count())
+                as u64,
             ..Verified::default()
         }
     }
 
     pub fn taken(&mut self, owner: AccountNumber, id: MessageId) {
-        if self.owner(owner).is_ok_and(|record| record.waiting.remove(&id)) {
+        if self
+            .owner(owner)
+            .is_ok_and(|record| record.waiting.remove(&id))
+        {
             self.let_go(id, |of| of.account == owner && !of.role.archived);
         }
     }
@@ -275,12 +409,15 @@ impl State {
     }
 
     pub(super) fn existing(&mut self, jid: &BareJid) -> Result<&mut Record, StoreError> {
-        self.accounts.get_mut(jid).ok_or_else(|| StoreError::no_account(jid))
+        self.accounts
+            .get_mut(jid)
+            .ok_or_else(|| StoreError::no_account(jid))
     }
 
     pub(super) fn owner(&mut self, owner: AccountNumber) -> Result<&mut Record, StoreError> {
         let jid = self.numbers.get(&owner);
-        jid.and_then(|jid| self.accounts.get_mut(jid)).ok_or_else(|| StoreError::no_owner(owner))
+        jid.and_then(|jid| self.accounts.get_mut(jid))
+            .ok_or_else(|| StoreError::no_owner(owner))
     }
 
     pub(super) fn create_account(
@@ -296,7 +433,12 @@ impl State {
         self.last_number += 1;
         let number = AccountNumber(self.last_number);
         let record = Record {
-            account: Account { number, jid: jid.clone(), created, banned: None },
+            account: Account {
+                number,
+                jid: jid.clone(),
+                created,
+                banned: None,
+            },
             secrets,
             last_logout: None,
             roster: OwnRoster::new(roster_epoch),
@@ -327,7 +469,10 @@ impl State {
 
 fn block(record: &mut Record, jids: Vec<Jid>, limit: u32) -> Result<Written, StoreError> {
     let mut blocked = record.blocked.clone();
-    let added: Vec<Jid> = jids.into_iter().filter(|jid| blocked.insert(jid.clone())).collect();
+    let added: Vec<Jid> = jids
+        .into_iter()
+        .filter(|jid| blocked.insert(jid.clone()))
+        .collect();
     if blocked.len() > limit as usize {
         return Err(StoreError::block_list_full(limit));
     }
@@ -340,7 +485,9 @@ fn unblock(record: &mut Record, jids: &[Jid]) -> Vec<Jid> {
     if jids.is_empty() {
         return std::mem::take(&mut record.blocked).into_iter().collect();
     }
-    jids.iter().filter_map(|jid| record.blocked.take(jid)).collect()
+    jids.iter()
+        .filter_map(|jid| record.blocked.take(jid))
+        .collect()
 }
 
 fn set_item(
@@ -351,7 +498,10 @@ fn set_item(
     limit_bytes: u64,
 ) -> Result<Written, StoreError> {
     let items = record.items.entry(collection).or_default();
-    let others = items.iter().filter(|item| *item.0 != key).map(|item| item.0.len() + item.1.len());
+    let others = items
+        .iter()
+        .filter(|item| *item.0 != key)
+        .map(|item| item.0.len() + item.1.len());
     let bytes = others.sum::<usize>() + key.len() + value.len();
     if bytes as u64 > limit_bytes {
         return Err(StoreError::collection_full(limit_bytes));

@@ -19,8 +19,16 @@ impl Memory {
 impl Upgrade for Memory {
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         self.read(|state| {
-            let version = if state.prepared.is_some() { EARLIER } else { NEWEST };
-            Ok(SchemaStatus { version, prepared: NEWEST, newest: NEWEST })
+            let version = if state.prepared.is_some() {
+                EARLIER
+            } else {
+                NEWEST
+            };
+            Ok(SchemaStatus {
+                version,
+                prepared: NEWEST,
+                newest: NEWEST,
+            })
         })
     }
 

@@ -39,7 +39,12 @@ pub struct Gate {
 
 impl Gate {
     pub fn new(bounds: Bounds) -> Gate {
-        Gate { bounds, rows: AtomicU64::new(0), bytes: AtomicU64::new(0), filled: Notify::new() }
+        Gate {
+            bounds,
+            rows: AtomicU64::new(0),
+            bytes: AtomicU64::new(0),
+            filled: Notify::new(),
+        }
     }
 
     /// Refuses messages that there is no room for. With [`WhenFull::Drop`] that is so far above the bound that it
@@ -98,7 +103,10 @@ mod tests {
 
     #[test]
     fn messages_are_refused_at_the_bound() {
-        let gate = Gate::new(Bounds { max_bytes: 800, when_full: WhenFull::Wait });
+        let gate = Gate::new(Bounds {
+            max_bytes: 800,
+            when_full: WhenFull::Wait,
+        });
         gate.put(1, 799);
         assert_eq!(gate.admit(), Ok(()));
         gate.put(1, 1);
@@ -106,14 +114,21 @@ mod tests {
         gate.gone(1, 1);
         assert_eq!(gate.admit(), Ok(()));
         gate.gone(9, 9_999);
-        gate.set(&OutboxSize { rows: 3, bytes: 900, oldest: None });
+        gate.set(&OutboxSize {
+            rows: 3,
+            bytes: 900,
+            oldest: None,
+        });
         assert!(gate.admit().is_err());
     }
 
     #[test]
     fn where_the_oldest_go_there_is_time_to_throw_them_away() {
         for (max_bytes, most) in [(800, 800 + SLACK_BYTES), (1 << 40, (1 << 40) / 8 * 9)] {
-            let gate = Gate::new(Bounds { max_bytes, when_full: WhenFull::Drop });
+            let gate = Gate::new(Bounds {
+                max_bytes,
+                when_full: WhenFull::Drop,
+            });
             gate.put(1, most - 1);
             assert_eq!(gate.admit(), Ok(()));
             gate.put(1, 1);

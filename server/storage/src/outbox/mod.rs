@@ -94,13 +94,21 @@ impl AccountEvent {
         let (change, account, reason) = match write {
             Write::CreateAccount { jid, .. } => (AccountChange::Created, jid, None),
             Write::SetSecrets { jid, .. } => (AccountChange::PasswordChanged, jid, None),
-            Write::SetBan { jid, reason: Some(reason) } => (AccountChange::Banned, jid, Some(reason.clone())),
+            Write::SetBan {
+                jid,
+                reason: Some(reason),
+            } => (AccountChange::Banned, jid, Some(reason.clone())),
             Write::SetBan { jid, reason: None } => (AccountChange::Unbanned, jid, None),
             Write::RemoveAccount { jid } => (AccountChange::Removed, jid, None),
             _ => return None,
         };
         let is_a_users = account.domain() != cluster::RESERVED_DOMAIN;
-        is_a_users.then(|| AccountEvent { change, account: account.clone(), time: now, reason })
+        is_a_users.then(|| AccountEvent {
+            change,
+            account: account.clone(),
+            time: now,
+            reason,
+        })
     }
 }
 
@@ -124,7 +132,12 @@ pub struct Deleted {
 /// Reading. What is deleted, is by [`Write::ConfirmEvents`] and [`Write::DiscardEvents`], under a lease.
 pub trait Outbox: Send + Sync {
     /// The oldest rows behind a place: as many as come to at most `bytes`, at most `rows`, and one at least, however large.
-    fn outbox<'a>(&'a self, after: OutboxPosition, bytes: u64, rows: u32) -> StoreFut<'a, Vec<OutboxRow>>;
+    fn outbox<'a>(
+        &'a self,
+        after: OutboxPosition,
+        bytes: u64,
+        rows: u32,
+    ) -> StoreFut<'a, Vec<OutboxRow>>;
     /// Also tells the store itself, which counts only what this server writes.
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
     /// Resolves when this server has written a row since it was last asked; never, where none are written.

@@ -56,7 +56,8 @@ impl Packer {
         write_number(draft.time, row);
         for owner in &draft.owners {
             let role = owner.role;
-            let bits = u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
+            let bits =
+                u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
             write_number(owner.account.0 << 3 | bits, row);
         }
         row.push(0);
@@ -107,7 +108,9 @@ impl OutboxRow {
     pub fn items(&self) -> Option<Vec<Item>> {
         let mut rest: &[u8] = &self.content;
         let mut items = Vec::new();
-        let (VERSION, bytes) = take_byte(rest)? else { return None };
+        let (VERSION, bytes) = take_byte(rest)? else {
+            return None;
+        };
         rest = bytes;
         while !rest.is_empty() {
             let (kind, bytes) = take_byte(rest)?;
@@ -130,12 +133,25 @@ impl OutboxRow {
             if number == 0 {
                 break;
             }
-            let role = Role { waits: number & 1 != 0, archived: number & 2 != 0, sent: number & 4 != 0 };
-            owners.push(Owner { account: AccountNumber(number >> 3), role, peer: RemoteJidHash::default() });
+            let role = Role {
+                waits: number & 1 != 0,
+                archived: number & 2 != 0,
+                sent: number & 4 != 0,
+            };
+            owners.push(Owner {
+                account: AccountNumber(number >> 3),
+                role,
+                peer: RemoteJidHash::default(),
+            });
         }
         let stanza = read_bytes(rest)?;
         let stanza = self.content.slice_ref(stanza);
-        Some(SavedMessage { id, time, owners, stanza })
+        Some(SavedMessage {
+            id,
+            time,
+            owners,
+            stanza,
+        })
     }
 }
 
@@ -152,7 +168,12 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
             Some(std::str::from_utf8(reason).ok()?.to_owned())
         }
     };
-    Some(AccountEvent { change, account, time, reason })
+    Some(AccountEvent {
+        change,
+        account,
+        time,
+        reason,
+    })
 }
 
 fn take_byte(bytes: &[u8]) -> Option<(u8, &[u8])> {
@@ -178,7 +199,11 @@ mod tests {
     use crate::outbox::OutboxPosition;
 
     fn row(content: Vec<u8>) -> OutboxRow {
-        OutboxRow { place: OutboxPosition(1), first: MessageId(100), content: Bytes::from(content) }
+        OutboxRow {
+            place: OutboxPosition(1),
+            first: MessageId(100),
+            content: Bytes::from(content),
+        }
     }
 
     fn draft(owners: &[(u64, Role)], stanza: &str) -> Draft {
@@ -187,41 +212,73 @@ mod tests {
             role: *role,
             peer: RemoteJidHash(0),
         });
-        Draft { time: 1_700_000_000_123, owners: owners.collect(), stanza: Bytes::from(stanza.to_owned()) }
+        Draft {
+            time: 1_700_000_000_123,
+            owners: owners.collect(),
+            stanza: Bytes::from(stanza.to_owned()),
+        }
     }
 
-    const SENT: Role = Role { waits: false, archived: true, sent: true };
+    const SENT: Role = Role {
+        waits: false,
+        archived: true,
+        sent: true,
+    };
 
     fn event(change: AccountChange, reason: Option<&str>) -> AccountEvent {
         let account = BareJid::parse("romeo@example.com").expect("an address");
-        AccountEvent { change, account, time: 7, reason: reason.map(str::to_owned) }
+        AccountEvent {
+            change,
+            account,
+            time: 7,
+            reason: reason.map(str::to_owned),
+        }
     }
 
     #[test]
     fn what_is_packed_is_unpacked() {
         let drafts = [
-            draft(&[(1, SENT), (1 << 40, Role::QUEUED)], "<message><body>\u{1f600}</body></message>"),
+            draft(
+                &[(1, SENT), (1 << 40, Role::QUEUED)],
+                "<message><body>\u{1f600}</body></message>",
+            ),
             draft(&[], "<message/>"),
             draft(&[(3, Role::default())], ""),
         ];
-        let events = CHANGES.map(|change| event(change, (change == AccountChange::Banned).then_some("")));
+        let events =
+            CHANGES.map(|change| event(change, (change == AccountChange::Banned).then_some("")));
         let mut packer = Packer::default();
-        drafts.iter().zip(0..).for_each(|(draft, offset)| packer.message(offset, draft));
+        drafts
+            .iter()
+            .zip(0..)
+            .for_each(|(draft, offset)| packer.message(offset, draft));
         events.iter().for_each(|event| packer.account(event));
-        let [PackedRow { events: 7, content }] = &packer.finish()[..] else { panic!("one row") };
+        let [PackedRow { events: 7, content }] = &packer.finish()[..] else {
+            panic!("one row")
+        };
         let row = row(content.clone());
         let items = row.items().expect("whole");
-        let Item::Message(first) = &items[0] else { panic!("a message") };
+        let Item::Message(first) = &items[0] else {
+            panic!("a message")
+        };
         assert_eq!((first.id, first.time), (MessageId(100), drafts[0].time));
-        assert_eq!((&first.owners, &first.stanza), (&drafts[0].owners, &drafts[0].stanza));
-        let Item::Message(third) = &items[1] else { panic!("a message") };
+        assert_eq!(
+            (&first.owners, &first.stanza),
+            (&drafts[0].owners, &drafts[0].stanza)
+        );
+        let Item::Message(third) = &items[1] else {
+            panic!("a message")
+        };
         assert_eq!((third.id, third.stanza.len()), (MessageId(102), 0));
         let accounts: Vec<Item> = events.into_iter().map(Item::Account).collect();
         assert_eq!(items[2..], accounts);
         for cut in 0..content.len() {
             // A cut between two items leaves whole ones; nothing panics, and nothing is made up.
             let found = self::row(content[..cut].to_vec()).items();
-            assert!(found.is_none_or(|found| items.starts_with(&found)), "cut at {cut}");
+            assert!(
+                found.is_none_or(|found| items.starts_with(&found)),
+                "cut at {cut}"
+            );
         }
     }
 
@@ -232,7 +289,9 @@ mod tests {
         (0..10).for_each(|offset| packer.message(offset, &draft(&[(1, SENT)], &body)));
         let rows = packer.finish();
         assert_eq!(rows.len(), 4);
-        let ids = rows.into_iter().flat_map(|packed| row(packed.content).items().expect("whole"));
+        let ids = rows
+            .into_iter()
+            .flat_map(|packed| row(packed.content).items().expect("whole"));
         let ids: Vec<u64> = ids
             .map(|item| match item {
                 Item::Message(message) => message.id.0,

@@ -29,13 +29,26 @@ pub enum Verb {
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
     /// A roster push to the owner's interested resources.
-    Push { owner: BareJid, item: RosterItem, version: RosterVersion },
+    Push {
+        owner: BareJid,
+        item: RosterItem,
+        version: RosterVersion,
+    },
     /// A push with `subscription='remove'`.
-    PushRemoved { owner: BareJid, contact: BareJid, version: RosterVersion },
+    PushRemoved {
+        owner: BareJid,
+        contact: BareJid,
+        version: RosterVersion,
+    },
     /// The presence of this subscription type goes from one account to the other: to the available
     /// resources (`subscribe`) or the interested ones (the others) of a local recipient, or to the
     /// recipient's server. `stanza` is the presence as it was sent, or `None` if the server generates it.
-    Deliver { from: BareJid, to: BareJid, verb: Verb, stanza: Option<Bytes> },
+    Deliver {
+        from: BareJid,
+        to: BareJid,
+        verb: Verb,
+        stanza: Option<Bytes>,
+    },
     /// `from` sends the current presence of each of its resources to `to` (RFC 6121 section 3.1.5).
     SendPresence { from: BareJid, to: BareJid },
     /// `from` sends `unavailable` of each of its available resources to `to` (section 3.2.2).
@@ -128,7 +141,10 @@ impl Pair {
                 }
                 // Section 3.2.2: while `to` is still subscribed. Who only asked learns of no resource.
                 if verb == Verb::Unsubscribed && before.from {
-                    effects.push(Effect::SendUnavailable { from: from.clone(), to: to.clone() });
+                    effects.push(Effect::SendUnavailable {
+                        from: from.clone(),
+                        to: to.clone(),
+                    });
                 }
             }
         }
@@ -180,7 +196,10 @@ impl Pair {
             Home::Here(side) => Some(side.standing(&own.jid, &other.jid)),
             Home::Remote | Home::Missing => None,
         };
-        let standings = [standing(&self.from, &self.to), standing(&self.to, &self.from)];
+        let standings = [
+            standing(&self.from, &self.to),
+            standing(&self.to, &self.from),
+        ];
         Written::Effects(effects, standings.into_iter().flatten().collect())
     }
 
@@ -208,14 +227,31 @@ impl Pair {
             Home::Here(side) => State::of(side.item.as_ref()).from,
             _ => false,
         };
-        let reply = receive(&mut self.to, &self.from.jid, verb, stanza, self.limits, effects);
+        let reply = receive(
+            &mut self.to,
+            &self.from.jid,
+            verb,
+            stanza,
+            self.limits,
+            effects,
+        );
         let Some(reply) = reply else { return };
         let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
         // Section 3.3.3: the one who unsubscribed sees the resources go.
         if reply == Verb::Unsubscribed && subscribed_before {
-            effects.push(Effect::SendUnavailable { from: to.clone(), to: from.clone() });
+            effects.push(Effect::SendUnavailable {
+                from: to.clone(),
+                to: from.clone(),
+            });
         }
-        receive(&mut self.from, &to, reply, &Bytes::new(), self.limits, effects);
+        receive(
+            &mut self.from,
+            &to,
+            reply,
+            &Bytes::new(),
+            self.limits,
+            effects,
+        );
         if reply == Verb::Subscribed {
             effects.push(Effect::SendPresence { from: to, to: from });
         }
@@ -233,8 +269,17 @@ fn receive(
 ) -> Option<Verb> {
     let request = (verb == Verb::Subscribe).then(|| stanza.clone());
     let deliver = |to: &BareJid| {
-        let (from, to, stanza) = (sender.clone(), to.clone(), (!stanza.is_empty()).then(|| stanza.clone()));
-        Effect::Deliver { from, to, verb, stanza }
+        let (from, to, stanza) = (
+            sender.clone(),
+            to.clone(),
+            (!stanza.is_empty()).then(|| stanza.clone()),
+        );
+        Effect::Deliver {
+            from,
+            to,
+            verb,
+            stanza,
+        }
     };
     let side = match &mut party.home {
         Home::Missing => return None,
@@ -246,10 +291,16 @@ fn receive(
     };
     let after = inbound(State::of(side.item.as_ref()), verb);
     if after.state.pending_in && side.item.is_none() && side.requests >= limits.requests {
-        effects.push(Effect::NoRoom { owner: party.jid.clone() });
+        effects.push(Effect::NoRoom {
+            owner: party.jid.clone(),
+        });
         return None;
     }
-    let shown = side.set(sender, after.state, request.as_ref().unwrap_or(&Bytes::new()));
+    let shown = side.set(
+        sender,
+        after.state,
+        request.as_ref().unwrap_or(&Bytes::new()),
+    );
     if after.deliver {
         effects.push(deliver(&party.jid));
     }
@@ -260,9 +311,23 @@ fn receive(
 }
 
 impl Side {
-    pub fn new(version: RosterVersion, item: Option<RosterItem>, listed: u32, requests: u32) -> Side {
+    pub fn new(
+        version: RosterVersion,
+        item: Option<RosterItem>,
+        listed: u32,
+        requests: u32,
+    ) -> Side {
         let was_asked = item.as_ref().is_some_and(|item| item.request.is_some());
-        Side { item, version, listed, requests, changed: false, pushed: false, since: version, was_asked }
+        Side {
+            item,
+            version,
+            listed,
+            requests,
+            changed: false,
+            pushed: false,
+            since: version,
+            was_asked,
+        }
     }
 
     fn standing(&self, owner: &BareJid, contact: &BareJid) -> Standing {
@@ -271,7 +336,9 @@ impl Side {
         Standing {
             owner: owner.clone(),
             contact: contact.clone(),
-            item: item.filter(|item| item.listed).map(|item| (item.subscription, item.ask)),
+            item: item
+                .filter(|item| item.listed)
+                .map(|item| (item.subscription, item.ask)),
             since: self.since,
             version: self.version,
             requests: i32::from(is_asked) - i32::from(self.was_asked),
@@ -279,7 +346,12 @@ impl Side {
     }
 
     /// The owner's own act, which may make the contact an item of its roster.
-    fn set_own(&mut self, contact: &BareJid, state: State, limits: RosterLimits) -> Result<bool, StoreError> {
+    fn set_own(
+        &mut self,
+        contact: &BareJid,
+        state: State,
+        limits: RosterLimits,
+    ) -> Result<bool, StoreError> {
         let listed = self.item.as_ref().is_some_and(|item| item.listed);
         if state.is_shown() && !listed && self.listed >= limits.items {
             return Err(StoreError::roster_full(limits.items));
@@ -291,7 +363,10 @@ impl Side {
     /// sees a difference, which has a version of its own then.
     fn set(&mut self, contact: &BareJid, state: State, stanza: &Bytes) -> bool {
         let before = self.item.clone();
-        let mut item = self.item.take().unwrap_or_else(|| RosterItem::unlisted(contact.clone()));
+        let mut item = self
+            .item
+            .take()
+            .unwrap_or_else(|| RosterItem::unlisted(contact.clone()));
         state.write_to(&mut item, stanza);
         item.listed |= state.is_shown();
         if item.listed || item.request.is_some() {
@@ -308,16 +383,30 @@ impl Side {
 
     fn push(&self, owner: &BareJid) -> Option<Effect> {
         let item = self.item.clone()?;
-        Some(Effect::Push { owner: owner.clone(), item, version: self.version })
+        Some(Effect::Push {
+            owner: owner.clone(),
+            item,
+            version: self.version,
+        })
     }
 }
 
 impl Standing {
     /// After an item was set, which has a version of its own and leaves the contact's request as it was.
     pub fn of_item(owner: BareJid, item: &RosterItem, version: RosterVersion) -> Standing {
-        let since = RosterVersion { counter: version.counter.saturating_sub(1), ..version };
+        let since = RosterVersion {
+            counter: version.counter.saturating_sub(1),
+            ..version
+        };
         let (contact, now) = (item.contact.clone(), Some((item.subscription, item.ask)));
-        Standing { owner, contact, item: now, since, version, requests: 0 }
+        Standing {
+            owner,
+            contact,
+            item: now,
+            since,
+            version,
+            requests: 0,
+        }
     }
 }
 

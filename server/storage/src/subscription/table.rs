@@ -39,21 +39,45 @@ pub struct Inbound {
 pub fn outbound(state: State, verb: Verb) -> Outbound {
     match verb {
         // Always routed: the contact's server may have forgotten (tables 2 and 3).
-        Verb::Subscribe => Outbound { state: State { pending_out: !state.to, ..state }, route: true },
-        Verb::Unsubscribe => {
-            Outbound { state: State { to: false, pending_out: false, ..state }, route: true }
-        }
+        Verb::Subscribe => Outbound {
+            state: State {
+                pending_out: !state.to,
+                ..state
+            },
+            route: true,
+        },
+        Verb::Unsubscribe => Outbound {
+            state: State {
+                to: false,
+                pending_out: false,
+                ..state
+            },
+            route: true,
+        },
         // Table 4: an answer is routed once; without a question it is a pre-approval.
-        Verb::Subscribed if state.pending_in => {
-            Outbound { state: State { pending_in: false, from: true, ..state }, route: true }
-        }
+        Verb::Subscribed if state.pending_in => Outbound {
+            state: State {
+                pending_in: false,
+                from: true,
+                ..state
+            },
+            route: true,
+        },
         Verb::Subscribed => {
             let approved = state.approved || !state.from;
-            Outbound { state: State { approved, ..state }, route: false }
+            Outbound {
+                state: State { approved, ..state },
+                route: false,
+            }
         }
         // Table 5: routed if it takes something away. It ends a pre-approval, too (section 3.4.2).
         Verb::Unsubscribed => Outbound {
-            state: State { from: false, pending_in: false, approved: false, ..state },
+            state: State {
+                from: false,
+                pending_in: false,
+                approved: false,
+                ..state
+            },
             route: state.from || state.pending_in,
         },
     }
@@ -61,31 +85,64 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
 
 /// Section A.3, tables 6 to 9.
 pub fn inbound(state: State, verb: Verb) -> Inbound {
-    let ignored = Inbound { state, deliver: false, reply: None };
+    let ignored = Inbound {
+        state,
+        deliver: false,
+        reply: None,
+    };
     match verb {
         // Table 6: granted already, or beforehand (section 3.4.2).
         Verb::Subscribe if state.from || state.approved => {
-            let state = State { from: true, pending_in: false, ..state };
-            Inbound { state, reply: Some(Verb::Subscribed), ..ignored }
+            let state = State {
+                from: true,
+                pending_in: false,
+                ..state
+            };
+            Inbound {
+                state,
+                reply: Some(Verb::Subscribed),
+                ..ignored
+            }
         }
         // A repeated question is not delivered again; its newest wording is what is kept.
-        Verb::Subscribe => {
-            Inbound { state: State { pending_in: true, ..state }, deliver: !state.pending_in, reply: None }
-        }
+        Verb::Subscribe => Inbound {
+            state: State {
+                pending_in: true,
+                ..state
+            },
+            deliver: !state.pending_in,
+            reply: None,
+        },
         // Table 7.
         Verb::Unsubscribe if state.from || state.pending_in => Inbound {
-            state: State { from: false, pending_in: false, ..state },
+            state: State {
+                from: false,
+                pending_in: false,
+                ..state
+            },
             deliver: true,
             reply: Some(Verb::Unsubscribed),
         },
         // Table 8: only who asked is answered.
-        Verb::Subscribed if state.pending_out => {
-            Inbound { state: State { to: true, pending_out: false, ..state }, deliver: true, reply: None }
-        }
+        Verb::Subscribed if state.pending_out => Inbound {
+            state: State {
+                to: true,
+                pending_out: false,
+                ..state
+            },
+            deliver: true,
+            reply: None,
+        },
         // Table 9.
-        Verb::Unsubscribed if state.to || state.pending_out => {
-            Inbound { state: State { to: false, pending_out: false, ..state }, deliver: true, reply: None }
-        }
+        Verb::Unsubscribed if state.to || state.pending_out => Inbound {
+            state: State {
+                to: false,
+                pending_out: false,
+                ..state
+            },
+            deliver: true,
+            reply: None,
+        },
         Verb::Unsubscribe | Verb::Subscribed | Verb::Unsubscribed => ignored,
     }
 }
@@ -93,7 +150,9 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
 impl State {
     /// A contact that is not in the roster is in the state "None" (section A.1).
     pub fn of(item: Option<&RosterItem>) -> State {
-        let Some(item) = item else { return State::default() };
+        let Some(item) = item else {
+            return State::default();
+        };
         State {
             to: item.subscription.to(),
             from: item.subscription.from(),
@@ -125,19 +184,49 @@ impl State {
 mod tests {
     use super::*;
 
-    const NONE: State =
-        State { to: false, from: false, pending_out: false, pending_in: false, approved: false };
-    const NONE_OUT: State = State { pending_out: true, ..NONE };
-    const NONE_IN: State = State { pending_in: true, ..NONE };
-    const NONE_OUT_IN: State = State { pending_out: true, pending_in: true, ..NONE };
+    const NONE: State = State {
+        to: false,
+        from: false,
+        pending_out: false,
+        pending_in: false,
+        approved: false,
+    };
+    const NONE_OUT: State = State {
+        pending_out: true,
+        ..NONE
+    };
+    const NONE_IN: State = State {
+        pending_in: true,
+        ..NONE
+    };
+    const NONE_OUT_IN: State = State {
+        pending_out: true,
+        pending_in: true,
+        ..NONE
+    };
     const TO: State = State { to: true, ..NONE };
-    const TO_IN: State = State { to: true, pending_in: true, ..NONE };
+    const TO_IN: State = State {
+        to: true,
+        pending_in: true,
+        ..NONE
+    };
     const FROM: State = State { from: true, ..NONE };
-    const FROM_OUT: State = State { from: true, pending_out: true, ..NONE };
-    const BOTH: State = State { to: true, from: true, ..NONE };
+    const FROM_OUT: State = State {
+        from: true,
+        pending_out: true,
+        ..NONE
+    };
+    const BOTH: State = State {
+        to: true,
+        from: true,
+        ..NONE
+    };
 
     const fn approved(state: State) -> State {
-        State { approved: true, ..state }
+        State {
+            approved: true,
+            ..state
+        }
     }
 
     /// The rows of each table of section A.2: existing state, route?, new state.
@@ -270,7 +359,10 @@ mod tests {
             for (before, route, after) in rows {
                 assert_eq!(
                     outbound(before, verb),
-                    Outbound { state: after, route },
+                    Outbound {
+                        state: after,
+                        route
+                    },
                     "{verb:?} in {before:?}"
                 );
             }
@@ -281,7 +373,11 @@ mod tests {
     fn every_cell_of_section_a_3() {
         for (verb, rows) in INBOUND {
             for (before, deliver, state, reply) in rows {
-                let expected = Inbound { state, deliver, reply };
+                let expected = Inbound {
+                    state,
+                    deliver,
+                    reply,
+                };
                 assert_eq!(inbound(before, verb), expected, "{verb:?} in {before:?}");
             }
         }
@@ -291,9 +387,16 @@ mod tests {
     #[test]
     fn what_was_approved_beforehand_is_granted_without_asking() {
         for (before, after) in [(NONE, FROM), (NONE_OUT, FROM_OUT), (TO, BOTH)] {
-            let expected = Inbound { state: approved(after), deliver: false, reply: SUBSCRIBED };
+            let expected = Inbound {
+                state: approved(after),
+                deliver: false,
+                reply: SUBSCRIBED,
+            };
             assert_eq!(inbound(approved(before), Verb::Subscribe), expected);
-            let taken_back = Outbound { state: before, route: false };
+            let taken_back = Outbound {
+                state: before,
+                route: false,
+            };
             assert_eq!(outbound(approved(before), Verb::Unsubscribed), taken_back);
         }
     }
@@ -302,8 +405,9 @@ mod tests {
     fn a_state_survives_its_roster_item() {
         let states = OUTBOUND[0].1.map(|row| row.0);
         for state in states.into_iter().chain(states.map(approved)) {
-            let mut item =
-                RosterItem::new(xmpp_core::BareJid::parse("juliet@example.com").expect("an address"));
+            let mut item = RosterItem::new(
+                xmpp_core::BareJid::parse("juliet@example.com").expect("an address"),
+            );
             state.write_to(&mut item, &Bytes::from_static(b"<presence/>"));
             assert_eq!(State::of(Some(&item)), state);
         }

@@ -3,14 +3,20 @@
 use super::*;
 use crate::Subscription;
 
-const LIMITS: RosterLimits = RosterLimits { items: 10, requests: 10 };
+const LIMITS: RosterLimits = RosterLimits {
+    items: 10,
+    requests: 10,
+};
 
 fn jid(text: &str) -> BareJid {
     BareJid::parse(text).expect("an address")
 }
 
 fn party(name: &str, home: Home) -> Party {
-    Party { jid: jid(&format!("{name}@example.com")), home }
+    Party {
+        jid: jid(&format!("{name}@example.com")),
+        home,
+    }
 }
 
 fn here() -> Home {
@@ -19,16 +25,28 @@ fn here() -> Home {
 
 /// Two local accounts that know nothing of each other.
 fn romeo_and_juliet() -> Pair {
-    Pair { from: party("romeo", here()), to: party("juliet", here()), limits: LIMITS }
+    Pair {
+        from: party("romeo", here()),
+        to: party("juliet", here()),
+        limits: LIMITS,
+    }
 }
 
 /// The other one acts, from here on.
 fn turn(pair: Pair) -> Pair {
-    Pair { from: pair.to, to: pair.from, limits: pair.limits }
+    Pair {
+        from: pair.to,
+        to: pair.from,
+        limits: pair.limits,
+    }
 }
 
 fn send(pair: &mut Pair, verb: Verb) -> Vec<String> {
-    let stanza = if verb == Verb::Subscribe { Bytes::from_static(b"<presence/>") } else { Bytes::new() };
+    let stanza = if verb == Verb::Subscribe {
+        Bytes::from_static(b"<presence/>")
+    } else {
+        Bytes::new()
+    };
     let effects = pair.send(verb, &stanza).expect("room in the rosters");
     written(&effects)
 }
@@ -37,9 +55,17 @@ fn send(pair: &mut Pair, verb: Verb) -> Vec<String> {
 fn written(effects: &[Effect]) -> Vec<String> {
     let name = |jid: &BareJid| jid.local().unwrap_or_default().to_owned();
     let line = |effect: &Effect| match effect {
-        Effect::Push { owner, item, version } => {
+        Effect::Push {
+            owner,
+            item,
+            version,
+        } => {
             let flags = [(item.ask, " ask"), (item.approved, " approved")];
-            let flags: String = flags.iter().filter(|flag| flag.0).map(|flag| flag.1).collect();
+            let flags: String = flags
+                .iter()
+                .filter(|flag| flag.0)
+                .map(|flag| flag.1)
+                .collect();
             let subscription = item.subscription.as_str();
             format!(
                 "push {}: {} {subscription}{flags} #{}",
@@ -48,16 +74,32 @@ fn written(effects: &[Effect]) -> Vec<String> {
                 version.counter
             )
         }
-        Effect::PushRemoved { owner, contact, version } => {
-            format!("push {}: {} removed #{}", name(owner), name(contact), version.counter)
+        Effect::PushRemoved {
+            owner,
+            contact,
+            version,
+        } => {
+            format!(
+                "push {}: {} removed #{}",
+                name(owner),
+                name(contact),
+                version.counter
+            )
         }
-        Effect::Deliver { from, to, verb, stanza } => {
+        Effect::Deliver {
+            from,
+            to,
+            verb,
+            stanza,
+        } => {
             let payload = if stanza.is_some() { " as it came" } else { "" };
             format!("{} to {}: {verb:?}{payload}", name(from), name(to)).to_lowercase()
         }
         Effect::SendPresence { from, to } => format!("{} to {}: presence", name(from), name(to)),
         Effect::NoRoom { owner } => format!("no room for {}", name(owner)),
-        Effect::SendUnavailable { from, to } => format!("{} to {}: unavailable", name(from), name(to)),
+        Effect::SendUnavailable { from, to } => {
+            format!("{} to {}: unavailable", name(from), name(to))
+        }
     };
     effects.iter().map(line).collect()
 }
@@ -84,11 +126,17 @@ fn a_request_is_asked_and_granted() {
     let mut pair = romeo_and_juliet();
     assert_eq!(
         send(&mut pair, Verb::Subscribe),
-        ["push romeo: juliet none ask #1", "romeo to juliet: subscribe as it came"]
+        [
+            "push romeo: juliet none ask #1",
+            "romeo to juliet: subscribe as it came"
+        ]
     );
     // Section A.1: a mere request is noted, and is no item of the roster.
     let kept = item(&pair.to).expect("the request is kept");
-    assert_eq!((kept.listed, kept.request.as_deref()), (false, Some(&b"<presence/>"[..])));
+    assert_eq!(
+        (kept.listed, kept.request.as_deref()),
+        (false, Some(&b"<presence/>"[..]))
+    );
 
     let mut pair = turn(pair);
     assert_eq!(
@@ -120,10 +168,25 @@ fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     let mut pair = turn(pair);
-    pair.send(Verb::Subscribe, &Bytes::from_static(b"<presence id='hers'/>")).expect("room");
+    pair.send(
+        Verb::Subscribe,
+        &Bytes::from_static(b"<presence id='hers'/>"),
+    )
+    .expect("room");
     // Each waits for the other now. Juliet no longer asks; Romeo's request to her stays as it came.
-    let effects = pair.send(Verb::Unsubscribe, &Bytes::from_static(b"<presence id='other'/>")).expect("room");
-    assert_eq!(written(&effects), ["push juliet: romeo none #2", "juliet to romeo: unsubscribe as it came"]);
+    let effects = pair
+        .send(
+            Verb::Unsubscribe,
+            &Bytes::from_static(b"<presence id='other'/>"),
+        )
+        .expect("room");
+    assert_eq!(
+        written(&effects),
+        [
+            "push juliet: romeo none #2",
+            "juliet to romeo: unsubscribe as it came"
+        ]
+    );
     let kept = item(&pair.from).and_then(|item| item.request.clone());
     assert_eq!(kept.as_deref(), Some(&b"<presence/>"[..]));
 }
@@ -131,7 +194,10 @@ fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
 #[test]
 fn who_is_subscribed_already_is_answered_by_the_server() {
     let mut pair = mutual();
-    assert_eq!(send(&mut pair, Verb::Subscribe), ["juliet to romeo: presence"]);
+    assert_eq!(
+        send(&mut pair, Verb::Subscribe),
+        ["juliet to romeo: presence"]
+    );
 
     // A remote asker that has forgotten gets its answer sent.
     pair.from.home = Home::Remote;
@@ -144,7 +210,10 @@ fn who_is_subscribed_already_is_answered_by_the_server() {
 #[test]
 fn what_was_approved_beforehand_is_granted_at_once() {
     let mut pair = turn(romeo_and_juliet());
-    assert_eq!(send(&mut pair, Verb::Subscribed), ["push juliet: romeo none approved #1"]);
+    assert_eq!(
+        send(&mut pair, Verb::Subscribed),
+        ["push juliet: romeo none approved #1"]
+    );
     assert_eq!(send(&mut pair, Verb::Subscribed), [""; 0]);
     let mut pair = turn(pair);
     assert_eq!(
@@ -163,7 +232,10 @@ fn what_was_approved_beforehand_is_granted_at_once() {
 fn an_approval_is_taken_back_without_a_word_to_the_other() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribed);
-    assert_eq!(send(&mut pair, Verb::Unsubscribed), ["push romeo: juliet none #2"]);
+    assert_eq!(
+        send(&mut pair, Verb::Unsubscribed),
+        ["push romeo: juliet none #2"]
+    );
     assert_eq!(send(&mut pair, Verb::Unsubscribed), [""; 0]);
 }
 
@@ -174,7 +246,10 @@ fn a_denied_request_leaves_no_trace_and_shows_no_resource() {
     let mut pair = turn(pair);
     assert_eq!(
         send(&mut pair, Verb::Unsubscribed),
-        ["juliet to romeo: unsubscribed", "push romeo: juliet none #2"]
+        [
+            "juliet to romeo: unsubscribed",
+            "push romeo: juliet none #2"
+        ]
     );
     assert_eq!(item(&pair.from), None);
 }
@@ -233,7 +308,9 @@ fn the_other_server_is_told_and_answered() {
 fn a_removed_item_ends_both_subscriptions() {
     let mut pair = mutual();
     assert_eq!(
-        pair.remove().map(|effects| written(&effects)).expect("listed"),
+        pair.remove()
+            .map(|effects| written(&effects))
+            .expect("listed"),
         [
             "push romeo: juliet removed #4",
             "romeo to juliet: unsubscribe",
@@ -244,7 +321,10 @@ fn a_removed_item_ends_both_subscriptions() {
             "push juliet: romeo none #5"
         ]
     );
-    assert_eq!(item(&pair.to).map(|item| item.subscription), Some(Subscription::None));
+    assert_eq!(
+        item(&pair.to).map(|item| item.subscription),
+        Some(Subscription::None)
+    );
     assert!(matches!(pair.remove(), Err(StoreError::Conflict(_))));
 }
 
@@ -253,8 +333,13 @@ fn a_removed_item_takes_its_open_request_with_it() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     assert_eq!(
-        pair.remove().map(|effects| written(&effects)).expect("listed"),
-        ["push romeo: juliet removed #2", "romeo to juliet: unsubscribe"]
+        pair.remove()
+            .map(|effects| written(&effects))
+            .expect("listed"),
+        [
+            "push romeo: juliet removed #2",
+            "romeo to juliet: unsubscribe"
+        ]
     );
     assert_eq!(item(&pair.to), None);
     // A request that waits is not an item that could be removed.
@@ -284,22 +369,40 @@ fn an_account_that_goes_is_taken_off_the_rosters() {
 fn nobody_is_there_and_nothing_is_said() {
     let mut pair = romeo_and_juliet();
     pair.to.home = Home::Missing;
-    assert_eq!(send(&mut pair, Verb::Subscribe), ["push romeo: juliet none ask #1"]);
+    assert_eq!(
+        send(&mut pair, Verb::Subscribe),
+        ["push romeo: juliet none ask #1"]
+    );
     let mut pair = romeo_and_juliet();
     pair.from.home = Home::Missing;
     assert_eq!(send(&mut pair, Verb::Subscribe), [""; 0]);
-    let mut pair = Pair { from: party("romeo", here()), to: party("romeo", here()), limits: LIMITS };
+    let mut pair = Pair {
+        from: party("romeo", here()),
+        to: party("romeo", here()),
+        limits: LIMITS,
+    };
     assert_eq!(send(&mut pair, Verb::Subscribe), [""; 0]);
 }
 
 #[test]
 fn rosters_are_bounded() {
     let full = || Home::Here(Side::new(RosterVersion::default(), None, 10, 10));
-    let mut pair = Pair { from: party("romeo", full()), to: party("juliet", here()), limits: LIMITS };
+    let mut pair = Pair {
+        from: party("romeo", full()),
+        to: party("juliet", here()),
+        limits: LIMITS,
+    };
     let refused = pair.send(Verb::Subscribe, &Bytes::new());
     assert!(matches!(refused, Err(StoreError::Full(_))));
     // The asked one's bound is none of the asker's business.
-    let mut pair = Pair { from: party("romeo", here()), to: party("juliet", full()), limits: LIMITS };
-    assert_eq!(send(&mut pair, Verb::Subscribe), ["push romeo: juliet none ask #1", "no room for juliet"]);
+    let mut pair = Pair {
+        from: party("romeo", here()),
+        to: party("juliet", full()),
+        limits: LIMITS,
+    };
+    assert_eq!(
+        send(&mut pair, Verb::Subscribe),
+        ["push romeo: juliet none ask #1", "no room for juliet"]
+    );
     assert_eq!(item(&pair.to), None);
 }

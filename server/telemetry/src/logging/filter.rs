@@ -33,11 +33,15 @@ impl TargetFilter {
             ("aws_config", LevelFilter::OFF),
         ];
         let own = OWN.iter().map(|name| (*name, level));
-        let configured = filters.iter().map(|filter| (filter.target.as_str(), level_filter(filter.level)));
+        let configured = filters
+            .iter()
+            .map(|filter| (filter.target.as_str(), level_filter(filter.level)));
         let prefixes = libraries.into_iter().chain(own).chain(configured);
         TargetFilter {
             default: level.min(LevelFilter::WARN),
-            prefixes: prefixes.map(|(prefix, level)| (prefix.to_owned(), level)).collect(),
+            prefixes: prefixes
+                .map(|(prefix, level)| (prefix.to_owned(), level))
+                .collect(),
         }
     }
 
@@ -60,7 +64,11 @@ impl TargetFilter {
 impl<S: Subscriber> Layer<S> for TargetFilter {
     /// The result is cached, so the prefixes are searched once per call site and reload.
     fn register_callsite(&self, metadata: &'static Metadata<'static>) -> Interest {
-        if self.allows(metadata) { Interest::always() } else { Interest::never() }
+        if self.allows(metadata) {
+            Interest::always()
+        } else {
+            Interest::never()
+        }
     }
 
     fn enabled(&self, metadata: &Metadata<'_>, _: Context<'_, S>) -> bool {
@@ -68,7 +76,11 @@ impl<S: Subscriber> Layer<S> for TargetFilter {
     }
 
     fn max_level_hint(&self) -> Option<LevelFilter> {
-        self.prefixes.iter().map(|(_, level)| *level).chain([self.default]).max()
+        self.prefixes
+            .iter()
+            .map(|(_, level)| *level)
+            .chain([self.default])
+            .max()
     }
 }
 
@@ -94,24 +106,48 @@ mod tests {
 
     #[test]
     fn current_and_former_names_select_the_same_module() {
-        for filter in ["server=debug", "server::c2s=debug", "meerkat=debug", "meerkat_transport::c2s=debug"] {
-            assert_eq!(level(&[filter], "meerkat_transport::c2s::reader"), LevelFilter::DEBUG, "{filter}");
+        for filter in [
+            "server=debug",
+            "server::c2s=debug",
+            "meerkat=debug",
+            "meerkat_transport::c2s=debug",
+        ] {
+            assert_eq!(
+                level(&[filter], "meerkat_transport::c2s::reader"),
+                LevelFilter::DEBUG,
+                "{filter}"
+            );
         }
-        assert_eq!(level(&["server::c2s=debug"], "meerkat_transport::s2s"), LevelFilter::INFO);
+        assert_eq!(
+            level(&["server::c2s=debug"], "meerkat_transport::s2s"),
+            LevelFilter::INFO
+        );
     }
 
     #[test]
     fn a_former_name_does_not_select_modules_that_moved_below_it() {
         let filters = ["server::router=debug"];
-        assert_eq!(level(&filters, "meerkat_router::commit"), LevelFilter::DEBUG);
-        assert_eq!(level(&filters, "meerkat_router::account_cache::shared"), LevelFilter::INFO);
+        assert_eq!(
+            level(&filters, "meerkat_router::commit"),
+            LevelFilter::DEBUG
+        );
+        assert_eq!(
+            level(&filters, "meerkat_router::account_cache::shared"),
+            LevelFilter::INFO
+        );
     }
 
     #[test]
     fn the_longest_prefix_applies() {
         let filters = ["server::plugins::postgres=trace", "server=error"];
-        assert_eq!(level(&filters, "meerkat_backends::postgres::writer"), LevelFilter::TRACE);
-        assert_eq!(level(&filters, "meerkat_backends::sqlite::writer"), LevelFilter::ERROR);
+        assert_eq!(
+            level(&filters, "meerkat_backends::postgres::writer"),
+            LevelFilter::TRACE
+        );
+        assert_eq!(
+            level(&filters, "meerkat_backends::sqlite::writer"),
+            LevelFilter::ERROR
+        );
         assert_eq!(level(&filters, "hyper::proto"), LevelFilter::WARN);
     }
 }

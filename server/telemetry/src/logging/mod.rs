@@ -79,7 +79,10 @@ fn build<W>(
 where
     W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
-    let chosen = Chosen { level: general.log_level, filters: general.log_filters.clone() };
+    let chosen = Chosen {
+        level: general.log_level,
+        filters: general.log_filters.clone(),
+    };
     let (targets, handle) = reload::Layer::new(chosen.targets());
     let lines = fmt::layer().with_writer(writer).with_ansi(colours);
     let lines = match general.log_format {
@@ -87,7 +90,13 @@ where
         LogFormat::Json => lines.json().flatten_event(true).boxed(),
     };
     let subscriber = Registry::default().with(targets).with(lines);
-    (subscriber, Logging { handle, chosen: Mutex::new(chosen) })
+    (
+        subscriber,
+        Logging {
+            handle,
+            chosen: Mutex::new(chosen),
+        },
+    )
 }
 
 #[cfg(test)]
@@ -133,7 +142,12 @@ mod tests {
     }
 
     fn heard(text: &str) -> Vec<&str> {
-        let all = ["server info", "server debug", "library warning", "library info"];
+        let all = [
+            "server info",
+            "server debug",
+            "library warning",
+            "library info",
+        ];
         all.into_iter().filter(|line| text.contains(line)).collect()
     }
 
@@ -145,7 +159,10 @@ mod tests {
             logging.set_level(LogLevel::Debug);
             assert_eq!(logging.level(), LogLevel::Debug);
             speak();
-            assert_eq!(heard(&lines.take()), ["server info", "server debug", "library warning"]);
+            assert_eq!(
+                heard(&lines.take()),
+                ["server info", "server debug", "library warning"]
+            );
             logging.set_level(LogLevel::None);
             speak();
             assert_eq!(lines.take(), "");
@@ -154,8 +171,14 @@ mod tests {
 
     #[test]
     fn filters_are_for_single_parts() {
-        let log_filters = vec!["hyper=info".parse().unwrap(), "server::c2s=error".parse().unwrap()];
-        let general = General { log_filters, ..General::default() };
+        let log_filters = vec![
+            "hyper=info".parse().unwrap(),
+            "server::c2s=error".parse().unwrap(),
+        ];
+        let general = General {
+            log_filters,
+            ..General::default()
+        };
         logged(&general, |logging, lines| {
             speak();
             assert_eq!(heard(&lines.take()), ["library warning", "library info"]);
@@ -167,13 +190,18 @@ mod tests {
 
     #[test]
     fn json_is_one_object_a_line() {
-        let general = General { log_format: LogFormat::Json, ..General::default() };
+        let general = General {
+            log_format: LogFormat::Json,
+            ..General::default()
+        };
         logged(&general, |_, lines| {
             tracing::info!(target: "server", jid = "juliet@localhost/\"x\"", "the session\nbegan");
             tracing::info!(target: "server", "again");
             let text = lines.take();
-            let objects: Vec<serde_json::Value> =
-                text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+            let objects: Vec<serde_json::Value> = text
+                .lines()
+                .map(|line| serde_json::from_str(line).unwrap())
+                .collect();
             assert_eq!(objects.len(), 2);
             assert_eq!(objects[0]["jid"], "juliet@localhost/\"x\"");
             assert_eq!(objects[0]["message"], "the session\nbegan");
@@ -186,7 +214,10 @@ mod tests {
         logged(&General::default(), |_, lines| {
             tracing::info!(target: "server", jid = "juliet@localhost", "the session began");
             let text = lines.take();
-            assert!(text.ends_with(" INFO server: the session began jid=\"juliet@localhost\"\n"), "{text}");
+            assert!(
+                text.ends_with(" INFO server: the session began jid=\"juliet@localhost\"\n"),
+                "{text}"
+            );
             assert!(!text.contains('\u{1b}'));
         });
     }

@@ -17,7 +17,13 @@ const NAMED_VALUES: usize = 8;
 const HEADINGS: [(&str, &[&str]); 6] = [
     (
         "The process",
-        &["process_", "meerkat_build_", "meerkat_certificate_", "meerkat_acme_", "meerkat_spans_"],
+        &[
+            "process_",
+            "meerkat_build_",
+            "meerkat_certificate_",
+            "meerkat_acme_",
+            "meerkat_spans_",
+        ],
     ),
     ("The cluster", &["meerkat_cluster_"]),
     ("The event stream", &["meerkat_events_", "meerkat_outbox_"]),
@@ -42,7 +48,9 @@ fn the_manual_shows_each_metric_as_the_server_describes_it() {
     let file = workspace().join("docs/reference/metrics.md");
     let text = std::fs::read_to_string(&file).expect("docs/reference/metrics.md");
     let (begin, end) = ("<!-- metrics:begin -->\n", "<!-- metrics:end -->");
-    let (before, rest) = text.split_once(begin).expect("the mark where the tables begin");
+    let (before, rest) = text
+        .split_once(begin)
+        .expect("the mark where the tables begin");
     let (shown, after) = rest.split_once(end).expect("the mark where they end");
     let tables = tables();
     if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
@@ -65,12 +73,28 @@ fn tables() -> String {
         format!("\n## {heading}\n\n| metric | type | labels | is |\n|---|---|---|---|\n")
     });
     for (name, family) in families(&everything().exposition()) {
-        let is_below =
-            |(_, prefixes): &(&str, &[&str])| prefixes.iter().any(|prefix| name.starts_with(prefix));
-        let heading = HEADINGS.iter().position(is_below).expect("the last takes all");
-        let total = if family.kind == "counter" { "_total" } else { "" };
-        let (kind, labels, help) = (&family.kind, labels(&family), family.help.trim_end_matches('.'));
-        writeln!(tables[heading], "| `{name}{total}` | {kind} | {labels} | {help} |").expect("a line");
+        let is_below = |(_, prefixes): &(&str, &[&str])| {
+            prefixes.iter().any(|prefix| name.starts_with(prefix))
+        };
+        let heading = HEADINGS
+            .iter()
+            .position(is_below)
+            .expect("the last takes all");
+        let total = if family.kind == "counter" {
+            "_total"
+        } else {
+            ""
+        };
+        let (kind, labels, help) = (
+            &family.kind,
+            labels(&family),
+            family.help.trim_end_matches('.'),
+        );
+        writeln!(
+            tables[heading],
+            "| `{name}{total}` | {kind} | {labels} | {help} |"
+        )
+        .expect("a line");
     }
     tables.reverse();
     tables.concat() + "\n"
@@ -80,8 +104,12 @@ fn tables() -> String {
 fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
-    Operation::ALL.iter().for_each(|operation| metrics.operated(*operation, Duration::ZERO, true));
-    Plugin::ALL.iter().for_each(|plugin| metrics.pooled(*plugin, Pooled::InUse, 0));
+    Operation::ALL
+        .iter()
+        .for_each(|operation| metrics.operated(*operation, Duration::ZERO, true));
+    Plugin::ALL
+        .iter()
+        .for_each(|plugin| metrics.pooled(*plugin, Pooled::InUse, 0));
     metrics
 }
 
@@ -89,7 +117,10 @@ fn everything() -> Arc<Metrics> {
 fn labels(family: &Family) -> String {
     let mut labels: Vec<(String, Vec<String>)> = Vec::new();
     for (_, sample, _) in &family.samples {
-        for (name, value) in sample.split("\",").filter_map(|label| label.split_once("=\"")) {
+        for (name, value) in sample
+            .split("\",")
+            .filter_map(|label| label.split_once("=\""))
+        {
             let value = value.trim_end_matches('"').to_owned();
             match labels.iter_mut().find(|(known, _)| known == name) {
                 Some((_, values)) if values.contains(&value) => {}

@@ -86,7 +86,8 @@ impl Logins {
     #[cfg(test)]
     pub fn remembered(&self) -> usize {
         let (by_address, by_account) = (&self.by_address, &self.by_account);
-        let by_address = by_address.failures.len() + by_address.shares.len() + by_address.shared.len();
+        let by_address =
+            by_address.failures.len() + by_address.shares.len() + by_address.shared.len();
         by_address + by_account.failures.len() + by_account.from.len()
     }
 
@@ -97,14 +98,21 @@ impl Logins {
 
 impl ByAddress {
     fn refuses(&mut self, pair: Pair, now: Instant) -> bool {
-        let Limit::AtMost(most) = self.most else { return false };
-        let others = self.shared.count(&pair.0, now).saturating_sub(self.shares.count(&pair, now));
+        let Limit::AtMost(most) = self.most else {
+            return false;
+        };
+        let others = self
+            .shared
+            .count(&pair.0, now)
+            .saturating_sub(self.shares.count(&pair, now));
         // Two at least: a share is smaller.
         self.failures.count(&pair, now) >= most || others >= most.max(2)
     }
 
     fn failed(&mut self, pair: Pair, now: Instant) {
-        let Limit::AtMost(most) = self.most else { return };
+        let Limit::AtMost(most) = self.most else {
+            return;
+        };
         self.failures.add(pair, now);
         if self.shares.count(&pair, now) < (most / 10).max(1) {
             self.shares.add(pair, now);
@@ -122,7 +130,9 @@ impl ByAddress {
 
 impl ByAccount {
     fn refuses(&mut self, pair: Pair, now: Instant) -> bool {
-        let Limit::AtMost(most) = self.most else { return false };
+        let Limit::AtMost(most) = self.most else {
+            return false;
+        };
         self.failures.count(&pair.1, now) >= most && self.from.count(&pair, now) > 0
     }
 

@@ -87,7 +87,10 @@ impl Admission {
         let settings = Settings::new(config);
         Admission {
             open: Arc::default(),
-            logins: Mutex::new(Logins::new(settings.failed_per_address, settings.failed_per_account)),
+            logins: Mutex::new(Logins::new(
+                settings.failed_per_address,
+                settings.failed_per_account,
+            )),
             settings: ArcSwap::from_pointee(settings),
             shared: None,
         }
@@ -118,8 +121,16 @@ impl Admission {
 
     /// A place for a connection of which it is not known yet where it comes from: a proxy has to say.
     pub fn enter(&self) -> Result<Permit, Bound> {
-        take(&self.open.all, Limit::AtMost(self.settings.load().connections)).ok_or(Bound::Connections)?;
-        Ok(Permit { open: self.open.clone(), source: None, port: None })
+        take(
+            &self.open.all,
+            Limit::AtMost(self.settings.load().connections),
+        )
+        .ok_or(Bound::Connections)?;
+        Ok(Permit {
+            open: self.open.clone(),
+            source: None,
+            port: None,
+        })
     }
 
     /// Counts a connection by its address as well, once that is known.
@@ -152,41 +163,62 @@ impl Admission {
     /// The right password was given: what failed before from that address to that account was a slip.
     pub async fn logged_in(&self, address: IpAddr, account: &BareJid) {
         self.succeeded_here(address, account);
-        let _ = self.share(address, account.as_str(), Attempt::Succeeded).await;
+        let _ = self
+            .share(address, account.as_str(), Attempt::Succeeded)
+            .await;
     }
 
     /// A wrong one was given. `None`: to no account that there could be.
     pub async fn failed_login(&self, address: IpAddr, account: Option<&BareJid>) {
         self.failed_here(address, account);
-        let _ = self.share(address, account.map_or("", BareJid::as_str), Attempt::Failed).await;
+        let _ = self
+            .share(
+                address,
+                account.map_or("", BareJid::as_str),
+                Attempt::Failed,
+            )
+            .await;
     }
 
     async fn share(&self, address: IpAddr, account: &str, attempt: Attempt) -> Result<(), Bound> {
-        let Some(shared) = &self.shared else { return Ok(()) };
+        let Some(shared) = &self.shared else {
+            return Ok(());
+        };
         let settings = **self.settings.load();
-        shared.attempt(&settings, Source::of(address), account, attempt).await
+        shared
+            .attempt(&settings, Source::of(address), account, attempt)
+            .await
     }
 }
 
 /// What this node counts.
 impl Admission {
     fn check_here(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
-        self.logins.lock().check(Source::of(address), account.as_str(), Instant::now())
+        self.logins
+            .lock()
+            .check(Source::of(address), account.as_str(), Instant::now())
     }
 
     fn succeeded_here(&self, address: IpAddr, account: &BareJid) {
-        self.logins.lock().succeeded(Source::of(address), account.as_str(), Instant::now());
+        self.logins
+            .lock()
+            .succeeded(Source::of(address), account.as_str(), Instant::now());
     }
 
     fn failed_here(&self, address: IpAddr, account: Option<&BareJid>) {
         let account = account.map_or("", BareJid::as_str);
-        self.logins.lock().failed(Source::of(address), account, Instant::now());
+        self.logins
+            .lock()
+            .failed(Source::of(address), account, Instant::now());
     }
 }
 
 impl Settings {
     fn new(config: &Config) -> Settings {
-        let limited = |most, seconds: u32| Limited { most, within: Duration::from_secs(seconds.into()) };
+        let limited = |most, seconds: u32| Limited {
+            most,
+            within: Duration::from_secs(seconds.into()),
+        };
         let auth = &config.auth;
         Settings {
             connections: config.limits.connections.into(),
@@ -205,7 +237,10 @@ impl Settings {
 
 impl Port {
     pub fn new(most: Limit) -> Port {
-        Port { open: Arc::default(), most }
+        Port {
+            open: Arc::default(),
+            most,
+        }
     }
 
     /// Connections of this listener that are open.

@@ -54,7 +54,11 @@ impl Reserve {
         }
         self.metrics.refused(Bound::OpenFiles);
         if self.log_lines.lock().take(0u8, 1) {
-            tracing::warn!(limit, port, "refusing new connections: the open-file limit is almost reached");
+            tracing::warn!(
+                limit,
+                port,
+                "refusing new connections: the open-file limit is almost reached"
+            );
         }
         false
     }

@@ -21,7 +21,10 @@ pub struct Shared {
 
 impl Shared {
     pub fn new(cache: Arc<dyn Cache>, secret: &[u8]) -> Shared {
-        Shared { cache, key: hmac::Key::new(hmac::HMAC_SHA256, secret) }
+        Shared {
+            cache,
+            key: hmac::Key::new(hmac::HMAC_SHA256, secret),
+        }
     }
 
     pub(super) async fn attempt(
@@ -36,10 +39,25 @@ impl Shared {
         let (by_address, by_account) = (settings.failed_per_address, settings.failed_per_account);
         // Of an account's failures a tenth of the bound counts for the others of an address; those of an address
         // count for an account as they are.
-        let share = by_address.most.at_most().map_or(1, |most| (most / 10).max(1));
+        let share = by_address
+            .most
+            .at_most()
+            .map_or(1, |most| (most / 10).max(1));
         let (of_address, of_account) = join!(
-            self.count(by_address, format!("a{source}"), account.clone(), share, attempt),
-            self.count(by_account, format!("u{account}"), source.clone(), u64::MAX, attempt),
+            self.count(
+                by_address,
+                format!("a{source}"),
+                account.clone(),
+                share,
+                attempt
+            ),
+            self.count(
+                by_account,
+                format!("u{account}"),
+                source.clone(),
+                u64::MAX,
+                attempt
+            ),
         );
         if let (Limit::AtMost(most), Some(counts)) = (by_address.most, of_address) {
             let others = counts.group.saturating_sub(counts.share);
@@ -67,11 +85,21 @@ impl Shared {
         attempt: Attempt,
     ) -> Option<FailureCounts> {
         limited.most.at_most()?;
-        let failures = Failures { group, one, within: limited.within, share };
+        let failures = Failures {
+            group,
+            one,
+            within: limited.within,
+            share,
+        };
         self.cache.failures(&failures, attempt).await.ok()
     }
 
     fn hash(&self, bytes: &[u8]) -> String {
-        hmac::sign(&self.key, bytes).as_ref().iter().take(16).map(|byte| format!("{byte:02x}")).collect()
+        hmac::sign(&self.key, bytes)
+            .as_ref()
+            .iter()
+            .take(16)
+            .map(|byte| format!("{byte:02x}"))
+            .collect()
     }
 }

@@ -29,7 +29,10 @@ fn connections_are_bounded_in_all_and_given_back() {
     let admission = admission(|config| config.limits.connections = 2);
     let first = admission.admit(ip("192.0.2.1")).ok().unwrap();
     let second = admission.admit(ip("192.0.2.2")).ok().unwrap();
-    assert_eq!(admission.admit(ip("192.0.2.3")).err(), Some(Bound::Connections));
+    assert_eq!(
+        admission.admit(ip("192.0.2.3")).err(),
+        Some(Bound::Connections)
+    );
     assert_eq!(admission.connections(), 2);
     drop(first);
     let third = admission.admit(ip("192.0.2.3")).ok().unwrap();
@@ -44,7 +47,10 @@ fn connections_are_bounded_by_address() {
     let romeo = admission.admit(ip("192.0.2.1")).ok().unwrap();
     // The same address as a listener on all addresses sees it.
     for same in ["192.0.2.1", "::ffff:192.0.2.1"] {
-        assert_eq!(admission.admit(ip(same)).err(), Some(Bound::ConnectionsPerAddress));
+        assert_eq!(
+            admission.admit(ip(same)).err(),
+            Some(Bound::ConnectionsPerAddress)
+        );
     }
     // What was refused holds no place.
     assert_eq!(admission.connections(), 1);
@@ -67,9 +73,16 @@ fn an_ipv6_address_counts_with_its_64() {
 #[test]
 fn connections_by_address_can_be_without_a_bound_and_get_one() {
     let admission = admission(|config| config.limits.connections_per_address = Limit::None);
-    let open: Vec<Permit> = (0..5_000).map(|_| admission.admit(ip("192.0.2.1")).ok().unwrap()).collect();
-    admission.reload(&config(|config| config.limits.connections_per_address = Limit::AtMost(5_000)));
-    assert_eq!(admission.admit(ip("192.0.2.1")).err(), Some(Bound::ConnectionsPerAddress));
+    let open: Vec<Permit> = (0..5_000)
+        .map(|_| admission.admit(ip("192.0.2.1")).ok().unwrap())
+        .collect();
+    admission.reload(&config(|config| {
+        config.limits.connections_per_address = Limit::AtMost(5_000)
+    }));
+    assert_eq!(
+        admission.admit(ip("192.0.2.1")).err(),
+        Some(Bound::ConnectionsPerAddress)
+    );
     drop(open);
     assert!(admission.admit(ip("192.0.2.1")).is_ok());
     assert!(admission.open.by_source.lock().is_empty());
@@ -79,11 +92,29 @@ fn connections_by_address_can_be_without_a_bound_and_get_one() {
 fn a_listener_has_a_bound_of_its_own() {
     let admission = admission(|_| {});
     let (narrow, wide) = (Port::new(Limit::AtMost(1)), Port::new(Limit::None));
-    let first = admission.admit(ip("192.0.2.1")).and_then(|permit| permit.at(&narrow)).ok().unwrap();
-    let second = admission.admit(ip("192.0.2.1")).and_then(|permit| permit.at(&narrow));
+    let first = admission
+        .admit(ip("192.0.2.1"))
+        .and_then(|permit| permit.at(&narrow))
+        .ok()
+        .unwrap();
+    let second = admission
+        .admit(ip("192.0.2.1"))
+        .and_then(|permit| permit.at(&narrow));
     assert_eq!(second.err(), Some(Bound::MaxConnections));
-    assert!(admission.admit(ip("192.0.2.1")).and_then(|permit| permit.at(&wide)).is_ok());
-    assert_eq!((admission.connections(), narrow.connections(), wide.connections()), (1, 1, 0));
+    assert!(
+        admission
+            .admit(ip("192.0.2.1"))
+            .and_then(|permit| permit.at(&wide))
+            .is_ok()
+    );
+    assert_eq!(
+        (
+            admission.connections(),
+            narrow.connections(),
+            wide.connections()
+        ),
+        (1, 1, 0)
+    );
     drop(first);
     assert_eq!((admission.connections(), narrow.connections()), (0, 0));
 }
@@ -94,7 +125,9 @@ fn a_connection_can_be_counted_before_its_address_is_known() {
         config.limits.connections = 2;
         config.limits.connections_per_address = Limit::AtMost(1);
     });
-    let permit = admission.enter().and_then(|permit| admission.count_address(permit, ip("192.0.2.1")));
+    let permit = admission
+        .enter()
+        .and_then(|permit| admission.count_address(permit, ip("192.0.2.1")));
     let _first = permit.ok().unwrap();
     let second = admission.enter().ok().unwrap();
     assert_eq!(admission.enter().err(), Some(Bound::Connections));
@@ -111,7 +144,8 @@ fn many_threads_lose_no_count() {
             let admission = &admission;
             scope.spawn(move || {
                 for round in 0..2_000u32 {
-                    let permit = admission.admit(IpAddr::from((thread * 3 + round % 3).to_be_bytes()));
+                    let permit =
+                        admission.admit(IpAddr::from((thread * 3 + round % 3).to_be_bytes()));
                     assert!(admission.connections() <= 50);
                     drop(permit);
                 }
@@ -135,10 +169,16 @@ async fn an_accounts_failures_refuse_it_from_their_address_for_the_window() {
         admission.failed_here(here, Some(&romeo));
         seconds(5).await;
     }
-    assert_eq!(admission.check_here(here, &romeo), Err(Bound::FailedLoginsPerAddress));
+    assert_eq!(
+        admission.check_here(here, &romeo),
+        Err(Bound::FailedLoginsPerAddress)
+    );
     assert_eq!(admission.check_here(elsewhere, &romeo), Ok(()));
     seconds(50).await;
-    assert_eq!(admission.check_here(here, &romeo), Err(Bound::FailedLoginsPerAddress));
+    assert_eq!(
+        admission.check_here(here, &romeo),
+        Err(Bound::FailedLoginsPerAddress)
+    );
     seconds(16).await;
     assert_eq!(admission.check_here(here, &romeo), Ok(()));
 }
@@ -199,7 +239,10 @@ async fn one_who_tries_many_names_is_stopped_and_stays_so_while_he_goes_on() {
     // Many guesses at each of some: no more than ten times the bound.
     let concentrated: u32 = (0..100_000).map(|round| guess(round / 1_000)).sum();
     assert!((100..=1_100).contains(&concentrated), "{concentrated}");
-    assert_eq!(admission.check_here(ip("2001:db8:0:1::1"), &account("juliet")), Ok(()));
+    assert_eq!(
+        admission.check_here(ip("2001:db8:0:1::1"), &account("juliet")),
+        Ok(())
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -218,7 +261,10 @@ async fn an_account_is_refused_to_addresses_that_failed_and_to_no_other() {
     for host in 0..5 {
         let attempt = admission.check_here(attacker(host), &romeo);
         assert_eq!(attempt, Err(Bound::FailedLoginsPerAccount));
-        assert_eq!(admission.check_here(attacker(host), &account("juliet")), Ok(()));
+        assert_eq!(
+            admission.check_here(attacker(host), &account("juliet")),
+            Ok(())
+        );
     }
     // The owner at home.
     assert_eq!(admission.check_here(ip("192.0.2.1"), &romeo), Ok(()));
@@ -256,7 +302,10 @@ fn each_bound_can_be_off() {
     for name in 0..1_000 {
         admission.failed_here(ip("192.0.2.1"), Some(&account("romeo")));
         admission.failed_here(ip("192.0.2.1"), Some(&account(&name.to_string())));
-        assert_eq!(admission.check_here(ip("192.0.2.1"), &account("romeo")), Ok(()));
+        assert_eq!(
+            admission.check_here(ip("192.0.2.1"), &account("romeo")),
+            Ok(())
+        );
     }
 }
 

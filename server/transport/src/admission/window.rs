@@ -40,7 +40,9 @@ impl<K: Hash + Eq> Windows<K> {
 
     pub fn count(&mut self, key: &K, now: Instant) -> u64 {
         let step = self.step_of(now);
-        self.counts.get_mut(key).map_or(0, |window| window.count(step))
+        self.counts
+            .get_mut(key)
+            .map_or(0, |window| window.count(step))
     }
 
     pub fn add(&mut self, key: K, now: Instant) {
@@ -48,7 +50,9 @@ impl<K: Hash + Eq> Windows<K> {
         if self.counts.len() >= KEYS_MAX && !self.counts.contains(&key) {
             self.counts.pop_lru();
         }
-        self.counts.get_or_insert_mut(key, Window::default).add(step);
+        self.counts
+            .get_or_insert_mut(key, Window::default)
+            .add(step);
     }
 
     /// Takes back what was added last.
@@ -62,7 +66,9 @@ impl<K: Hash + Eq> Windows<K> {
     /// Forgets a key, and returns what its count was.
     pub fn forget(&mut self, key: &K, now: Instant) -> u64 {
         let step = self.step_of(now);
-        self.counts.pop(key).map_or(0, |mut window| window.count(step))
+        self.counts
+            .pop(key)
+            .map_or(0, |mut window| window.count(step))
     }
 
     /// The step that a time is in. Two times are within the window while they are less than `STEPS` apart.
@@ -122,7 +128,11 @@ mod tests {
         windows.add("romeo", start);
         windows.add("romeo", start + 5 * MINUTE);
         for (minutes, expected) in [(0, 2), (7, 2), (8, 1), (12, 1), (13, 0), (1_000, 0)] {
-            assert_eq!(windows.count(&"romeo", start + minutes * MINUTE), expected, "{minutes}");
+            assert_eq!(
+                windows.count(&"romeo", start + minutes * MINUTE),
+                expected,
+                "{minutes}"
+            );
         }
         assert_eq!(windows.count(&"juliet", start), 0);
     }

@@ -74,9 +74,17 @@ async fn open(
 ) -> Result<Bound, StanzaError> {
     let entries = router.cluster.find(&account.jid);
     let jid = address(wanted, by_server, config.c2s.conflict, &entries)?;
-    make_room(router, config.limits.sessions_per_account as usize, &jid, &entries).await?;
-    let bounds =
-        MailboxBounds::new(config.limits.mailbox_stanzas as usize, config.limits.mailbox_bytes as usize);
+    make_room(
+        router,
+        config.limits.sessions_per_account as usize,
+        &jid,
+        &entries,
+    )
+    .await?;
+    let bounds = MailboxBounds::new(
+        config.limits.mailbox_stanzas as usize,
+        config.limits.mailbox_bytes as usize,
+    );
     let id = router.cluster.next_session();
     let session = Session::new(jid, id, account.number, router.now(), peer, bounds);
     // Whoever finds it in the table finds it here too.
@@ -99,7 +107,11 @@ async fn open(
         end_alone(router, &session, End::Removed).await;
         return Err(error);
     }
-    Ok(Bound { session, router: router.clone(), has_task: false })
+    Ok(Bound {
+        session,
+        router: router.clone(),
+        has_task: false,
+    })
 }
 
 /// What a session's task does at its end, for one that has none.
@@ -115,7 +127,9 @@ async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
 async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
     match router.accounts.find(&account.jid).get().await {
         Ok(Some(now))
-            if now.number == account.number && !now.banned && router.is_served(now.jid.domain()) =>
+            if now.number == account.number
+                && !now.banned
+                && router.is_served(now.jid.domain()) =>
         {
             Ok(())
         }
@@ -135,9 +149,9 @@ fn address(
     let taken = !by_server && entries.iter().any(|e| e.jid == wanted);
     match policy {
         Conflict::Refuse if taken => Err(StanzaError::new(Condition::Conflict)),
-        Conflict::Rename if taken => {
-            wanted.with_resource(&random_id()).map_err(|_| StanzaError::new(Condition::BadRequest))
-        }
+        Conflict::Rename if taken => wanted
+            .with_resource(&random_id())
+            .map_err(|_| StanzaError::new(Condition::BadRequest)),
         _ => Ok(wanted),
     }
 }
@@ -156,8 +170,12 @@ async fn make_room(
     router.metrics.refused(Limit::SessionsPerAccount);
     let account = jid.bare();
     // This node's own first: which of all slept longest only all could tell.
-    let has_room = router.end_oldest_hibernating(&account, Some(jid), PREDECESSOR).await
-        || router.end_oldest_hibernating_elsewhere(&account, PREDECESSOR).await;
+    let has_room = router
+        .end_oldest_hibernating(&account, Some(jid), PREDECESSOR)
+        .await
+        || router
+            .end_oldest_hibernating_elsewhere(&account, PREDECESSOR)
+            .await;
     match has_room {
         true => Ok(()),
         false => Err(StanzaError::new(Condition::ResourceConstraint)

@@ -28,18 +28,33 @@ impl Task {
     }
 
     fn websocket(&self) -> Option<&WebSocket> {
-        if let Socket::WebSocket(web) = &*self.connection.as_ref()?.socket { Some(web) } else { None }
+        if let Socket::WebSocket(web) = &*self.connection.as_ref()?.socket {
+            Some(web)
+        } else {
+            None
+        }
     }
 
     fn session_deadline(&self) -> Instant {
-        if let Some(end) = self.transfer_out.as_ref().map(|leaving| leaving.until).or(self.hibernates_until) {
+        if let Some(end) = self
+            .transfer_out
+            .as_ref()
+            .map(|leaving| leaving.until)
+            .or(self.hibernates_until)
+        {
             return end;
         }
         if let Some(asked) = &self.asked {
             return asked.at + self.settings.ping_timeout;
         }
-        let idle = Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
-        Instant::now() + self.settings.ping_after.saturating_sub(idle).max(Duration::from_secs(1))
+        let idle =
+            Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
+        Instant::now()
+            + self
+                .settings
+                .ping_after
+                .saturating_sub(idle)
+                .max(Duration::from_secs(1))
     }
 
     pub(super) fn deadline_passed(&mut self) {
@@ -51,12 +66,16 @@ impl Task {
             return;
         }
         if self.hibernates_until.is_some() {
-            if self.hibernates_until.is_some_and(|end| end <= Instant::now()) {
+            if self
+                .hibernates_until
+                .is_some_and(|end| end <= Instant::now())
+            {
                 self.session.end(End::Lost);
             }
             return;
         }
-        let idle = Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
+        let idle =
+            Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
         match &self.asked {
             Some(asked) if self.session.last_heard() != asked.last_heard => self.asked = None,
             // XEP-0199 section 4.1: no answer is a lost connection, which a session may survive.
@@ -77,14 +96,22 @@ impl Task {
     }
 
     fn ask_idle_client(&mut self) {
-        self.asked = Some(Asked { at: Instant::now(), last_heard: self.session.last_heard() });
+        self.asked = Some(Asked {
+            at: Instant::now(),
+            last_heard: self.session.last_heard(),
+        });
         if self.unacknowledged.is_some() {
             xmpp_core::sm::write_r(&mut self.due);
             return;
         }
-        let Ok(domain) = Jid::new(None, self.session.jid.domain(), None) else { return };
-        let ping = Stanza::iq(Type::Get, "ping").with_from(domain).with_to(self.session.jid.clone());
-        ping.with_child(&Element::new("ping", ns::PING)).write(&mut self.due);
+        let Ok(domain) = Jid::new(None, self.session.jid.domain(), None) else {
+            return;
+        };
+        let ping = Stanza::iq(Type::Get, "ping")
+            .with_from(domain)
+            .with_to(self.session.jid.clone());
+        ping.with_child(&Element::new("ping", ns::PING))
+            .write(&mut self.due);
         self.router.metrics.stanza_out(Kind::Iq);
     }
 
@@ -109,17 +136,26 @@ impl Task {
             self.c2s.timed_out.note(&self.session);
         }
         self.router.close_session(&self.session, end, left).await;
-        self.router.metrics.sessions.of(SessionState::Connected).add(-1);
+        self.router
+            .metrics
+            .sessions
+            .of(SessionState::Connected)
+            .add(-1);
         self.session.control.finished();
     }
 
     /// Writes what is still due, and why the stream ends.
     async fn last_words(&mut self, end: End) {
-        let Some(connection) = self.connection.take() else { return };
+        let Some(connection) = self.connection.take() else {
+            return;
+        };
         let mut out = buffers::write_buffer();
         out.0.append(&mut self.due);
         let mut written: Vec<Arc<Delivery>> = Vec::new();
-        if matches!(end, End::Closed | End::Shutdown | End::Removed | End::InDoubt | End::RolledBack) {
+        if matches!(
+            end,
+            End::Closed | End::Shutdown | End::Removed | End::InDoubt | End::RolledBack
+        ) {
             // RFC 6120 section 4.4: what was on its way is flushed before the stream closes. Who removed its own
             // account is to read the answer.
             self.flushing = true;
@@ -142,8 +178,12 @@ impl Task {
         let socket = connection.socket;
         let done = tokio::time::timeout(LAST_WORDS, socket.write_all(&out.0)).await;
         match matches!(done, Ok(Ok(()))) {
-            true => written.iter().for_each(|delivery| self.acknowledged_by_client(delivery)),
-            false => written.into_iter().for_each(|delivery| drop(self.send_queue.push(delivery))),
+            true => written
+                .iter()
+                .for_each(|delivery| self.acknowledged_by_client(delivery)),
+            false => written
+                .into_iter()
+                .for_each(|delivery| drop(self.send_queue.push(delivery))),
         }
         socket.close();
     }
@@ -174,7 +214,9 @@ impl Task {
 }
 
 fn is_temporary_error(stanza: &Stanza) -> bool {
-    stanza.error().is_some_and(|error| error.type_ == ErrorType::Wait)
+    stanza
+        .error()
+        .is_some_and(|error| error.type_ == ErrorType::Wait)
 }
 
 fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
@@ -186,25 +228,29 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
         ),
         End::Kicked => {
             let error = StreamError::new(StreamCondition::PolicyViolation);
-            let text = reason.map_or(Cow::Borrowed("the session was ended by an operator"), Cow::Owned);
+            let text = reason.map_or(
+                Cow::Borrowed("the session was ended by an operator"),
+                Cow::Owned,
+            );
             Some(error.with_text(text))
         }
         End::Removed => {
             Some(StreamError::new(StreamCondition::NotAuthorized).with_text("the account is gone"))
         }
-        End::Slow(_) => {
-            Some(StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"))
-        }
+        End::Slow(_) => Some(
+            StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"),
+        ),
         End::InDoubt => Some(
             StreamError::new(StreamCondition::InternalServerError)
                 .with_text("the outcome of the last stanza is unknown"),
         ),
-        End::RolledBack => {
-            Some(StreamError::new(StreamCondition::Reset).with_text("recent changes of the roster were lost"))
-        }
-        End::HostGone => {
-            Some(StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"))
-        }
+        End::RolledBack => Some(
+            StreamError::new(StreamCondition::Reset)
+                .with_text("recent changes of the roster were lost"),
+        ),
+        End::HostGone => Some(
+            StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"),
+        ),
         End::Shutdown => Some(StreamError::new(StreamCondition::SystemShutdown)),
     }
 }

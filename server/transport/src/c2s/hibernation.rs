@@ -19,9 +19,13 @@ const EXTENSION: Duration = Duration::from_secs(600);
 
 impl Task {
     pub(super) fn acknowledged(&mut self, h: u32) {
-        let Some(unacknowledged) = &mut self.unacknowledged else { return };
+        let Some(unacknowledged) = &mut self.unacknowledged else {
+            return;
+        };
         match unacknowledged.queue.acked(h) {
-            Ok(taken) => taken.iter().for_each(|delivery| self.acknowledged_by_client(delivery)),
+            Ok(taken) => taken
+                .iter()
+                .for_each(|delivery| self.acknowledged_by_client(delivery)),
             Err(too_high) => self.handled_too_high(too_high),
         }
     }
@@ -37,10 +41,14 @@ impl Task {
     /// The `h` of `<resume/>`: what it acknowledges is taken, the rest is asked about again. False when it is too
     /// high: then nothing is resumed, and the stream ends.
     fn resumed_at(&mut self, h: u32) -> bool {
-        let Some(unacknowledged) = &mut self.unacknowledged else { return false };
+        let Some(unacknowledged) = &mut self.unacknowledged else {
+            return false;
+        };
         match unacknowledged.queue.resume(h) {
             Ok(taken) => {
-                taken.iter().for_each(|delivery| self.acknowledged_by_client(delivery));
+                taken
+                    .iter()
+                    .for_each(|delivery| self.acknowledged_by_client(delivery));
                 true
             }
             Err(too_high) => {
@@ -51,7 +59,9 @@ impl Task {
     }
 
     pub(super) fn lose_connection(&mut self) {
-        let Some(connection) = self.connection.take() else { return };
+        let Some(connection) = self.connection.take() else {
+            return;
+        };
         connection.socket.close();
         self.session.control.stop_reader_of(connection.generation);
         self.due.clear();
@@ -61,7 +71,11 @@ impl Task {
                 self.set_hibernating(true);
                 self.hibernates_until = Some(Instant::now() + resume);
                 self.hibernated = Some((self.router.now(), u64::MAX));
-                self.router.modules().session.iter().for_each(|(_, hook)| hook.on_hibernate(&self.session));
+                self.router
+                    .modules()
+                    .session
+                    .iter()
+                    .for_each(|(_, hook)| hook.on_hibernate(&self.session));
             }
             None => drop(self.session.end(End::Lost)),
         }
@@ -70,12 +84,19 @@ impl Task {
     /// Moves the end of the hibernation, if that has come and a module wants the session to stay. As in Prosody and
     /// ejabberd, this overrides the client's `max`: the session must stay in its rooms to be notified of them.
     pub(super) fn extend_hibernation(&mut self) {
-        let is_over =
-            self.transfer_out.is_none() && self.hibernates_until.is_some_and(|end| end <= Instant::now());
-        let Some((since, _)) = self.hibernated.filter(|_| is_over) else { return };
-        let Some(seconds) = extended_seconds(&self.router, &self.session) else { return };
-        let left =
-            Duration::from_millis((since + u64::from(seconds) * 1000).saturating_sub(self.router.now()));
+        let is_over = self.transfer_out.is_none()
+            && self
+                .hibernates_until
+                .is_some_and(|end| end <= Instant::now());
+        let Some((since, _)) = self.hibernated.filter(|_| is_over) else {
+            return;
+        };
+        let Some(seconds) = extended_seconds(&self.router, &self.session) else {
+            return;
+        };
+        let left = Duration::from_millis(
+            (since + u64::from(seconds) * 1000).saturating_sub(self.router.now()),
+        );
         if left < Duration::from_secs(1) {
             return;
         }
@@ -96,7 +117,9 @@ impl Task {
     /// The node goes: the client is told, and finds its session from another node.
     pub(super) fn detach(&mut self) {
         if let Some(connection) = &self.connection {
-            self.router.metrics.stream_error(&StreamError::new(StreamCondition::SystemShutdown));
+            self.router
+                .metrics
+                .stream_error(&StreamError::new(StreamCondition::SystemShutdown));
             tell_end(&connection.socket, StreamCondition::SystemShutdown);
             self.lose_connection();
         }
@@ -105,10 +128,17 @@ impl Task {
     /// A new connection takes over: both counters, then what is unacknowledged, then what is held,
     /// then the mailbox (delivery: resume-whole).
     pub(super) fn attach(&mut self, attach: Attach) {
-        let Attach { socket, generation, h, previd } = attach;
+        let Attach {
+            socket,
+            generation,
+            h,
+            previd,
+        } = attach;
         if let Some(old) = self.connection.take() {
             // XEP-0198 section 5: the old connection was only half dead.
-            self.router.metrics.stream_error(&StreamError::new(StreamCondition::Conflict));
+            self.router
+                .metrics
+                .stream_error(&StreamError::new(StreamCondition::Conflict));
             close_with_conflict(&old.socket);
         }
         self.connection = Some(Connection { socket, generation });
@@ -130,8 +160,12 @@ impl Task {
             .session
             .iter()
             .for_each(|(_, hook)| hook.on_resume(&self.session, &self.router));
-        previd.inspect(|previd| sm::write_resumed(previd, self.session.inbound.handled(), &mut self.due));
-        let Some(unacknowledged) = &self.unacknowledged else { return };
+        previd.inspect(|previd| {
+            sm::write_resumed(previd, self.session.inbound.handled(), &mut self.due)
+        });
+        let Some(unacknowledged) = &self.unacknowledged else {
+            return;
+        };
         let mut again = Vec::new();
         for delivery in unacknowledged.queue.iter() {
             self.write_delayed(delivery, &mut again);
@@ -152,7 +186,8 @@ impl Task {
     pub(super) fn write_delayed(&self, delivery: &Delivery, out: &mut Vec<u8>) {
         let mut stanza = delivery.stanza.clone();
         // A room's history and last items have their dates, and a room gives no time for presence.
-        let is_dated = delivery.is_shared() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
+        let is_dated =
+            delivery.is_shared() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
         if stanza.kind != Kind::Iq && !is_dated {
             add_delay(&mut stanza, self.session.jid.domain(), delivery.time);
         }

@@ -95,7 +95,8 @@ impl C2s {
     /// For connections and sessions from now on.
     pub fn reload(&self, config: Arc<Config>) {
         self.admission.reload(&config);
-        self.settings.store(Arc::new(Settings::new(config, &self.router, self.fake_key)));
+        self.settings
+            .store(Arc::new(Settings::new(config, &self.router, self.fake_key)));
     }
 
     /// Serves an accepted connection until it is bound or gone.
@@ -103,18 +104,33 @@ impl C2s {
         self.router.metrics.connections_accepted.add(1);
         let settings = self.settings.load_full();
         let until = settings.unauthenticated_until();
-        let Some((stream, peer, permit)) = arrival.admit(&self.admission, &self.router.metrics).await else {
+        let Some((stream, peer, permit)) =
+            arrival.admit(&self.admission, &self.router.metrics).await
+        else {
             return;
         };
         let (socket, tls) = match mode {
-            TlsMode::Direct => match self.tls.accept(stream, None, true, until - Instant::now()).await {
-                Ok(accepted) => (Socket::tls(accepted.socket, accepted.connection), Some(accepted.info)),
-                Err(AcceptError::TimedOut) => return self.refuse(peer, Bound::UnauthenticatedSeconds),
+            TlsMode::Direct => match self
+                .tls
+                .accept(stream, None, true, until - Instant::now())
+                .await
+            {
+                Ok(accepted) => (
+                    Socket::tls(accepted.socket, accepted.connection),
+                    Some(accepted.info),
+                ),
+                Err(AcceptError::TimedOut) => {
+                    return self.refuse(peer, Bound::UnauthenticatedSeconds);
+                }
                 Err(error) => return tracing::debug!(%peer, %error, "no TLS"),
             },
-            TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => (Socket::Plain(stream), None),
+            TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
+                (Socket::Plain(stream), None)
+            }
         };
-        Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit)).run(until).await;
+        Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
+            .run(until)
+            .await;
     }
 
     fn refuse(&self, peer: SocketAddr, bound: Bound) {
@@ -131,7 +147,18 @@ impl C2s {
         let settings = self.settings.load_full();
         let peer = socket.peer();
         let until = settings.unauthenticated_until();
-        Box::pin(Negotiator::new(self, settings, Socket::Memory(socket), None, peer, mode, None).run(until))
+        Box::pin(
+            Negotiator::new(
+                self,
+                settings,
+                Socket::Memory(socket),
+                None,
+                peer,
+                mode,
+                None,
+            )
+            .run(until),
+        )
     }
 }
 

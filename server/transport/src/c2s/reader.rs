@@ -143,7 +143,8 @@ impl Reader {
             }
             // The client sends the rest again on its next stream.
             if self.session.inbound.is_abandoned()
-                || (self.session.inbound.is_managed() && self.session.ended() == Some(End::Replaced))
+                || (self.session.inbound.is_managed()
+                    && self.session.ended() == Some(End::Replaced))
             {
                 return Some(Stop::Ended);
             }
@@ -203,7 +204,9 @@ impl Reader {
         match handled {
             Handled::AfterCommit => {
                 self.count_pending();
-                inbound.below(self.settings.pending_stanzas, self.settings.pending_bytes).await;
+                inbound
+                    .below(self.settings.pending_stanzas, self.settings.pending_bytes)
+                    .await;
             }
             Handled::Now => {
                 // `h` counts in order: what came before is counted first.
@@ -217,10 +220,16 @@ impl Reader {
     /// A room sees only the prepared nick, but owes status 210 if that differs from the requested one (XEP-0045 section
     /// 7.2.2). The room removes this element, as it does any `muc#user` element from a client.
     fn mark_normalized_nick(&self, presence: &mut Stanza) {
-        if presence.to.as_ref().is_some_and(|to| self.router.has_rooms_at(to.domain())) {
+        if presence
+            .to
+            .as_ref()
+            .is_some_and(|to| self.router.has_rooms_at(to.domain()))
+        {
             let status = Element::new("status", ns::MUC_USER).attr("code", "210");
             presence.payload.retain(|child| child.ns != ns::MUC_USER);
-            presence.payload.push(&Element::new("x", ns::MUC_USER).child(status));
+            presence
+                .payload
+                .push(&Element::new("x", ns::MUC_USER).child(status));
         }
     }
 
@@ -244,7 +253,9 @@ impl Reader {
         malformed.stanza.from = Some(self.session.jid.clone());
         if let Some(reply) = malformed.error_reply() {
             self.router.metrics.stanza_error(malformed.condition);
-            self.session.put_waiting(Arc::new(Delivery::new(reply, self.router.now()))).await;
+            self.session
+                .put_waiting(Arc::new(Delivery::new(reply, self.router.now())))
+                .await;
         }
         self.session.inbound.handled_now();
         Ok(())
@@ -260,17 +271,22 @@ impl Reader {
                 });
             }
             (ns::SM, "a") if self.session.inbound.is_managed() => {
-                let h = sm::parse_a(&element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
-                self.session.control.signal(&self.session, |said| said.acknowledged = Some(h));
+                let h =
+                    sm::parse_a(&element).ok_or(StreamError::new(StreamCondition::BadFormat))?;
+                self.session
+                    .control
+                    .signal(&self.session, |said| said.acknowledged = Some(h));
             }
             (ns::SM, "enable") => self.enable(&element).await?,
             (ns::SM, "resume") => self.say_bytes(sm::failed(Condition::UnexpectedRequest, None)),
-            (ns::CSI, "active") if self.settings.csi => {
-                self.session.control.signal(&self.session, |said| said.active = Some(true))
-            }
-            (ns::CSI, "inactive") if self.settings.csi => {
-                self.session.control.signal(&self.session, |said| said.active = Some(false))
-            }
+            (ns::CSI, "active") if self.settings.csi => self
+                .session
+                .control
+                .signal(&self.session, |said| said.active = Some(true)),
+            (ns::CSI, "inactive") if self.settings.csi => self
+                .session
+                .control
+                .signal(&self.session, |said| said.active = Some(false)),
             // XEP-0077 section 3.1.
             _ => return Err(StreamError::new(StreamCondition::UnsupportedStanzaType)),
         }
@@ -290,17 +306,23 @@ impl Reader {
             sm::Enable::parse(element),
             self.settings.resume_seconds,
         );
-        self.session.control.signal(&self.session, |said| said.enable = Some(enable));
+        self.session
+            .control
+            .signal(&self.session, |said| said.enable = Some(enable));
         Ok(())
     }
 
     fn say_lost(&self) {
         // A later connection of the session may have been lost before.
-        self.session.control.signal(&self.session, |said| said.lost = said.lost.max(Some(self.generation)));
+        self.session.control.signal(&self.session, |said| {
+            said.lost = said.lost.max(Some(self.generation))
+        });
     }
 
     fn say_bytes(&self, bytes: Vec<u8>) {
-        self.session.control.signal(&self.session, |said| said.bytes = Some(bytes));
+        self.session
+            .control
+            .signal(&self.session, |said| said.bytes = Some(bytes));
     }
 
     /// The stream is told what the client did wrong, and ends.
@@ -315,5 +337,6 @@ impl Reader {
 
 #[cold]
 fn invalid_from() -> StreamError {
-    StreamError::new(StreamCondition::InvalidFrom).with_text("'from' is not the JID of this session")
+    StreamError::new(StreamCondition::InvalidFrom)
+        .with_text("'from' is not the JID of this session")
 }

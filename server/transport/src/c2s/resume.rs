@@ -35,42 +35,75 @@ pub struct TimedOut(Mutex<LruCache<u64, (SmId, u32)>>);
 
 impl Default for TimedOut {
     fn default() -> TimedOut {
-        TimedOut(Mutex::new(LruCache::new(NonZeroUsize::new(TIMED_OUT).unwrap_or(NonZeroUsize::MIN))))
+        TimedOut(Mutex::new(LruCache::new(
+            NonZeroUsize::new(TIMED_OUT).unwrap_or(NonZeroUsize::MIN),
+        )))
     }
 }
 
 impl TimedOut {
     pub fn note(&self, session: &Session) {
         if let Some(id) = session.sm_id.get() {
-            self.0.lock().put(id.number(), (**id, session.inbound.handled()));
+            self.0
+                .lock()
+                .put(id.number(), (**id, session.inbound.handled()));
         }
     }
 
     fn h(&self, id: &SmId) -> Option<u32> {
-        self.0.lock().get(&id.number()).filter(|(known, _)| known == id).map(|(_, h)| *h)
+        self.0
+            .lock()
+            .get(&id.number())
+            .filter(|(known, _)| known == id)
+            .map(|(_, h)| *h)
     }
 }
 
 /// The session's stanzas are counted from now on. It can be resumed for `most` seconds at most.
 pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Option<u32>) -> Enable {
     session.inbound.start_counting();
-    let seconds = most.filter(|_| wanted.resume).map(|most| wanted.max.map_or(most, |max| max.min(most)));
+    let seconds = most
+        .filter(|_| wanted.resume)
+        .map(|most| wanted.max.map_or(most, |max| max.min(most)));
     let id = seconds.map(|_| {
         let boot = router.cluster.this_node().1;
-        let new = || SmId::new(session.id.node.0, boot.0, session.id.number, &mut random_bytes);
+        let new = || {
+            SmId::new(
+                session.id.node.0,
+                boot.0,
+                session.id.number,
+                &mut random_bytes,
+            )
+        };
         session.sm_id.get_or_init(|| Box::new(new())).encode()
     });
     // The session keeps the short time, which is extended when it ends: push may be enabled or disabled until then.
-    let extended = extended_seconds(router, session).map(|long| wanted.max.map_or(long, |max| max.min(long)));
+    let extended =
+        extended_seconds(router, session).map(|long| wanted.max.map_or(long, |max| max.min(long)));
     let max = seconds.map(|seconds| seconds.max(extended.unwrap_or(0)));
     let mut out = Vec::new();
-    sm::write_enabled(Enabled { id: id.as_deref(), max, location: None }, &mut out);
-    Enable { answer: out, resume_seconds: seconds }
+    sm::write_enabled(
+        Enabled {
+            id: id.as_deref(),
+            max,
+            location: None,
+        },
+        &mut out,
+    );
+    Enable {
+        answer: out,
+        resume_seconds: seconds,
+    }
 }
 
 /// The longest hibernation that a module wants for the session.
 pub(super) fn extended_seconds(router: &Router, session: &Session) -> Option<u32> {
-    router.modules().session.iter().filter_map(|(_, hook)| hook.hibernation_seconds(session)).max()
+    router
+        .modules()
+        .session
+        .iter()
+        .filter_map(|(_, hook)| hook.hibernation_seconds(session))
+        .max()
 }
 
 /// The session that `previd` means, with its reader stopped and everything it had sent decided; that of another
@@ -85,7 +118,9 @@ pub async fn find(
     let id = SmId::parse(&resume.previd).ok_or(None)?;
     let Some(session) = c2s.router.resumable(account, &id) else {
         let taken_over = transfer_in::take_over(c2s, settings, account, (id, resume), peer);
-        return Box::pin(taken_over).await.ok_or_else(|| c2s.timed_out.h(&id));
+        return Box::pin(taken_over)
+            .await
+            .ok_or_else(|| c2s.timed_out.h(&id));
     };
     let quiet = async {
         session.control.without_reader().await;
@@ -98,10 +133,23 @@ pub async fn find(
 }
 
 /// Gives the session its new connection; its task writes `<resumed/>` and all that follows.
-pub fn attach(session: &Arc<Session>, socket: Arc<Socket>, generation: u64, previd: Option<String>, h: u32) {
-    let attach = Attach { socket, generation, h, previd };
+pub fn attach(
+    session: &Arc<Session>,
+    socket: Arc<Socket>,
+    generation: u64,
+    previd: Option<String>,
+    h: u32,
+) {
+    let attach = Attach {
+        socket,
+        generation,
+        h,
+        previd,
+    };
     let mut overtaken = None;
-    session.control.signal(session, |said| overtaken = said.attach.replace(attach));
+    session
+        .control
+        .signal(session, |said| overtaken = said.attach.replace(attach));
     // The task has not seen it, and need not.
     if let Some(overtaken) = overtaken {
         close_with_conflict(&overtaken.socket);

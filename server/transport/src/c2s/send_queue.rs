@@ -39,12 +39,16 @@ impl SendQueue {
     pub fn push(&mut self, delivery: Arc<Delivery>) -> Option<Arc<Delivery>> {
         let place = self.gone + self.queue.len();
         let replaced = match mergeable(&delivery.stanza) {
-            Some(from) => self.presences.get_or_insert_default().insert(from.clone(), place),
+            Some(from) => self
+                .presences
+                .get_or_insert_default()
+                .insert(from.clone(), place),
             None => None,
         };
         self.bytes += delivery.bytes as usize;
         self.queue.push_back(Some(delivery));
-        let old = replaced.and_then(|place| self.queue.get_mut(place.checked_sub(self.gone)?)?.take());
+        let old =
+            replaced.and_then(|place| self.queue.get_mut(place.checked_sub(self.gone)?)?.take());
         self.bytes -= old.as_ref().map_or(0, |d| d.bytes as usize);
         old
     }
@@ -79,10 +83,15 @@ impl SendQueue {
 
 /// Available and unavailable presence of somebody replaces the last one.
 fn mergeable(stanza: &Stanza) -> Option<&Jid> {
-    let plain = stanza.kind == Kind::Presence && matches!(stanza.type_, Type::None | Type::Unavailable);
+    let plain =
+        stanza.kind == Kind::Presence && matches!(stanza.type_, Type::None | Type::Unavailable);
     // A room's presence (status codes, other people's nicknames) is sent in full.
     let of_a_room = stanza.payload.has_ns(ns::MUC_USER);
-    if plain && !of_a_room { stanza.from.as_ref() } else { None }
+    if plain && !of_a_room {
+        stanza.from.as_ref()
+    } else {
+        None
+    }
 }
 
 /// May it wait while nobody looks (XEP-0352 section 5)? Presence, events and chat states may, and copies of chat
@@ -92,24 +101,36 @@ pub fn is_unimportant(stanza: &Stanza) -> bool {
         Kind::Presence => matches!(stanza.type_, Type::None | Type::Unavailable),
         // A displayed mark takes a notification off the screen.
         Kind::Message
-            if stanza.payload.has("event", ns::PUBSUB_EVENT) && !stanza.payload.has("body", ns::CLIENT) =>
+            if stanza.payload.has("event", ns::PUBSUB_EVENT)
+                && !stanza.payload.has("body", ns::CLIENT) =>
         {
             // Its bytes are searched, not parsed: one event goes to many. A wrong match only sends it sooner.
-            !str::from_utf8(stanza.payload.bytes()).is_ok_and(|payload| payload.contains(ns::DISPLAYED))
+            !str::from_utf8(stanza.payload.bytes())
+                .is_ok_and(|payload| payload.contains(ns::DISPLAYED))
         }
         Kind::Message => stanza.payload.children().all(|child| {
-            says_little(child.name, child.ns) || (child.ns == ns::CARBONS && copies_little(&child.element()))
+            says_little(child.name, child.ns)
+                || (child.ns == ns::CARBONS && copies_little(&child.element()))
         }),
         Kind::Iq => false,
     }
 }
 
 fn says_little(name: &str, ns: &str) -> bool {
-    matches!(ns, ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID | ns::OCCUPANT_ID) || name == "thread"
+    matches!(
+        ns,
+        ns::CHAT_STATES | ns::HINTS | ns::STANZA_ID | ns::OCCUPANT_ID
+    ) || name == "thread"
 }
 
 /// `<sent/>` or `<received/>` with a message in it (XEP-0280).
 fn copies_little(copy: &Element) -> bool {
-    let message = copy.find("forwarded", ns::FORWARD).and_then(|f| f.find("message", ns::CLIENT));
-    message.is_some_and(|message| message.elements().all(|child| says_little(child.name(), child.ns())))
+    let message = copy
+        .find("forwarded", ns::FORWARD)
+        .and_then(|f| f.find("message", ns::CLIENT));
+    message.is_some_and(|message| {
+        message
+            .elements()
+            .all(|child| says_little(child.name(), child.ns()))
+    })
 }

@@ -99,18 +99,33 @@ fn stream_settings(
     fake_key: [u8; 32],
     start_tls: StartTls,
 ) -> stream::Settings {
-    let mut hosts = config.general.hosts.iter().map(|host| stream_host(config, router, host.as_str()));
+    let mut hosts = config
+        .general
+        .hosts
+        .iter()
+        .map(|host| stream_host(config, router, host.as_str()));
     // A configuration without a host is refused when it is read.
-    let default = hosts.next().unwrap_or_else(|| stream_host(config, router, "localhost"));
+    let default = hosts
+        .next()
+        .unwrap_or_else(|| stream_host(config, router, "localhost"));
     stream::Settings {
         hosts: Hosts::new(default, hosts),
         start_tls,
         // A client that could have had TLS shows no password without it.
         plain_without_tls: config.auth.plain_without_tls && start_tls == StartTls::Off,
         login_attempts: config.auth.attempts_per_stream,
-        fakes: Fakes { key: fake_key, iterations: config.auth.scram_iterations },
+        fakes: Fakes {
+            key: fake_key,
+            iterations: config.auth.scram_iterations,
+        },
         limits_before_login: Announced {
-            max_bytes: Some(config.limits.stanza_bytes.min(config.limits.unauthenticated_bytes).into()),
+            max_bytes: Some(
+                config
+                    .limits
+                    .stanza_bytes
+                    .min(config.limits.unauthenticated_bytes)
+                    .into(),
+            ),
             idle_seconds: Some(config.limits.unauthenticated_seconds.into()),
         },
         limits: Announced {
@@ -134,21 +149,29 @@ fn stream_host(config: &Config, router: &Router, name: &str) -> Host {
         DirectoryKind::Jwt => Credentials::Bearer,
         DirectoryKind::Anonymous => Credentials::Anonymous,
     };
-    let bind_features =
-        [Some(ns::SM), on.carbons.enabled.then_some(ns::CARBONS), on.csi.enabled.then_some(ns::CSI)]
-            .into_iter()
-            .flatten()
-            .collect();
+    let bind_features = [
+        Some(ns::SM),
+        on.carbons.enabled.then_some(ns::CARBONS),
+        on.csi.enabled.then_some(ns::CSI),
+    ]
+    .into_iter()
+    .flatten()
+    .collect();
     let host = router.modules();
     Host {
         name: name.to_owned(),
-        mechanisms: mechanisms.filter_map(|mechanism| Mechanism::from_name(mechanism.as_str())).collect(),
+        mechanisms: mechanisms
+            .filter_map(|mechanism| Mechanism::from_name(mechanism.as_str()))
+            .collect(),
         credentials,
         downgrade_protection: config.downgrade_protection(name),
         registration: (is_internal && on.register.enabled && on.register.open)
             .then_some(on.register.registrations_per_stream),
         invitations: is_internal && on.invites.enabled,
-        sasl2: config.auth.sasl2.then_some(Sasl2 { fast: config.auth.fast.enabled, bind_features }),
+        sasl2: config.auth.sasl2.then_some(Sasl2 {
+            fast: config.auth.fast.enabled,
+            bind_features,
+        }),
         features: host.features_after_login(),
     }
 }

@@ -107,11 +107,18 @@ impl Task {
         settings: Arc<TaskSettings>,
         connection: Connection,
     ) -> Task {
-        Task { connection: Some(connection), ..Task::asleep(c2s, session, settings) }
+        Task {
+            connection: Some(connection),
+            ..Task::asleep(c2s, session, settings)
+        }
     }
 
     /// Of a session that nobody is connected to yet.
-    pub(super) fn asleep(c2s: Arc<C2s>, session: Arc<Session>, settings: Arc<TaskSettings>) -> Task {
+    pub(super) fn asleep(
+        c2s: Arc<C2s>,
+        session: Arc<Session>,
+        settings: Arc<TaskSettings>,
+    ) -> Task {
         let router = c2s.router.clone();
         Task {
             c2s,
@@ -132,7 +139,11 @@ impl Task {
 
     /// Every idle session carries this future: what it needs only now and then is boxed.
     pub async fn run(mut self: Box<Self>) {
-        self.router.metrics.sessions.of(SessionState::Connected).add(1);
+        self.router
+            .metrics
+            .sessions
+            .of(SessionState::Connected)
+            .add(1);
         // Of one session all its life: a deadline mostly moves on, which costs nothing before it is due.
         let mut timer = pin!(tokio::time::sleep_until(self.deadline()));
         let end = loop {
@@ -140,7 +151,11 @@ impl Task {
             if let Some(end) = self.session.ended() {
                 break end;
             }
-            if self.transfer_out.as_ref().is_some_and(|leaving| leaving.has_moved) {
+            if self
+                .transfer_out
+                .as_ref()
+                .is_some_and(|leaving| leaving.has_moved)
+            {
                 return Box::pin(self.forward()).await;
             }
             match self.write_due() {
@@ -174,7 +189,9 @@ impl Task {
 
     /// Takes in what the reader has said.
     pub(super) fn apply_signals(&mut self) {
-        let Some(said) = self.session.control.take() else { return };
+        let Some(said) = self.session.control.take() else {
+            return;
+        };
         let Signals {
             attach,
             transfer_out: leave,
@@ -194,7 +211,10 @@ impl Task {
             return;
         }
         if let Some(generation) = lost
-            && self.connection.as_ref().is_some_and(|c| c.generation == generation)
+            && self
+                .connection
+                .as_ref()
+                .is_some_and(|c| c.generation == generation)
         {
             self.lose_connection();
         }
@@ -208,7 +228,10 @@ impl Task {
         }
         if let Some(enable) = enable {
             self.due.extend_from_slice(&enable.answer);
-            let bounds = (self.settings.unacknowledged_stanzas, self.settings.unacknowledged_bytes);
+            let bounds = (
+                self.settings.unacknowledged_stanzas,
+                self.settings.unacknowledged_bytes,
+            );
             self.unacknowledged = Some(Box::new(Unacknowledged {
                 queue: Outgoing::new(bounds.0, bounds.1),
                 resume: enable.resume_seconds.map(|s| Duration::from_secs(s.into())),
@@ -244,12 +267,18 @@ impl Task {
             return Written::Nothing;
         };
         let socket = connection.socket.clone();
-        let mut batch = Batch { out: buffers::write_buffer(), sent: 0, messages: Vec::new() };
+        let mut batch = Batch {
+            out: buffers::write_buffer(),
+            sent: 0,
+            messages: Vec::new(),
+        };
         let out = &mut batch.out.0;
         out.append(&mut self.due);
         self.due.shrink_to(KEPT_DUE_BYTES);
         while out.len() < WRITE_BYTES && !self.is_blocked() {
-            let Some(delivery) = self.next_delivery() else { break };
+            let Some(delivery) = self.next_delivery() else {
+                break;
+            };
             self.encode(delivery, out, &mut batch.messages);
         }
         if out.is_empty() {
@@ -267,7 +296,9 @@ impl Task {
 
     /// Writes what the peer did not take at once.
     async fn write_rest(&mut self, mut batch: Batch) {
-        let Some(connection) = &self.connection else { return };
+        let Some(connection) = &self.connection else {
+            return;
+        };
         let (socket, generation) = (connection.socket.clone(), connection.generation);
         let written = self.wait_and_write(&socket, generation, &mut batch).await;
         // A BOSH write is complete even while it is unconfirmed, so the client can still be told why its stream ends.
@@ -275,7 +306,9 @@ impl Task {
             match self.session.ended() {
                 Some(end) => self.write_stream_error(&socket, end),
                 // The signal closes the connection with its own stream error.
-                None if batch.messages.is_empty() && self.session.control.replaces_connection(generation) => {
+                None if batch.messages.is_empty()
+                    && self.session.control.replaces_connection(generation) =>
+                {
                     return;
                 }
                 None => {}
@@ -286,10 +319,16 @@ impl Task {
 
     fn sent(&mut self, batch: Batch, written: bool) {
         if written {
-            return batch.messages.iter().for_each(|delivery| self.acknowledged_by_client(delivery));
+            return batch
+                .messages
+                .iter()
+                .for_each(|delivery| self.acknowledged_by_client(delivery));
         }
         // What was not surely written was not taken: it waits for the next session.
-        batch.messages.into_iter().for_each(|delivery| self.put_back(delivery));
+        batch
+            .messages
+            .into_iter()
+            .for_each(|delivery| self.put_back(delivery));
         self.lose_connection();
     }
 
@@ -299,12 +338,20 @@ impl Task {
         out: &mut Vec<u8>,
         written: &mut Vec<Arc<Delivery>>,
     ) {
-        match self.hibernated.is_some_and(|(from, to)| (from..to).contains(&delivery.time)) {
+        match self
+            .hibernated
+            .is_some_and(|(from, to)| (from..to).contains(&delivery.time))
+        {
             true => self.write_delayed(&delivery, out),
-            false => delivery.addressing.write(&delivery.stanza, &self.session.jid, out),
+            false => delivery
+                .addressing
+                .write(&delivery.stanza, &self.session.jid, out),
         }
         self.session.unqueued(&delivery);
-        delivery.trace.span("deliver").set("xmpp.session", &self.session.jid);
+        delivery
+            .trace
+            .span("deliver")
+            .set("xmpp.session", &self.session.jid);
         self.router.metrics.stanza_out(delivery.stanza.kind);
         match &mut self.unacknowledged {
             // A number is given when a stanza is written (delivery: numbered-when-written).
@@ -313,9 +360,13 @@ impl Task {
                 unacknowledged.queue.push(delivery, bytes);
                 // From here on nothing more is written until the client acknowledges some.
                 if unacknowledged.queue.is_full() {
-                    let stanzas = unacknowledged.queue.len() >= self.settings.unacknowledged_stanzas;
-                    let bound =
-                        if stanzas { Bound::UnacknowledgedStanzas } else { Bound::UnacknowledgedBytes };
+                    let stanzas =
+                        unacknowledged.queue.len() >= self.settings.unacknowledged_stanzas;
+                    let bound = if stanzas {
+                        Bound::UnacknowledgedStanzas
+                    } else {
+                        Bound::UnacknowledgedBytes
+                    };
                     self.router.metrics.refused(bound);
                 }
             }
@@ -349,7 +400,9 @@ impl Task {
     /// While nobody is connected, what comes is held, presence merged.
     fn enqueue_mail(&mut self) {
         while self.send_queue.len() < self.settings.unacknowledged_stanzas {
-            let Some(delivery) = self.session.take() else { return };
+            let Some(delivery) = self.session.take() else {
+                return;
+            };
             if delivery.stanza.kind == Kind::Iq {
                 for (_, hook) in &self.router.modules().session {
                     hook.on_iq_held(&self.session, &delivery.stanza, &self.router);
@@ -385,7 +438,9 @@ impl Task {
 
     /// Too much is unacknowledged: the mailbox fills, and at its bound the session ends.
     pub(super) fn is_blocked(&self) -> bool {
-        self.unacknowledged.as_ref().is_some_and(|u| u.queue.is_full())
+        self.unacknowledged
+            .as_ref()
+            .is_some_and(|u| u.queue.is_full())
     }
 
     fn request_acknowledgement(&mut self, idle: bool, out: &mut Vec<u8>) {
@@ -426,7 +481,10 @@ impl Task {
 
     pub(super) fn acknowledged_by_client(&self, delivery: &Delivery) {
         delivery.acknowledge();
-        delivery.trace.span("acknowledge").set("xmpp.session", &self.session.jid);
+        delivery
+            .trace
+            .span("acknowledge")
+            .set("xmpp.session", &self.session.jid);
         if let Some(id) = delivery.saved
             && self.session.release(id)
         {

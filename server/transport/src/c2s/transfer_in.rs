@@ -27,10 +27,19 @@ pub async fn take_over(
     (id, resume): (SmId, &Resume),
     peer: ClientConnection,
 ) -> Option<Arc<Session>> {
-    let (c2s, settings, account, resume) = (c2s.clone(), settings.clone(), account.clone(), resume.clone());
+    let (c2s, settings, account, resume) = (
+        c2s.clone(),
+        settings.clone(),
+        account.clone(),
+        resume.clone(),
+    );
     // In a task of its own: the client's connection may end at any time, and what has come is to be somebody's.
-    let taken_over =
-        async move { TransferIn::fetch(c2s, settings, &account, id, resume, peer).await?.settle().await };
+    let taken_over = async move {
+        TransferIn::fetch(c2s, settings, &account, id, resume, peer)
+            .await?
+            .settle()
+            .await
+    };
     tokio::spawn(Box::pin(taken_over)).await.ok().flatten()
 }
 
@@ -55,29 +64,58 @@ impl TransferIn {
     ) -> Option<TransferIn> {
         let router = &c2s.router;
         let to = router.cluster.next_session();
-        let fetched = router.fetch_session(account, &resume.previd, resume.h, to, HAND_OVER).await?;
-        let ReceivedSession { snapshot, mut deliveries } = fetched;
+        let fetched = router
+            .fetch_session(account, &resume.previd, resume.h, to, HAND_OVER)
+            .await?;
+        let ReceivedSession {
+            snapshot,
+            mut deliveries,
+        } = fetched;
         let limits = &settings.config.limits;
-        let bounds = MailboxBounds::new(limits.mailbox_stanzas as usize, limits.mailbox_bytes as usize);
-        let session = Session::new(snapshot.jid.clone(), to, snapshot.account, snapshot.opened, peer, bounds);
+        let bounds = MailboxBounds::new(
+            limits.mailbox_stanzas as usize,
+            limits.mailbox_bytes as usize,
+        );
+        let session = Session::new(
+            snapshot.jid.clone(),
+            to,
+            snapshot.account,
+            snapshot.opened,
+            peer,
+            bounds,
+        );
         let _ = session.sm_id.set(Box::new(id));
         let carried = deliveries.clone();
         let mailbox = deliveries.split_off(snapshot.queued());
         let held_back = deliveries.split_off(snapshot.unacknowledged as usize);
         session.restore(&snapshot, mailbox, &held_back);
         // Before it looks at what waits: the store may not know of it here (delivery: never-twice).
-        snapshot.acknowledged_ids.iter().for_each(|id| router.store.acknowledged(snapshot.account, *id));
+        snapshot
+            .acknowledged_ids
+            .iter()
+            .for_each(|id| router.store.acknowledged(snapshot.account, *id));
         // Whoever finds it in the table finds it here too, and what is shown to it is compared with its block list.
         router.sessions.insert(session.clone());
         router.refresh_session(&session).await;
         router.record_presence_seen_by(&session, &carried);
-        Some(TransferIn { c2s, settings, session, snapshot, unacknowledged: deliveries, held_back })
+        Some(TransferIn {
+            c2s,
+            settings,
+            session,
+            snapshot,
+            unacknowledged: deliveries,
+            held_back,
+        })
     }
 
     /// Asks the table whose the session is.
     async fn settle(self) -> Option<Arc<Session>> {
         let (router, session) = (self.c2s.router.clone(), self.session.clone());
-        match router.cluster.take_over(&session.jid, session.id, self.snapshot.from).await {
+        match router
+            .cluster
+            .take_over(&session.jid, session.id, self.snapshot.from)
+            .await
+        {
             Ok(()) => {}
             Err(ClusterError::NoQuorum) => {
                 // It may come to be here all the same. Then it is too late for the client, and it ends here.
@@ -116,27 +154,45 @@ impl TransferIn {
 
     /// It is here, and hibernates.
     fn go_on(self) {
-        let TransferIn { c2s, settings, session, snapshot, unacknowledged, held_back } = self;
+        let TransferIn {
+            c2s,
+            settings,
+            session,
+            snapshot,
+            unacknowledged,
+            held_back,
+        } = self;
         let router = c2s.router.clone();
         router.record_directed_from(&session, &snapshot.directed_from);
         let mut task = Task::asleep(c2s, session.clone(), settings.task.clone());
-        let bounds = (settings.task.unacknowledged_stanzas, settings.task.unacknowledged_bytes);
+        let bounds = (
+            settings.task.unacknowledged_stanzas,
+            settings.task.unacknowledged_bytes,
+        );
         let mut queue = Outgoing::continued(bounds.0, bounds.1, snapshot.acknowledged);
         for delivery in unacknowledged {
             let bytes = delivery.bytes as usize;
             queue.push(delivery, bytes);
         }
         let resume = Duration::from_secs(snapshot.resume_seconds.into());
-        task.unacknowledged = Some(Box::new(Unacknowledged { queue, resume: Some(resume) }));
-        held_back.into_iter().for_each(|delivery| task.enqueue(delivery));
+        task.unacknowledged = Some(Box::new(Unacknowledged {
+            queue,
+            resume: Some(resume),
+        }));
+        held_back
+            .into_iter()
+            .for_each(|delivery| task.enqueue(delivery));
         task.hibernates_until = Some(Instant::now() + resume);
         task.hibernated = Some((snapshot.hibernated_from, u64::MAX));
         task.set_hibernating(true);
         tokio::spawn(Box::new(task).run());
         router.finish_transfer_in_time(&session);
         for (name, hook) in &router.modules().session {
-            let known =
-                snapshot.known.iter().find(|(module, _)| module == name).map(|(_, known)| known.as_str());
+            let known = snapshot
+                .known
+                .iter()
+                .find(|(module, _)| module == name)
+                .map(|(_, known)| known.as_str());
             hook.on_transfer_in(&session, known, &router);
         }
         router.push_later(&session.jid.bare());

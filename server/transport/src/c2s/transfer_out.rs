@@ -28,18 +28,33 @@ pub(super) struct TransferOut {
 impl Task {
     /// Packs the session, if it can be resumed. Nothing leaves its queues by this.
     pub(super) fn transfer_out(&mut self, leave: TransferRequest) {
-        let TransferRequest { to, h, snapshot: packed } = leave;
-        let resume = self.unacknowledged.as_ref().and_then(|unacknowledged| unacknowledged.resume);
-        let (Some(resume), false) = (resume, packed.is_closed() || self.session.ended().is_some()) else {
+        let TransferRequest {
+            to,
+            h,
+            snapshot: packed,
+        } = leave;
+        let resume = self
+            .unacknowledged
+            .as_ref()
+            .and_then(|unacknowledged| unacknowledged.resume);
+        let (Some(resume), false) = (resume, packed.is_closed() || self.session.ended().is_some())
+        else {
             return;
         };
         // An `h` that is too high goes along, for the node that has the client's stream to say so on it.
-        let taken =
-            self.unacknowledged.as_mut().and_then(|unacknowledged| unacknowledged.queue.resume(h).ok());
-        taken.iter().flatten().for_each(|delivery| self.acknowledged_by_client(delivery));
+        let taken = self
+            .unacknowledged
+            .as_mut()
+            .and_then(|unacknowledged| unacknowledged.queue.resume(h).ok());
+        taken
+            .iter()
+            .flatten()
+            .for_each(|delivery| self.acknowledged_by_client(delivery));
         if let Some(old) = self.connection.take() {
             // XEP-0198 section 5: the old connection was only half dead.
-            self.router.metrics.stream_error(&StreamError::new(StreamCondition::Conflict));
+            self.router
+                .metrics
+                .stream_error(&StreamError::new(StreamCondition::Conflict));
             close_with_conflict(&old.socket);
             self.hibernated = Some((self.router.now(), u64::MAX));
         }
@@ -47,12 +62,24 @@ impl Task {
         self.due.clear();
         self.asked = None;
         let contents = self.session.begin_transfer_out(to);
-        contents.mailbox.into_iter().for_each(|delivery| self.enqueue(delivery));
-        self.transfer_out =
-            Some(Box::new(TransferOut { to, until: Instant::now() + HAND_OVER, has_moved: false }));
-        let Some(unacknowledged) = &self.unacknowledged else { return };
-        let deliveries: Vec<Arc<Delivery>> =
-            unacknowledged.queue.iter().chain(self.send_queue.iter()).cloned().collect();
+        contents
+            .mailbox
+            .into_iter()
+            .for_each(|delivery| self.enqueue(delivery));
+        self.transfer_out = Some(Box::new(TransferOut {
+            to,
+            until: Instant::now() + HAND_OVER,
+            has_moved: false,
+        }));
+        let Some(unacknowledged) = &self.unacknowledged else {
+            return;
+        };
+        let deliveries: Vec<Arc<Delivery>> = unacknowledged
+            .queue
+            .iter()
+            .chain(self.send_queue.iter())
+            .cloned()
+            .collect();
         let snapshot = SessionSnapshot {
             from: self.session.id,
             jid: self.session.jid.clone(),
@@ -66,7 +93,10 @@ impl Task {
             hibernated_from: self.hibernated.map_or(self.router.now(), |(from, _)| from),
             wants: self.session.all_wants(),
             pushed_roster: self.session.pushed_roster(),
-            presence: self.session.presence().map(|own| (own.stanza.as_ref().clone(), own.priority)),
+            presence: self
+                .session
+                .presence()
+                .map(|own| (own.stanza.as_ref().clone(), own.priority)),
             directed: self.session.directed(),
             directed_from: self.session.directed_from(),
             delivered_ids: contents.delivered_ids,
@@ -82,28 +112,44 @@ impl Task {
     fn known_to_modules(&self) -> Vec<(String, String)> {
         let modules = self.router.modules().session.iter();
         modules
-            .filter_map(|(name, hook)| Some(((*name).to_owned(), hook.on_transfer_out(&self.session)?)))
+            .filter_map(|(name, hook)| {
+                Some(((*name).to_owned(), hook.on_transfer_out(&self.session)?))
+            })
             .collect()
     }
 
     /// A session that was to be transferred ends, because nobody took it over in time or for another reason. Has it
     /// moved all the same? If not, the table has it no more, and nobody can take it over now.
     pub(super) async fn close_unless_transferred(&mut self) -> bool {
-        let Some(to) = self.transfer_out.as_ref().map(|leaving| leaving.to) else { return false };
+        let Some(to) = self.transfer_out.as_ref().map(|leaving| leaving.to) else {
+            return false;
+        };
         let is_kept = self.router.close_unless_moved(&self.session, to).await;
         self.apply_signals();
-        !is_kept || self.transfer_out.as_ref().is_some_and(|leaving| leaving.has_moved)
+        !is_kept
+            || self
+                .transfer_out
+                .as_ref()
+                .is_some_and(|leaving| leaving.has_moved)
     }
 
     /// The session is another node's now. What still comes for it here goes there, until nobody sends any more.
     pub(super) async fn forward(mut self: Box<Self>) {
-        let Some(leaving) = self.transfer_out.take() else { return };
+        let Some(leaving) = self.transfer_out.take() else {
+            return;
+        };
         self.set_hibernating(false);
-        self.router.metrics.sessions.of(SessionState::Connected).add(-1);
+        self.router
+            .metrics
+            .sessions
+            .of(SessionState::Connected)
+            .add(-1);
         tracing::info!(jid = %self.session.jid, node = leaving.to.node.0, "session moved to another node");
         // The content of its queues is there.
         self.unacknowledged = None;
-        std::mem::take(&mut self.send_queue).iter().for_each(|delivery| self.session.unqueued(delivery));
+        std::mem::take(&mut self.send_queue)
+            .iter()
+            .for_each(|delivery| self.session.unqueued(delivery));
         let (router, session) = (self.router.clone(), self.session.clone());
         {
             let known = router.wait_until_all_know_move(&session);
@@ -122,7 +168,10 @@ impl Task {
             hook.on_ended(&session, &router).get().await;
         }
         let late = Instant::now() + LATE;
-        while tokio::time::timeout_at(late, session.wake.notified()).await.is_ok() {
+        while tokio::time::timeout_at(late, session.wake.notified())
+            .await
+            .is_ok()
+        {
             self.forward_what_came(leaving.to).await;
         }
         router.sessions.remove(session.id);

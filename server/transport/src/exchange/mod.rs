@@ -22,7 +22,8 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, Sleep, timeout};
 use xmpp_core::{
-    Condition, Element, Frame, Jid, Malformed, Stanza, StanzaError, StreamCondition, StreamError, ns, sm,
+    Condition, Element, Frame, Jid, Malformed, Stanza, StanzaError, StreamCondition, StreamError,
+    ns, sm,
 };
 
 use sender::{Attachment, Confirm, Sender, WRITE_BYTES, is_presence};
@@ -100,7 +101,12 @@ impl Control {
 }
 
 impl Exchange {
-    pub fn new(router: Arc<Router>, xml: XmlStream, kind: StreamKind, instance: Option<Jid>) -> Exchange {
+    pub fn new(
+        router: Arc<Router>,
+        xml: XmlStream,
+        kind: StreamKind,
+        instance: Option<Jid>,
+    ) -> Exchange {
         router.metrics.remote.streams.of(kind).add(1);
         let control = Arc::new(Control::default());
         Exchange {
@@ -150,10 +156,13 @@ impl Exchange {
     }
 
     fn answer_with_error(&mut self, reply: Option<Stanza>, condition: Condition) {
-        let Some(reply) = reply else { return self.discard() };
+        let Some(reply) = reply else {
+            return self.discard();
+        };
         self.inbound.skip();
         self.router.metrics.stanza_error(condition);
-        self.router.answer_remote(self.inbound.instance.as_ref(), reply);
+        self.router
+            .answer_remote(self.inbound.instance.as_ref(), reply);
     }
 
     /// Drops and counts a stanza that can be neither routed nor answered.
@@ -176,7 +185,8 @@ impl Exchange {
     }
 
     pub fn h(&self) -> Option<u32> {
-        self.counts_from.map(|from| self.inbound.handled().wrapping_sub(from))
+        self.counts_from
+            .map(|from| self.inbound.handled().wrapping_sub(from))
     }
 
     pub fn is_idle(&self) -> bool {
@@ -207,7 +217,11 @@ impl Exchange {
             }
             let has_more = self.write()?;
             self.paused_until.take_if(|until| *until <= now);
-            let read = if may_read && self.paused_until.is_none() { self.read()? } else { 0 };
+            let read = if may_read && self.paused_until.is_none() {
+                self.read()?
+            } else {
+                0
+            };
             let is_quiet = self.is_idle()
                 && self.xml.scanner.is_idle()
                 && self.xml.out.capacity() == 0
@@ -253,14 +267,19 @@ impl Exchange {
             Frame::Element(element) => element,
             Frame::Close => return Err(StreamEnd::Received(None)),
             Frame::Header(_) => {
-                return Err(StreamEnd::fault(StreamCondition::NotWellFormed, "a second header"));
+                return Err(StreamEnd::fault(
+                    StreamCondition::NotWellFormed,
+                    "a second header",
+                ));
             }
             // It can no longer be acknowledged, so that its sender keeps it.
             _ if self.counts_from.is_some() && self.has_closed() => return Ok(None),
             _ => return Ok(Some(frame)),
         };
         match (element.ns(), element.name(), self.sender.confirm) {
-            (ns::STREAM, "error", _) => return Err(StreamEnd::Received(StreamError::from_element(element))),
+            (ns::STREAM, "error", _) => {
+                return Err(StreamEnd::Received(StreamError::from_element(element)));
+            }
             (ns::SM, "enabled", Confirm::Enabling { .. }) => self.set_managed(0),
             (ns::SM, "failed", Confirm::Enabling { .. }) => self.sender.set_managed(false),
             (ns::SM, "r", Confirm::Managed { .. }) => {
@@ -284,11 +303,19 @@ impl Exchange {
         if self.xml.is_blocked || self.has_closed() {
             return Ok(false);
         }
-        while self.acks_due.front().is_some_and(|due| self.inbound.handled().wrapping_sub(*due) < 1 << 31) {
+        while self
+            .acks_due
+            .front()
+            .is_some_and(|due| self.inbound.handled().wrapping_sub(*due) < 1 << 31)
+        {
             self.acks_due.pop_front();
             self.write_ack();
         }
-        if self.closing.as_ref().is_none_or(|closing| closing.since.elapsed() < CLOSING) {
+        if self
+            .closing
+            .as_ref()
+            .is_none_or(|closing| closing.since.elapsed() < CLOSING)
+        {
             let stanzas = self.sender.write_stanzas(&self.router, &mut self.xml.out);
             self.router.metrics.remote.sent.of(self.kind).add(stanzas);
             self.had_stanza |= stanzas > 0;
@@ -308,8 +335,11 @@ impl Exchange {
     /// Gives the number of bytes.
     fn read(&mut self) -> Result<usize, StreamEnd> {
         let bytes = self.xml.try_read()?;
-        self.paused_until =
-            self.bucket.as_ref().filter(|_| bytes > 0).and_then(|bucket| bucket.lock().take(bytes));
+        self.paused_until = self
+            .bucket
+            .as_ref()
+            .filter(|_| bytes > 0)
+            .and_then(|bucket| bucket.lock().take(bytes));
         if self.paused_until.is_some() {
             self.router.metrics.slowed_down();
         }
@@ -324,13 +354,17 @@ impl Exchange {
             ));
         }
         let is_reading = self.may_read() && self.paused_until.is_none();
-        self.sender.tick(&self.router, self.xml.is_blocked, is_reading)?;
+        self.sender
+            .tick(&self.router, self.xml.is_blocked, is_reading)?;
         match std::mem::take(&mut self.had_stanza) {
             true => self.last_stanza = Instant::now(),
             false => self.xml.out.shrink_to_fit(),
         }
-        self.stanza_ticks =
-            if self.xml.scanner.is_idle() { 0 } else { self.stanza_ticks + u32::from(is_reading) };
+        self.stanza_ticks = if self.xml.scanner.is_idle() {
+            0
+        } else {
+            self.stanza_ticks + u32::from(is_reading)
+        };
         if self.stanza_ticks > STANZA_TICKS {
             return Err(StreamEnd::fault(
                 StreamCondition::ConnectionTimeout,
@@ -348,8 +382,13 @@ impl Exchange {
     fn begin_closing(&mut self) -> Result<(), StreamEnd> {
         match self.control.close.lock().clone() {
             Some(end @ StreamEnd::Closed(_)) => {
-                self.closing
-                    .get_or_insert_with(|| Box::new(Closing { end, since: Instant::now(), is_said: false }));
+                self.closing.get_or_insert_with(|| {
+                    Box::new(Closing {
+                        end,
+                        since: Instant::now(),
+                        is_said: false,
+                    })
+                });
                 Ok(())
             }
             Some(end) => Err(end),
@@ -363,7 +402,9 @@ impl Exchange {
 
     /// RFC 6120 section 4.4: stanzas that the other end has sent before it read the close still count.
     async fn go_on_closing(&mut self) -> Result<(), StreamEnd> {
-        let Some(closing) = &self.closing else { return Ok(()) };
+        let Some(closing) = &self.closing else {
+            return Ok(());
+        };
         let (end, passed) = (closing.end.clone(), closing.since.elapsed());
         if closing.is_said {
             return if passed < CLOSING { Ok(()) } else { Err(end) };
@@ -372,7 +413,11 @@ impl Exchange {
         let has_sent = passed >= CLOSING || !self.sender.has_queued();
         if (has_sent && self.sender.is_confirmed()) || passed >= 2 * CLOSING {
             self.write_end(&end).await;
-            self.closing = Some(Box::new(Closing { end, since: Instant::now(), is_said: true }));
+            self.closing = Some(Box::new(Closing {
+                end,
+                since: Instant::now(),
+                is_said: true,
+            }));
         }
         Ok(())
     }
@@ -389,7 +434,9 @@ impl Exchange {
     async fn write_end(&mut self, end: &StreamEnd) {
         self.settle().await;
         self.write_ack();
-        end.sent().into_iter().for_each(|error| self.router.metrics.stream_error(error));
+        end.sent()
+            .into_iter()
+            .for_each(|error| self.router.metrics.stream_error(error));
         self.xml.write_end(end.sent());
     }
 

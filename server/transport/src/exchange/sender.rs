@@ -21,8 +21,14 @@ use xmpp_core::{Element, Kind, Stanza, StanzaError, StreamCondition, Type, ns};
 /// One write carries about this much at most.
 pub const WRITE_BYTES: usize = 64 * 1024;
 /// Unconfirmed stanzas: so many may come twice after a break. There are more where only time confirms them.
-const WINDOW: Size = Size { stanzas: 1_024, bytes: 4 << 20 };
-const KERNEL_WINDOW: Size = Size { stanzas: 16_384, bytes: 8 << 20 };
+const WINDOW: Size = Size {
+    stanzas: 1_024,
+    bytes: 4 << 20,
+};
+const KERNEL_WINDOW: Size = Size {
+    stanzas: 16_384,
+    bytes: 8 << 20,
+};
 /// An `<r/>` or a ping may be unanswered for so long.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// A stream whose other end used to confirm, and confirms nothing for so long, is ended.
@@ -125,7 +131,12 @@ impl Sender {
             empty_routes += 1;
             if let Some(delivery) = may_go.then(|| attachment.route.take()).flatten() {
                 empty_routes = 0;
-                self.write(delivery, *now.get_or_insert_with(|| (Instant::now(), router.now())), router, out);
+                self.write(
+                    delivery,
+                    *now.get_or_insert_with(|| (Instant::now(), router.now())),
+                    router,
+                    out,
+                );
             }
         }
         self.written - before
@@ -146,7 +157,12 @@ impl Sender {
         router: &Arc<Router>,
         out: &mut Vec<u8>,
     ) {
-        let Attachment { route, pair, one_by_one, .. } = &self.attached[self.turn];
+        let Attachment {
+            route,
+            pair,
+            one_by_one,
+            ..
+        } = &self.attached[self.turn];
         let start = out.len();
         match &delivery.stanza.from {
             Some(from) if delivery.saved.is_some() && delivery.time + DELAYED < time => {
@@ -158,17 +174,24 @@ impl Sender {
         }
         if out.len() - start > self.max_bytes {
             out.truncate(start);
-            let text = format!("{} takes stanzas of at most {} bytes", pair.theirs, self.max_bytes);
+            let text = format!(
+                "{} takes stanzas of at most {} bytes",
+                pair.theirs, self.max_bytes
+            );
             let router = router.clone();
             let route = route.clone();
             let error = StanzaError::policy_violation().with_text(text);
             tokio::spawn(async move { router.give_up(&route, &delivery, &error).await });
             return;
         }
-        delivery.trace.span("deliver").set("xmpp.session", &pair.theirs);
+        delivery
+            .trace
+            .span("deliver")
+            .set("xmpp.session", &pair.theirs);
         self.written += 1;
         self.size.add(&delivery);
-        let is_crowded = self.size.stanzas > WINDOW.stanzas / 2 || self.size.bytes > WINDOW.bytes / 2;
+        let is_crowded =
+            self.size.stanzas > WINDOW.stanzas / 2 || self.size.bytes > WINDOW.bytes / 2;
         if !delivery.copy || is_crowded || *one_by_one > 0 {
             self.worth_asking = self.written;
         }
@@ -191,7 +214,9 @@ impl Sender {
         match (self.confirm, self.attached.first()) {
             (Confirm::Managed { .. }, _) => sm::write_r(out),
             (_, Some(Attachment { pair, .. })) => {
-                let Some(expected) = router.expect_answer(&pair.theirs) else { return };
+                let Some(expected) = router.expect_answer(&pair.theirs) else {
+                    return;
+                };
                 let iq = Stanza::iq(Type::Get, expected.id())
                     .with_from(pair.ours.clone())
                     .with_to(pair.theirs.clone());
@@ -200,7 +225,12 @@ impl Sender {
             }
             (_, None) => return,
         }
-        self.request = Some(Request { up_to: self.written, at: Instant::now(), ping, is_answered: false });
+        self.request = Some(Request {
+            up_to: self.written,
+            at: Instant::now(),
+            ping,
+            is_answered: false,
+        });
     }
 
     /// Is there nothing left that is worth asking about?
@@ -217,14 +247,22 @@ impl Sender {
 
     /// Do the routes have more to send?
     pub(crate) fn has_queued(&self) -> bool {
-        self.attached.iter().any(|attachment| attachment.route.queue(|queue| queue.stanzas() > 0))
+        self.attached
+            .iter()
+            .any(|attachment| attachment.route.queue(|queue| queue.stanzas() > 0))
     }
 
     /// This end has written `<enable/>`. Nothing else is asked until that is answered.
     pub(crate) fn begin_enabling(&mut self) {
-        self.confirm = Confirm::Enabling { after: self.written };
-        self.request =
-            Some(Request { up_to: self.written, at: Instant::now(), ping: None, is_answered: false });
+        self.confirm = Confirm::Enabling {
+            after: self.written,
+        };
+        self.request = Some(Request {
+            up_to: self.written,
+            at: Instant::now(),
+            ping: None,
+            is_answered: false,
+        });
     }
 
     pub(crate) fn set_managed(&mut self, is_managed: bool) {
@@ -232,12 +270,16 @@ impl Sender {
         self.confirm = match self.confirm {
             _ if !is_managed => Confirm::Ping,
             Confirm::Enabling { after } => Confirm::Managed { after },
-            _ => Confirm::Managed { after: self.written },
+            _ => Confirm::Managed {
+                after: self.written,
+            },
         };
     }
 
     pub(crate) fn handle_ack(&mut self, h: u32, router: &Router) -> Result<(), StreamEnd> {
-        let Confirm::Managed { after } = self.confirm else { return Ok(()) };
+        let Confirm::Managed { after } = self.confirm else {
+            return Ok(());
+        };
         let sent = (self.written - after) as u32;
         let missing = u64::from(sent.wrapping_sub(h));
         if missing > (self.written - after).min(1 << 31) {
@@ -247,13 +289,20 @@ impl Sender {
             (self.request, self.has_answered) = (None, true);
             self.confirm_up_to(self.written - missing, router);
         }
-        self.request.iter_mut().for_each(|request| request.is_answered = true);
+        self.request
+            .iter_mut()
+            .for_each(|request| request.is_answered = true);
         Ok(())
     }
 
     /// Resolves when a ping has been answered; never, while none is under way.
     pub(crate) async fn ping_answered(&mut self, router: &Router) {
-        let Some(Request { ping: Some(ping), up_to, .. }) = &mut self.request else {
+        let Some(Request {
+            ping: Some(ping),
+            up_to,
+            ..
+        }) = &mut self.request
+        else {
             return std::future::pending().await;
         };
         let (_, up_to) = (ping.await, *up_to);
@@ -268,13 +317,24 @@ impl Sender {
         is_blocked: bool,
         is_reading: bool,
     ) -> Result<(), StreamEnd> {
-        let timeout = |text: &'static str| Err(StreamEnd::fault(StreamCondition::ConnectionTimeout, text));
-        if self.unconfirmed.front().is_some_and(|(.., written)| written.elapsed() > STALLED) {
+        let timeout =
+            |text: &'static str| Err(StreamEnd::fault(StreamCondition::ConnectionTimeout, text));
+        if self
+            .unconfirmed
+            .front()
+            .is_some_and(|(.., written)| written.elapsed() > STALLED)
+        {
             return timeout("nothing is confirmed");
         }
-        self.request.iter_mut().filter(|_| !is_reading).for_each(|request| request.at = Instant::now());
+        self.request
+            .iter_mut()
+            .filter(|_| !is_reading)
+            .for_each(|request| request.at = Instant::now());
         self.request.take_if(|request| request.is_answered);
-        let is_overdue = self.request.take_if(|request| request.at.elapsed() > PATIENCE).is_some();
+        let is_overdue = self
+            .request
+            .take_if(|request| request.at.elapsed() > PATIENCE)
+            .is_some();
         match self.confirm {
             Confirm::Managed { .. } | Confirm::Enabling { .. } if is_overdue => {
                 return timeout("no acknowledgement");
@@ -283,13 +343,18 @@ impl Sender {
             _ => {}
         }
         if !is_blocked && (self.confirm == Confirm::Kernel || self.is_confirmed()) {
-            let old =
-                self.unconfirmed.iter().take_while(|(.., written)| written.elapsed() > PATIENCE).count();
+            let old = self
+                .unconfirmed
+                .iter()
+                .take_while(|(.., written)| written.elapsed() > PATIENCE)
+                .count();
             self.confirm_up_to(self.confirmed() + old as u64, router);
         }
         if self.unconfirmed.is_empty() {
             self.unconfirmed = VecDeque::new();
-            self.attached.iter().for_each(|attachment| attachment.route.queue(|queue| queue.shrink()));
+            self.attached
+                .iter()
+                .for_each(|attachment| attachment.route.queue(|queue| queue.shrink()));
         }
         Ok(())
     }
@@ -304,7 +369,10 @@ impl Sender {
             let attachment = &mut self.attached[place];
             attachment.one_by_one = attachment.one_by_one.saturating_sub(1);
             self.size.subtract(&delivery);
-            delivery.trace.span("acknowledge").set("xmpp.session", &attachment.pair.theirs);
+            delivery
+                .trace
+                .span("acknowledge")
+                .set("xmpp.session", &attachment.pair.theirs);
             router.confirm(&attachment.route, &delivery);
         }
     }
@@ -312,8 +380,13 @@ impl Sender {
     /// Gives each route back what was not confirmed.
     pub(crate) async fn finish(&mut self, end: &StreamEnd, router: &Router) {
         // A ping's answer comes on another stream, and may be just behind this one's end.
-        if self.request.as_ref().is_some_and(|request| request.ping.is_some()) {
-            let _ = tokio::time::timeout(Duration::from_millis(200), self.ping_answered(router)).await;
+        if self
+            .request
+            .as_ref()
+            .is_some_and(|request| request.ping.is_some())
+        {
+            let _ =
+                tokio::time::timeout(Duration::from_millis(200), self.ping_answered(router)).await;
         }
         for (place, attachment) in self.attached.drain(..).enumerate() {
             let own = self.unconfirmed.iter().filter(|(of, ..)| *of == place);
@@ -343,5 +416,8 @@ impl Confirm {
 
 /// Does it show that somebody at one end takes somebody at the other for present?
 pub(crate) fn is_presence(stanza: &Stanza) -> bool {
-    matches!((stanza.kind, stanza.type_), (Kind::Presence, Type::None | Type::Probe) | (_, Type::Groupchat))
+    matches!(
+        (stanza.kind, stanza.type_),
+        (Kind::Presence, Type::None | Type::Probe) | (_, Type::Groupchat)
+    )
 }

@@ -26,10 +26,18 @@ pub fn redirecting_router() -> Router<Arc<Site>> {
 
 async fn challenge(State(site): State<Arc<Site>>, Path(token): Path<String>) -> Response {
     let is_token = token.len() <= MAX_TOKEN_BYTES
-        && token.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'));
-    let answer = if is_token { site.acme.challenge_answer(&token).await } else { Ok(None) };
+        && token
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'));
+    let answer = if is_token {
+        site.acme.challenge_answer(&token).await
+    } else {
+        Ok(None)
+    };
     match answer {
-        Ok(Some(answer)) => ([(header::CONTENT_TYPE, "application/octet-stream")], answer).into_response(),
+        Ok(Some(answer)) => {
+            ([(header::CONTENT_TYPE, "application/octet-stream")], answer).into_response()
+        }
         Ok(None) => sentence(StatusCode::NOT_FOUND, "There is no such challenge"),
         Err(error) => store_error(&error),
     }
@@ -43,12 +51,22 @@ async fn redirect(
     uri: Uri,
 ) -> Response<Body> {
     let config = site.config.load();
-    let Some(base) = site.uploads.http_url(domain_of(caller.host(&headers), &config)) else {
+    let Some(base) = site
+        .uploads
+        .http_url(domain_of(caller.host(&headers), &config))
+    else {
         return empty(StatusCode::NOT_FOUND);
     };
-    let path = uri.path_and_query().map(|path| path.as_str()).filter(|path| path.starts_with('/'));
+    let path = uri
+        .path_and_query()
+        .map(|path| path.as_str())
+        .filter(|path| path.starts_with('/'));
     let mut response = empty(StatusCode::TEMPORARY_REDIRECT);
-    set(&mut response, header::LOCATION, format!("{base}{}", path.unwrap_or("/")));
+    set(
+        &mut response,
+        header::LOCATION,
+        format!("{base}{}", path.unwrap_or("/")),
+    );
     // Browsers follow a cross-origin redirect to host-meta only with this header (XEP-0156 section 3.2).
     set(&mut response, header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
     response

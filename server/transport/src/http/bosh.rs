@@ -29,37 +29,64 @@ pub async fn answer(
         Ok(client) => client,
         Err(why) => {
             let mut refusal = sentence(StatusCode::FORBIDDEN, why);
-            refusal.headers_mut().remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);
+            refusal
+                .headers_mut()
+                .remove(header::ACCESS_CONTROL_ALLOW_ORIGIN);
             return refusal;
         }
     };
     if method == Method::OPTIONS {
         let mut answer = empty(StatusCode::NO_CONTENT);
-        set(&mut answer, header::ACCESS_CONTROL_ALLOW_METHODS, "OPTIONS, POST");
-        set(&mut answer, header::ACCESS_CONTROL_ALLOW_HEADERS, "Content-Type");
-        answer.headers_mut().insert(header::ACCESS_CONTROL_MAX_AGE, HeaderValue::from(86_400));
+        set(
+            &mut answer,
+            header::ACCESS_CONTROL_ALLOW_METHODS,
+            "OPTIONS, POST",
+        );
+        set(
+            &mut answer,
+            header::ACCESS_CONTROL_ALLOW_HEADERS,
+            "Content-Type",
+        );
+        answer
+            .headers_mut()
+            .insert(header::ACCESS_CONTROL_MAX_AGE, HeaderValue::from(86_400));
         return answer;
     }
     if method != Method::POST {
-        return sentence(StatusCode::OK, "This is XMPP over BOSH. A client posts to it");
+        return sentence(
+            StatusCode::OK,
+            "This is XMPP over BOSH. A client posts to it",
+        );
     }
-    let xml = match tokio::time::timeout(BODY_TIME, to_bytes(body, site.c2s.bosh_request_bytes())).await {
+    let xml = match tokio::time::timeout(BODY_TIME, to_bytes(body, site.c2s.bosh_request_bytes()))
+        .await
+    {
         Ok(Ok(bytes)) => {
             // Held requests are not to use up the places of uploads. A proxy's connection serves many clients.
             let admission = &site.c2s.admission;
-            if let Ok(permit) =
-                if caller.is_proxy() { admission.enter() } else { admission.admit(client.peer.address.ip()) }
-            {
+            if let Ok(permit) = if caller.is_proxy() {
+                admission.enter()
+            } else {
+                admission.admit(client.peer.address.ip())
+            } {
                 *caller.permit.lock() = Some(permit);
             }
             site.c2s
-                .answer_bosh(&bytes, client, Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5))
+                .answer_bosh(
+                    &bytes,
+                    client,
+                    Duration::from_secs(u64::from(caller.listener.idle_seconds) - 5),
+                )
                 .await
         }
         _ => terminate("policy-violation"),
     };
     // strophe.js takes a recoverable error with status 200 for a success. It repeats a request only after a 5xx status.
-    let status = if xml == TRY_AGAIN { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK };
+    let status = if xml == TRY_AGAIN {
+        StatusCode::SERVICE_UNAVAILABLE
+    } else {
+        StatusCode::OK
+    };
     let mut answer = with(status, xml.into());
     set(&mut answer, header::CONTENT_TYPE, "text/xml; charset=utf-8");
     answer

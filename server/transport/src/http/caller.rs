@@ -36,16 +36,24 @@ impl Caller {
         }
         // Each proxy adds its own peer at the end. Whatever stands before the first stranger is that stranger's word.
         let last_stranger = |hops: Vec<&str>| {
-            let stranger = hops.iter().rfind(|hop| address(hop).is_none_or(|ip| !self.trusts(ip)));
+            let stranger = hops
+                .iter()
+                .rfind(|hop| address(hop).is_none_or(|ip| !self.trusts(ip)));
             stranger.or(hops.first()).map(|hop| address(hop))
         };
         let ip = match forwarded(headers, "for").map(last_stranger) {
             [Some(one), Some(other)] if one != other => None,
             [one, other] => one.or(other).flatten(),
         };
-        let schemes = forwarded(headers, "proto")
-            .map(|hops| hops.first().map(|scheme| matches!(*scheme, "https" | "wss")));
-        let is_encrypted = schemes.into_iter().flatten().min().unwrap_or(self.peer.tls.is_some());
+        let schemes = forwarded(headers, "proto").map(|hops| {
+            hops.first()
+                .map(|scheme| matches!(*scheme, "https" | "wss"))
+        });
+        let is_encrypted = schemes
+            .into_iter()
+            .flatten()
+            .min()
+            .unwrap_or(self.peer.tls.is_some());
         WebPeer {
             address: ip.map_or(self.peer.address, |ip| SocketAddr::new(ip, 0)),
             tls: is_encrypted.then(TlsInfo::of_proxy),
@@ -54,33 +62,52 @@ impl Caller {
 
     /// As the client has named this server.
     pub fn host(&self, headers: &HeaderMap) -> Option<Authority> {
-        let named = forwarded(headers, "host").into_iter().flatten().next().filter(|_| self.is_proxy());
+        let named = forwarded(headers, "host")
+            .into_iter()
+            .flatten()
+            .next()
+            .filter(|_| self.is_proxy());
         named.or(text(headers, header::HOST))?.parse().ok()
     }
 
     /// The client, or the reason for which it may not speak XMPP. A program that is no page names no origin.
-    pub fn xmpp_client(&self, headers: &HeaderMap, config: &Config) -> Result<WebClient, &'static str> {
+    pub fn xmpp_client(
+        &self,
+        headers: &HeaderMap,
+        config: &Config,
+    ) -> Result<WebClient, &'static str> {
         let settings = &config.modules.websocket;
         let peer = self.client(headers);
         if settings.require_tls && peer.tls.is_none() {
             return Err("XMPP is spoken only over HTTPS here");
         }
         let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
-        let local_origin = plain_host.and_then(|host| LocalOrigin::new(host.host(), host.port_u16()));
+        let local_origin =
+            plain_host.and_then(|host| LocalOrigin::new(host.host(), host.port_u16()));
         let client = WebClient { peer, local_origin };
-        let Some(origin) = headers.get(header::ORIGIN) else { return Ok(client) };
+        let Some(origin) = headers.get(header::ORIGIN) else {
+            return Ok(client);
+        };
         let origin = origin.to_str().unwrap_or_default();
-        let is_own =
-            origin.split_once("://").zip(self.host(headers)).is_some_and(|((_, page), host)| host == page);
-        let is_listed = settings
-            .origins
-            .iter()
-            .any(|listed| listed == "*" || listed.trim_end_matches('/').eq_ignore_ascii_case(origin));
-        if is_own || is_listed { Ok(client) } else { Err("Pages of this origin may not connect here") }
+        let is_own = origin
+            .split_once("://")
+            .zip(self.host(headers))
+            .is_some_and(|((_, page), host)| host == page);
+        let is_listed = settings.origins.iter().any(|listed| {
+            listed == "*" || listed.trim_end_matches('/').eq_ignore_ascii_case(origin)
+        });
+        if is_own || is_listed {
+            Ok(client)
+        } else {
+            Err("Pages of this origin may not connect here")
+        }
     }
 
     fn trusts(&self, ip: IpAddr) -> bool {
-        self.listener.trusted_proxies.iter().any(|network| network.contains(ip))
+        self.listener
+            .trusted_proxies
+            .iter()
+            .any(|network| network.contains(ip))
     }
 }
 
@@ -94,9 +121,13 @@ fn forwarded<'a>(headers: &'a HeaderMap, name: &str) -> [Vec<&'a str>; 2] {
         items.map(|item| str::from_utf8(item).unwrap_or_default().trim())
     };
     let pairs = items("forwarded".to_owned()).filter_map(|pair| pair.split_once('='));
-    let values =
-        pairs.filter(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.trim_matches('"'));
-    [items(format!("x-forwarded-{name}")).collect(), values.collect()]
+    let values = pairs
+        .filter(|(key, _)| key.eq_ignore_ascii_case(name))
+        .map(|(_, value)| value.trim_matches('"'));
+    [
+        items(format!("x-forwarded-{name}")).collect(),
+        values.collect(),
+    ]
 }
 
 fn address(hop: &str) -> Option<IpAddr> {
@@ -117,7 +148,11 @@ mod tests {
             ..Default::default()
         });
         for (peer, lines, expected) in [
-            ("192.0.2.9", "x-forwarded-for: 192.0.2.1\nx-forwarded-proto: https", ("192.0.2.9", false)),
+            (
+                "192.0.2.9",
+                "x-forwarded-for: 192.0.2.1\nx-forwarded-proto: https",
+                ("192.0.2.9", false),
+            ),
             (
                 "10.0.0.1",
                 "x-forwarded-for: 192.0.2.7, 192.0.2.1, 10.0.0.2\nx-forwarded-proto: https",
@@ -128,10 +163,21 @@ mod tests {
                 "forwarded: for=192.0.2.7, For=\"[2001:db8::1]:4711\";proto=https",
                 ("2001:db8::1", true),
             ),
-            ("10.0.0.1", "x-forwarded-for: 192.0.2.7, unknown", ("10.0.0.1", false)),
-            ("10.0.0.1", "forwarded: for=192.0.2.7\nx-forwarded-for: 192.0.2.1", ("10.0.0.1", false)),
+            (
+                "10.0.0.1",
+                "x-forwarded-for: 192.0.2.7, unknown",
+                ("10.0.0.1", false),
+            ),
+            (
+                "10.0.0.1",
+                "forwarded: for=192.0.2.7\nx-forwarded-for: 192.0.2.1",
+                ("10.0.0.1", false),
+            ),
         ] {
-            let peer = WebPeer { address: SocketAddr::new(peer.parse().unwrap(), 1), tls: None };
+            let peer = WebPeer {
+                address: SocketAddr::new(peer.parse().unwrap(), 1),
+                tls: None,
+            };
             let caller = Caller {
                 peer,
                 listener: listener.clone(),
@@ -140,9 +186,14 @@ mod tests {
             };
             let lines = lines.lines().filter_map(|line| line.split_once(": "));
             let client = caller.client(
-                &lines.map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap())).collect(),
+                &lines
+                    .map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()))
+                    .collect(),
             );
-            assert_eq!((&*client.address.ip().to_string(), client.tls.is_some()), expected);
+            assert_eq!(
+                (&*client.address.ip().to_string(), client.tls.is_some()),
+                expected
+            );
         }
     }
 }

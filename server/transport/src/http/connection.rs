@@ -40,9 +40,22 @@ impl<S> Bounded<S> {
     pub fn new<A>(stream: S, silence: Duration, inner: A) -> (Bounded<S>, Answering<A>) {
         let (is_asked, moved) = (Arc::<AtomicBool>::default(), Instant::now());
         let head = moved + HEAD;
-        let answering = Answering { inner, is_asked: is_asked.clone() };
+        let answering = Answering {
+            inner,
+            is_asked: is_asked.clone(),
+        };
         let end = Box::pin(sleep_until(head));
-        (Bounded { stream, silence, moved, head: Some(head), end, is_asked }, answering)
+        (
+            Bounded {
+                stream,
+                silence,
+                moved,
+                head: Some(head),
+                end,
+                is_asked,
+            },
+            answering,
+        )
     }
 
     pub fn into_inner(self) -> S {
@@ -51,11 +64,17 @@ impl<S> Bounded<S> {
 
     fn wait_on(&mut self) {
         let silence = self.moved + self.silence;
-        self.end.as_mut().reset(self.head.map_or(silence, |head| head.min(silence)));
+        self.end
+            .as_mut()
+            .reset(self.head.map_or(silence, |head| head.min(silence)));
     }
 
     /// What the socket said, or that it said nothing for too long.
-    fn or_idle<T>(&mut self, cx: &mut Context<'_>, outcome: Poll<io::Result<T>>) -> Poll<io::Result<T>> {
+    fn or_idle<T>(
+        &mut self,
+        cx: &mut Context<'_>,
+        outcome: Poll<io::Result<T>>,
+    ) -> Poll<io::Result<T>> {
         if outcome.is_ready() {
             self.moved = Instant::now();
             self.wait_on();
@@ -89,7 +108,11 @@ impl<S: AsyncRead + Unpin> AsyncRead for Bounded<S> {
 }
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
-    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
         let outcome = Pin::new(&mut self.stream).poll_write(cx, bytes);
         // An answer: the next head has not begun.
         if outcome.is_ready() {

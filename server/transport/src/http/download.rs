@@ -37,7 +37,12 @@ async fn answer(
 ) -> Result<Response<Body>, StoreError> {
     let etag = format!("\"{}\"", file.name);
     if text(headers, header::IF_NONE_MATCH).is_some_and(|known| knows(known, &etag)) {
-        return Ok(described(empty(StatusCode::NOT_MODIFIED), file, &etag, uploads.now()));
+        return Ok(described(
+            empty(StatusCode::NOT_MODIFIED),
+            file,
+            &etag,
+            uploads.now(),
+        ));
     }
     // Whoever only wants to know about it is told here.
     if !is_head && let Some(url) = uploads.read_url(file).await? {
@@ -52,12 +57,21 @@ async fn answer(
         Wanted::Part(range) => (StatusCode::PARTIAL_CONTENT, range),
         Wanted::Nothing => {
             let mut answer = empty(StatusCode::RANGE_NOT_SATISFIABLE);
-            set(&mut answer, header::CONTENT_RANGE, format!("bytes */{}", file.size));
+            set(
+                &mut answer,
+                header::CONTENT_RANGE,
+                format!("bytes */{}", file.size),
+            );
             return Ok(answer);
         }
     };
     let length = range.end - range.start;
-    let shown = format!("bytes {}-{}/{}", range.start, range.end.saturating_sub(1), file.size);
+    let shown = format!(
+        "bytes {}-{}/{}",
+        range.start,
+        range.end.saturating_sub(1),
+        file.size
+    );
     let body = match is_head {
         true => Body::empty(),
         false => Body::from_stream(uploads.read(file, range).await?),
@@ -72,14 +86,26 @@ async fn answer(
 
 /// What does not depend on which part is asked for.
 fn described(mut answer: Response<Body>, file: &File, etag: &str, now: Millis) -> Response<Body> {
-    let media_type = file.media_type.as_deref().unwrap_or("application/octet-stream");
-    let left =
-        file.expires.map_or(CACHE_SECONDS, |expires| (expires.saturating_sub(now) / 1000).min(CACHE_SECONDS));
+    let media_type = file
+        .media_type
+        .as_deref()
+        .unwrap_or("application/octet-stream");
+    let left = file.expires.map_or(CACHE_SECONDS, |expires| {
+        (expires.saturating_sub(now) / 1000).min(CACHE_SECONDS)
+    });
     set(&mut answer, header::CONTENT_TYPE, media_type);
-    set(&mut answer, header::CONTENT_DISPOSITION, disposition(&file.title, Some(media_type)));
+    set(
+        &mut answer,
+        header::CONTENT_DISPOSITION,
+        disposition(&file.title, Some(media_type)),
+    );
     set(&mut answer, header::ACCEPT_RANGES, "bytes");
     set(&mut answer, header::ETAG, etag);
-    set(&mut answer, header::CACHE_CONTROL, format!("public, max-age={left}, immutable"));
+    set(
+        &mut answer,
+        header::CACHE_CONTROL,
+        format!("public, max-age={left}, immutable"),
+    );
     let exposed = "Accept-Ranges, Content-Disposition, Content-Length, Content-Range, ETag";
     set(&mut answer, header::ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
     answer

@@ -32,7 +32,10 @@ async fn as_xml(
     Extension(caller): Extension<Arc<Caller>>,
     headers: HeaderMap,
 ) -> impl IntoResponse {
-    answer("application/xrd+xml; charset=utf-8", xrd(&links(&site, &caller, &headers)))
+    answer(
+        "application/xrd+xml; charset=utf-8",
+        xrd(&links(&site, &caller, &headers)),
+    )
 }
 
 async fn as_json(
@@ -42,14 +45,23 @@ async fn as_json(
 ) -> impl IntoResponse {
     let (config, host) = (site.config.load(), caller.host(&headers));
     let ips = &config.s2s.public_addresses;
-    let direct = config.listen.s2s.iter().filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
+    let direct = config
+        .listen
+        .s2s
+        .iter()
+        .filter(|port| port.tls == S2sTls::Direct && !ips.is_empty());
     let link = |port| {
         let (rel, sni) = ("urn:xmpp:alt-connections:s2s-tls", host.as_ref()?.host());
-        Some(json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }))
+        Some(
+            json!({ "rel": rel, "port": port, "ips": ips, "priority": 10, "weight": 50, "sni": sni }),
+        )
     };
     answer(
         "application/json",
-        jrd(&links(&site, &caller, &headers), direct.filter_map(|listener| link(listener.port))),
+        jrd(
+            &links(&site, &caller, &headers),
+            direct.filter_map(|listener| link(listener.port)),
+        ),
     )
 }
 
@@ -62,10 +74,17 @@ fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
         }
         host => site.uploads.http_url(domain_of(host, &config)),
     };
-    let Some(place) = base.as_ref().and_then(|base| base.strip_prefix("https://")) else { return Vec::new() };
-    let websocket =
-        Link { rel: "urn:xmpp:alt-connections:websocket", href: format!("wss://{place}{}", websocket::PATH) };
-    let bosh = Link { rel: "urn:xmpp:alt-connections:xbosh", href: format!("https://{place}{}", bosh::PATH) };
+    let Some(place) = base.as_ref().and_then(|base| base.strip_prefix("https://")) else {
+        return Vec::new();
+    };
+    let websocket = Link {
+        rel: "urn:xmpp:alt-connections:websocket",
+        href: format!("wss://{place}{}", websocket::PATH),
+    };
+    let bosh = Link {
+        rel: "urn:xmpp:alt-connections:xbosh",
+        href: format!("https://{place}{}", bosh::PATH),
+    };
     config
         .modules
         .websocket
@@ -78,7 +97,10 @@ fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
 
 fn answer(content_type: &'static str, text: String) -> impl IntoResponse {
     // Section 3: for clients that are pages of another host.
-    let headers = [(header::CONTENT_TYPE, content_type), (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")];
+    let headers = [
+        (header::CONTENT_TYPE, content_type),
+        (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+    ];
     (headers, text)
 }
 
@@ -86,13 +108,19 @@ fn xrd(links: &[Link]) -> String {
     let mut xrd = xmpp_core::Element::new("XRD", "http://docs.oasis-open.org/ns/xri/xrd-1.0");
     for link in links {
         let ns = xrd.ns().to_owned();
-        xrd.push(xmpp_core::Element::new("Link", &ns).attr("rel", link.rel).attr("href", &link.href));
+        xrd.push(
+            xmpp_core::Element::new("Link", &ns)
+                .attr("rel", link.rel)
+                .attr("href", &link.href),
+        );
     }
     format!("<?xml version='1.0' encoding='utf-8'?>\n{}\n", xrd.to_xml())
 }
 
 fn jrd(links: &[Link], of_servers: impl IntoIterator<Item = Value>) -> String {
-    let links = links.iter().map(|link| json!({ "rel": link.rel, "href": link.href }));
+    let links = links
+        .iter()
+        .map(|link| json!({ "rel": link.rel, "href": link.href }));
     json!({ "links": links.chain(of_servers).collect::<Vec<_>>() }).to_string()
 }
 
@@ -104,7 +132,10 @@ mod tests {
     #[test]
     fn links_are_written_both_ways() {
         let href = "wss://web.example.com:443/ws?a&b".to_owned();
-        let links = [Link { rel: "urn:xmpp:alt-connections:websocket", href }];
+        let links = [Link {
+            rel: "urn:xmpp:alt-connections:websocket",
+            href,
+        }];
         assert_eq!(
             xrd(&links),
             "<?xml version='1.0' encoding='utf-8'?>\n<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'>\

@@ -84,17 +84,30 @@ impl Http {
         metrics: Arc<Metrics>,
     ) -> Arc<Http> {
         let config = &live.load_full();
-        let mut router = host_meta::router().merge(pages::router(config)).merge(probe::router());
+        let mut router = host_meta::router()
+            .merge(pages::router(config))
+            .merge(probe::router());
         let on = &config.modules;
         for (enabled, path, handler) in [
-            (on.websocket.enabled, websocket::PATH, get(websocket::upgrade)),
+            (
+                on.websocket.enabled,
+                websocket::PATH,
+                get(websocket::upgrade),
+            ),
             (on.bosh.enabled, bosh::PATH, any(bosh::answer)),
         ] {
             if enabled {
-                router = router.route(&format!("{path}/"), handler.clone()).route(path, handler);
+                router = router
+                    .route(&format!("{path}/"), handler.clone())
+                    .route(path, handler);
             }
         }
-        let site = Arc::new(Site { acme, c2s: c2s.clone(), uploads: uploads.clone(), config: live });
+        let site = Arc::new(Site {
+            acme,
+            c2s: c2s.clone(),
+            uploads: uploads.clone(),
+            config: live,
+        });
         let router = router.merge(acme::router()).with_state(site.clone());
         let redirecting_router = acme::redirecting_router().with_state(site);
         let router = match config.modules.upload.enabled {
@@ -102,7 +115,14 @@ impl Http {
             false => router,
         };
         let (cut, _) = watch::channel(false);
-        Arc::new(Http { c2s, admission: Admission::new(config), metrics, router, redirecting_router, cut })
+        Arc::new(Http {
+            c2s,
+            admission: Admission::new(config),
+            metrics,
+            router,
+            redirecting_router,
+            cut,
+        })
     }
 
     pub fn reload(&self, config: &Config) {
@@ -125,8 +145,9 @@ impl Http {
         settings: Arc<HttpListener>,
         stopping: watch::Receiver<bool>,
     ) {
-        let Some((stream, peer, permit)) =
-            arrival.admit_behind(&settings.trusted_proxies, &self.admission, &self.metrics).await
+        let Some((stream, peer, permit)) = arrival
+            .admit_behind(&settings.trusted_proxies, &self.admission, &self.metrics)
+            .await
         else {
             return;
         };
@@ -139,14 +160,18 @@ impl Http {
             })
         };
         let served = match settings.tls {
-            HttpTls::None => self.converse(stream, caller(None), Socket::Plain, stopping).await,
+            HttpTls::None => {
+                self.converse(stream, caller(None), Socket::Plain, stopping)
+                    .await
+            }
             HttpTls::Direct => match self.c2s.tls.accept_https(stream, HANDSHAKE_TIME).await {
                 Ok((stream, info)) => {
                     let socket = |stream: TlsStream<_>| {
                         let (stream, connection) = stream.into_inner();
                         Socket::tls(stream, connection)
                     };
-                    self.converse(stream, caller(Some(info)), socket, stopping).await
+                    self.converse(stream, caller(Some(info)), socket, stopping)
+                        .await
                 }
                 Err(error) => return tracing::debug!(%peer, %error, "no TLS"),
             },
@@ -164,14 +189,21 @@ impl Http {
         socket: fn(S) -> Socket,
         mut stopping: watch::Receiver<bool>,
     ) -> hyper::Result<()> {
-        let router = if caller.listener.redirect { &self.redirecting_router } else { &self.router };
+        let router = if caller.listener.redirect {
+            &self.redirecting_router
+        } else {
+            &self.router
+        };
         let (routes, asker) = (TowerToHyperService::new(router.clone()), caller.clone());
         let service = service_fn(move |mut request: Request<Incoming>| {
             request.extensions_mut().insert(asker.clone());
             routes.call(request)
         });
-        let (stream, service) =
-            Bounded::new(stream, Duration::from_secs(caller.listener.idle_seconds.into()), service);
+        let (stream, service) = Bounded::new(
+            stream,
+            Duration::from_secs(caller.listener.idle_seconds.into()),
+            service,
+        );
         let mut connection = hyper::server::conn::http1::Builder::new()
             .timer(TokioTimer::new())
             // The connection itself has this bound.
@@ -184,11 +216,23 @@ impl Http {
             _ = stopping.wait_for(|stopping| *stopping) => None,
         };
         if let Some(ended) = ended {
-            let (parts, upgraded) =
-                (connection.into_parts(), caller.upgraded.lock().take().zip(caller.permit.lock().take()));
+            let (parts, upgraded) = (
+                connection.into_parts(),
+                caller
+                    .upgraded
+                    .lock()
+                    .take()
+                    .zip(caller.permit.lock().take()),
+            );
             // RFC 6455 section 4.1: a client sends nothing before it has the answer.
-            if let Some((client, permit)) = upgraded.filter(|_| ended.is_ok() && parts.read_buf.is_empty()) {
-                self.c2s.serve_websocket(socket(parts.io.into_inner().into_inner()), client, permit);
+            if let Some((client, permit)) =
+                upgraded.filter(|_| ended.is_ok() && parts.read_buf.is_empty())
+            {
+                self.c2s.serve_websocket(
+                    socket(parts.io.into_inner().into_inner()),
+                    client,
+                    permit,
+                );
             }
             return ended;
         }
@@ -204,9 +248,14 @@ impl Http {
 
 /// The served domain that a host is, or is nearest below; else the first.
 fn domain_of(host: Option<Authority>, config: &Config) -> &str {
-    let name = host.and_then(|host| xmpp_core::jid::prepare_domain(host.host()).ok()).unwrap_or_default();
-    let above =
-        config.general.hosts.iter().filter(|domain| domain.as_str() == name || domain.is_above(&name));
+    let name = host
+        .and_then(|host| xmpp_core::jid::prepare_domain(host.host()).ok())
+        .unwrap_or_default();
+    let above = config
+        .general
+        .hosts
+        .iter()
+        .filter(|domain| domain.as_str() == name || domain.is_above(&name));
     above
         .max_by_key(|domain| domain.len())
         .or(config.general.hosts.first())

@@ -27,21 +27,34 @@ const JSON: &str = "application/json";
 const TOKEN_BYTES: usize = 256;
 
 pub fn router(config: &Config) -> Router<Arc<Site>> {
-    let (mut router, fixed) =
-        (Router::new(), |kind, text: &'static str| get(move || async move { page(kind, text) }));
+    let (mut router, fixed) = (Router::new(), |kind, text: &'static str| {
+        get(move || async move { page(kind, text) })
+    });
     if config.modules.web_client.enabled {
         router = router
             .route("/", get(index))
-            .route("/web-client.js", fixed(SCRIPT, include_str!("pages/web-client.js")))
-            .route("/push-worker.js", fixed(SCRIPT, include_str!("pages/push-worker.js")))
+            .route(
+                "/web-client.js",
+                fixed(SCRIPT, include_str!("pages/web-client.js")),
+            )
+            .route(
+                "/push-worker.js",
+                fixed(SCRIPT, include_str!("pages/push-worker.js")),
+            )
             .route("/web-client.json", get(settings))
             .route("/web-client/{*file}", get(file));
     }
     if config.modules.invites.enabled {
         router = router
             .route("/invite/", fixed(HTML, include_str!("pages/invite.html")))
-            .route("/invite/invite.js", fixed(SCRIPT, include_str!("pages/invite.js")))
-            .route("/invite/details", post(invitation).layer(DefaultBodyLimit::max(TOKEN_BYTES)));
+            .route(
+                "/invite/invite.js",
+                fixed(SCRIPT, include_str!("pages/invite.js")),
+            )
+            .route(
+                "/invite/details",
+                post(invitation).layer(DefaultBodyLimit::max(TOKEN_BYTES)),
+            );
     }
     router
 }
@@ -49,14 +62,23 @@ pub fn router(config: &Config) -> Router<Arc<Site>> {
 /// Looked for each time: it may be fetched while the server runs.
 pub fn web_client_folder(config: &Config) -> Option<PathBuf> {
     let settings = Some(&config.modules.web_client).filter(|settings| settings.enabled)?;
-    let installed =
-        || Some(std::env::current_exe().ok()?.parent()?.with_file_name("share/meerkat/web-client"));
+    let installed = || {
+        Some(
+            std::env::current_exe()
+                .ok()?
+                .parent()?
+                .with_file_name("share/meerkat/web-client"),
+        )
+    };
     let places = if settings.path.is_some() {
         [settings.path.clone(), None]
     } else {
         [installed(), Some("web-client".into())]
     };
-    places.into_iter().flatten().find(|folder| folder.join("converse.min.js").is_file())
+    places
+        .into_iter()
+        .flatten()
+        .find(|folder| folder.join("converse.min.js").is_file())
 }
 
 async fn index(State(site): State<Arc<Site>>) -> Response {
@@ -89,14 +111,22 @@ async fn settings(
     page(JSON, settings.to_string())
 }
 
-async fn file(State(site): State<Arc<Site>>, Path(name): Path<String>, headers: HeaderMap) -> Response {
-    let is_inside = name.split('/').all(|part| !part.is_empty() && !part.starts_with('.'));
+async fn file(
+    State(site): State<Arc<Site>>,
+    Path(name): Path<String>,
+    headers: HeaderMap,
+) -> Response {
+    let is_inside = name
+        .split('/')
+        .all(|part| !part.is_empty() && !part.starts_with('.'));
     let folder = web_client_folder(&site.config.load()).filter(|_| is_inside);
     let takes_gzip = text(&headers, header::ACCEPT_ENCODING)
         .is_some_and(|all| all.split(',').any(|one| one.trim() == "gzip"));
     for ending in [".gz", ""].into_iter().skip(usize::from(!takes_gzip)) {
         let Some(folder) = &folder else { break };
-        let Ok(bytes) = tokio::fs::read(folder.join(format!("{name}{ending}"))).await else { continue };
+        let Ok(bytes) = tokio::fs::read(folder.join(format!("{name}{ending}"))).await else {
+            continue;
+        };
         let mut answer = page(media_type(&name), bytes);
         set(&mut answer, header::CACHE_CONTROL, "max-age=3600");
         set(&mut answer, header::VARY, "Accept-Encoding");

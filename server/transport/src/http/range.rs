@@ -12,8 +12,12 @@ pub enum Wanted {
 }
 
 pub fn wanted(header: &str, size: u64) -> Wanted {
-    let Some(set) = header.trim().strip_prefix("bytes=") else { return Wanted::All };
-    let Some((first, last)) = set.split_once('-').filter(|_| !set.contains(',')) else { return Wanted::All };
+    let Some(set) = header.trim().strip_prefix("bytes=") else {
+        return Wanted::All;
+    };
+    let Some((first, last)) = set.split_once('-').filter(|_| !set.contains(',')) else {
+        return Wanted::All;
+    };
     let number = |text: &str| match text.trim() {
         "" => Some(None),
         text if text.bytes().all(|byte| byte.is_ascii_digit()) => {
@@ -21,7 +25,9 @@ pub fn wanted(header: &str, size: u64) -> Wanted {
         }
         _ => None,
     };
-    let (Some(first), Some(last)) = (number(first), number(last)) else { return Wanted::All };
+    let (Some(first), Some(last)) = (number(first), number(last)) else {
+        return Wanted::All;
+    };
     match (first, last) {
         (None, None) => Wanted::All,
         (Some(first), Some(last)) if last < first => Wanted::All,

@@ -16,7 +16,11 @@ pub fn empty(status: StatusCode) -> Response<Body> {
 /// A sentence for a person.
 pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
     let mut answer = with(status, Body::from(text.into() + "\n"));
-    set(&mut answer, header::CONTENT_TYPE, "text/plain; charset=utf-8");
+    set(
+        &mut answer,
+        header::CONTENT_TYPE,
+        "text/plain; charset=utf-8",
+    );
     set(&mut answer, header::CACHE_CONTROL, "no-store");
     answer
 }
@@ -27,7 +31,10 @@ pub fn store_error(error: &StoreError) -> Response<Body> {
     match error {
         StoreError::Full(_) => sentence(StatusCode::INSUFFICIENT_STORAGE, "There is no room left"),
         _ => {
-            let mut answer = sentence(StatusCode::SERVICE_UNAVAILABLE, "This cannot be done now; try again");
+            let mut answer = sentence(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "This cannot be done now; try again",
+            );
             set(&mut answer, header::RETRY_AFTER, "10");
             answer
         }

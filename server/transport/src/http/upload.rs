@@ -78,16 +78,31 @@ async fn put(
     let length = text(headers, header::CONTENT_LENGTH).and_then(|length| length.parse().ok());
     let Some(length) = length else {
         // XEP-0363 section 6: the length is the slot's, which only who says it can prove.
-        let answer = sentence(StatusCode::LENGTH_REQUIRED, "An upload says its Content-Length");
+        let answer = sentence(
+            StatusCode::LENGTH_REQUIRED,
+            "An upload says its Content-Length",
+        );
         return Err((answer, Some(body)));
     };
     let (until, signature) = signed(query);
     let media_type = text(headers, header::CONTENT_TYPE);
-    let put = Put { name, title, until, signature, length, media_type };
+    let put = Put {
+        name,
+        title,
+        until,
+        signature,
+        length,
+        media_type,
+    };
     match uploads.begin(&put).await {
         Ok(coming) => {
-            let parts = body.into_data_stream().map(|part| part.map_err(std::io::Error::other));
-            coming.receive(Box::pin(parts) as Content).await.map_err(|refused| (refusal(&refused), None))
+            let parts = body
+                .into_data_stream()
+                .map(|part| part.map_err(std::io::Error::other));
+            coming
+                .receive(Box::pin(parts) as Content)
+                .await
+                .map_err(|refused| (refusal(&refused), None))
         }
         Err(refused) => Err((refusal(&refused), Some(body))),
     }
@@ -100,24 +115,42 @@ fn signed(query: &str) -> (u64, &str) {
         pairs.find(|pair| pair.0 == name).map(|pair| pair.1)
     };
     let until = value("until").and_then(|until| until.parse().ok());
-    (until.unwrap_or_default(), value("signature").unwrap_or_default())
+    (
+        until.unwrap_or_default(),
+        value("signature").unwrap_or_default(),
+    )
 }
 
 fn refusal(refused: &Refused) -> Response<Body> {
     match refused {
         Refused::Forged => sentence(StatusCode::FORBIDDEN, "This is the URL of no slot"),
-        Refused::Expired => sentence(StatusCode::GONE, "The slot's time has passed; ask for another one"),
-        Refused::Used => sentence(StatusCode::CONFLICT, "The slot was used; ask for another one"),
+        Refused::Expired => sentence(
+            StatusCode::GONE,
+            "The slot's time has passed; ask for another one",
+        ),
+        Refused::Used => sentence(
+            StatusCode::CONFLICT,
+            "The slot was used; ask for another one",
+        ),
         Refused::Length { slot, upload } => {
-            let status = if upload > slot { StatusCode::PAYLOAD_TOO_LARGE } else { StatusCode::BAD_REQUEST };
-            sentence(status, format!("The slot is for {slot} bytes, not for {upload}"))
+            let status = if upload > slot {
+                StatusCode::PAYLOAD_TOO_LARGE
+            } else {
+                StatusCode::BAD_REQUEST
+            };
+            sentence(
+                status,
+                format!("The slot is for {slot} bytes, not for {upload}"),
+            )
         }
-        Refused::MediaType { slot } => {
-            sentence(StatusCode::UNSUPPORTED_MEDIA_TYPE, format!("The slot is for a Content-Type of {slot}"))
-        }
-        Refused::Incomplete(why) => {
-            sentence(StatusCode::BAD_REQUEST, format!("It did not come whole: {why}"))
-        }
+        Refused::MediaType { slot } => sentence(
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            format!("The slot is for a Content-Type of {slot}"),
+        ),
+        Refused::Incomplete(why) => sentence(
+            StatusCode::BAD_REQUEST,
+            format!("It did not come whole: {why}"),
+        ),
         Refused::Slow => sentence(StatusCode::REQUEST_TIMEOUT, "It took too long"),
         Refused::Store(error) => store_error(error),
     }
@@ -125,7 +158,9 @@ fn refusal(refused: &Refused) -> Response<Body> {
 
 /// A connection that is closed with unread bytes may lose the answer. Who waits for `100 Continue` sends nothing.
 async fn ignore(headers: &HeaderMap, body: Option<Body>) {
-    let Some(body) = body.filter(|_| !headers.contains_key(header::EXPECT)) else { return };
+    let Some(body) = body.filter(|_| !headers.contains_key(header::EXPECT)) else {
+        return;
+    };
     let mut parts = body.into_data_stream();
     let read = async {
         let mut left = IGNORED_BYTES;

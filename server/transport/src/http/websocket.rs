@@ -23,8 +23,13 @@ pub async fn upgrade(
     headers: HeaderMap,
 ) -> Response {
     let has = |name, word: &str| {
-        let lines = headers.get_all(name).into_iter().filter_map(|line| line.to_str().ok());
-        lines.flat_map(|line| line.split(',')).any(|item| item.trim().eq_ignore_ascii_case(word))
+        let lines = headers
+            .get_all(name)
+            .into_iter()
+            .filter_map(|line| line.to_str().ok());
+        lines
+            .flat_map(|line| line.split(','))
+            .any(|item| item.trim().eq_ignore_ascii_case(word))
     };
     if !has(header::UPGRADE, "websocket")
         || !has(header::CONNECTION, "upgrade")
@@ -32,7 +37,10 @@ pub async fn upgrade(
     {
         let why = "This is XMPP over WebSocket, version 13. A proxy must pass on the headers Upgrade and Connection";
         return (
-            [(header::UPGRADE, "websocket"), (header::SEC_WEBSOCKET_VERSION, "13")],
+            [
+                (header::UPGRADE, "websocket"),
+                (header::SEC_WEBSOCKET_VERSION, "13"),
+            ],
             sentence(StatusCode::UPGRADE_REQUIRED, why),
         )
             .into_response();
@@ -50,7 +58,10 @@ pub async fn upgrade(
         Err(why) => return sentence(StatusCode::FORBIDDEN, why),
     };
     let Some(permit) = site.c2s.admit(&client.peer) else {
-        return sentence(StatusCode::SERVICE_UNAVAILABLE, "There are too many connections");
+        return sentence(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "There are too many connections",
+        );
     };
     (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));
     let accept = STANDARD.encode(Sha1::digest(format!("{key}{GUID}")));

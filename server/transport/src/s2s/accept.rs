@@ -7,7 +7,9 @@ use meerkat_base::random::random_id;
 use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
 use meerkat_net::tls::PeerCertificate;
-use meerkat_net::xml_stream::{NEGOTIATION, RECEIVING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_net::xml_stream::{
+    NEGOTIATION, RECEIVING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+};
 use meerkat_router::federation::WIRE_VERSION;
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::s2s::incoming::{Host, Incoming, Step};
@@ -30,15 +32,23 @@ impl S2s {
     pub async fn serve(self: Arc<Self>, arrival: Arrival, tls: S2sTls) {
         let config = self.config();
         let until = Instant::now()
-            + NEGOTIATION.min(std::time::Duration::from_secs(config.limits.unauthenticated_seconds.into()));
-        let Some((stream, address, permit)) = arrival.admit(&self.admission, &self.router.metrics).await
+            + NEGOTIATION.min(std::time::Duration::from_secs(
+                config.limits.unauthenticated_seconds.into(),
+            ));
+        let Some((stream, address, permit)) =
+            arrival.admit(&self.admission, &self.router.metrics).await
         else {
             return;
         };
         watch_connection(&stream, RECEIVING_TIMEOUT);
         let mut xml = XmlStream::new(Socket::Plain(stream), ns::SERVER);
         let mut incoming = Incoming::new(tls == S2sTls::Direct, config.s2s.stanza_bytes as usize);
-        let mut caller = Caller { s2s: &self, address, certificate: None, security: None };
+        let mut caller = Caller {
+            s2s: &self,
+            address,
+            certificate: None,
+            security: None,
+        };
         let negotiated = timeout_at(until, caller.negotiate(&mut xml, &mut incoming, tls)).await;
         let end = match (negotiated, caller.security.take()) {
             (Ok(Ok(step)), Some(security)) => {
@@ -48,7 +58,9 @@ impl S2s {
             _ => StreamEnd::unauthenticated(),
         };
         tracing::debug!(%address, "no stream from a server: {end}");
-        end.sent().into_iter().for_each(|error| self.router.metrics.stream_error(error));
+        end.sent()
+            .into_iter()
+            .for_each(|error| self.router.metrics.stream_error(error));
         incoming.prepare_error(&caller, &mut xml.out);
         xml.write_end(end.sent());
         xml.disconnect().await;
@@ -57,8 +69,9 @@ impl S2s {
     /// May there be a stream between these two?
     pub(super) fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         use StreamCondition::*;
-        let (router, error) =
-            (&self.router, |condition, text: String| Err(StreamError::new(condition).with_text(text)));
+        let (router, error) = (&self.router, |condition, text: String| {
+            Err(StreamError::new(condition).with_text(text))
+        });
         let is_disabled = |domain| router.domains.load().is_disabled(domain);
         match theirs {
             _ if is_disabled(ours) => error(HostGone, format!("{ours} is no longer served here")),
@@ -67,13 +80,16 @@ impl S2s {
                 error(ResourceConstraint, "this server is being upgraded".into())
             }
             Some(theirs)
-                if router.is_ours(theirs) || is_disabled(theirs) || theirs == cluster::RESERVED_DOMAIN =>
+                if router.is_ours(theirs)
+                    || is_disabled(theirs)
+                    || theirs == cluster::RESERVED_DOMAIN =>
             {
                 error(InvalidFrom, format!("{theirs} is a domain of this server"))
             }
-            Some(theirs) if self.config().s2s.policy(theirs) == Policy::Refuse => {
-                error(PolicyViolation, format!("{theirs} is refused by the policy of {ours}"))
-            }
+            Some(theirs) if self.config().s2s.policy(theirs) == Policy::Refuse => error(
+                PolicyViolation,
+                format!("{theirs} is refused by the policy of {ours}"),
+            ),
             _ => Ok(()),
         }
     }
@@ -94,20 +110,34 @@ impl Caller<'_> {
             match incoming.handle_frame(frame, self, &mut xml.out)? {
                 Step::Read => {}
                 Step::Restart => xml.scanner.reset(),
-                Step::StartTls { ours } => Box::pin(self.shake_hands(xml, Some(ours.as_str()))).await?,
+                Step::StartTls { ours } => {
+                    Box::pin(self.shake_hands(xml, Some(ours.as_str()))).await?
+                }
                 Step::Ended(error) => return Err(StreamEnd::Received(error)),
                 step @ (Step::Authenticated(_) | Step::Dialback(_)) => return Ok(step),
             }
         }
     }
 
-    async fn shake_hands(&mut self, xml: &mut XmlStream, to: Option<&str>) -> Result<(), StreamEnd> {
-        let shaken = self.s2s.tls.accept_server(xml.take_plain().await?, to).await;
+    async fn shake_hands(
+        &mut self,
+        xml: &mut XmlStream,
+        to: Option<&str>,
+    ) -> Result<(), StreamEnd> {
+        let shaken = self
+            .s2s
+            .tls
+            .accept_server(xml.take_plain().await?, to)
+            .await;
         let (stream, connection) = shaken.inspect_err(
             |error| tracing::debug!(address = %self.address, %error, "the TLS handshake failed"),
         )?;
         self.certificate = self.s2s.trust.examine(connection.peer_certificates()).ok();
-        self.security = Some(Security::of(self.address, &connection, self.certificate.as_ref()));
+        self.security = Some(Security::of(
+            self.address,
+            &connection,
+            self.certificate.as_ref(),
+        ));
         *xml = XmlStream::new(Socket::tls(stream, connection), ns::SERVER);
         Ok(())
     }
@@ -119,7 +149,9 @@ impl Host for Caller<'_> {
     }
 
     fn is_certified(&self, theirs: &str) -> bool {
-        self.certificate.as_ref().is_some_and(|certificate| certificate.check(theirs).is_ok())
+        self.certificate
+            .as_ref()
+            .is_some_and(|certificate| certificate.check(theirs).is_ok())
     }
 
     fn stream_id(&self) -> String {

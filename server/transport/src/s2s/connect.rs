@@ -6,7 +6,9 @@ use std::time::Duration;
 use meerkat_config::{Policy, S2sTls};
 use meerkat_net::socket::Socket;
 use meerkat_net::tls::{Distrust, PeerCertificate, ascii};
-use meerkat_net::xml_stream::{NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection};
+use meerkat_net::xml_stream::{
+    NEGOTIATION, SENDING_TIMEOUT, StreamEnd, XmlStream, watch_connection,
+};
 use meerkat_telemetry::limit::Bound;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
@@ -62,24 +64,41 @@ impl S2s {
     /// A stream on which `pair.ours` is authenticated.
     pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, Failure> {
         let _turn = self.connecting.acquire().await;
-        let by = |preferred| self.try_targets(pair, Purpose::Send { preferred, secret: self.secret.clone() });
-        let dialback_until = self.domains.history(&pair.theirs, |history| history.dialback_until.take());
+        let by = |preferred| {
+            self.try_targets(
+                pair,
+                Purpose::Send {
+                    preferred,
+                    secret: self.secret.clone(),
+                },
+            )
+        };
+        let dialback_until = self
+            .domains
+            .history(&pair.theirs, |history| history.dialback_until.take());
         let (connected, until) = match dialback_until.filter(|until| *until > Instant::now()) {
             Some(until) => (by(Proof::Dialback).await?, until),
             None => match by(Proof::External).await {
-                Err(refused) if may_be_our_certificate(&refused) => match by(Proof::Dialback).await {
+                Err(refused) if may_be_our_certificate(&refused) => match by(Proof::Dialback).await
+                {
                     Ok(connected) => (connected, Instant::now() + DIALBACK_ONLY),
                     Err(_) => return Err(refused),
                 },
                 other => return other,
             },
         };
-        self.domains.history(&pair.theirs, |history| history.dialback_until = Some(until));
+        self.domains
+            .history(&pair.theirs, |history| history.dialback_until = Some(until));
         Ok(connected)
     }
 
     /// Asks a domain's server about a key, on a connection that has no other purpose (XEP-0220 section 2.2).
-    pub(super) async fn verify(&self, pair: &Pair, id: String, key: String) -> Result<Ground, Verdict> {
+    pub(super) async fn verify(
+        &self,
+        pair: &Pair,
+        id: String,
+        key: String,
+    ) -> Result<Ground, Verdict> {
         let ask = async {
             let _turn = self.verifying.acquire().await;
             self.try_targets(pair, Purpose::Verify { id, key }).await
@@ -87,21 +106,28 @@ impl S2s {
         if self.verifying.available_permits() == 0 {
             self.router.metrics.refused(Bound::Connecting);
         }
-        let (verdict, why) = match timeout(VERIFICATION, ask).await.unwrap_or(Err(Failure::Timeout)) {
+        let (verdict, why) = match timeout(VERIFICATION, ask)
+            .await
+            .unwrap_or(Err(Failure::Timeout))
+        {
             Ok(Connected { xml, ground, .. }) => {
                 hang_up(xml, None);
                 return Ok(ground);
             }
-            Err(Failure::Dialback(Verdict::Invalid)) => {
-                (Verdict::Invalid, "its server did not make that dialback key".to_owned())
-            }
+            Err(Failure::Dialback(Verdict::Invalid)) => (
+                Verdict::Invalid,
+                "its server did not make that dialback key".to_owned(),
+            ),
             Err(failure) => {
                 let condition = match &failure {
                     Failure::Certificate(_) => Condition::NotAuthorized,
                     failure if failure.is_not_found() => Condition::RemoteServerNotFound,
                     _ => Condition::RemoteServerTimeout,
                 };
-                (Verdict::Error(condition, failure.sentence(&pair.theirs)), failure.to_string())
+                (
+                    Verdict::Error(condition, failure.sentence(&pair.theirs)),
+                    failure.to_string(),
+                )
             }
         };
         self.refused_stream(&pair.theirs, &why);
@@ -112,10 +138,16 @@ impl S2s {
         let targets = Box::pin(self.targets(pair.theirs.as_str())).await?;
         let mut furthest = Failure::NoSuchDomain;
         for (at, target) in targets.iter().enumerate() {
-            let limits = if at + 1 < targets.len() { BEFORE_NEXT } else { LAST_TARGET };
+            let limits = if at + 1 < targets.len() {
+                BEFORE_NEXT
+            } else {
+                LAST_TARGET
+            };
             let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
             // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its operator spelled it.
-            if !pair.theirs.as_str().is_ascii() && tried.as_ref().is_err_and(Failure::is_host_unknown) {
+            if !pair.theirs.as_str().is_ascii()
+                && tried.as_ref().is_err_and(Failure::is_host_unknown)
+            {
                 tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
             }
             match tried {
@@ -148,7 +180,11 @@ impl S2s {
             if uses_a_labels {
                 outgoing.use_a_labels();
             }
-            let mut step = if is_direct { Step::StartTls } else { Step::Restart };
+            let mut step = if is_direct {
+                Step::StartTls
+            } else {
+                Step::Restart
+            };
             let mut secured = None;
             loop {
                 step = match step {
@@ -156,8 +192,10 @@ impl S2s {
                     Step::StartTls => {
                         let stream = xml.take_plain().await?;
                         let (socket, security, ground) =
-                            Box::pin(self.shake_hands(stream, address, pair, purpose, target)).await?;
-                        (xml, secured) = (XmlStream::new(socket, ns::SERVER), Some((security, ground)));
+                            Box::pin(self.shake_hands(stream, address, pair, purpose, target))
+                                .await?;
+                        (xml, secured) =
+                            (XmlStream::new(socket, ns::SERVER), Some((security, ground)));
                         Step::Restart
                     }
                     Step::Restart => {
@@ -165,16 +203,32 @@ impl S2s {
                         outgoing.open(&mut xml.out);
                         Step::Read
                     }
-                    Step::Done(established) => return Ok((established, secured.ok_or(Failure::NoTls)?)),
+                    Step::Done(established) => {
+                        return Ok((established, secured.ok_or(Failure::NoTls)?));
+                    }
                 };
             }
         };
-        match timeout(limits.1, negotiation).await.unwrap_or(Err(Failure::Timeout)) {
-            Ok((established, (security, ground))) => {
-                Ok(Connected { xml, established, security, ground, uses_a_labels })
-            }
+        match timeout(limits.1, negotiation)
+            .await
+            .unwrap_or(Err(Failure::Timeout))
+        {
+            Ok((established, (security, ground))) => Ok(Connected {
+                xml,
+                established,
+                security,
+                ground,
+                uses_a_labels,
+            }),
             Err(failure) => {
-                hang_up(xml, if let Failure::Stream(end) = &failure { Some(end) } else { None });
+                hang_up(
+                    xml,
+                    if let Failure::Stream(end) = &failure {
+                        Some(end)
+                    } else {
+                        None
+                    },
+                );
                 Err(failure)
             }
         }
@@ -190,13 +244,16 @@ impl S2s {
     ) -> Result<(Socket, Security, Ground), Failure> {
         let is_unwelcome = match purpose {
             Purpose::Send { preferred, .. } => *preferred == Proof::Dialback,
-            Purpose::Verify { .. } => {
-                self.domains.history(&pair.theirs, |history| history.dialback_until > Some(Instant::now()))
-            }
+            Purpose::Verify { .. } => self.domains.history(&pair.theirs, |history| {
+                history.dialback_until > Some(Instant::now())
+            }),
         };
         let ours = (!is_unwelcome).then_some(pair.ours.as_str());
         let theirs = pair.theirs.as_str();
-        let shaken = self.tls.connect_server(stream, ours, theirs, target.tls == S2sTls::Direct).await;
+        let shaken = self
+            .tls
+            .connect_server(stream, ours, theirs, target.tls == S2sTls::Direct)
+            .await;
         let (stream, connection) = shaken.map_err(|error| Failure::Handshake(error.to_string()))?;
         let certificate = self.trust.examine(connection.peer_certificates());
         let security = Security::of(address, &connection, certificate.as_ref().ok());
@@ -215,8 +272,13 @@ impl S2s {
         target: &Target,
     ) -> Result<Ground, Distrust> {
         let certificate = certificate?;
-        let Err(distrust) = certificate.check(theirs) else { return Ok(Ground::Certificate) };
-        if theirs.split_once('.').is_some_and(|(_, parent)| certificate.check(parent).is_ok()) {
+        let Err(distrust) = certificate.check(theirs) else {
+            return Ok(Ground::Certificate);
+        };
+        if theirs
+            .split_once('.')
+            .is_some_and(|(_, parent)| certificate.check(parent).is_ok())
+        {
             return Ok(Ground::ParentCertificate);
         }
         if self.config().s2s.dane

@@ -52,7 +52,11 @@ impl Failure {
     /// Will it take somebody's hand, rather than some seconds, to mend it?
     pub fn is_lasting(&self) -> bool {
         use Failure::*;
-        self.is_not_found() || matches!(self, Policy | NoTls | Certificate(_) | External(_) | Dialback(_))
+        self.is_not_found()
+            || matches!(
+                self,
+                Policy | NoTls | Certificate(_) | External(_) | Dialback(_)
+            )
     }
 
     /// Of the failures at several targets, the one that came furthest says most.
@@ -117,7 +121,11 @@ impl fmt::Display for Failure {
             Failure::Certificate(distrust) => write!(f, "its certificate {distrust}"),
             Failure::External(why) => write!(f, "it refuses this server's certificate ({why})"),
             Failure::Dialback(Verdict::Error(condition, text)) => {
-                let why = if text.is_empty() { condition.as_str() } else { text };
+                let why = if text.is_empty() {
+                    condition.as_str()
+                } else {
+                    text
+                };
                 write!(f, "it could not verify this server by dialback ({why})")
             }
             Failure::Dialback(_) => f.write_str("it calls this server's dialback key invalid"),

@@ -59,6 +59,11 @@ impl StreamHandle {
     }
 
     pub fn find(&self, pair: &Pair) -> Option<Authenticated> {
-        self.state.lock().pairs.iter().find(|known| known.pair == *pair).cloned()
+        self.state
+            .lock()
+            .pairs
+            .iter()
+            .find(|known| known.pair == *pair)
+            .cloned()
     }
 }

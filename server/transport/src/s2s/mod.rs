@@ -98,8 +98,15 @@ impl S2s {
         self.admission.reload(&self.config());
         self.forget_dns();
         self.warn_of_unusable_dane();
-        self.domains.streams().iter().for_each(|(_, stream)| stream.control.call());
-        self.router.routes.all().iter().for_each(|route| route.signal(Signal::Retry));
+        self.domains
+            .streams()
+            .iter()
+            .for_each(|(_, stream)| stream.control.call());
+        self.router
+            .routes
+            .all()
+            .iter()
+            .for_each(|route| route.signal(Signal::Retry));
     }
 
     /// Ends the routes, and then the streams on which their last confirmations came.
@@ -110,7 +117,9 @@ impl S2s {
         }
         let streams = self.domains.streams();
         streams.iter().for_each(|(_, stream)| {
-            stream.control.close(Some(StreamError::new(StreamCondition::SystemShutdown)))
+            stream
+                .control
+                .close(Some(StreamError::new(StreamCondition::SystemShutdown)))
         });
         for (_, stream) in &streams {
             stream.ended.wait().await;

@@ -34,17 +34,29 @@ impl PoisonSearch {
             PolicyViolation | NotWellFormed | InvalidXml | RestrictedXml | BadFormat | ImproperAddressing | InvalidFrom
         ));
         let is_fruitless = !detached.has_answered && !detached.unconfirmed.is_empty();
-        self.fruitless =
-            if is_fruitless && !matches!(detached.end, StreamEnd::Fault(_)) { self.fruitless + 1 } else { 0 };
+        self.fruitless = if is_fruitless && !matches!(detached.end, StreamEnd::Fault(_)) {
+            self.fruitless + 1
+        } else {
+            0
+        };
         if let [alone] = &detached.unconfirmed[..]
             && (is_blamed || self.fruitless >= BOUNCED)
         {
             let text = format!("{theirs} does not take this stanza: {}", detached.end);
-            router.give_up(route, alone, &StanzaError::policy_violation().with_text(text)).await;
+            router
+                .give_up(
+                    route,
+                    alone,
+                    &StanzaError::policy_violation().with_text(text),
+                )
+                .await;
             detached.unconfirmed.clear();
             self.fruitless = 0;
         }
-        self.one_by_one =
-            if is_blamed || self.fruitless >= SUSPECTED { detached.unconfirmed.len() } else { 0 };
+        self.one_by_one = if is_blamed || self.fruitless >= SUSPECTED {
+            detached.unconfirmed.len()
+        } else {
+            0
+        };
     }
 }

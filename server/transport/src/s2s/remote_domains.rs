@@ -51,7 +51,10 @@ pub struct History {
 
 impl Default for RemoteDomains {
     fn default() -> RemoteDomains {
-        RemoteDomains { live: Mutex::default(), histories: Mutex::new(LruCache::new(HISTORIES)) }
+        RemoteDomains {
+            live: Mutex::default(),
+            histories: Mutex::new(LruCache::new(HISTORIES)),
+        }
     }
 }
 
@@ -68,23 +71,39 @@ impl RemoteDomains {
             return None;
         }
         let domain = live.entry(theirs.clone()).or_insert_with(|| {
-            let shared = Shared { bucket: Arc::new(Mutex::new(Bucket::new(None))), recent: Arc::default() };
-            RemoteDomain { streams: Vec::new(), broken: None, shared }
+            let shared = Shared {
+                bucket: Arc::new(Mutex::new(Bucket::new(None))),
+                recent: Arc::default(),
+            };
+            RemoteDomain {
+                streams: Vec::new(),
+                broken: None,
+                shared,
+            }
         });
-        if !domain.streams.iter().any(|other| Arc::ptr_eq(other, stream)) {
+        if !domain
+            .streams
+            .iter()
+            .any(|other| Arc::ptr_eq(other, stream))
+        {
             if stream.is_incoming
-                && domain.streams.iter().filter(|other| other.is_incoming).count()
+                && domain
+                    .streams
+                    .iter()
+                    .filter(|other| other.is_incoming)
+                    .count()
                     >= settings.streams as usize
             {
                 return None;
             }
             domain.streams.push(stream.clone());
         }
-        domain
-            .shared
-            .bucket
-            .lock()
-            .set_rate(settings.bytes_per_second.at_most().map(|rate| (rate, settings.burst_bytes)));
+        domain.shared.bucket.lock().set_rate(
+            settings
+                .bytes_per_second
+                .at_most()
+                .map(|rate| (rate, settings.burst_bytes)),
+        );
         Some(domain.shared.clone())
     }
 
@@ -101,33 +120,62 @@ impl RemoteDomains {
     pub fn take_resumable(&self, theirs: &Jid, id: &str) -> Option<Arc<StreamHandle>> {
         let mut live = self.live.lock();
         let domain = live.get_mut(theirs)?;
-        let broken =
-            domain.broken.iter().filter(|(_, since)| since.elapsed() < RESUMABLE).map(|(stream, _)| stream);
+        let broken = domain
+            .broken
+            .iter()
+            .filter(|(_, since)| since.elapsed() < RESUMABLE)
+            .map(|(stream, _)| stream);
         let mut streams = domain.streams.iter().chain(broken);
-        streams.find(|stream| stream.state.lock().resume_id.take_if(|own| own == id).is_some()).cloned()
+        streams
+            .find(|stream| {
+                stream
+                    .state
+                    .lock()
+                    .resume_id
+                    .take_if(|own| own == id)
+                    .is_some()
+            })
+            .cloned()
     }
 
     pub fn streams_of(&self, theirs: &Jid) -> Vec<Arc<StreamHandle>> {
-        self.live.lock().get(theirs).map(|domain| domain.streams.clone()).unwrap_or_default()
+        self.live
+            .lock()
+            .get(theirs)
+            .map(|domain| domain.streams.clone())
+            .unwrap_or_default()
     }
 
     /// A stream of several domains is there once for each.
     pub fn streams(&self) -> Vec<(Jid, Arc<StreamHandle>)> {
         let live = self.live.lock();
         live.iter()
-            .flat_map(|(theirs, domain)| domain.streams.iter().map(|stream| (theirs.clone(), stream.clone())))
+            .flat_map(|(theirs, domain)| {
+                domain
+                    .streams
+                    .iter()
+                    .map(|stream| (theirs.clone(), stream.clone()))
+            })
             .collect()
     }
 
     pub fn history<T>(&self, theirs: &Jid, with: impl FnOnce(&mut History) -> T) -> T {
-        with(self.histories.lock().get_or_insert_mut_ref(theirs, History::default))
+        with(
+            self.histories
+                .lock()
+                .get_or_insert_mut_ref(theirs, History::default),
+        )
     }
 
     /// Forgets the domains that have no stream, and have sent no message since this was called last.
     pub fn forget_idle(&self) {
         self.live.lock().retain(|_, domain| {
-            domain.broken.take_if(|(_, since)| since.elapsed() >= RESUMABLE);
-            !domain.shared.recent.forget_if_idle() || !domain.streams.is_empty() || domain.broken.is_some()
+            domain
+                .broken
+                .take_if(|(_, since)| since.elapsed() >= RESUMABLE);
+            !domain.shared.recent.forget_if_idle()
+                || !domain.streams.is_empty()
+                || domain.broken.is_some()
         });
     }
 }

@@ -46,16 +46,26 @@ impl S2s {
                 .addresses
                 .iter()
                 .map(|at| (at.host().to_owned(), at.port().unwrap_or(tls.usual_port())));
-            return Ok(addresses.map(|(host, port)| Target { host, port, tls, source }).collect());
+            return Ok(addresses
+                .map(|(host, port)| Target {
+                    host,
+                    port,
+                    tls,
+                    source,
+                })
+                .collect());
         }
         let (host, tls) = (ascii(theirs).into_owned(), S2sTls::Starttls);
         if host.parse::<IpAddr>().is_err() {
             let dns = self.dns()?;
-            let (direct, starttls) =
-                tokio::join!(dns.srv(S2sTls::Direct.service(), &host), dns.srv(tls.service(), &host));
+            let (direct, starttls) = tokio::join!(
+                dns.srv(S2sTls::Direct.service(), &host),
+                dns.srv(tls.service(), &host)
+            );
             let both = [(&direct, S2sTls::Direct), (&starttls, tls)];
-            let records =
-                both.iter().flat_map(|(found, tls)| found.iter().flatten().map(|srv| (srv.clone(), *tls)));
+            let records = both
+                .iter()
+                .flat_map(|(found, tls)| found.iter().flatten().map(|srv| (srv.clone(), *tls)));
             let records: Vec<_> = records.filter(|(srv, _)| !srv.host.is_empty()).collect();
             if !records.is_empty() {
                 return Ok(in_order(records, &mut rand::rng()));
@@ -74,7 +84,12 @@ impl S2s {
                 }
             }
         }
-        Ok(vec![Target { host, port: tls.usual_port(), tls, source: Source::Fallback }])
+        Ok(vec![Target {
+            host,
+            port: tls.usual_port(),
+            tls,
+            source: Source::Fallback,
+        }])
     }
 
     pub(super) async fn connect_tcp(
@@ -87,7 +102,9 @@ impl S2s {
         let mut failure = Failure::PrivateAddress;
         loop {
             if let Some(address) = addresses.next() {
-                attempts.spawn(async move { (address, timeout(within, TcpStream::connect(address)).await) });
+                attempts.spawn(async move {
+                    (address, timeout(within, TcpStream::connect(address)).await)
+                });
             }
             failure = match timeout(NEXT_ADDRESS, attempts.join_next()).await {
                 Ok(Some(Ok((address, Ok(Ok(stream)))))) => return Ok((stream, address)),
@@ -108,7 +125,10 @@ impl S2s {
             // The system knows short names, as those of containers.
             Err(_) if is_configured && config.general.name_servers.is_empty() => {
                 let found = tokio::net::lookup_host((target.host.as_str(), target.port)).await;
-                found.map_err(|error| Failure::Dns(error.to_string()))?.map(|address| address.ip()).collect()
+                found
+                    .map_err(|error| Failure::Dns(error.to_string()))?
+                    .map(|address| address.ip())
+                    .collect()
             }
             Err(_) => self.dns()?.addresses(&target.host).await?,
         };
@@ -118,9 +138,14 @@ impl S2s {
             _ => {}
         }
         let is_usual_port = target.port >= 1024 || target.port == 443;
-        let is_allowed =
-            |ip: &IpAddr| is_configured || config.s2s.private_addresses || (is_usual_port && is_public(*ip));
-        Ok(found.into_iter().filter(is_allowed).map(|ip| SocketAddr::new(ip, target.port)).collect())
+        let is_allowed = |ip: &IpAddr| {
+            is_configured || config.s2s.private_addresses || (is_usual_port && is_public(*ip))
+        };
+        Ok(found
+            .into_iter()
+            .filter(is_allowed)
+            .map(|ip| SocketAddr::new(ip, target.port))
+            .collect())
     }
 }
 
@@ -132,11 +157,24 @@ impl From<DnsError> for Failure {
 
 /// RFC 2782: by priority, and within one by chance in proportion to the weights, as in a race of exponential times.
 fn in_order(records: Vec<(Srv, S2sTls)>, chance: &mut impl Rng) -> Vec<Target> {
-    let mut time = |srv: &Srv| -(1.0 - chance.random::<f64>()).ln() / f64::from(srv.weight).max(0.001);
-    let mut timed: Vec<_> = records.into_iter().map(|(srv, tls)| (time(&srv), srv, tls)).collect();
-    timed.sort_by(|one, other| one.1.priority.cmp(&other.1.priority).then(one.0.total_cmp(&other.0)));
-    let target =
-        |(_, srv, tls): (f64, Srv, _)| Target { host: srv.host, port: srv.port, tls, source: Source::Srv };
+    let mut time =
+        |srv: &Srv| -(1.0 - chance.random::<f64>()).ln() / f64::from(srv.weight).max(0.001);
+    let mut timed: Vec<_> = records
+        .into_iter()
+        .map(|(srv, tls)| (time(&srv), srv, tls))
+        .collect();
+    timed.sort_by(|one, other| {
+        one.1
+            .priority
+            .cmp(&other.1.priority)
+            .then(one.0.total_cmp(&other.0))
+    });
+    let target = |(_, srv, tls): (f64, Srv, _)| Target {
+        host: srv.host,
+        port: srv.port,
+        tls,
+        source: Source::Srv,
+    };
     timed.into_iter().take(TRIED).map(target).collect()
 }
 
@@ -153,21 +191,39 @@ mod tests {
         for address in private.split_whitespace() {
             assert!(!is_public(address.parse().unwrap()), "{address}");
         }
-        for address in ["192.0.2.1", "100.128.0.1", "2001:db8::1", "::ffff:192.0.2.1", "64:ff9b::c000:201"] {
+        for address in [
+            "192.0.2.1",
+            "100.128.0.1",
+            "2001:db8::1",
+            "::ffff:192.0.2.1",
+            "64:ff9b::c000:201",
+        ] {
             assert!(is_public(address.parse().unwrap()), "{address}");
         }
     }
 
     #[test]
     fn both_kinds_of_record_are_mixed_by_priority_and_weight() {
-        let record = |priority, weight, port, tls| (Srv { priority, weight, host: "a".into(), port }, tls);
+        let record = |priority, weight, port, tls| {
+            (
+                Srv {
+                    priority,
+                    weight,
+                    host: "a".into(),
+                    port,
+                },
+                tls,
+            )
+        };
         let records = vec![
             record(2, 99, 3, S2sTls::Direct),
             record(1, 10, 1, S2sTls::Direct),
             record(1, 30, 2, S2sTls::Starttls),
         ];
         let mut chance = rand::rngs::StdRng::seed_from_u64(1);
-        let orders: Vec<_> = (0..1000).map(|_| in_order(records.clone(), &mut chance)).collect();
+        let orders: Vec<_> = (0..1000)
+            .map(|_| in_order(records.clone(), &mut chance))
+            .collect();
         assert!(orders.iter().all(|order| order[2].port == 3));
         assert!((700..800).contains(&orders.iter().filter(|order| order[0].port == 2).count()));
     }

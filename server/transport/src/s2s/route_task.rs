@@ -102,7 +102,9 @@ impl RouteTask {
         let claim = async {
             loop {
                 if cluster.hears_leader()
-                    && let Ok(is_held) = cluster.claim(&route.address, route.session, Presence::Present).await
+                    && let Ok(is_held) = cluster
+                        .claim(&route.address, route.session, Presence::Present)
+                        .await
                 {
                     return is_held;
                 }
@@ -129,7 +131,12 @@ impl RouteTask {
             }
             self.route.take_signal(Signal::Wanted);
             self.route.take_signal(Signal::Retry);
-            let attempt = attempt(self.s2s.clone(), self.pair.clone(), self.may_share, self.broke);
+            let attempt = attempt(
+                self.s2s.clone(),
+                self.pair.clone(),
+                self.may_share,
+                self.broke,
+            );
             match self.meanwhile(&mut outage, Box::pin(attempt)).await? {
                 Ok(stream) => return Some(stream),
                 Err(failure) => self.fail(failure),
@@ -193,7 +200,9 @@ impl RouteTask {
                 }
                 _ = ticks.tick() => {}
             }
-            if !outage.is_away && outage.since.elapsed() >= SECOND * self.s2s.config().s2s.connect_seconds {
+            if !outage.is_away
+                && outage.since.elapsed() >= SECOND * self.s2s.config().s2s.connect_seconds
+            {
                 self.go_away(outage).await;
             }
             if outage.is_away {
@@ -211,7 +220,9 @@ impl RouteTask {
     async fn go_away(&self, outage: &mut Outage) {
         outage.is_away = true;
         self.s2s.record_failure(&self.pair, &self.failure);
-        self.router.refuse_unsaved(&self.route, &self.failure.to_error(&self.pair.theirs)).await;
+        self.router
+            .refuse_unsaved(&self.route, &self.failure.to_error(&self.pair.theirs))
+            .await;
     }
 
     /// Bounces the saved stanzas whose time is over, and takes back presence in its time.
@@ -230,14 +241,20 @@ impl RouteTask {
         let briefly = u64::from(settings.connect_seconds) * 1000;
         let wait = match &self.failure {
             Failure::Policy => 0,
-            _ if self.was_reached().await => briefly.max(u64::from(settings.wait_hours) * 3_600_000),
+            _ if self.was_reached().await => {
+                briefly.max(u64::from(settings.wait_hours) * 3_600_000)
+            }
             failure if failure.is_not_found() => 0,
             _ => briefly,
         };
         let expired = match self.router.account_of(&self.route).await {
             Ok(Some(account)) => {
                 self.router
-                    .expire(account, now.saturating_sub(wait), &self.failure.to_error(&self.pair.theirs))
+                    .expire(
+                        account,
+                        now.saturating_sub(wait),
+                        &self.failure.to_error(&self.pair.theirs),
+                    )
                     .await
             }
             other => other.map(|_| (MessageId(0), None)),
@@ -250,11 +267,17 @@ impl RouteTask {
 
     /// Lately. Where the store cannot say, nothing is bounced early.
     async fn was_reached(&self) -> bool {
-        let known = self.s2s.domains.history(&self.pair.theirs, |history| history.reached);
+        let known = self
+            .s2s
+            .domains
+            .history(&self.pair.theirs, |history| history.reached);
         let stored = match self.router.account_of(&self.route).await {
-            Ok(Some(account)) => {
-                self.router.store.last_logout(account).await.map(|last| last.map(|(time, _)| time))
-            }
+            Ok(Some(account)) => self
+                .router
+                .store
+                .last_logout(account)
+                .await
+                .map(|last| last.map(|(time, _)| time)),
             other => other.map(|_| None),
         };
         let Ok(stored) = stored else { return true };
@@ -269,8 +292,15 @@ impl RouteTask {
     async fn store_reached(&self, time: Millis) {
         if let Some(&owner) = self.route.account.get() {
             // Without it messages wait less long, and their senders are told.
-            let _ =
-                self.router.store.write(Write::SetLastLogout { owner, time, status: String::new() }).await;
+            let _ = self
+                .router
+                .store
+                .write(Write::SetLastLogout {
+                    owner,
+                    time,
+                    status: String::new(),
+                })
+                .await;
         }
     }
 
@@ -295,11 +325,22 @@ impl RouteTask {
         let pair = self.pair.clone();
         let one_by_one = self.poison.one_by_one;
         self.route.signal(Signal::Retry);
-        stream.send(Command::Attach(Attachment { route, pair, one_by_one, detached }));
-        self.s2s.set_state(&self.pair, Some(RouteState::Open(stream.clone())));
-        self.s2s.domains.history(&self.pair.theirs, |history| history.last_error = None);
-        let event =
-            if self.route.take_signal(Signal::Resync) { RouteEvent::Reopened } else { RouteEvent::Opened };
+        stream.send(Command::Attach(Attachment {
+            route,
+            pair,
+            one_by_one,
+            detached,
+        }));
+        self.s2s
+            .set_state(&self.pair, Some(RouteState::Open(stream.clone())));
+        self.s2s
+            .domains
+            .history(&self.pair.theirs, |history| history.last_error = None);
+        let event = if self.route.take_signal(Signal::Resync) {
+            RouteEvent::Reopened
+        } else {
+            RouteEvent::Opened
+        };
         self.router.announce_route(&self.route, event);
         let mut is_flowing = false;
         let mut next_resync = Instant::now() + SHORT_PAUSE;
@@ -322,16 +363,20 @@ impl RouteTask {
     async fn tend(&mut self, stream: &StreamHandle, is_flowing: &mut bool) {
         if self.route.has_signal(Signal::End) && !stream.control.is_closing() {
             // The next node of a cluster goes on: the other server has no reason to think that anybody left.
-            stream
-                .control
-                .close(self.router.is_alone().then(|| StreamError::new(StreamCondition::SystemShutdown)));
+            stream.control.close(
+                self.router
+                    .is_alone()
+                    .then(|| StreamError::new(StreamCondition::SystemShutdown)),
+            );
         }
         self.router.fill_route(&self.route).await;
         if *is_flowing == self.route.queue(|queue| queue.is_crowded()) {
             *is_flowing = !*is_flowing;
             self.router.set_flowing(&self.route, *is_flowing);
         }
-        if self.route.account.get().is_some() && self.stored_reached + REACHED_EVERY < self.router.now() {
+        if self.route.account.get().is_some()
+            && self.stored_reached + REACHED_EVERY < self.router.now()
+        {
             self.stored_reached = self.router.now();
             self.store_reached(self.stored_reached).await;
         }
@@ -347,10 +392,17 @@ impl RouteTask {
         };
         let was_of_use = detached.has_answered || opened.elapsed() > 2 * SHORT_PAUSE;
         self.attempts = if was_of_use { 0 } else { self.attempts + 1 };
-        self.poison.follow(&mut detached, &self.route, &self.pair.theirs, &self.router).await;
-        let Detached { end, unconfirmed, had_presence, .. } = *detached;
-        let is_cut_short =
-            matches!(end, StreamEnd::Received(_)) && unconfirmed.iter().any(|delivery| delivery.copy);
+        self.poison
+            .follow(&mut detached, &self.route, &self.pair.theirs, &self.router)
+            .await;
+        let Detached {
+            end,
+            unconfirmed,
+            had_presence,
+            ..
+        } = *detached;
+        let is_cut_short = matches!(end, StreamEnd::Received(_))
+            && unconfirmed.iter().any(|delivery| delivery.copy);
         if had_presence && (!end.is_orderly() || is_cut_short) {
             self.route.signal(Signal::Resync);
             // Showing presence anew is what the next stream would carry: two servers are not to chase each other.
@@ -358,7 +410,13 @@ impl RouteTask {
         }
         self.broke = (!end.is_orderly()).then(Instant::now);
         self.failure = end.into();
-        self.router.detach_route(&self.route, unconfirmed, &self.failure.to_error(&self.pair.theirs)).await;
+        self.router
+            .detach_route(
+                &self.route,
+                unconfirmed,
+                &self.failure.to_error(&self.pair.theirs),
+            )
+            .await;
         if self.route.has_signal(Signal::End) {
             return false;
         }
@@ -407,15 +465,21 @@ async fn attempt(
     // Theirs may be behind the same cut, which it outlasts only while nothing of ours waits in it.
     let cut = broke.filter(|broke| broke.elapsed() < RECEIVING_TIMEOUT);
     streams.retain(|stream| !stream.is_incoming || Some(stream.since) > cut);
-    let theirs =
-        streams.iter().rfind(|stream| stream.is_incoming && stream.is_bidi && stream.find(&pair).is_some());
-    let is_crowded = may_share && streams.iter().filter(|stream| !stream.is_incoming).count() >= OWN_STREAMS;
+    let theirs = streams
+        .iter()
+        .rfind(|stream| stream.is_incoming && stream.is_bidi && stream.find(&pair).is_some());
+    let is_crowded =
+        may_share && streams.iter().filter(|stream| !stream.is_incoming).count() >= OWN_STREAMS;
     let shared = streams
         .iter()
         .filter(|stream| is_crowded && stream.can_be_shared)
         .min_by_key(|stream| stream.state.lock().pairs.len());
     match theirs.or(shared) {
         Some(stream) => Ok(stream.clone()),
-        None => Ok(Stream::initiate(&s2s, pair.clone(), s2s.connect(&pair).await?)),
+        None => Ok(Stream::initiate(
+            &s2s,
+            pair.clone(),
+            s2s.connect(&pair).await?,
+        )),
     }
 }

@@ -14,7 +14,12 @@ use super::handle::StreamHandle;
 
 #[derive(Clone)]
 pub enum RouteState {
-    Down { since: Instant, is_away: bool, attempts: u32, next_try: Option<Instant> },
+    Down {
+        since: Instant,
+        is_away: bool,
+        attempts: u32,
+        next_try: Option<Instant>,
+    },
     Open(Arc<StreamHandle>),
 }
 
@@ -53,20 +58,32 @@ pub struct StreamReport {
 impl S2s {
     pub(super) fn set_state(&self, pair: &Pair, state: Option<RouteState>) {
         let is_away = |state: &Option<RouteState>| {
-            i64::from(matches!(state, Some(RouteState::Down { is_away: true, .. })))
+            i64::from(matches!(
+                state,
+                Some(RouteState::Down { is_away: true, .. })
+            ))
         };
         let (now, mut states) = (is_away(&state), self.states.lock());
         let before = match state {
             Some(state) => states.insert(pair.clone(), state),
             None => states.remove(pair),
         };
-        self.router.metrics.remote.routes_away.add(now - is_away(&before));
+        self.router
+            .metrics
+            .remote
+            .routes_away
+            .add(now - is_away(&before));
     }
 
     /// The log has each reason once, however often it is tried.
     pub(super) fn record_failure(&self, pair: &Pair, failure: &Failure) {
         let sentence = failure.sentence(&pair.theirs);
-        if self.domains.history(&pair.theirs, |history| history.last_error.replace(sentence.clone())).as_ref()
+        if self
+            .domains
+            .history(&pair.theirs, |history| {
+                history.last_error.replace(sentence.clone())
+            })
+            .as_ref()
             != Some(&sentence)
         {
             tracing::warn!(ours = %pair.ours, "{sentence}");
@@ -75,7 +92,12 @@ impl S2s {
 
     pub(super) fn refused_stream(&self, theirs: &Jid, why: &str) {
         let sentence = format!("a stream from {theirs} was refused: {why}");
-        if self.domains.history(theirs, |history| history.last_refusal.replace(sentence.clone())).as_ref()
+        if self
+            .domains
+            .history(theirs, |history| {
+                history.last_refusal.replace(sentence.clone())
+            })
+            .as_ref()
             != Some(&sentence)
         {
             tracing::info!("{sentence}");
@@ -97,19 +119,26 @@ impl S2s {
             };
             if let Some(report) = report {
                 let unsaved = Some(route.queue(|queue| queue.unsaved_stanzas()));
-                reports.push(StreamReport { waiting: self.count_waiting(&route).await, unsaved, ..report });
+                reports.push(StreamReport {
+                    waiting: self.count_waiting(&route).await,
+                    unsaved,
+                    ..report
+                });
             }
         }
         for (theirs, stream) in self.domains.streams() {
             let pairs = stream.state.lock().pairs.clone();
             let receives = (stream.is_incoming || stream.is_bidi) && is_wanted(&theirs);
-            let pairs = pairs.iter().filter(|known| receives && known.pair.theirs == theirs);
+            let pairs = pairs
+                .iter()
+                .filter(|known| receives && known.pair.theirs == theirs);
             reports.extend(pairs.map(|known| StreamReport::of_stream(&known.pair, "in", &stream)));
         }
         if let Some(theirs) = only {
             let history = self.domains.history(theirs, |history| history.clone());
-            let last_error =
-                history.last_error.filter(|_| reports.iter().all(|report| report.direction != "out"));
+            let last_error = history
+                .last_error
+                .filter(|_| reports.iter().all(|report| report.direction != "out"));
             let errors = [("out", last_error), ("in", history.last_refusal)]
                 .into_iter()
                 .filter(|(_, error)| error.is_some());
@@ -125,13 +154,24 @@ impl S2s {
         let state = self.states.lock().get(pair)?.clone();
         Some(match state {
             RouteState::Open(stream) => StreamReport::of_stream(pair, "out", &stream),
-            RouteState::Down { since, is_away, attempts, next_try } => StreamReport {
+            RouteState::Down {
+                since,
+                is_away,
+                attempts,
+                next_try,
+            } => StreamReport {
                 host: Some(pair.ours.to_string()),
                 seconds: since.elapsed().as_secs(),
                 attempts: Some(attempts),
                 next_try_seconds: next_try.map(|at| (at - Instant::now()).as_secs()),
-                error: self.domains.history(&pair.theirs, |history| history.last_error.clone()),
-                ..StreamReport::new(&pair.theirs, "out", if is_away { "away" } else { "connecting" })
+                error: self
+                    .domains
+                    .history(&pair.theirs, |history| history.last_error.clone()),
+                ..StreamReport::new(
+                    &pair.theirs,
+                    "out",
+                    if is_away { "away" } else { "connecting" },
+                )
             },
         })
     }
@@ -147,7 +187,8 @@ impl S2s {
     pub async fn close(&self, domain: &Jid) -> usize {
         let streams = self.domains.streams_of(domain);
         streams.iter().for_each(|stream| stream.control.close(None));
-        self.domains.history(domain, |history| history.dialback_until = None);
+        self.domains
+            .history(domain, |history| history.dialback_until = None);
         self.forget_dns();
         let mut closed = streams.len();
         for route in self.router.routes.all() {
@@ -187,11 +228,26 @@ impl StreamReport {
             cipher: Some(security.cipher.into()),
             certificate: security.certificate.clone(),
             authentication: known.as_ref().map(|known| known.proof.as_str().into()),
-            opened_by: Some(if stream.is_incoming { &pair.theirs } else { &pair.ours }.to_string()),
+            opened_by: Some(
+                if stream.is_incoming {
+                    &pair.theirs
+                } else {
+                    &pair.ours
+                }
+                .to_string(),
+            ),
             verified_by: known.as_ref().map(|known| known.ground.as_str().into()),
             confirmed_by: (direction == "out").then(|| stream.state.lock().confirm.into()),
             bidirectional: stream.is_bidi,
-            ..StreamReport::new(&pair.theirs, direction, if known.is_some() { "open" } else { "connecting" })
+            ..StreamReport::new(
+                &pair.theirs,
+                direction,
+                if known.is_some() {
+                    "open"
+                } else {
+                    "connecting"
+                },
+            )
         }
     }
 }

@@ -30,7 +30,12 @@ pub struct Latency {
 
 impl Histogram {
     pub fn new() -> Histogram {
-        Histogram { counts: vec![0; BUCKETS], total: 0, largest: 0, sum: 0 }
+        Histogram {
+            counts: vec![0; BUCKETS],
+            total: 0,
+            largest: 0,
+            sum: 0,
+        }
     }
 
     pub fn record(&mut self, nanoseconds: u64) {
@@ -86,7 +91,11 @@ fn bucket_of(value: u64) -> usize {
 
 fn upper_end(bucket: usize) -> u64 {
     let (row, place) = (bucket as u64 / PARTS, bucket as u64 % PARTS);
-    if row == 0 { place } else { ((PARTS + place + 1) << (row - 1)) - 1 }
+    if row == 0 {
+        place
+    } else {
+        ((PARTS + place + 1) << (row - 1)) - 1
+    }
 }
 
 #[cfg(test)]
@@ -95,10 +104,15 @@ mod tests {
 
     #[test]
     fn a_value_lies_in_its_bucket_and_the_bucket_is_narrow() {
-        for value in (0..40).flat_map(|power| [1u64 << power, (1 << power) + 1, (1 << power) * 5 / 3]) {
+        for value in
+            (0..40).flat_map(|power| [1u64 << power, (1 << power) + 1, (1 << power) * 5 / 3])
+        {
             let bucket = bucket_of(value);
             let end = upper_end(bucket);
-            assert!(end >= value && end - value <= value / PARTS, "{value} in {bucket} up to {end}");
+            assert!(
+                end >= value && end - value <= value / PARTS,
+                "{value} in {bucket} up to {end}"
+            );
             assert!(bucket == 0 || upper_end(bucket - 1) < value);
         }
     }
@@ -108,8 +122,15 @@ mod tests {
         let mut histogram = Histogram::new();
         (1..=1000).for_each(|value| histogram.record(value * 1000));
         let latency = histogram.latency().unwrap();
-        for (measured, exact) in [(latency.p50, 500.0), (latency.p90, 900.0), (latency.p99, 990.0)] {
-            assert!(measured >= exact && measured <= exact * 1.016, "{measured} for {exact}");
+        for (measured, exact) in [
+            (latency.p50, 500.0),
+            (latency.p90, 900.0),
+            (latency.p99, 990.0),
+        ] {
+            assert!(
+                measured >= exact && measured <= exact * 1.016,
+                "{measured} for {exact}"
+            );
         }
         assert_eq!((latency.count, latency.max), (1000, 1000.0));
     }

@@ -72,7 +72,8 @@ impl Meter {
 
     /// Counts stanzas that arrived for the first time, each with the time when it was to be sent.
     pub fn count_arrived(&self, now: u64, sent_at: &[u64]) {
-        self.arrived.fetch_add(sent_at.len() as u64, Ordering::Relaxed);
+        self.arrived
+            .fetch_add(sent_at.len() as u64, Ordering::Relaxed);
         self.record(&self.latency, now, sent_at);
     }
 
@@ -109,19 +110,29 @@ impl Meter {
     }
 
     pub fn troubles(&self) -> Vec<String> {
-        self.troubles.lock().map(|troubles| troubles.clone()).unwrap_or_default()
+        self.troubles
+            .lock()
+            .map(|troubles| troubles.clone())
+            .unwrap_or_default()
     }
 
     pub fn latency(&self) -> Histogram {
-        self.latency.lock().map_or_else(|_| Histogram::new(), |histogram| histogram.clone())
+        self.latency
+            .lock()
+            .map_or_else(|_| Histogram::new(), |histogram| histogram.clone())
     }
 
     pub fn lateness(&self) -> Histogram {
-        self.lateness.lock().map_or_else(|_| Histogram::new(), |histogram| histogram.clone())
+        self.lateness
+            .lock()
+            .map_or_else(|_| Histogram::new(), |histogram| histogram.clone())
     }
 
     fn record(&self, histogram: &Mutex<Histogram>, now: u64, since: &[u64]) {
-        let (begin, end) = (self.begin.load(Ordering::Relaxed), self.end.load(Ordering::Relaxed));
+        let (begin, end) = (
+            self.begin.load(Ordering::Relaxed),
+            self.end.load(Ordering::Relaxed),
+        );
         if now < begin {
             return;
         }

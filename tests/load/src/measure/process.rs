@@ -56,10 +56,14 @@ impl Process {
         let mut rss_kib = 0;
         let mut pss_kib = Some(0);
         for line in self.tree(&table)? {
-            let status = fs::read_to_string(format!("/proc/{}/status", line.pid)).unwrap_or_default();
+            let status =
+                fs::read_to_string(format!("/proc/{}/status", line.pid)).unwrap_or_default();
             rss_kib += field_kib(&status, "VmRSS:").unwrap_or(0);
-            let rollup = fs::read_to_string(format!("/proc/{}/smaps_rollup", line.pid)).unwrap_or_default();
-            pss_kib = pss_kib.zip(field_kib(&rollup, "Pss:")).map(|(sum, pss)| sum + pss);
+            let rollup =
+                fs::read_to_string(format!("/proc/{}/smaps_rollup", line.pid)).unwrap_or_default();
+            pss_kib = pss_kib
+                .zip(field_kib(&rollup, "Pss:"))
+                .map(|(sum, pss)| sum + pss);
         }
         Ok(Memory { rss_kib, pss_kib })
     }
@@ -71,7 +75,8 @@ impl Process {
             children.entry(line.parent).or_default().push(line);
         }
         let root = table.iter().find(|line| line.pid == self.0);
-        let root = root.ok_or_else(|| LoadError::File(format!("there is no process {}", self.0)))?;
+        let root =
+            root.ok_or_else(|| LoadError::File(format!("there is no process {}", self.0)))?;
         let mut tree = vec![root];
         let mut visited = 0;
         while let Some(line) = tree.get(visited) {
@@ -104,7 +109,9 @@ impl CpuTime {
 /// How many files this process may open.
 pub fn open_files_limit() -> Option<usize> {
     let limits = fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits.lines().find(|line| line.starts_with("Max open files"))?;
+    let line = limits
+        .lines()
+        .find(|line| line.starts_with("Max open files"))?;
     line.split_whitespace().nth(3)?.parse().ok()
 }
 
@@ -118,10 +125,15 @@ struct StatLine {
 }
 
 fn process_table() -> Result<Vec<StatLine>> {
-    let entries = fs::read_dir("/proc").map_err(|error| LoadError::File(format!("/proc: {error}")))?;
-    let pids = entries.flatten().filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
+    let entries =
+        fs::read_dir("/proc").map_err(|error| LoadError::File(format!("/proc: {error}")))?;
+    let pids = entries
+        .flatten()
+        .filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
     // A process may end between the listing and the reading.
-    Ok(pids.filter_map(|pid| read_stat(&fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)).collect())
+    Ok(pids
+        .filter_map(|pid| read_stat(&fs::read_to_string(format!("/proc/{pid}/stat")).ok()?))
+        .collect())
 }
 
 /// proc(5): the second field is the command in parentheses, and may itself hold spaces and parentheses.
@@ -143,8 +155,13 @@ fn read_stat(line: &str) -> Option<StatLine> {
 /// proc(5): user, nice, system, idle, iowait, irq, softirq.
 fn machine_time(stat: &str) -> Option<CpuTime> {
     let line = stat.lines().find_map(|line| line.strip_prefix("cpu "))?;
-    let ticks: Vec<u64> = line.split_whitespace().filter_map(|field| field.parse().ok()).collect();
-    let [user, nice, system, _, _, irq, softirq, ..] = ticks[..] else { return None };
+    let ticks: Vec<u64> = line
+        .split_whitespace()
+        .filter_map(|field| field.parse().ok())
+        .collect();
+    let [user, nice, system, _, _, irq, softirq, ..] = ticks[..] else {
+        return None;
+    };
     Some(CpuTime {
         user_us: (user + nice) * MICROSECONDS_PER_TICK,
         system_us: (system + irq + softirq) * MICROSECONDS_PER_TICK,
@@ -165,7 +182,15 @@ mod tests {
         let line = "42 (a) b (c) S 7 42 42 0 -1 4194560 1 2 3 4 11 22 33 44 20 0 1 0 100 1000 200";
         let stat = read_stat(line).unwrap();
         assert_eq!((stat.pid, stat.parent), (42, 7));
-        assert_eq!((stat.user, stat.system, stat.children_user, stat.children_system), (11, 22, 33, 44));
+        assert_eq!(
+            (
+                stat.user,
+                stat.system,
+                stat.children_user,
+                stat.children_system
+            ),
+            (11, 22, 33, 44)
+        );
     }
 
     #[test]
@@ -176,7 +201,10 @@ mod tests {
 
     #[test]
     fn a_descendant_is_counted() {
-        let mut child = std::process::Command::new("sleep").arg("30").spawn().unwrap();
+        let mut child = std::process::Command::new("sleep")
+            .arg("30")
+            .spawn()
+            .unwrap();
         let table = process_table().unwrap();
         let tree = Process::own().tree(&table).unwrap();
         child.kill().unwrap();

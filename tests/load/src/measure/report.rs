@@ -82,12 +82,26 @@ pub struct Stopwatch {
 impl Stopwatch {
     pub fn start(process: Option<Measured>) -> Result<Stopwatch> {
         // Memory first: reading a large process's takes a while and is no part of the interval.
-        let memory_before = process.map(|of| of.server.memory()).transpose()?.unwrap_or_default();
+        let memory_before = process
+            .map(|of| of.server.memory())
+            .transpose()?
+            .unwrap_or_default();
         let tool = Process::own().cpu_time()?;
-        let server = process.map(|of| of.server.cpu_time()).transpose()?.unwrap_or_default();
+        let server = process
+            .map(|of| of.server.cpu_time())
+            .transpose()?
+            .unwrap_or_default();
         let database = database_time(process)?;
         let machine = CpuTime::of_machine();
-        Ok(Stopwatch { process, memory_before, server, database, tool, machine, began: Instant::now() })
+        Ok(Stopwatch {
+            process,
+            memory_before,
+            server,
+            database,
+            tool,
+            machine,
+            began: Instant::now(),
+        })
     }
 
     pub fn stop(
@@ -98,12 +112,23 @@ impl Stopwatch {
         latency_us: Option<Latency>,
     ) -> Result<Phase> {
         let seconds = self.began.elapsed().as_secs_f64();
-        let server =
-            self.process.map(|of| of.server.cpu_time()).transpose()?.map(|cpu| cpu.since(self.server));
-        let database = database_time(self.process)?.zip(self.database).map(|(now, then)| now.since(then));
+        let server = self
+            .process
+            .map(|of| of.server.cpu_time())
+            .transpose()?
+            .map(|cpu| cpu.since(self.server));
+        let database = database_time(self.process)?
+            .zip(self.database)
+            .map(|(now, then)| now.since(then));
         let tool = Process::own().cpu_time()?.since(self.tool);
-        let machine = CpuTime::of_machine().zip(self.machine).map(|(now, then)| now.since(then).total_us());
-        let memory_after = self.process.map(|of| of.server.memory()).transpose()?.unwrap_or_default();
+        let machine = CpuTime::of_machine()
+            .zip(self.machine)
+            .map(|(now, then)| now.since(then).total_us());
+        let memory_after = self
+            .process
+            .map(|of| of.server.memory())
+            .transpose()?
+            .unwrap_or_default();
         let each = |microseconds: u64| microseconds as f64 / operations.max(1) as f64;
         let percent = |cpu: CpuTime| cpu.total_us() as f64 / seconds / 10_000.0;
         let others = machine.zip(server).map(|(machine, server)| {
@@ -134,13 +159,20 @@ impl Stopwatch {
 }
 
 fn database_time(process: Option<Measured>) -> Result<Option<CpuTime>> {
-    process.and_then(|of| of.database).map(Process::cpu_time).transpose()
+    process
+        .and_then(|of| of.database)
+        .map(Process::cpu_time)
+        .transpose()
 }
 
 impl Faults {
     /// The errors that the meter saw; the rest is for the workload to fill in.
     pub fn of(meter: &Meter) -> Faults {
-        Faults { errors: meter.errors(), troubles: meter.troubles(), ..Faults::default() }
+        Faults {
+            errors: meter.errors(),
+            troubles: meter.troubles(),
+            ..Faults::default()
+        }
     }
 
     pub fn none(&self) -> bool {
@@ -150,8 +182,11 @@ impl Faults {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let settings: Vec<String> =
-            self.settings.iter().map(|(name, value)| format!("{name} {}", plain(value))).collect();
+        let settings: Vec<String> = self
+            .settings
+            .iter()
+            .map(|(name, value)| format!("{name} {}", plain(value)))
+            .collect();
         writeln!(f, "{}: {}", self.workload, settings.join(", "))?;
         for phase in &self.phases {
             write!(f, "{phase}")?;
@@ -160,8 +195,16 @@ impl fmt::Display for Report {
             writeln!(f, "  {name:<22} {}", plain(value))?;
         }
         let faults = &self.faults;
-        write!(f, "  {:<22} lost {}, duplicated {}", "faults", faults.lost, faults.duplicated)?;
-        write!(f, ", out of order {}, errors {}", faults.out_of_order, faults.errors)?;
+        write!(
+            f,
+            "  {:<22} lost {}, duplicated {}",
+            "faults", faults.lost, faults.duplicated
+        )?;
+        write!(
+            f,
+            ", out of order {}, errors {}",
+            faults.out_of_order, faults.errors
+        )?;
         writeln!(f, ", unacknowledged {}", faults.unacknowledged)?;
         for trouble in &faults.troubles {
             writeln!(f, "  {:<22} {trouble}", "error")?;
@@ -201,7 +244,11 @@ impl fmt::Display for Phase {
                 server.cpu_percent
             )?;
             if let Some(database) = server.database_us_per_operation {
-                writeln!(f, "  {:<22} {database:.2} us per {}", "its database's CPU", self.unit)?;
+                writeln!(
+                    f,
+                    "  {:<22} {database:.2} us per {}",
+                    "its database's CPU", self.unit
+                )?;
             }
             writeln!(
                 f,
@@ -228,7 +275,9 @@ impl fmt::Display for Memory {
 }
 
 fn plain(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_string)
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_string)
 }
 
 /// Microseconds in the unit that suits them.

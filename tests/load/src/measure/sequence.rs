@@ -53,8 +53,12 @@ impl Sequence {
 
     /// Takes the number out of the missing ones, if it is one.
     fn fill(&mut self, number: u64) -> bool {
-        let Some(place) = self.missing.iter().position(|gap| gap.contains(&number)) else { return false };
-        let Some(gap) = self.missing.remove(place) else { return false };
+        let Some(place) = self.missing.iter().position(|gap| gap.contains(&number)) else {
+            return false;
+        };
+        let Some(gap) = self.missing.remove(place) else {
+            return false;
+        };
         if number + 1 < gap.end {
             self.missing.insert(place, number + 1..gap.end);
         }
@@ -80,27 +84,38 @@ mod tests {
     #[test]
     fn in_order_is_without_fault() {
         let sequence = after(&[0, 1, 2, 3]);
-        assert_eq!((sequence.unique, sequence.duplicated, sequence.out_of_order), (4, 0, 0));
+        assert_eq!(
+            (sequence.unique, sequence.duplicated, sequence.out_of_order),
+            (4, 0, 0)
+        );
         assert_eq!((sequence.lost(4), sequence.lost(6)), (0, 2));
     }
 
     #[test]
     fn a_gap_that_is_filled_late_is_disorder_and_not_loss() {
         let sequence = after(&[0, 4, 2, 1]);
-        assert_eq!((sequence.unique, sequence.duplicated, sequence.out_of_order), (4, 0, 2));
+        assert_eq!(
+            (sequence.unique, sequence.duplicated, sequence.out_of_order),
+            (4, 0, 2)
+        );
         assert_eq!(sequence.lost(5), 1);
     }
 
     #[test]
     fn the_second_time_is_a_duplicate() {
         let sequence = after(&[0, 0, 1, 3, 3, 2, 2]);
-        assert_eq!((sequence.unique, sequence.duplicated, sequence.out_of_order), (4, 3, 1));
+        assert_eq!(
+            (sequence.unique, sequence.duplicated, sequence.out_of_order),
+            (4, 3, 1)
+        );
         assert_eq!(sequence.lost(4), 0);
     }
 
     #[test]
     fn gaps_are_bounded_and_forgotten_ones_are_lost() {
-        let odd: Vec<u64> = (0..=2 * MOST_GAPS as u64 + 10).filter(|number| number % 2 == 1).collect();
+        let odd: Vec<u64> = (0..=2 * MOST_GAPS as u64 + 10)
+            .filter(|number| number % 2 == 1)
+            .collect();
         let sequence = after(&odd);
         assert_eq!(sequence.missing.len(), MOST_GAPS);
         assert_eq!(sequence.lost(odd.len() as u64 * 2), odd.len() as u64);

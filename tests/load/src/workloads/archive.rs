@@ -64,7 +64,12 @@ pub async fn run(options: &Archive) -> Result<Report> {
     let templates: Vec<Template> = (0..readers)
         .map(|reader| {
             let flow = u32::try_from(reader).unwrap_or(u32::MAX);
-            Template::message(&dialer.bare_jid(first + 1 + reader), meter.run, flow, options.size)
+            Template::message(
+                &dialer.bare_jid(first + 1 + reader),
+                meter.run,
+                flow,
+                options.size,
+            )
         })
         .collect();
     let writer = writer.into_iter().next().ok_or(LoadError::Closed)?;
@@ -98,7 +103,9 @@ pub async fn run(options: &Archive) -> Result<Report> {
     let mut faults = Faults::default();
     let mut sessions = vec![writer];
     for walk in working {
-        let (session, seen) = walk.await.map_err(|_| LoadError::Timeout("the last page"))??;
+        let (session, seen) = walk
+            .await
+            .map_err(|_| LoadError::Timeout("the last page"))??;
         sessions.push(session);
         faults.lost += seen.lost;
         faults.duplicated += seen.duplicated;
@@ -113,14 +120,30 @@ pub async fn run(options: &Archive) -> Result<Report> {
         ("bytes", json!(options.size)),
         ("tls", json!(format!("{:?}", options.target.tls))),
     ]);
-    let Faults { errors, troubles, .. } = Faults::of(&meter);
-    let faults = Faults { errors, troubles, ..faults };
+    let Faults {
+        errors, troubles, ..
+    } = Faults::of(&meter);
+    let faults = Faults {
+        errors,
+        troubles,
+        ..faults
+    };
     let findings = BTreeMap::from([("of earlier runs", json!(meter.stale()))]);
-    Ok(Report { workload: "archive", settings, phases: vec![phase], faults, findings })
+    Ok(Report {
+        workload: "archive",
+        settings,
+        phases: vec![phase],
+        faults,
+        findings,
+    })
 }
 
 /// The readers take what is sent to them, so that none of it waits.
-async fn hear_all(sessions: Vec<Session>, messages: u64, meter: &Arc<Meter>) -> Result<Vec<Session>> {
+async fn hear_all(
+    sessions: Vec<Session>,
+    messages: u64,
+    meter: &Arc<Meter>,
+) -> Result<Vec<Session>> {
     let count = sessions.len();
     let mut sessions = sessions.into_iter();
     in_parallel(count, count, |_| {
@@ -135,7 +158,9 @@ async fn hear_all(sessions: Vec<Session>, messages: u64, meter: &Arc<Meter>) -> 
                 }
                 heard >= messages
             });
-            timeout(FILLING, all).await.map_err(|_| LoadError::Timeout("the archives to fill"))??;
+            timeout(FILLING, all)
+                .await
+                .map_err(|_| LoadError::Timeout("the archives to fill"))??;
             Ok(session)
         }
     })
@@ -170,7 +195,9 @@ impl Walker {
         let (mut sequence, mut after) = (Sequence::default(), None);
         while !self.stop.load(Ordering::Relaxed) {
             let asked = self.meter.now();
-            let end = self.read(&mut session, after.as_deref(), &mut sequence).await?;
+            let end = self
+                .read(&mut session, after.as_deref(), &mut sequence)
+                .await?;
             self.meter.count_arrived(self.meter.now(), &[asked]);
             after = end.last;
             if end.complete || after.is_none() {
@@ -184,14 +211,24 @@ impl Walker {
     }
 
     /// One page behind `after` (XEP-0059, section 2.2).
-    async fn read(&self, session: &mut Session, after: Option<&str>, sequence: &mut Sequence) -> Result<End> {
-        let after = after.map(|id| format!("<after>{}</after>", scan::escape(id))).unwrap_or_default();
+    async fn read(
+        &self,
+        session: &mut Session,
+        after: Option<&str>,
+        sequence: &mut Sequence,
+    ) -> Result<End> {
+        let after = after
+            .map(|id| format!("<after>{}</after>", scan::escape(id)))
+            .unwrap_or_default();
         let query = format!(
             "<iq type='set' id='page'><query xmlns='urn:xmpp:mam:2'>\
              <set xmlns='http://jabber.org/protocol/rsm'><max>{}</max>{after}</set></query></iq>",
             self.page
         );
-        session.outbox().stanza().extend_from_slice(query.as_bytes());
+        session
+            .outbox()
+            .stanza()
+            .extend_from_slice(query.as_bytes());
         let mut end = None;
         let answered = session.until(|stanza, _| {
             let tag = scan::start_tag(stanza);
@@ -201,7 +238,10 @@ impl Walker {
                 }
                 let fin = scan::elements(stanza, "fin").next().unwrap_or_default();
                 let complete = matches!(scan::attribute(fin, "complete"), Some(b"true" | b"1"));
-                end = Some(End { last: scan::texts(stanza, "last").next(), complete });
+                end = Some(End {
+                    last: scan::texts(stanza, "last").next(),
+                    complete,
+                });
                 return true;
             }
             match mark::find(stanza) {
@@ -213,7 +253,9 @@ impl Walker {
             }
             false
         });
-        timeout(PATIENCE, answered).await.map_err(|_| LoadError::Timeout("a page"))??;
+        timeout(PATIENCE, answered)
+            .await
+            .map_err(|_| LoadError::Timeout("a page"))??;
         end.ok_or(LoadError::Closed)
     }
 }

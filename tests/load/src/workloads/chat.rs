@@ -58,14 +58,30 @@ pub async fn run(options: &Chat) -> Result<Report> {
     let beat = options.rate.map(interval).transpose()?;
     let mut dialers = vec![dialer(&options.target, options.pairs * 2).await?];
     if let Some(across) = &options.across {
-        let domain = options.across_domain.as_ref().unwrap_or(&options.target.domain).clone();
-        dialers.push(dialer(&Target { domain, ..at(&options.target, across)? }, options.pairs * 2).await?);
+        let domain = options
+            .across_domain
+            .as_ref()
+            .unwrap_or(&options.target.domain)
+            .clone();
+        dialers.push(
+            dialer(
+                &Target {
+                    domain,
+                    ..at(&options.target, across)?
+                },
+                options.pairs * 2,
+            )
+            .await?,
+        );
     }
     let (first, every) = (options.target.first, options.acknowledgement.every());
     let sessions = log_in_at(&dialers, &options.target, first, options.pairs * 2, every).await?;
 
     let meter = Arc::new(Meter::new());
-    let beat = beat.map(|interval| Beat { first: meter.now() + HEAD_START_NS, interval });
+    let beat = beat.map(|interval| Beat {
+        first: meter.now() + HEAD_START_NS,
+        interval,
+    });
     let mut conversation = Conversation {
         meter: meter.clone(),
         talkers: Vec::new(),
@@ -81,31 +97,59 @@ pub async fn run(options: &Chat) -> Result<Report> {
     while let (Some(romeo), Some(juliet)) = (sessions.next(), sessions.next()) {
         let pair = conversation.flows.len();
         let to = address(options.to, &juliet);
-        let template =
-            Template::message(&to, meter.run, u32::try_from(pair).unwrap_or(u32::MAX), options.size);
+        let template = Template::message(
+            &to,
+            meter.run,
+            u32::try_from(pair).unwrap_or(u32::MAX),
+            options.size,
+        );
         size = template.size();
         let flow = Arc::new(Flow::default());
         let pace = pace(options, beat, pair as u64);
         conversation.flows.push(flow.clone());
-        conversation.listeners.push(Listener::new(juliet, meter.clone(), pair, vec![flow.clone()]));
-        conversation.talkers.push(Talker { session: romeo, template, flow, meter: meter.clone(), pace });
+        conversation.listeners.push(Listener::new(
+            juliet,
+            meter.clone(),
+            pair,
+            vec![flow.clone()],
+        ));
+        conversation.talkers.push(Talker {
+            session: romeo,
+            template,
+            flow,
+            meter: meter.clone(),
+            pace,
+        });
     }
     let (phase, faults) = conversation.run(&options.period, process).await?;
     let mut findings = BTreeMap::new();
     if let Some(late) = meter.lateness().latency() {
-        findings.insert("tool's own lateness us", json!({"p50": late.p50, "p99": late.p99, "max": late.max}));
+        findings.insert(
+            "tool's own lateness us",
+            json!({"p50": late.p50, "p99": late.p99, "max": late.max}),
+        );
     }
     if meter.stale() > 0 {
         findings.insert("of earlier runs", json!(meter.stale()));
     }
-    Ok(Report { workload: "chat", settings: settings(options, size), phases: vec![phase], faults, findings })
+    Ok(Report {
+        workload: "chat",
+        settings: settings(options, size),
+        phases: vec![phase],
+        faults,
+        findings,
+    })
 }
 
 /// The same accounts at another server.
 pub fn at(target: &Target, place: &str) -> Result<Target> {
     let wrong = || LoadError::Options(format!("{place} is not HOST:PORT"));
     let (host, port) = place.rsplit_once(':').ok_or_else(wrong)?;
-    Ok(Target { host: host.to_owned(), port: port.parse().map_err(|_| wrong())?, ..target.clone() })
+    Ok(Target {
+        host: host.to_owned(),
+        port: port.parse().map_err(|_| wrong())?,
+        ..target.clone()
+    })
 }
 
 pub fn address(to: Address, session: &Session) -> String {
@@ -118,7 +162,10 @@ pub fn address(to: Address, session: &Session) -> String {
 
 fn pace(options: &Chat, beat: Option<Beat>, pair: u64) -> Pace {
     match beat {
-        None => Pace::Window { messages: options.window.max(1), fan: 1 },
+        None => Pace::Window {
+            messages: options.window.max(1),
+            fan: 1,
+        },
         Some(beat) => Pace::Schedule {
             first: beat.first + pair * beat.interval,
             interval: beat.interval * options.pairs as u64,
@@ -131,7 +178,9 @@ pub fn interval(rate: f64) -> Result<u64> {
     if rate.is_finite() && (0.001..=10_000_000.0).contains(&rate) {
         return Ok((SECOND_NS / rate) as u64);
     }
-    Err(LoadError::Options("--rate must lie between 0.001 and ten million".into()))
+    Err(LoadError::Options(
+        "--rate must lie between 0.001 and ten million".into(),
+    ))
 }
 
 fn settings(options: &Chat, size: usize) -> BTreeMap<&'static str, serde_json::Value> {

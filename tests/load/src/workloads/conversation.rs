@@ -47,12 +47,25 @@ pub struct Beat {
 
 impl Conversation {
     pub async fn run(self, period: &Period, process: Option<Measured>) -> Result<(Phase, Faults)> {
-        let Conversation { meter, talkers, listeners, flows, fan, unit, name, beat } = self;
+        let Conversation {
+            meter,
+            talkers,
+            listeners,
+            flows,
+            fan,
+            unit,
+            name,
+            beat,
+        } = self;
         let (stop, stopped) = watch::channel(false);
-        let listeners: Vec<_> =
-            listeners.into_iter().map(|listener| tokio::spawn(listener.run(stopped.clone()))).collect();
-        let talkers: Vec<_> =
-            talkers.into_iter().map(|talker| tokio::spawn(talker.run(stopped.clone()))).collect();
+        let listeners: Vec<_> = listeners
+            .into_iter()
+            .map(|listener| tokio::spawn(listener.run(stopped.clone())))
+            .collect();
+        let talkers: Vec<_> = talkers
+            .into_iter()
+            .map(|talker| tokio::spawn(talker.run(stopped.clone())))
+            .collect();
         let pacer = beat.map(|beat| Pacer::start(beat, flows.clone(), meter.clone()));
 
         sleep(Duration::from_secs_f64(period.warmup)).await;
@@ -112,7 +125,13 @@ async fn add_up(
             out_of_order += sequence.out_of_order;
         }
     }
-    Ok(Faults { lost, duplicated, out_of_order, unacknowledged, ..Faults::of(meter) })
+    Ok(Faults {
+        lost,
+        duplicated,
+        out_of_order,
+        unacknowledged,
+        ..Faults::of(meter)
+    })
 }
 
 /// A thread that wakes talkers when messages of the open loop are due. The runtime's own timers are a
@@ -130,18 +149,27 @@ impl Pacer {
             let mut woken = 0;
             while !stopping.load(Ordering::Relaxed) {
                 let now = meter.now();
-                let due = now.checked_sub(beat.first).map_or(0, |elapsed| elapsed / beat.interval + 1);
+                let due = now
+                    .checked_sub(beat.first)
+                    .map_or(0, |elapsed| elapsed / beat.interval + 1);
                 // One wake is enough for all the messages of a flow.
                 let from = woken.max(due.saturating_sub(flows.len() as u64));
-                for flow in (from..due).filter_map(|beat| flows.get((beat % flows.len() as u64) as usize)) {
+                for flow in
+                    (from..due).filter_map(|beat| flows.get((beat % flows.len() as u64) as usize))
+                {
                     flow.wake();
                 }
                 woken = due;
                 let next = beat.first + due * beat.interval;
-                thread::sleep(Duration::from_nanos(next.saturating_sub(meter.now())).max(PACER_STEP));
+                thread::sleep(
+                    Duration::from_nanos(next.saturating_sub(meter.now())).max(PACER_STEP),
+                );
             }
         });
-        Pacer { stop, thread: Some(thread) }
+        Pacer {
+            stop,
+            thread: Some(thread),
+        }
     }
 }
 

@@ -55,7 +55,13 @@ pub async fn run(options: &Idle) -> Result<Report> {
     let meter = Arc::new(Meter::new());
     let settle = Duration::from_secs_f64(options.settle);
 
-    let mut rehearsal = hold(options, options.rehearsal.min(options.sessions), &dialer, &meter).await?;
+    let mut rehearsal = hold(
+        options,
+        options.rehearsal.min(options.sessions),
+        &dialer,
+        &meter,
+    )
+    .await?;
     sleep(Duration::from_secs(1)).await;
     rehearsal.shutdown().await;
     sleep(settle).await;
@@ -88,10 +94,17 @@ pub async fn run(options: &Idle) -> Result<Report> {
     })
 }
 
-fn findings(before: Memory, after: Memory, sessions: usize) -> BTreeMap<&'static str, serde_json::Value> {
-    let each = |before: u64, after: u64| (after as f64 - before as f64) * 1024.0 / sessions.max(1) as f64;
-    let mut findings =
-        BTreeMap::from([("bytes per session", json!(each(before.rss_kib, after.rss_kib).round()))]);
+fn findings(
+    before: Memory,
+    after: Memory,
+    sessions: usize,
+) -> BTreeMap<&'static str, serde_json::Value> {
+    let each =
+        |before: u64, after: u64| (after as f64 - before as f64) * 1024.0 / sessions.max(1) as f64;
+    let mut findings = BTreeMap::from([(
+        "bytes per session",
+        json!(each(before.rss_kib, after.rss_kib).round()),
+    )]);
     if let Some((before, after)) = before.pss_kib.zip(after.pss_kib) {
         findings.insert("PSS bytes per session", json!(each(before, after).round()));
     }
@@ -99,7 +112,12 @@ fn findings(before: Memory, after: Memory, sessions: usize) -> BTreeMap<&'static
 }
 
 /// Opens the sessions and leaves each in a task that reads and answers for ever.
-async fn hold(options: &Idle, count: usize, dialer: &Arc<Dialer>, meter: &Arc<Meter>) -> Result<JoinSet<()>> {
+async fn hold(
+    options: &Idle,
+    count: usize,
+    dialer: &Arc<Dialer>,
+    meter: &Arc<Meter>,
+) -> Result<JoinSet<()>> {
     let mut held = JoinSet::new();
     let (first, per_account) = (options.target.first, options.per_account.max(1));
     let (presence, acknowledge_every) = (!options.no_presence, options.acknowledgement.every());
@@ -114,7 +132,14 @@ async fn hold(options: &Idle, count: usize, dialer: &Arc<Dialer>, meter: &Arc<Me
             async move {
                 let resource = format!("idle-{}", number % per_account);
                 let account = first + number / per_account;
-                dialer.log_in(Wish { account, resource: &resource, presence, acknowledge_every }).await
+                dialer
+                    .log_in(Wish {
+                        account,
+                        resource: &resource,
+                        presence,
+                        acknowledge_every,
+                    })
+                    .await
             }
         })
         .await?;

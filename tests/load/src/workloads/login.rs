@@ -60,13 +60,22 @@ pub async fn run(options: &Login) -> Result<Report> {
     let (accounts, first, presence) = (options.accounts.max(1), target.first, options.presence);
     in_parallel(accounts, options.concurrency, |number| {
         let nodes = nodes.clone();
-        async move { log_in_and_out(nodes.of(number)?, first + number, presence).await.map(drop) }
+        async move {
+            log_in_and_out(nodes.of(number)?, first + number, presence)
+                .await
+                .map(drop)
+        }
     })
     .await?;
 
     let meter = Arc::new(Meter::new());
-    let turn =
-        Arc::new(Turn { next: AtomicUsize::new(0), stop: AtomicBool::new(false), accounts, first, presence });
+    let turn = Arc::new(Turn {
+        next: AtomicUsize::new(0),
+        stop: AtomicBool::new(false),
+        accounts,
+        first,
+        presence,
+    });
     let workers: Vec<_> = (0..options.concurrency.max(1))
         .map(|_| tokio::spawn(work(nodes.clone(), turn.clone(), meter.clone())))
         .collect();
@@ -80,7 +89,9 @@ pub async fn run(options: &Login) -> Result<Report> {
     turn.stop.store(true, Ordering::Relaxed);
     for worker in workers {
         let ended = timeout(Duration::from_secs_f64(options.period.drain), worker).await;
-        ended.map_err(|_| LoadError::Timeout("the last login"))?.ok();
+        ended
+            .map_err(|_| LoadError::Timeout("the last login"))?
+            .ok();
     }
     phase.latency_us = meter.latency().latency();
     let settings = BTreeMap::from([
@@ -95,7 +106,13 @@ pub async fn run(options: &Login) -> Result<Report> {
     let faults = Faults::of(&meter);
     let resumed: u64 = nodes.0.iter().map(|node| node.resumed()).sum();
     let findings = BTreeMap::from([("resumed TLS handshakes", json!(resumed))]);
-    Ok(Report { workload: "login", settings, phases: vec![phase], faults, findings })
+    Ok(Report {
+        workload: "login",
+        settings,
+        phases: vec![phase],
+        faults,
+        findings,
+    })
 }
 
 /// The servers that are logged in at.
@@ -105,7 +122,8 @@ impl Nodes {
     /// An account stays with its node, whose dialer has its keys.
     fn of(&self, account: usize) -> Result<&Dialer> {
         let node = self.0.iter().cycle().nth(account % self.0.len().max(1));
-        node.map(Arc::as_ref).ok_or_else(|| LoadError::Options("no server".into()))
+        node.map(Arc::as_ref)
+            .ok_or_else(|| LoadError::Options("no server".into()))
     }
 }
 
@@ -141,7 +159,12 @@ async fn log_in_and_out(dialer: &Dialer, account: usize, presence: bool) -> Resu
     let begun = Instant::now();
     // A resource for each login: the same one could meet its own predecessor on the way out.
     let resource = format!("load-{:08x}", rand::random::<u32>());
-    let wish = Wish { account, resource: &resource, presence, acknowledge_every: None };
+    let wish = Wish {
+        account,
+        resource: &resource,
+        presence,
+        acknowledge_every: None,
+    };
     let session = dialer.log_in(wish).await?;
     let taken = begun.elapsed();
     session.close().await;

@@ -44,20 +44,36 @@ pub async fn run(options: &ManyToOne) -> Result<Report> {
     let process = process(&options.output)?;
     let dialer = dialer(&options.target, options.senders + 1).await?;
     let (first, every) = (options.target.first, options.acknowledgement.every());
-    let sessions = log_in_accounts(&dialer, &options.target, first, options.senders + 1, every).await?;
+    let sessions =
+        log_in_accounts(&dialer, &options.target, first, options.senders + 1, every).await?;
     let mut sessions = sessions.into_iter();
-    let reader = sessions.next().ok_or_else(|| LoadError::Options("nobody to write to".into()))?;
+    let reader = sessions
+        .next()
+        .ok_or_else(|| LoadError::Options("nobody to write to".into()))?;
 
     let meter = Arc::new(Meter::new());
     let to = address(options.to, &reader);
-    let flows: Vec<Arc<Flow>> = (0..options.senders).map(|_| Arc::new(Flow::default())).collect();
-    let talkers = sessions.zip(&flows).enumerate().map(|(number, (session, flow))| Talker {
-        session,
-        template: Template::message(&to, meter.run, u32::try_from(number).unwrap_or(u32::MAX), options.size),
-        flow: flow.clone(),
-        meter: meter.clone(),
-        pace: Pace::Window { messages: options.window.max(1), fan: 1 },
-    });
+    let flows: Vec<Arc<Flow>> = (0..options.senders)
+        .map(|_| Arc::new(Flow::default()))
+        .collect();
+    let talkers = sessions
+        .zip(&flows)
+        .enumerate()
+        .map(|(number, (session, flow))| Talker {
+            session,
+            template: Template::message(
+                &to,
+                meter.run,
+                u32::try_from(number).unwrap_or(u32::MAX),
+                options.size,
+            ),
+            flow: flow.clone(),
+            meter: meter.clone(),
+            pace: Pace::Window {
+                messages: options.window.max(1),
+                fan: 1,
+            },
+        });
     let conversation = Conversation {
         talkers: talkers.collect(),
         listeners: vec![Listener::new(reader, meter.clone(), 0, flows.clone())],
@@ -77,5 +93,11 @@ pub async fn run(options: &ManyToOne) -> Result<Report> {
         ("sm", json!(options.acknowledgement.sm)),
         ("to", json!(format!("{:?}", options.to))),
     ]);
-    Ok(Report { workload: "many-to-one", settings, phases: vec![phase], faults, findings: BTreeMap::new() })
+    Ok(Report {
+        workload: "many-to-one",
+        settings,
+        phases: vec![phase],
+        faults,
+        findings: BTreeMap::new(),
+    })
 }

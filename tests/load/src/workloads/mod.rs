@@ -31,7 +31,9 @@ const ROUND_TRIP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The server's process, if it was named and is there, and its database's.
 pub fn process(output: &Output) -> Result<Option<Measured>> {
-    let Some(server) = output.pid.map(Process) else { return Ok(None) };
+    let Some(server) = output.pid.map(Process) else {
+        return Ok(None);
+    };
     let database = output.database_pid.map(Process);
     for process in [Some(server), database].into_iter().flatten() {
         process.cpu_time()?;
@@ -44,8 +46,9 @@ pub async fn dialer(target: &Target, connections: usize) -> Result<Arc<Dialer>> 
     if let Some(limit) = open_files_limit()
         && connections + OTHER_FILES > limit
     {
-        let reason =
-            format!("{connections} sessions, but only {limit} open files allowed: raise `ulimit -n`");
+        let reason = format!(
+            "{connections} sessions, but only {limit} open files allowed: raise `ulimit -n`"
+        );
         return Err(LoadError::Options(reason));
     }
     Dialer::new(target, connections).await.map(Arc::new)
@@ -76,7 +79,11 @@ where
                 }
             }
             Some(Ok((_, Err(error)))) => return Err(error),
-            Some(Err(_)) => return Err(LoadError::Options("a task of the tool ended unexpectedly".into())),
+            Some(Err(_)) => {
+                return Err(LoadError::Options(
+                    "a task of the tool ended unexpectedly".into(),
+                ));
+            }
         }
     }
 }
@@ -91,7 +98,10 @@ where
     let mut making = of.into_iter().map(make).collect::<Vec<_>>().into_iter();
     in_parallel(count, count, |_| {
         let next = making.next();
-        async move { next.ok_or_else(|| LoadError::Options("a session is missing".into()))?.await }
+        async move {
+            next.ok_or_else(|| LoadError::Options("a session is missing".into()))?
+                .await
+        }
     })
     .await
 }
@@ -105,7 +115,14 @@ pub async fn log_in_accounts(
     count: usize,
     acknowledge_every: Option<u64>,
 ) -> Result<Vec<Session>> {
-    log_in_at(std::slice::from_ref(dialer), target, first, count, acknowledge_every).await
+    log_in_at(
+        std::slice::from_ref(dialer),
+        target,
+        first,
+        count,
+        acknowledge_every,
+    )
+    .await
 }
 
 /// As `log_in_accounts`, each at the next of several servers.
@@ -117,10 +134,19 @@ pub async fn log_in_at(
     acknowledge_every: Option<u64>,
 ) -> Result<Vec<Session>> {
     in_parallel(count, target.setup_concurrency, |number| {
-        let dialer = dialers.iter().cycle().nth(number % dialers.len().max(1)).cloned();
+        let dialer = dialers
+            .iter()
+            .cycle()
+            .nth(number % dialers.len().max(1))
+            .cloned();
         async move {
             let account = first + number;
-            let wish = Wish { account, resource: "load", presence: true, acknowledge_every };
+            let wish = Wish {
+                account,
+                resource: "load",
+                presence: true,
+                acknowledge_every,
+            };
             let dialer = dialer.ok_or_else(|| LoadError::Options("no server".into()))?;
             let mut session = dialer.log_in(wish).await?;
             session.round_trip(ROUND_TRIP_TIMEOUT, |_| {}).await?;

@@ -62,12 +62,24 @@ pub async fn run(options: &Offline) -> Result<Report> {
     let first = options.target.first;
     let every = options.acknowledgement.every();
     let meter = Arc::new(Meter::new());
-    let emptied =
-        log_in_accounts(&dialer, &options.target, first + options.senders, options.recipients, None);
+    let emptied = log_in_accounts(
+        &dialer,
+        &options.target,
+        first + options.senders,
+        options.recipients,
+        None,
+    );
     let emptied = emptied.await?;
     sleep(CALM).await;
     close_all(emptied).await;
-    let senders = log_in_accounts(&dialer, &options.target, first, options.senders.max(1), every).await?;
+    let senders = log_in_accounts(
+        &dialer,
+        &options.target,
+        first,
+        options.senders.max(1),
+        every,
+    )
+    .await?;
 
     let total = options.recipients as u64 * options.messages;
     let stopwatch = Stopwatch::start(process)?;
@@ -93,10 +105,21 @@ pub async fn run(options: &Offline) -> Result<Report> {
         ("tls", json!(format!("{:?}", options.target.tls))),
         ("sm", json!(options.acknowledgement.sm)),
     ]);
-    let findings =
-        BTreeMap::from([("slowest collection s", json!(seconds)), ("of earlier runs", json!(meter.stale()))]);
-    let faults = Faults { unacknowledged, ..faults };
-    Ok(Report { workload: "offline", settings, phases: vec![stored, collected], faults, findings })
+    let findings = BTreeMap::from([
+        ("slowest collection s", json!(seconds)),
+        ("of earlier runs", json!(meter.stale())),
+    ]);
+    let faults = Faults {
+        unacknowledged,
+        ..faults
+    };
+    Ok(Report {
+        workload: "offline",
+        settings,
+        phases: vec![stored, collected],
+        faults,
+        findings,
+    })
 }
 
 /// Recipients are dealt to senders in turn, and each sender serves its own in turn, so that a recipient's
@@ -112,7 +135,8 @@ async fn store(
     let mut senders = senders.into_iter().enumerate();
     in_parallel(count, count, |_| {
         let next = senders.next();
-        let templates: Vec<Template> = (next.as_ref().map_or(0, |(number, _)| *number)..options.recipients)
+        let templates: Vec<Template> = (next.as_ref().map_or(0, |(number, _)| *number)
+            ..options.recipients)
             .step_by(count)
             .map(|recipient| {
                 let to = dialer.bare_jid(first_recipient + recipient);
@@ -122,7 +146,8 @@ async fn store(
             .collect();
         let (meter, messages, window) = (meter.clone(), options.messages, options.window.max(1));
         async move {
-            let (_, session) = next.ok_or_else(|| LoadError::Options("a session is missing".into()))?;
+            let (_, session) =
+                next.ok_or_else(|| LoadError::Options("a session is missing".into()))?;
             send_all(session, &templates, messages, window, &meter).await
         }
     })
@@ -140,8 +165,12 @@ pub async fn send_all(
 ) -> Result<Session> {
     let mut sent_at = Vec::new();
     let last = (messages, templates.len());
-    for (number, place) in (0..messages).flat_map(|number| (0..last.1).map(move |place| (number, place))) {
-        let Some(template) = templates.get(place) else { continue };
+    for (number, place) in
+        (0..messages).flat_map(|number| (0..last.1).map(move |place| (number, place)))
+    {
+        let Some(template) = templates.get(place) else {
+            continue;
+        };
         let now = meter.now();
         template.write(number, now, session.outbox().stanza());
         sent_at.push(now);
@@ -159,27 +188,37 @@ async fn confirm(session: &mut Session, meter: &Meter) -> Result<()> {
     if session.managed() {
         return session.settle(CONFIRM_TIMEOUT).await;
     }
-    session.round_trip(CONFIRM_TIMEOUT, |stanza| note_bounce(stanza, meter)).await
+    session
+        .round_trip(CONFIRM_TIMEOUT, |stanza| note_bounce(stanza, meter))
+        .await
 }
 
 /// Logs every recipient in and counts what comes. Returns the faults, and how long the slowest took in
 /// seconds.
-async fn collect(options: &Offline, dialer: &Arc<Dialer>, meter: &Arc<Meter>) -> Result<(Faults, f64)> {
+async fn collect(
+    options: &Offline,
+    dialer: &Arc<Dialer>,
+    meter: &Arc<Meter>,
+) -> Result<(Faults, f64)> {
     let first_recipient = options.target.first + options.senders;
     let (messages, patience) = (options.messages, Duration::from_secs_f64(options.patience));
-    let results = in_parallel(options.recipients, options.target.setup_concurrency, |recipient| {
-        let (dialer, meter) = (dialer.clone(), meter.clone());
-        let wish = Wish {
-            account: first_recipient + recipient,
-            resource: "load",
-            presence: true,
-            acknowledge_every: options.acknowledgement.every(),
-        };
-        async move {
-            let session = dialer.log_in(wish).await?;
-            Ok(collect_one(session, recipient, messages, patience, &meter).await)
-        }
-    })
+    let results = in_parallel(
+        options.recipients,
+        options.target.setup_concurrency,
+        |recipient| {
+            let (dialer, meter) = (dialer.clone(), meter.clone());
+            let wish = Wish {
+                account: first_recipient + recipient,
+                resource: "load",
+                presence: true,
+                acknowledge_every: options.acknowledgement.every(),
+            };
+            async move {
+                let session = dialer.log_in(wish).await?;
+                Ok(collect_one(session, recipient, messages, patience, &meter).await)
+            }
+        },
+    )
     .await?;
     let mut faults = Faults::of(meter);
     for (sequence, _) in &results {
@@ -187,7 +226,10 @@ async fn collect(options: &Offline, dialer: &Arc<Dialer>, meter: &Arc<Meter>) ->
         faults.duplicated += sequence.duplicated;
         faults.out_of_order += sequence.out_of_order;
     }
-    let slowest = results.iter().map(|(_, seconds)| *seconds).fold(0.0, f64::max);
+    let slowest = results
+        .iter()
+        .map(|(_, seconds)| *seconds)
+        .fold(0.0, f64::max);
     Ok((faults, slowest))
 }
 
@@ -224,7 +266,12 @@ fn count(stanza: &[u8], recipient: usize, sequence: &mut Sequence, meter: &Meter
     match mark::find(stanza) {
         Some(mark) if mark.run != meter.run => meter.count_stale(),
         Some(mark) if mark.flow as usize != recipient => {
-            meter.trouble(|| format!("recipient {recipient} was given a message for {}", mark.flow));
+            meter.trouble(|| {
+                format!(
+                    "recipient {recipient} was given a message for {}",
+                    mark.flow
+                )
+            });
         }
         Some(mark) => {
             sequence.arrived(mark.number);

@@ -48,7 +48,11 @@ pub enum News {
 
 impl News {
     fn workload(self) -> &'static str {
-        if self == News::Item { "pep" } else { "presence" }
+        if self == News::Item {
+            "pep"
+        } else {
+            "presence"
+        }
     }
 }
 
@@ -66,7 +70,11 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
     let every = options.acknowledgement.every();
     let sessions = log_in_accounts(&dialer, &options.target, first, count, every).await?;
     tokio::time::sleep(CALM).await;
-    let sessions = if news == News::Item { ask_for_events(sessions).await? } else { sessions };
+    let sessions = if news == News::Item {
+        ask_for_events(sessions).await?
+    } else {
+        sessions
+    };
 
     let conversation = conversation(sessions, size, options.window, news);
     let (phase, faults) = conversation.run(&options.period, process).await?;
@@ -78,14 +86,25 @@ pub async fn run(options: &Presence, news: News) -> Result<Report> {
         ("sm", json!(options.acknowledgement.sm)),
     ]);
     let findings = BTreeMap::from([("subscriptions made", json!(made))]);
-    Ok(Report { workload: news.workload(), settings, phases: vec![phase], faults, findings })
+    Ok(Report {
+        workload: news.workload(),
+        settings,
+        phases: vec![phase],
+        faults,
+        findings,
+    })
 }
 
 /// No session knows whether it will be asked for its capabilities: a server asks one, or all.
 async fn ask_for_events(sessions: Vec<Session>) -> Result<Vec<Session>> {
     each(sessions, |mut session| async move {
-        session.outbox().stanza().extend_from_slice(pep::presence().as_bytes());
-        tokio::time::timeout(CALM, session.until(|_, _| false)).await.unwrap_or(Ok(()))?;
+        session
+            .outbox()
+            .stanza()
+            .extend_from_slice(pep::presence().as_bytes());
+        tokio::time::timeout(CALM, session.until(|_, _| false))
+            .await
+            .unwrap_or(Ok(()))?;
         Ok(session)
     })
     .await
@@ -107,7 +126,10 @@ fn conversation(sessions: Vec<Session>, size: Size, window: u64, news: News) -> 
                 },
                 flow: flow.clone(),
                 meter: meter.clone(),
-                pace: Pace::Window { messages: window.max(1), fan },
+                pace: Pace::Window {
+                    messages: window.max(1),
+                    fan,
+                },
             }),
             None => listeners.push(Listener::new(session, meter.clone(), 0, flows.clone())),
         }

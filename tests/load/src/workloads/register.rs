@@ -43,7 +43,10 @@ pub async fn run(options: &Register) -> Result<Option<Report>> {
         async move { dialer.register(first + number).await }
     })
     .await?;
-    let there = made.iter().filter(|registered| **registered == Registered::WasThere).count();
+    let there = made
+        .iter()
+        .filter(|registered| **registered == Registered::WasThere)
+        .count();
     let new = made.len() - there;
     let phase = stopwatch.stop("registration", "account", new as u64, None)?;
     let settings = BTreeMap::from([

@@ -63,34 +63,62 @@ pub async fn run(options: &Room) -> Result<Report> {
     let count = options.occupants;
     let process = process(&options.output)?;
     if !(1..count).contains(&options.senders) {
-        return Err(LoadError::Options("--senders is at least 1, and less than --occupants".into()));
+        return Err(LoadError::Options(
+            "--senders is at least 1, and less than --occupants".into(),
+        ));
     }
     let meter = Arc::new(Meter::new());
     let dialer = dialer(target, count).await?;
-    let service = options.service.clone().unwrap_or_else(|| format!("conference.{}", target.domain));
+    let service = options
+        .service
+        .clone()
+        .unwrap_or_else(|| format!("conference.{}", target.domain));
     let room = format!("load{:x}@{service}", meter.run);
     let late = count.saturating_sub(options.joins).max(1);
     let only = |joins: bool| Vec::from_iter(joins.then(|| room.clone()));
     let others = |number| {
-        (number..options.other_rooms).step_by(count).map(|other| format!("{other}-{room}")).collect()
+        (number..options.other_rooms)
+            .step_by(count)
+            .map(|other| format!("{other}-{room}"))
+            .collect()
     };
-    let sessions =
-        log_in_accounts(&dialer, target, target.first, count, options.acknowledgement.every()).await?;
+    let sessions = log_in_accounts(
+        &dialer,
+        target,
+        target.first,
+        count,
+        options.acknowledgement.every(),
+    )
+    .await?;
     let sessions = join_all(sessions, count, others).await?;
     let sessions = join_all(sessions, 1, |number| only(number == 0)).await?;
-    let sessions =
-        join_all(sessions, target.setup_concurrency, |number| only((1..late).contains(&number))).await?;
+    let sessions = join_all(sessions, target.setup_concurrency, |number| {
+        only((1..late).contains(&number))
+    })
+    .await?;
     let stopwatch = Stopwatch::start(process)?;
     let sessions = join_all(sessions, 1, |number| only(number >= late)).await?;
     let joined = stopwatch.stop("join", "join", (count - late) as u64, None)?;
-    let (said, faults) = conversation(sessions, &room, meter, options)?.run(&options.period, process).await?;
+    let (said, faults) = conversation(sessions, &room, meter, options)?
+        .run(&options.period, process)
+        .await?;
     let settings = BTreeMap::from([
         ("occupants", json!(count)),
         ("senders", json!(options.senders)),
         ("other rooms", json!(options.other_rooms)),
-        options.rate.map_or(("window", json!(options.window)), |rate| ("rate", json!(rate))),
+        options
+            .rate
+            .map_or(("window", json!(options.window)), |rate| {
+                ("rate", json!(rate))
+            }),
     ]);
-    Ok(Report { workload: "room", settings, phases: vec![said, joined], faults, findings: BTreeMap::new() })
+    Ok(Report {
+        workload: "room",
+        settings,
+        phases: vec![said, joined],
+        faults,
+        findings: BTreeMap::new(),
+    })
 }
 
 /// So many sessions at a time join their rooms. All read until the last has.
@@ -99,23 +127,29 @@ async fn join_all(
     at_a_time: usize,
     rooms_of: impl Fn(usize) -> Vec<String>,
 ) -> Result<Vec<Session>> {
-    let shared = Arc::new((Semaphore::new(at_a_time.max(1)), Barrier::new(sessions.len())));
-    each(sessions.into_iter().enumerate().collect(), |(number, mut session)| {
-        let (rooms, shared) = (rooms_of(number), shared.clone());
-        async move {
-            for room in rooms {
-                let _turn = shared.0.acquire().await;
-                timeout(JOIN_TIMEOUT, join(&mut session, &room, number))
-                    .await
-                    .map_err(|_| LoadError::Timeout("join"))??;
+    let shared = Arc::new((
+        Semaphore::new(at_a_time.max(1)),
+        Barrier::new(sessions.len()),
+    ));
+    each(
+        sessions.into_iter().enumerate().collect(),
+        |(number, mut session)| {
+            let (rooms, shared) = (rooms_of(number), shared.clone());
+            async move {
+                for room in rooms {
+                    let _turn = shared.0.acquire().await;
+                    timeout(JOIN_TIMEOUT, join(&mut session, &room, number))
+                        .await
+                        .map_err(|_| LoadError::Timeout("join"))??;
+                }
+                tokio::select! {
+                    ended = session.hold() => ended?,
+                    _ = shared.1.wait() => {}
+                }
+                Ok(session)
             }
-            tokio::select! {
-                ended = session.hold() => ended?,
-                _ = shared.1.wait() => {}
-            }
-            Ok(session)
-        }
-    })
+        },
+    )
     .await
 }
 
@@ -127,19 +161,36 @@ async fn join(session: &mut Session, room: &str, number: usize) -> Result<()> {
     };
     let own = ask(session, &presence, |stanza| has_status(stanza, b"110")).await?;
     if has_status(&own, b"201") {
-        let form = format!("<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'/></query>");
-        let is_answer = |stanza: &[u8]| scan::attribute(scan::start_tag(stanza), "id") == Some(b"unlock");
-        ask(session, &format!("<iq type='set' id='unlock' to='{room}'>{form}</iq>"), is_answer).await?;
+        let form =
+            format!("<query xmlns='{MUC}#owner'><x xmlns='jabber:x:data' type='submit'/></query>");
+        let is_answer =
+            |stanza: &[u8]| scan::attribute(scan::start_tag(stanza), "id") == Some(b"unlock");
+        ask(
+            session,
+            &format!("<iq type='set' id='unlock' to='{room}'>{form}</iq>"),
+            is_answer,
+        )
+        .await?;
     }
     Ok(())
 }
 
-async fn ask(session: &mut Session, request: &str, is_answer: impl Fn(&[u8]) -> bool) -> Result<Vec<u8>> {
-    session.outbox().stanza().extend_from_slice(request.as_bytes());
+async fn ask(
+    session: &mut Session,
+    request: &str,
+    is_answer: impl Fn(&[u8]) -> bool,
+) -> Result<Vec<u8>> {
+    session
+        .outbox()
+        .stanza()
+        .extend_from_slice(request.as_bytes());
     let mut answer = None;
     let answered = session.until(|stanza, _| {
         if scan::attribute(scan::start_tag(stanza), "type") == Some(b"error") {
-            answer = Some(Err(LoadError::Refused { step: "join", answer: scan::excerpt(stanza) }));
+            answer = Some(Err(LoadError::Refused {
+                step: "join",
+                answer: scan::excerpt(stanza),
+            }));
         } else if is_answer(stanza) {
             answer = Some(Ok(stanza.to_vec()));
         }
@@ -155,8 +206,14 @@ fn conversation(
     meter: Arc<Meter>,
     options: &Room,
 ) -> Result<Conversation> {
-    let beat =
-        options.rate.map(chat::interval).transpose()?.map(|interval| Beat { first: meter.now(), interval });
+    let beat = options
+        .rate
+        .map(chat::interval)
+        .transpose()?
+        .map(|interval| Beat {
+            first: meter.now(),
+            interval,
+        });
     let flows: Vec<Arc<Flow>> = (0..options.senders).map(|_| Arc::default()).collect();
     let listeners: Vec<_> = sessions
         .drain(options.senders..)
@@ -173,9 +230,21 @@ fn conversation(
                 first: first + number as u64 * interval,
                 interval: interval * flows.len() as u64,
             },
-            None => Pace::Window { messages: options.window.max(1), fan },
+            None => Pace::Window {
+                messages: options.window.max(1),
+                fan,
+            },
         },
     };
     let talkers = sessions.into_iter().enumerate().map(talker).collect();
-    Ok(Conversation { meter, talkers, listeners, flows, fan, unit: "delivery", name: "room", beat })
+    Ok(Conversation {
+        meter,
+        talkers,
+        listeners,
+        flows,
+        fan,
+        unit: "delivery",
+        name: "room",
+        beat,
+    })
 }

@@ -64,7 +64,8 @@ pub async fn run(options: &Roster) -> Result<Report> {
     let size = options.size;
     let count = size.users + size.contacts;
     let dialer = dialer(&options.target, count).await?;
-    let sessions = log_in_accounts(&dialer, &options.target, options.target.first, count, None).await?;
+    let sessions =
+        log_in_accounts(&dialer, &options.target, options.target.first, count, None).await?;
     let (items, domain) = (options.items, options.target.domain.clone());
     let sessions = each(sessions, |session| fill(session, items, domain.clone())).await?;
     let lacking = look(sessions, size).await?;
@@ -80,11 +81,20 @@ pub async fn run(options: &Roster) -> Result<Report> {
         ("window", json!(options.window)),
     ]);
     let findings = BTreeMap::new();
-    Ok(Report { workload: "roster", settings, phases: vec![phase], faults: Faults::default(), findings })
+    Ok(Report {
+        workload: "roster",
+        settings,
+        phases: vec![phase],
+        faults: Faults::default(),
+        findings,
+    })
 }
 
 pub async fn close_all(sessions: Vec<Session>) {
-    let closing: Vec<_> = sessions.into_iter().map(|session| tokio::spawn(session.close())).collect();
+    let closing: Vec<_> = sessions
+        .into_iter()
+        .map(|session| tokio::spawn(session.close()))
+        .collect();
     for task in closing {
         // Each ends by its own timeout.
         let _ = task.await;
@@ -102,28 +112,42 @@ pub async fn subscribe(sessions: Vec<Session>, size: Size) -> Result<(Vec<Sessio
 
 /// Every missing pair is missing in two rosters.
 fn pairs(lacking: &[Lacking]) -> u64 {
-    lacking.iter().map(|(_, missing)| missing.len() as u64).sum::<u64>().div_ceil(2)
+    lacking
+        .iter()
+        .map(|(_, missing)| missing.len() as u64)
+        .sum::<u64>()
+        .div_ceil(2)
 }
 
 /// Puts items into the session's roster, one after the other.
 async fn fill(mut session: Session, items: usize, domain: String) -> Result<Session> {
     for number in 0..items {
         let id = format!("item-{number}");
-        let item = format!("<item jid='nobody{number}@{}' name='Nobody {number}'/>", scan::escape(&domain));
-        let set = format!("<iq type='set' id='{id}'><query xmlns='jabber:iq:roster'>{item}</query></iq>");
+        let item = format!(
+            "<item jid='nobody{number}@{}' name='Nobody {number}'/>",
+            scan::escape(&domain)
+        );
+        let set =
+            format!("<iq type='set' id='{id}'><query xmlns='jabber:iq:roster'>{item}</query></iq>");
         session.outbox().stanza().extend_from_slice(set.as_bytes());
         let mut refused = None;
         let answered = session.until(|stanza, _| {
             let tag = scan::start_tag(stanza);
-            let is_answer = tag.starts_with(b"<iq") && scan::attribute(tag, "id") == Some(id.as_bytes());
+            let is_answer =
+                tag.starts_with(b"<iq") && scan::attribute(tag, "id") == Some(id.as_bytes());
             if is_answer && scan::attribute(tag, "type") != Some(b"result") {
                 refused = Some(scan::excerpt(stanza));
             }
             is_answer
         });
-        timeout(ROSTER_TIMEOUT, answered).await.map_err(|_| LoadError::Timeout("roster set"))??;
+        timeout(ROSTER_TIMEOUT, answered)
+            .await
+            .map_err(|_| LoadError::Timeout("roster set"))??;
         if let Some(answer) = refused {
-            return Err(LoadError::Refused { step: "roster set", answer });
+            return Err(LoadError::Refused {
+                step: "roster set",
+                answer,
+            });
         }
     }
     Ok(session)
@@ -136,11 +160,18 @@ async fn look(sessions: Vec<Session>, size: Size) -> Result<Vec<Lacking>> {
     let (users, contacts): (Arc<[String]>, Arc<[String]>) = (users.into(), contacts.into());
     let numbered: Vec<_> = sessions.into_iter().enumerate().collect();
     each(numbered, |(number, mut session)| {
-        let wanted = if number < size.users { contacts.clone() } else { users.clone() };
+        let wanted = if number < size.users {
+            contacts.clone()
+        } else {
+            users.clone()
+        };
         async move {
             let there = contacts_of(&mut session).await?;
-            let mut missing: Vec<String> =
-                wanted.iter().filter(|jid| !there.contains(*jid)).cloned().collect();
+            let mut missing: Vec<String> = wanted
+                .iter()
+                .filter(|jid| !there.contains(*jid))
+                .cloned()
+                .collect();
             // Each begins with another one, so that nobody is asked by all at once.
             let first = number % missing.len().max(1);
             missing.rotate_left(first);
@@ -159,7 +190,11 @@ struct Awaited {
 impl Awaited {
     fn count_one(&self) {
         let left = |approvals: u64| approvals.checked_sub(1);
-        if self.approvals.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left) == Ok(1) {
+        if self
+            .approvals
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, left)
+            == Ok(1)
+        {
             self.over.send_replace(true);
         }
     }
@@ -184,8 +219,10 @@ async fn exchange(lacking: Vec<Lacking>, window: usize) -> Result<Vec<Session>> 
         over: watch::Sender::new(approvals == 0),
     });
     let until_still = tokio::spawn(awaited.clone().until_still());
-    let asked =
-        each(lacking, |(session, missing)| ask(session, missing, window.max(1), awaited.clone())).await;
+    let asked = each(lacking, |(session, missing)| {
+        ask(session, missing, window.max(1), awaited.clone())
+    })
+    .await;
     until_still.abort();
     asked
 }
@@ -198,12 +235,16 @@ async fn ask(
 ) -> Result<Session> {
     let over = until_over(awaited.over.subscribe());
     let mut next = missing.iter();
-    next.by_ref().take(window).for_each(|jid| say(session.outbox(), "subscribe", jid));
+    next.by_ref()
+        .take(window)
+        .for_each(|jid| say(session.outbox(), "subscribe", jid));
     let asking = session.until(|stanza, outbox| {
         approve(stanza, outbox);
         if is_presence(stanza, b"subscribed") {
             awaited.count_one();
-            next.next().into_iter().for_each(|jid| say(outbox, "subscribe", jid));
+            next.next()
+                .into_iter()
+                .for_each(|jid| say(outbox, "subscribe", jid));
         }
         false
     });
@@ -234,7 +275,9 @@ async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> 
             return Err(LoadError::Timeout("mutual subscription"));
         }
         sessions = each(lacking, |(mut session, missing)| async move {
-            missing.iter().for_each(|jid| say(session.outbox(), "subscribed", jid));
+            missing
+                .iter()
+                .for_each(|jid| say(session.outbox(), "subscribed", jid));
             let answering = session.until(|stanza, outbox| {
                 approve(stanza, outbox);
                 false
@@ -253,7 +296,10 @@ async fn finish(mut sessions: Vec<Session>, size: Size) -> Result<Vec<Session>> 
 async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
     let id = format!("roster-{}", session.outbox().stanzas());
     let query = format!("<iq type='get' id='{id}'><query xmlns='jabber:iq:roster'/></iq>");
-    session.outbox().stanza().extend_from_slice(query.as_bytes());
+    session
+        .outbox()
+        .stanza()
+        .extend_from_slice(query.as_bytes());
     let mut there = HashSet::new();
     let answered = session.until(|stanza, outbox| {
         approve(stanza, outbox);
@@ -267,7 +313,9 @@ async fn contacts_of(session: &mut Session) -> Result<HashSet<String>> {
         there.extend(both);
         true
     });
-    timeout(ROSTER_TIMEOUT, answered).await.map_err(|_| LoadError::Timeout("roster"))??;
+    timeout(ROSTER_TIMEOUT, answered)
+        .await
+        .map_err(|_| LoadError::Timeout("roster"))??;
     Ok(there)
 }
 
@@ -291,5 +339,10 @@ fn say(outbox: &mut Outbox, kind: &str, to: &str) {
 }
 
 fn bare(session: &Session) -> String {
-    session.jid.split('/').next().unwrap_or_default().to_string()
+    session
+        .jid
+        .split('/')
+        .next()
+        .unwrap_or_default()
+        .to_string()
 }

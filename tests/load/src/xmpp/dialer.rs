@@ -46,10 +46,16 @@ impl Dialer {
             .next()
             .ok_or_else(|| LoadError::Options(format!("{} has no address", target.host)))?;
         let loopback = matches!(address.ip(), IpAddr::V4(ip) if ip.is_loopback());
-        let wanted = u32::try_from(connections).unwrap_or(u32::MAX).div_ceil(CONNECTIONS_PER_SOURCE);
-        let sources = target.sources.unwrap_or(if wanted > 1 { wanted } else { 0 });
+        let wanted = u32::try_from(connections)
+            .unwrap_or(u32::MAX)
+            .div_ceil(CONNECTIONS_PER_SOURCE);
+        let sources = target
+            .sources
+            .unwrap_or(if wanted > 1 { wanted } else { 0 });
         if sources > 0 && !loopback {
-            return Err(LoadError::Options("several source addresses need a target in 127.0.0.0/8".into()));
+            return Err(LoadError::Options(
+                "several source addresses need a target in 127.0.0.0/8".into(),
+            ));
         }
         Ok(Dialer {
             domain: target.domain.clone(),
@@ -87,8 +93,14 @@ impl Dialer {
         let socket = connected.map_err(|_| LoadError::Timeout("connect"))??;
         socket.set_nodelay(true)?;
         let wire = Wire::new(Transport::Plain(socket));
-        let wire = if self.mode == TlsMode::Direct { self.encrypt(wire).await? } else { wire };
-        let Some(path) = &self.websocket else { return Ok(wire) };
+        let wire = if self.mode == TlsMode::Direct {
+            self.encrypt(wire).await?
+        } else {
+            wire
+        };
+        let Some(path) = &self.websocket else {
+            return Ok(wire);
+        };
         timeout(self.step_timeout, wire.into_websocket(path, &self.domain))
             .await
             .map_err(|_| LoadError::Timeout("WebSocket"))?
@@ -141,8 +153,16 @@ fn connector(target: &Target) -> Result<Option<TlsConnector>> {
     let trust = match (&target.ca, target.insecure) {
         (Some(path), false) => Trust::Authority(path),
         (None, true) => Trust::Anyone,
-        _ => return Err(LoadError::Options("TLS needs either --ca FILE or --insecure".into())),
+        _ => {
+            return Err(LoadError::Options(
+                "TLS needs either --ca FILE or --insecure".into(),
+            ));
+        }
     };
-    tls::connector(&trust, target.tls_resume, target.tls == TlsMode::Direct && target.websocket.is_none())
-        .map(Some)
+    tls::connector(
+        &trust,
+        target.tls_resume,
+        target.tls == TlsMode::Direct && target.websocket.is_none(),
+    )
+    .map(Some)
 }

@@ -17,7 +17,11 @@ const HASHED_TOKEN: &str = "HT-SHA-256-NONE";
 impl Dialer {
     /// Gives the bound address too.
     pub(super) async fn log_in_fast(&self, account: usize) -> Result<(Wire, String)> {
-        let token = self.tokens.lock().ok().and_then(|tokens| tokens.get(&account).cloned());
+        let token = self
+            .tokens
+            .lock()
+            .ok()
+            .and_then(|tokens| tokens.get(&account).cloned());
         // A device that returns knows the features, and does not wait for them.
         let is_pipelined = token.is_some() && self.mode != TlsMode::StartTls;
         let mut wire = if is_pipelined {
@@ -36,14 +40,21 @@ impl Dialer {
         }
         let success = self.stanza(&mut wire, "SASL2").await?;
         expect(&success, "<success", "SASL2")?;
-        let token =
-            scan::elements(&success, "token").next().and_then(|token| scan::attribute_text(token, "token"));
+        let token = scan::elements(&success, "token")
+            .next()
+            .and_then(|token| scan::attribute_text(token, "token"));
         if let (Some(token), Ok(mut tokens)) = (token, self.tokens.lock()) {
             tokens.insert(account, token);
         }
         self.stanza(&mut wire, "stream features").await?;
         let jid = scan::texts(&success, "authorization-identifier").find(|jid| jid.contains('/'));
-        Ok((wire, jid.ok_or_else(|| LoadError::Refused { step: "bind", answer: scan::excerpt(&success) })?))
+        Ok((
+            wire,
+            jid.ok_or_else(|| LoadError::Refused {
+                step: "bind",
+                answer: scan::excerpt(&success),
+            })?,
+        ))
     }
 
     fn request(&self, account: usize, token: Option<String>) -> String {

@@ -42,7 +42,13 @@ pub struct Inbox {
 
 impl Inbox {
     pub fn new() -> Inbox {
-        Inbox { buffer: Vec::new(), filled: 0, start: 0, scanned: 0, depth: 0 }
+        Inbox {
+            buffer: Vec::new(),
+            filled: 0,
+            start: 0,
+            scanned: 0,
+            depth: 0,
+        }
     }
 
     /// Begins a new stream on the same connection, as after STARTTLS and SASL. Unread bytes stay.
@@ -113,10 +119,15 @@ impl Inbox {
                 }
                 return Ok(None);
             }
-            Tag::Empty if self.depth == 0 => return Err(LoadError::Framing("an empty stream element")),
+            Tag::Empty if self.depth == 0 => {
+                return Err(LoadError::Framing("an empty stream element"));
+            }
             Tag::Empty => {}
             Tag::Close => {
-                self.depth = self.depth.checked_sub(1).ok_or(LoadError::Framing("an end tag too many"))?;
+                self.depth = self
+                    .depth
+                    .checked_sub(1)
+                    .ok_or(LoadError::Framing("an end tag too many"))?;
                 if self.depth == 0 {
                     return Ok(Some(Frame::Closed));
                 }
@@ -164,7 +175,9 @@ fn read_tag(bytes: &[u8]) -> Option<(usize, Tag)> {
     match bytes.get(1)? {
         b'/' => Some((memchr(b'>', bytes)? + 1, Tag::Close)),
         b'?' => Some((memmem::find(bytes, b"?>")? + 2, Tag::Other)),
-        b'!' if bytes.starts_with(b"<![CDATA[") => Some((memmem::find(bytes, b"]]>")? + 3, Tag::Other)),
+        b'!' if bytes.starts_with(b"<![CDATA[") => {
+            Some((memmem::find(bytes, b"]]>")? + 3, Tag::Other))
+        }
         // The beginning of a CDATA section may be cut; a comment never begins like this.
         b'!' if b"<![CDATA[".starts_with(bytes) => None,
         b'!' => Some((memmem::find(bytes, b"-->")? + 3, Tag::Other)),
@@ -225,7 +238,10 @@ mod tests {
                     Frame::Stanza(range) => ("S", range),
                     Frame::Closed => ("C", 0..0),
                 };
-                frames.push(format!("{letter}{}", std::str::from_utf8(inbox.bytes(&range)).unwrap()));
+                frames.push(format!(
+                    "{letter}{}",
+                    std::str::from_utf8(inbox.bytes(&range)).unwrap()
+                ));
             }
         }
         frames
@@ -243,7 +259,9 @@ mod tests {
         let mut inbox = Inbox::new();
         let stanza = b"<message><body>hello</body></message>";
         let mut seen = 0;
-        for piece in std::iter::once(&b"<stream>"[..]).chain(std::iter::repeat_n(&stanza[..], 10_000)) {
+        for piece in
+            std::iter::once(&b"<stream>"[..]).chain(std::iter::repeat_n(&stanza[..], 10_000))
+        {
             inbox.space().unwrap()[..piece.len()].copy_from_slice(piece);
             inbox.advance(piece.len());
             while let Some(Frame::Header(_) | Frame::Stanza(_)) = inbox.next_frame().unwrap() {

@@ -64,10 +64,15 @@ impl Dialer {
             return Err(LoadError::NotOffered("STARTTLS".into()));
         }
         let mut wire = wire;
-        wire.outbox.other().extend_from_slice(b"<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>");
+        wire.outbox
+            .other()
+            .extend_from_slice(b"<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>");
         let answer = self.stanza(&mut wire, "STARTTLS").await?;
         if !answer.starts_with(b"<proceed") {
-            return Err(LoadError::Refused { step: "STARTTLS", answer: scan::excerpt(&answer) });
+            return Err(LoadError::Refused {
+                step: "STARTTLS",
+                answer: scan::excerpt(&answer),
+            });
         }
         let wire = self.encrypt(wire).await?;
         self.begin_stream(wire).await
@@ -103,22 +108,32 @@ impl Dialer {
         let password = self.password();
         let Some(algorithm) = algorithm else {
             let response = BASE64.encode(format!("\0{username}\0{password}"));
-            write(&mut wire, &format!("<auth xmlns='{SASL}' mechanism='{name}'>{response}</auth>"));
+            write(
+                &mut wire,
+                &format!("<auth xmlns='{SASL}' mechanism='{name}'>{response}</auth>"),
+            );
             let answer = self.stanza(&mut wire, "PLAIN").await?;
             return expect(&answer, "<success", "PLAIN").map(|()| wire);
         };
         let nonce = format!("{:032x}", rand::random::<u128>());
         let (exchange, first) = Exchange::begin(algorithm, &username, &nonce);
         let first = BASE64.encode(first);
-        write(&mut wire, &format!("<auth xmlns='{SASL}' mechanism='{name}'>{first}</auth>"));
+        write(
+            &mut wire,
+            &format!("<auth xmlns='{SASL}' mechanism='{name}'>{first}</auth>"),
+        );
         let challenge = self.stanza(&mut wire, "SCRAM challenge").await?;
         expect(&challenge, "<challenge", "SCRAM")?;
 
         let mut keys = self.keys(account, algorithm);
-        let (proven, response) = exchange.prove(&sasl_text(&challenge, "challenge")?, password, &mut keys)?;
+        let (proven, response) =
+            exchange.prove(&sasl_text(&challenge, "challenge")?, password, &mut keys)?;
         self.keep_keys(account, algorithm, keys);
         let response = BASE64.encode(response);
-        write(&mut wire, &format!("<response xmlns='{SASL}'>{response}</response>"));
+        write(
+            &mut wire,
+            &format!("<response xmlns='{SASL}'>{response}</response>"),
+        );
         let success = self.stanza(&mut wire, "SCRAM proof").await?;
         expect(&success, "<success", "SCRAM")?;
         proven.verify(&sasl_text(&success, "success")?)?;
@@ -129,7 +144,11 @@ impl Dialer {
     fn choose(&self, features: &[u8]) -> Result<(&'static str, Option<Algorithm>)> {
         let offered: Vec<String> = scan::texts(features, "mechanism").collect();
         let known = [
-            (Mechanism::ScramSha256, "SCRAM-SHA-256", Some(Algorithm::Sha256)),
+            (
+                Mechanism::ScramSha256,
+                "SCRAM-SHA-256",
+                Some(Algorithm::Sha256),
+            ),
             (Mechanism::ScramSha1, "SCRAM-SHA-1", Some(Algorithm::Sha1)),
             (Mechanism::Plain, "PLAIN", None),
         ];
@@ -154,11 +173,19 @@ impl Dialer {
         write(wire, &request);
         let answer = self.answer(wire, "bind").await?;
         let jid = scan::texts(&answer, "jid").next();
-        let jid = jid.ok_or_else(|| LoadError::Refused { step: "bind", answer: scan::excerpt(&answer) })?;
+        let jid = jid.ok_or_else(|| LoadError::Refused {
+            step: "bind",
+            answer: scan::excerpt(&answer),
+        })?;
         // RFC 3921's session is asked for only where a server insists on it.
         let session = "urn:ietf:params:xml:ns:xmpp-session";
-        if scan::elements(features, "session").next().is_some() && !scan::contains(features, "<optional") {
-            write(wire, &format!("<iq type='set' id='session'><session xmlns='{session}'/></iq>"));
+        if scan::elements(features, "session").next().is_some()
+            && !scan::contains(features, "<optional")
+        {
+            write(
+                wire,
+                &format!("<iq type='set' id='session'><session xmlns='{session}'/></iq>"),
+            );
             self.answer(wire, "session").await?;
         }
         Ok(jid)
@@ -182,7 +209,10 @@ impl Dialer {
             if scan::attribute(tag, "type") == Some(b"result") {
                 return Ok(answer);
             }
-            return Err(LoadError::Refused { step, answer: scan::excerpt(&answer) });
+            return Err(LoadError::Refused {
+                step,
+                answer: scan::excerpt(&answer),
+            });
         }
     }
 }
@@ -195,11 +225,17 @@ pub(super) fn expect(answer: &[u8], beginning: &str, step: &'static str) -> Resu
     if answer.starts_with(beginning.as_bytes()) {
         return Ok(());
     }
-    Err(LoadError::Refused { step, answer: scan::excerpt(answer) })
+    Err(LoadError::Refused {
+        step,
+        answer: scan::excerpt(answer),
+    })
 }
 
 fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
     let encoded = scan::texts(stanza, element).next().unwrap_or_default();
-    let decoded = BASE64.decode(encoded.trim()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+    let decoded = BASE64
+        .decode(encoded.trim())
+        .ok()
+        .and_then(|bytes| String::from_utf8(bytes).ok());
     decoded.ok_or(LoadError::Scram("a step is not base64 of text"))
 }

@@ -2,7 +2,8 @@
 
 pub const NODE: &str = "urn:example:load";
 const VER: &str = "zi34GHTZKH+PSVZqmb6pBrD6APQ=";
-const INFO: &str = "<identity category='client' type='bot'/><feature var='urn:example:load+notify'/>";
+const INFO: &str =
+    "<identity category='client' type='bot'/><feature var='urn:example:load+notify'/>";
 
 pub fn presence() -> String {
     format!(
@@ -13,5 +14,7 @@ pub fn presence() -> String {
 /// The answer to a query that asks for them.
 pub fn info(query: &[u8]) -> Option<String> {
     memchr::memmem::find(query, VER.as_bytes())?;
-    Some(format!("<query xmlns='http://jabber.org/protocol/disco#info' node='load#{VER}'>{INFO}</query>"))
+    Some(format!(
+        "<query xmlns='http://jabber.org/protocol/disco#info' node='load#{VER}'>{INFO}</query>"
+    ))
 }

@@ -41,7 +41,8 @@ pub fn elements<'a>(stanza: &'a [u8], name: &'a str) -> impl Iterator<Item = &'a
     memchr::memchr_iter(b'<', stanza).filter_map(move |begin| {
         let rest = &stanza[begin + 1..];
         let after = rest.strip_prefix(name.as_bytes())?.first()?;
-        (after.is_ascii_whitespace() || matches!(after, b'>' | b'/')).then(|| start_tag(&stanza[begin..]))
+        (after.is_ascii_whitespace() || matches!(after, b'>' | b'/'))
+            .then(|| start_tag(&stanza[begin..]))
     })
 }
 
@@ -82,9 +83,17 @@ fn unescape(raw: &[u8]) -> String {
         return text.into_owned();
     }
     // The ampersand last, so that `&amp;lt;` stays `&lt;`.
-    [("&lt;", "<"), ("&gt;", ">"), ("&apos;", "'"), ("&quot;", "\""), ("&amp;", "&")]
-        .iter()
-        .fold(text.into_owned(), |text, (entity, character)| text.replace(entity, character))
+    [
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&apos;", "'"),
+        ("&quot;", "\""),
+        ("&amp;", "&"),
+    ]
+    .iter()
+    .fold(text.into_owned(), |text, (entity, character)| {
+        text.replace(entity, character)
+    })
 }
 
 #[cfg(test)]
@@ -101,7 +110,11 @@ mod tests {
 
     #[test]
     fn texts_are_those_of_whole_names() {
-        let features = b"<mechanisms><mechanism>PLAIN</mechanism><mechanism>X</mechanism></mechanisms>";
-        assert_eq!(texts(features, "mechanism").collect::<Vec<_>>(), ["PLAIN", "X"]);
+        let features =
+            b"<mechanisms><mechanism>PLAIN</mechanism><mechanism>X</mechanism></mechanisms>";
+        assert_eq!(
+            texts(features, "mechanism").collect::<Vec<_>>(),
+            ["PLAIN", "X"]
+        );
     }
 }

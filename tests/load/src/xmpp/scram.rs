@@ -47,35 +47,66 @@ impl Exchange {
         let name = username.replace('=', "=3D").replace(',', "=2C");
         let first_bare = format!("n={name},r={nonce}");
         let first = format!("n,,{first_bare}");
-        (Exchange { algorithm, first_bare, nonce: nonce.to_string() }, first)
+        (
+            Exchange {
+                algorithm,
+                first_bare,
+                nonce: nonce.to_string(),
+            },
+            first,
+        )
     }
 
     /// Answers the server's challenge. `keys` are taken when they fit its salt, and are replaced when they do
     /// not.
-    pub fn prove(self, challenge: &str, password: &str, keys: &mut Option<Keys>) -> Result<(Proven, String)> {
-        let value = |name: &str| challenge.split(',').find_map(|part| part.strip_prefix(name));
+    pub fn prove(
+        self,
+        challenge: &str,
+        password: &str,
+        keys: &mut Option<Keys>,
+    ) -> Result<(Proven, String)> {
+        let value = |name: &str| {
+            challenge
+                .split(',')
+                .find_map(|part| part.strip_prefix(name))
+        };
         let nonce = value("r=").ok_or(LoadError::Scram("the challenge has no nonce"))?;
         let salt = value("s=").ok_or(LoadError::Scram("the challenge has no salt"))?;
         let iterations = value("i=").and_then(|text| text.parse().ok()).unwrap_or(0);
         if !nonce.starts_with(&self.nonce) {
-            return Err(LoadError::Scram("the server's nonce does not begin with ours"));
+            return Err(LoadError::Scram(
+                "the server's nonce does not begin with ours",
+            ));
         }
         if !(1..=MOST_ITERATIONS).contains(&iterations) {
             return Err(LoadError::Scram("the iteration count is out of bounds"));
         }
-        if !keys.as_ref().is_some_and(|keys| keys.salt == salt && keys.iterations == iterations) {
+        if !keys
+            .as_ref()
+            .is_some_and(|keys| keys.salt == salt && keys.iterations == iterations)
+        {
             *keys = Some(derive(self.algorithm, password, salt, iterations)?);
         }
-        let Some(keys) = keys.as_ref() else { return Err(LoadError::Scram("no keys")) };
+        let Some(keys) = keys.as_ref() else {
+            return Err(LoadError::Scram("no keys"));
+        };
 
         // "biws" is "n,," in base64: no channel binding (RFC 5802, section 6).
         let without_proof = format!("c=biws,r={nonce}");
         let signed = format!("{},{challenge},{without_proof}", self.first_bare);
         let stored = self.algorithm.hash(&keys.client);
         let signature = self.algorithm.hmac(&stored, signed.as_bytes());
-        let proof: Vec<u8> = keys.client.iter().zip(&signature).map(|(key, mask)| key ^ mask).collect();
+        let proof: Vec<u8> = keys
+            .client
+            .iter()
+            .zip(&signature)
+            .map(|(key, mask)| key ^ mask)
+            .collect();
         let server_signature = BASE64.encode(self.algorithm.hmac(&keys.server, signed.as_bytes()));
-        Ok((Proven { server_signature }, format!("{without_proof},p={}", BASE64.encode(proof))))
+        Ok((
+            Proven { server_signature },
+            format!("{without_proof},p={}", BASE64.encode(proof)),
+        ))
     }
 }
 
@@ -115,7 +146,9 @@ fn keyed<M: Mac + KeyInit>(key: &[u8], data: &[u8]) -> Vec<u8> {
 }
 
 fn derive(algorithm: Algorithm, password: &str, salt: &str, iterations: u32) -> Result<Keys> {
-    let raw = BASE64.decode(salt).map_err(|_| LoadError::Scram("the salt is not base64"))?;
+    let raw = BASE64
+        .decode(salt)
+        .map_err(|_| LoadError::Scram("the salt is not base64"))?;
     let salted = match algorithm {
         Algorithm::Sha1 => {
             pbkdf2::pbkdf2_hmac_array::<Sha1, 20>(password.as_bytes(), &raw, iterations).to_vec()
@@ -168,7 +201,9 @@ mod tests {
         for vector in VECTORS {
             let (exchange, first) = Exchange::begin(vector.algorithm, "user", vector.nonce);
             assert_eq!(first, format!("n,,n=user,r={}", vector.nonce));
-            let (proven, proof) = exchange.prove(vector.challenge, "pencil", &mut None).unwrap();
+            let (proven, proof) = exchange
+                .prove(vector.challenge, "pencil", &mut None)
+                .unwrap();
             assert_eq!(proof, vector.proof);
             proven.verify(vector.last).unwrap();
             assert!(proven.verify("v=AAAA").is_err());
@@ -180,13 +215,19 @@ mod tests {
         let [vector, _] = VECTORS;
         let mut keys = Some(derive(vector.algorithm, "pencil", "AAAA", 4096).unwrap());
         let (exchange, _) = Exchange::begin(vector.algorithm, "user", vector.nonce);
-        let (_, proof) = exchange.prove(vector.challenge, "pencil", &mut keys).unwrap();
+        let (_, proof) = exchange
+            .prove(vector.challenge, "pencil", &mut keys)
+            .unwrap();
         assert_eq!(proof, vector.proof);
     }
 
     #[test]
     fn a_foreign_nonce_is_refused() {
         let (exchange, _) = Exchange::begin(Algorithm::Sha1, "user", "mine");
-        assert!(exchange.prove("r=other,s=QSXC,i=4096", "pencil", &mut None).is_err());
+        assert!(
+            exchange
+                .prove("r=other,s=QSXC,i=4096", "pencil", &mut None)
+                .is_err()
+        );
     }
 }

@@ -39,7 +39,11 @@ impl Session {
             requested: 0,
             request_every: request_every.max(1),
         });
-        Session { wire, jid, management }
+        Session {
+            wire,
+            jid,
+            management,
+        }
     }
 
     pub fn outbox(&mut self) -> &mut Outbox {
@@ -49,7 +53,9 @@ impl Session {
     /// Stanzas of ours that the server has not acknowledged; none when XEP-0198 is off.
     pub fn unacknowledged(&self) -> u64 {
         let sent = self.wire.outbox.stanzas();
-        self.management.as_ref().map_or(0, |management| sent.saturating_sub(management.acknowledged))
+        self.management
+            .as_ref()
+            .map_or(0, |management| sent.saturating_sub(management.acknowledged))
     }
 
     pub fn managed(&self) -> bool {
@@ -63,7 +69,10 @@ impl Session {
             && sent - management.requested >= management.request_every
         {
             management.requested = sent;
-            self.wire.outbox.other().extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
+            self.wire
+                .outbox
+                .other()
+                .extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
         }
     }
 
@@ -76,7 +85,9 @@ impl Session {
     ) -> Result<()> {
         loop {
             while let Some(frame) = self.wire.inbox.next_frame()? {
-                let Frame::Stanza(range) = frame else { return Err(LoadError::Closed) };
+                let Frame::Stanza(range) = frame else {
+                    return Err(LoadError::Closed);
+                };
                 let stanza = self.wire.inbox.bytes(&range);
                 let kind = kind_of(stanza);
                 if kind == Kind::Message {
@@ -108,7 +119,9 @@ impl Session {
     pub async fn until(&mut self, mut done: impl FnMut(&[u8], &mut Outbox) -> bool) -> Result<()> {
         let mut finished = false;
         poll_fn(|cx| {
-            if let Err(error) = self.poll_stanzas(cx, |stanza, outbox| finished |= done(stanza, outbox)) {
+            if let Err(error) =
+                self.poll_stanzas(cx, |stanza, outbox| finished |= done(stanza, outbox))
+            {
                 return Poll::Ready(Err(error));
             }
             match self.poll_flush(cx) {
@@ -125,7 +138,11 @@ impl Session {
     }
 
     /// A ping to the server (XEP-0199): once it is answered, everything sent before was processed.
-    pub async fn round_trip(&mut self, limit: Duration, mut on_other: impl FnMut(&[u8])) -> Result<()> {
+    pub async fn round_trip(
+        &mut self,
+        limit: Duration,
+        mut on_other: impl FnMut(&[u8]),
+    ) -> Result<()> {
         let id = format!("ping-{}", self.wire.outbox.stanzas());
         self.outbox().stanza().extend_from_slice(
             format!("<iq type='get' id='{id}'><ping xmlns='urn:xmpp:ping'/></iq>").as_bytes(),
@@ -139,7 +156,9 @@ impl Session {
             // An error is an answer, too: the server may not know pings.
             ours && matches!(scan::attribute(tag, "type"), Some(b"result" | b"error"))
         });
-        timeout(limit, answered).await.map_err(|_| LoadError::Timeout("ping"))?
+        timeout(limit, answered)
+            .await
+            .map_err(|_| LoadError::Timeout("ping"))?
     }
 
     /// Waits until the server has acknowledged everything (XEP-0198), as far as it does within `limit`.
@@ -147,7 +166,10 @@ impl Session {
         if self.unacknowledged() == 0 {
             return Ok(());
         }
-        self.wire.outbox.other().extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
+        self.wire
+            .outbox
+            .other()
+            .extend_from_slice(b"<r xmlns='urn:xmpp:sm:3'/>");
         let acknowledged = poll_fn(|cx| {
             if let Err(error) = self.poll_stanzas(cx, |_, _| {}) {
                 return Poll::Ready(Err(error));
@@ -155,7 +177,11 @@ impl Session {
             if let Poll::Ready(Err(error)) = self.poll_flush(cx) {
                 return Poll::Ready(Err(error));
             }
-            if self.unacknowledged() == 0 { Poll::Ready(Ok(())) } else { Poll::Pending }
+            if self.unacknowledged() == 0 {
+                Poll::Ready(Ok(()))
+            } else {
+                Poll::Pending
+            }
         });
         timeout(limit, acknowledged).await.unwrap_or(Ok(()))
     }
@@ -193,7 +219,12 @@ fn kind_of(stanza: &[u8]) -> Kind {
 }
 
 /// Does what the stream needs for anything but a message.
-fn answer(kind: Kind, stanza: &[u8], management: &mut Option<Management>, outbox: &mut Outbox) -> Result<()> {
+fn answer(
+    kind: Kind,
+    stanza: &[u8],
+    management: &mut Option<Management>,
+    outbox: &mut Outbox,
+) -> Result<()> {
     match (kind, management) {
         (Kind::StreamError, _) => return Err(LoadError::Stream(scan::excerpt(stanza))),
         (Kind::Request, Some(management)) => {
@@ -201,7 +232,8 @@ fn answer(kind: Kind, stanza: &[u8], management: &mut Option<Management>, outbox
             outbox.other().extend_from_slice(acknowledgement.as_bytes());
         }
         (Kind::Acknowledgement, Some(management)) => {
-            let handled = scan::attribute_text(scan::start_tag(stanza), "h").and_then(|h| h.parse().ok());
+            let handled =
+                scan::attribute_text(scan::start_tag(stanza), "h").and_then(|h| h.parse().ok());
             let handled: u64 = handled.ok_or(LoadError::Framing("an <a/> without a number"))?;
             if handled > outbox.stanzas() || handled < management.acknowledged {
                 return Err(LoadError::Framing(
@@ -231,6 +263,10 @@ fn answer_query(stanza: &[u8], outbox: &mut Outbox) {
     let id = scan::attribute_text(tag, "id").unwrap_or_default();
     let to = scan::attribute_text(tag, "from").map(|from| format!(" to='{}'", scan::escape(&from)));
     let end = super::pep::info(stanza).map_or("/>".into(), |info| format!(">{info}</iq>"));
-    let answer = format!("<iq type='result' id='{}'{}{end}", scan::escape(&id), to.unwrap_or_default());
+    let answer = format!(
+        "<iq type='result' id='{}'{}{end}",
+        scan::escape(&id),
+        to.unwrap_or_default()
+    );
     outbox.stanza().extend_from_slice(answer.as_bytes());
 }

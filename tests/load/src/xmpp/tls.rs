@@ -26,11 +26,12 @@ pub fn connector(trust: &Trust<'_>, resume: bool, direct: bool) -> Result<TlsCon
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let verifier: Arc<dyn ServerCertVerifier> = match trust {
         Trust::Anyone => Arc::new(AcceptAnyone(provider.clone())),
-        Trust::Authority(path) => {
-            WebPkiServerVerifier::builder_with_provider(Arc::new(authorities(path)?), provider.clone())
-                .build()
-                .map_err(|error| LoadError::File(format!("{}: {error}", path.display())))?
-        }
+        Trust::Authority(path) => WebPkiServerVerifier::builder_with_provider(
+            Arc::new(authorities(path)?),
+            provider.clone(),
+        )
+        .build()
+        .map_err(|error| LoadError::File(format!("{}: {error}", path.display())))?,
     };
     let mut config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
@@ -38,7 +39,11 @@ pub fn connector(trust: &Trust<'_>, resume: bool, direct: bool) -> Result<TlsCon
         .dangerous()
         .with_custom_certificate_verifier(verifier)
         .with_no_client_auth();
-    config.resumption = if resume { Resumption::in_memory_sessions(256) } else { Resumption::disabled() };
+    config.resumption = if resume {
+        Resumption::in_memory_sessions(256)
+    } else {
+        Resumption::disabled()
+    };
     if direct {
         config.alpn_protocols = vec![b"xmpp-client".to_vec()];
     }
@@ -48,9 +53,13 @@ pub fn connector(trust: &Trust<'_>, resume: bool, direct: bool) -> Result<TlsCon
 fn authorities(path: &Path) -> Result<RootCertStore> {
     let unreadable = |error: String| LoadError::File(format!("{}: {error}", path.display()));
     let mut store = RootCertStore::empty();
-    for certificate in CertificateDer::pem_file_iter(path).map_err(|error| unreadable(error.to_string()))? {
+    for certificate in
+        CertificateDer::pem_file_iter(path).map_err(|error| unreadable(error.to_string()))?
+    {
         let certificate = certificate.map_err(|error| unreadable(error.to_string()))?;
-        store.add(certificate).map_err(|error| unreadable(error.to_string()))?;
+        store
+            .add(certificate)
+            .map_err(|error| unreadable(error.to_string()))?;
     }
     Ok(store)
 }
@@ -76,7 +85,12 @@ impl ServerCertVerifier for AcceptAnyone {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> std::result::Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls12_signature(message, certificate, signature, &self.0.signature_verification_algorithms)
+        verify_tls12_signature(
+            message,
+            certificate,
+            signature,
+            &self.0.signature_verification_algorithms,
+        )
     }
 
     fn verify_tls13_signature(
@@ -85,7 +99,12 @@ impl ServerCertVerifier for AcceptAnyone {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> std::result::Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls13_signature(message, certificate, signature, &self.0.signature_verification_algorithms)
+        verify_tls13_signature(
+            message,
+            certificate,
+            signature,
+            &self.0.signature_verification_algorithms,
+        )
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -12,13 +12,18 @@ pub fn request(path: &str, host: &str) -> String {
 
 /// Makes a frame of the element that stands from `start` to the end.
 pub fn seal(bytes: &mut Vec<u8>, start: usize) {
-    let Some(name) = memchr::memchr3(b' ', b'/', b'>', &bytes[start..]).map(|length| start + length) else {
+    let Some(name) =
+        memchr::memchr3(b' ', b'/', b'>', &bytes[start..]).map(|length| start + length)
+    else {
         return;
     };
     if !bytes[name..].starts_with(b" xmlns=") {
         bytes.splice(name..name, *b" xmlns='jabber:client'");
     }
-    bytes[start..].iter_mut().zip(MASK.iter().cycle()).for_each(|(byte, mask)| *byte ^= mask);
+    bytes[start..]
+        .iter_mut()
+        .zip(MASK.iter().cycle())
+        .for_each(|(byte, mask)| *byte ^= mask);
     let length = (bytes.len() - start) as u64;
     let (short, extended) = match length {
         0..126 => (length as u8, 0),
@@ -54,7 +59,8 @@ impl Deframer {
                 self.end_header();
             } else {
                 bytes.copy_within(payload.clone(), kept);
-                (at, kept, self.left) = (payload.end, kept + payload.len(), self.left - payload.len());
+                (at, kept, self.left) =
+                    (payload.end, kept + payload.len(), self.left - payload.len());
             }
         }
         kept

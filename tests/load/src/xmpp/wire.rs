@@ -72,7 +72,12 @@ impl Outbox {
 
 impl Wire {
     pub fn new(transport: Transport) -> Wire {
-        Wire { transport, deframer: None, inbox: Inbox::new(), outbox: Outbox::default() }
+        Wire {
+            transport,
+            deframer: None,
+            inbox: Inbox::new(),
+            outbox: Outbox::default(),
+        }
     }
 
     /// Puts TLS over the plain connection. What was read before is discarded with the old stream.
@@ -80,14 +85,17 @@ impl Wire {
         let Transport::Plain(socket) = self.transport else {
             return Err(LoadError::Framing("TLS inside of TLS"));
         };
-        let name = rustls::pki_types::ServerName::try_from(domain.to_string())
-            .map_err(|_| LoadError::Options(format!("{domain} cannot be the name in a certificate")))?;
+        let name = rustls::pki_types::ServerName::try_from(domain.to_string()).map_err(|_| {
+            LoadError::Options(format!("{domain} cannot be the name in a certificate"))
+        })?;
         let stream = connector.connect(name, socket).await?;
         Ok(Wire::new(Transport::Tls(Box::new(stream.into()))))
     }
 
     pub async fn into_websocket(mut self, path: &str, host: &str) -> Result<Wire> {
-        self.outbox.other().extend_from_slice(websocket::request(path, host).as_bytes());
+        self.outbox
+            .other()
+            .extend_from_slice(websocket::request(path, host).as_bytes());
         poll_fn(|cx| self.poll_flush(cx)).await?;
         let mut answer = 0..0;
         while !self.inbox.bytes(&answer).ends_with(b"\r\n\r\n") {
@@ -100,8 +108,15 @@ impl Wire {
                 });
             }
         }
-        let outbox = Outbox { unsealed: Some(0), ..Outbox::default() };
-        Ok(Wire { deframer: Some(Deframer::default()), outbox, ..Wire::new(self.transport) })
+        let outbox = Outbox {
+            unsealed: Some(0),
+            ..Outbox::default()
+        };
+        Ok(Wire {
+            deframer: Some(Deframer::default()),
+            outbox,
+            ..Wire::new(self.transport)
+        })
     }
 
     pub fn begin_stream(&mut self, domain: &str) {
@@ -120,8 +135,11 @@ impl Wire {
     }
 
     pub fn end_stream(&mut self) {
-        let end =
-            if self.deframer.is_some() { &format!("<close xmlns='{FRAMING}'/>") } else { "</stream:stream>" };
+        let end = if self.deframer.is_some() {
+            &format!("<close xmlns='{FRAMING}'/>")
+        } else {
+            "</stream:stream>"
+        };
         self.outbox.other().extend_from_slice(end.as_bytes());
     }
 
@@ -129,7 +147,9 @@ impl Wire {
     pub fn resumed(&self) -> bool {
         match &self.transport {
             Transport::Plain(_) => false,
-            Transport::Tls(stream) => stream.get_ref().1.handshake_kind() == Some(HandshakeKind::Resumed),
+            Transport::Tls(stream) => {
+                stream.get_ref().1.handshake_kind() == Some(HandshakeKind::Resumed)
+            }
         }
     }
 
@@ -141,7 +161,10 @@ impl Wire {
             Transport::Tls(stream) => Pin::new(stream).poll_read(cx, &mut buffer),
         })?;
         let bytes = buffer.filled().len();
-        let kept = self.deframer.as_mut().map_or(bytes, |deframer| deframer.strip(buffer.filled_mut()));
+        let kept = self
+            .deframer
+            .as_mut()
+            .map_or(bytes, |deframer| deframer.strip(buffer.filled_mut()));
         self.inbox.advance(kept);
         Poll::Ready(Ok(bytes))
     }
@@ -149,7 +172,12 @@ impl Wire {
     /// Ready when everything is written.
     pub fn poll_flush(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         self.outbox.seal();
-        let Outbox { bytes, written, unsealed, .. } = &mut self.outbox;
+        let Outbox {
+            bytes,
+            written,
+            unsealed,
+            ..
+        } = &mut self.outbox;
         while *written < bytes.len() {
             let rest = &bytes[*written..];
             let count = ready!(match &mut self.transport {

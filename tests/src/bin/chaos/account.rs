@@ -29,17 +29,29 @@ pub struct Account {
 /// By one of the nodes: a database of the released version is to be changed by today's servers alone, and under load.
 pub fn make_accounts(nodes: &Nodes, folder: &Path, pairs: usize) {
     let names = (0..pairs).flat_map(|pair| [format!("sender{pair}"), format!("receiver{pair}")]);
-    let lines: String =
-        names.chain(["prober".into()]).map(|name| format!("{name},localhost,{PASSWORD}\n")).collect();
+    let lines: String = names
+        .chain(["prober".into()])
+        .map(|name| format!("{name},localhost,{PASSWORD}\n"))
+        .collect();
     let file = folder.join("accounts.csv");
     std::fs::write(&file, lines).expect("a file");
-    let made = nodes.tell(0, &["account", "importUsers", "--filename", &file.to_string_lossy()]);
+    let made = nodes.tell(
+        0,
+        &[
+            "account",
+            "importUsers",
+            "--filename",
+            &file.to_string_lossy(),
+        ],
+    );
     let count = made.map(|made| made["data"]["account"]["importUsers"]["created"].as_u64());
     assert_eq!(count, Ok(Some(pairs as u64 * 2 + 1)), "accounts are made");
 }
 
 pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
-    let store = Postgres::open(Options::new(database).expect("a URL")).await.expect("a database");
+    let store = Postgres::open(Options::new(database).expect("a URL"))
+        .await
+        .expect("a database");
     let mut account = Account::default();
     for (pair, book) in books.iter().enumerate() {
         // What was refused is counted by `h` as well (delivery: handled-once), and was not taken.
@@ -51,7 +63,10 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
         account.acknowledged += promised.len();
         account.refused += refused.len();
         account.arrived += arrived.len();
-        let lost: Vec<&u64> = promised.iter().filter(|number| !arrived.contains_key(number)).collect();
+        let lost: Vec<&u64> = promised
+            .iter()
+            .filter(|number| !arrived.contains_key(number))
+            .collect();
         account.lost += lost.len();
         if !lost.is_empty() {
             let (count, some) = (lost.len(), &lost[..lost.len().min(10)]);
@@ -60,16 +75,29 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
         }
         for owner in [format!("sender{pair}"), format!("receiver{pair}")] {
             let archived = archive_of(&store, &owner).await;
-            let missing = promised.iter().filter(|number| !archived.contains_key(number)).count();
+            let missing = promised
+                .iter()
+                .filter(|number| !archived.contains_key(number))
+                .count();
             account.missing_in_archives += missing;
-            let twice: Vec<&u64> = archived.iter().filter(|(_, times)| **times > 1).map(|(n, _)| n).collect();
+            let twice: Vec<&u64> = archived
+                .iter()
+                .filter(|(_, times)| **times > 1)
+                .map(|(n, _)| n)
+                .collect();
             if missing > 0 || !twice.is_empty() {
-                let fault =
-                    format!("pair {pair}: {owner}'s archive lacks {missing}, and has twice {twice:?}");
+                let fault = format!(
+                    "pair {pair}: {owner}'s archive lacks {missing}, and has twice {twice:?}"
+                );
                 account.faults.push(fault);
             }
         }
-        account.faults.extend(book.faults.lock().iter().map(|fault| format!("pair {pair}: {fault}")));
+        account.faults.extend(
+            book.faults
+                .lock()
+                .iter()
+                .map(|fault| format!("pair {pair}: {fault}")),
+        );
     }
     store.close().await;
     account
@@ -77,14 +105,26 @@ pub async fn account(database: &str, books: &[Arc<Book>]) -> Account {
 
 /// The numbers in an archive, and how often each is there.
 async fn archive_of(store: &Postgres, name: &str) -> HashMap<u64, usize> {
-    let owner = store.account(&bare(name)).await.expect("a database").expect("an account").number;
+    let owner = store
+        .account(&bare(name))
+        .await
+        .expect("a database")
+        .expect("an account")
+        .number;
     let (mut numbers, mut filter) = (HashMap::new(), Filter::default());
     loop {
-        let page = store.archived(owner, &filter, End::Oldest, 1000).await.expect("a page");
-        let Some(last) = page.last() else { return numbers };
+        let page = store
+            .archived(owner, &filter, End::Oldest, 1000)
+            .await
+            .expect("a page");
+        let Some(last) = page.last() else {
+            return numbers;
+        };
         filter.after = Some(last.id);
         for saved in &page {
-            let body = Stanza::read(&saved.stanza).ok().and_then(|s| s.payload.text_of("body", ns::CLIENT));
+            let body = Stanza::read(&saved.stanza)
+                .ok()
+                .and_then(|s| s.payload.text_of("body", ns::CLIENT));
             if let Some((number, _)) = body.and_then(|body| numbered(&body)) {
                 *numbers.entry(number).or_default() += 1;
             }

@@ -109,18 +109,26 @@ async fn send_on(mut client: Client, world: &World, pair: usize, book: &Book) {
                 return;
             }
         }
-        let Ok(frame) = timeout(PACE, client.next()).await else { continue };
+        let Ok(frame) = timeout(PACE, client.next()).await else {
+            continue;
+        };
         last_heard = Instant::now();
         match frame {
             Some(Frame::Element(element)) if element.is("a", ns::SM) => {
-                let h: u64 = element.attribute("h").and_then(|h| h.parse().ok()).unwrap_or(0);
+                let h: u64 = element
+                    .attribute("h")
+                    .and_then(|h| h.parse().ok())
+                    .unwrap_or(0);
                 let later = outstanding.split_off(&(h + 1));
                 book.acknowledged.lock().extend(outstanding.into_values());
                 outstanding = later;
             }
             Some(Frame::Stanza(stanza)) => {
                 handled += 1;
-                let number = stanza.id.as_deref().and_then(|id| id.strip_prefix('n')?.parse().ok());
+                let number = stanza
+                    .id
+                    .as_deref()
+                    .and_then(|id| id.strip_prefix('n')?.parse().ok());
                 if let Some(number) = number.filter(|_| stanza.is_error()) {
                     book.refused.lock().insert(number);
                 }
@@ -164,12 +172,20 @@ pub async fn receive(world: Arc<World>, pair: usize, book: Arc<Book>) {
     }
 }
 
-async fn enter(world: &World, node: usize, pair: usize, held: Option<Held>) -> Option<(Client, Held)> {
-    let mut client = Client::authenticate(world.addresses[node], &format!("receiver{pair}")).await?;
+async fn enter(
+    world: &World,
+    node: usize,
+    pair: usize,
+    held: Option<Held>,
+) -> Option<(Client, Held)> {
+    let mut client =
+        Client::authenticate(world.addresses[node], &format!("receiver{pair}")).await?;
     if let Some(mut held) = held {
         if client.resume(&held.id, held.handled).await?.is_some() {
             world.resumed.fetch_add(1, Ordering::Relaxed);
-            world.resumed_elsewhere.fetch_add(usize::from(held.node != node), Ordering::Relaxed);
+            world
+                .resumed_elsewhere
+                .fetch_add(usize::from(held.node != node), Ordering::Relaxed);
             held.node = node;
             return Some((client, held));
         }
@@ -179,7 +195,16 @@ async fn enter(world: &World, node: usize, pair: usize, held: Option<Held>) -> O
     world.binds.fetch_add(1, Ordering::Relaxed);
     let id = client.enable("resume='true'").await?;
     client.send("<presence/>").await;
-    Some((client, Held { id, node, handled: 0, last: HashMap::new(), had: HashSet::new() }))
+    Some((
+        client,
+        Held {
+            id,
+            node,
+            handled: 0,
+            last: HashMap::new(),
+            had: HashSet::new(),
+        },
+    ))
 }
 
 async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mut Held) {
@@ -216,7 +241,9 @@ async fn receive_on(mut client: Client, world: &World, book: &Book, session: &mu
 
 async fn acknowledge(client: &mut Client, handled: u64) {
     // A server that is gone is noticed by the next read.
-    client.send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM)).await;
+    client
+        .send(&format!("<a xmlns='{}' h='{handled}'/>", ns::SM))
+        .await;
 }
 
 /// The number of a message, and of its sender's session.
@@ -226,10 +253,17 @@ pub fn numbered(body: &str) -> Option<(u64, u64)> {
 }
 
 fn note(book: &Book, stanza: &Stanza, session: &mut Held) {
-    let body = stanza.payload.text_of("body", ns::CLIENT).unwrap_or_default();
-    let Some((number, life)) = numbered(&body).filter(|(number, _)| *number >= book.first) else { return };
+    let body = stanza
+        .payload
+        .text_of("body", ns::CLIENT)
+        .unwrap_or_default();
+    let Some((number, life)) = numbered(&body).filter(|(number, _)| *number >= book.first) else {
+        return;
+    };
     let id = stanza.payload.get("stanza-id", ns::STANZA_ID);
-    let id = id.and_then(|id| id.attribute("id").map(str::to_owned)).unwrap_or_default();
+    let id = id
+        .and_then(|id| id.attribute("id").map(str::to_owned))
+        .unwrap_or_default();
     let mut faults = book.faults.lock();
     if id.is_empty() {
         faults.push(format!("{number} came without a stanza-id"));

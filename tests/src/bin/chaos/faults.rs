@@ -75,7 +75,10 @@ impl Fault {
     }
 
     pub fn named(name: &str) -> Option<Fault> {
-        Fault::ALL.into_iter().chain([Fault::Upgrade]).find(|fault| fault.name() == name)
+        Fault::ALL
+            .into_iter()
+            .chain([Fault::Upgrade])
+            .find(|fault| fault.name() == name)
     }
 
     /// Whether it is somebody's will: then nothing may be refused.
@@ -104,10 +107,21 @@ pub struct Seen {
 /// Does it, for so long, and takes it back.
 pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
     let all: Vec<usize> = (0..nodes.count).collect();
-    let without = |node: usize| all.iter().copied().filter(|other| *other != node).collect::<Vec<usize>>();
+    let without = |node: usize| {
+        all.iter()
+            .copied()
+            .filter(|other| *other != node)
+            .collect::<Vec<usize>>()
+    };
     let mut seen = Seen::default();
-    let Some(Roles { leader, follower, learner }) = nodes.roles().await else {
-        seen.notes.push("nobody leads, so nothing was done: this proves nothing".into());
+    let Some(Roles {
+        leader,
+        follower,
+        learner,
+    }) = nodes.roles().await
+    else {
+        seen.notes
+            .push("nobody leads, so nothing was done: this proves nothing".into());
         return seen;
     };
     match fault {
@@ -138,7 +152,11 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
         }
         Fault::LeaderWithMinority => {
             let few = [leader, follower];
-            let many: Vec<usize> = all.iter().copied().filter(|node| !few.contains(node)).collect();
+            let many: Vec<usize> = all
+                .iter()
+                .copied()
+                .filter(|node| !few.contains(node))
+                .collect();
             nodes.net.cut(&few, &many);
             is_cut(nodes, leader, many[0], &mut seen);
             bind_again(nodes, &many, &mut seen).await;
@@ -146,7 +164,11 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
         }
         Fault::Deaf | Fault::Mute => {
             for other in without(follower) {
-                let (from, to) = if fault == Fault::Deaf { (other, follower) } else { (follower, other) };
+                let (from, to) = if fault == Fault::Deaf {
+                    (other, follower)
+                } else {
+                    (follower, other)
+                };
                 nodes.net.cut_one_way(from, to);
             }
             bind_again(nodes, &without(follower), &mut seen).await;
@@ -158,7 +180,11 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
             sleep(lasts).await;
         }
         Fault::Paused | Fault::PausedLeader => {
-            let node = if fault == Fault::PausedLeader { leader } else { follower };
+            let node = if fault == Fault::PausedLeader {
+                leader
+            } else {
+                follower
+            };
             nodes.pause(node, false);
             bind_again(nodes, &without(node), &mut seen).await;
             sleep(lasts).await;
@@ -183,7 +209,8 @@ pub async fn happen(fault: Fault, nodes: &mut Nodes, lasts: Duration) -> Seen {
                 nodes.stop(*node).await;
                 nodes.start(*node);
                 if let Err(said) = nodes.agree(Duration::from_secs(60)).await {
-                    seen.notes.push(format!("node {} did not come back: {said}", node + 1));
+                    seen.notes
+                        .push(format!("node {} did not come back: {said}", node + 1));
                 }
             }
         }
@@ -209,7 +236,8 @@ async fn bind_again(nodes: &Nodes, at: &[usize], seen: &mut Seen) {
 
 fn is_cut(nodes: &Nodes, from: usize, to: usize, seen: &mut Seen) {
     if nodes.net.passes(from, to) {
-        seen.notes.push("the network was not cut: this proves nothing".into());
+        seen.notes
+            .push("the network was not cut: this proves nothing".into());
     }
 }
 
@@ -217,7 +245,10 @@ fn is_cut(nodes: &Nodes, from: usize, to: usize, seen: &mut Seen) {
 async fn refuses_binds(nodes: &Nodes, node: usize, seen: &mut Seen) {
     let login = Client::login(nodes.client_address(node), "prober");
     if let Ok(Some(_)) = timeout(Duration::from_secs(6), login).await {
-        seen.notes.push(format!("node {} has no majority and let somebody in", node + 1));
+        seen.notes.push(format!(
+            "node {} has no majority and let somebody in",
+            node + 1
+        ));
     }
 }
 
@@ -230,7 +261,8 @@ async fn full_disk(nodes: &Nodes, node: usize, lasts: Duration, seen: &mut Seen)
         .stderr(std::process::Stdio::null())
         .status();
     if filled.is_ok_and(|status| status.success()) {
-        seen.notes.push("the disk was not small: this proves nothing".into());
+        seen.notes
+            .push("the disk was not small: this proves nothing".into());
     }
     let others: Vec<usize> = (0..nodes.count).filter(|other| *other != node).collect();
     bind_again(nodes, &others, seen).await;

@@ -39,22 +39,44 @@ struct Arguments {
 async fn main() {
     let arguments = arguments();
     let temporary = tempfile::TempDir::new().expect("a folder");
-    let folder = arguments.keep.clone().unwrap_or_else(|| temporary.path().to_owned());
+    let folder = arguments
+        .keep
+        .clone()
+        .unwrap_or_else(|| temporary.path().to_owned());
     std::fs::create_dir_all(&folder).expect("a folder");
-    let mut nodes = Nodes::new(arguments.nodes, &folder, &arguments.binary, arguments.released.as_deref());
+    let mut nodes = Nodes::new(
+        arguments.nodes,
+        &folder,
+        &arguments.binary,
+        arguments.released.as_deref(),
+    );
     for node in 0..nodes.count {
         small_disk(&nodes.data(node));
         nodes.start(node);
     }
     match nodes.agree(Duration::from_secs(60)).await {
-        Ok(seconds) => println!("chaos: {} nodes are one cluster after {seconds:.1} s", nodes.count),
-        Err(said) => panic!("the nodes do not become one: {said}; their logs are in {}", folder.display()),
+        Ok(seconds) => println!(
+            "chaos: {} nodes are one cluster after {seconds:.1} s",
+            nodes.count
+        ),
+        Err(said) => panic!(
+            "the nodes do not become one: {said}; their logs are in {}",
+            folder.display()
+        ),
     }
     account::make_accounts(&nodes, &folder, PAIRS);
     println!("{HEAD}");
     let mut bad = 0;
     for (fault, number) in arguments.faults.into_iter().zip(0..) {
-        bad += u32::from(!act(number, fault, &mut nodes, Duration::from_secs(arguments.seconds)).await);
+        bad += u32::from(
+            !act(
+                number,
+                fault,
+                &mut nodes,
+                Duration::from_secs(arguments.seconds),
+            )
+            .await,
+        );
     }
     println!("{} failed", bad);
     if bad > 0 && arguments.keep.is_none() {
@@ -71,10 +93,22 @@ const HEAD: &str = "\
 
 /// One fault, from beginning to accounting. True when nothing is wrong.
 async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> bool {
-    let addresses = (0..nodes.count).map(|node| nodes.client_address(node)).collect();
-    let world = Arc::new(World { addresses, ..World::default() });
+    let addresses = (0..nodes.count)
+        .map(|node| nodes.client_address(node))
+        .collect();
+    let world = Arc::new(World {
+        addresses,
+        ..World::default()
+    });
     let first = 1_000_000 * number;
-    let books: Vec<Arc<Book>> = (0..PAIRS).map(|_| Arc::new(Book { first, ..Book::default() })).collect();
+    let books: Vec<Arc<Book>> = (0..PAIRS)
+        .map(|_| {
+            Arc::new(Book {
+                first,
+                ..Book::default()
+            })
+        })
+        .collect();
     let (mut senders, mut receivers) = (JoinSet::new(), JoinSet::new());
     for (pair, book) in books.iter().enumerate() {
         senders.spawn(clients::send(world.clone(), pair, book.clone()));
@@ -93,24 +127,37 @@ async fn act(number: u64, fault: Fault, nodes: &mut Nodes, lasts: Duration) -> b
     let mut account = account::account(&nodes.database(), &books).await;
     account.faults.extend(seen.notes);
     if fault.is_planned() && account.refused > 0 {
-        account.faults.push(format!("{} messages were refused, though nothing was amiss", account.refused));
+        account.faults.push(format!(
+            "{} messages were refused, though nothing was amiss",
+            account.refused
+        ));
     }
     let agree = match agreed {
         Ok(seconds) => {
             if seconds > 10.0 {
-                account.faults.push(format!("the nodes agree only after {seconds:.1} s"));
+                account
+                    .faults
+                    .push(format!("the nodes agree only after {seconds:.1} s"));
             }
             format!("{seconds:.1} s")
         }
         Err(said) => {
-            account.faults.push(format!("the nodes do not agree: {said}"));
+            account
+                .faults
+                .push(format!("the nodes do not agree: {said}"));
             "never".into()
         }
     };
     report(fault, &account, &world, seen.binds_again, &agree)
 }
 
-fn report(fault: Fault, account: &Account, world: &World, binds: Option<Duration>, agree: &str) -> bool {
+fn report(
+    fault: Fault,
+    account: &Account,
+    world: &World,
+    binds: Option<Duration>,
+    agree: &str,
+) -> bool {
     let count = |counter: &std::sync::atomic::AtomicUsize| counter.load(Ordering::Relaxed);
     println!(
         "| {} | {} | {} | {} | {} | {} | {} | {} | {} | {agree} | {:.1} s | {} ({}), {} |",
@@ -128,7 +175,11 @@ fn report(fault: Fault, account: &Account, world: &World, binds: Option<Duration
         count(&world.resumed_elsewhere),
         count(&world.not_resumed),
     );
-    account.faults.iter().take(20).for_each(|fault| println!("chaos: {fault}"));
+    account
+        .faults
+        .iter()
+        .take(20)
+        .for_each(|fault| println!("chaos: {fault}"));
     account.faults.is_empty() && account.acknowledged > 0
 }
 
@@ -140,7 +191,10 @@ async fn until_all_arrived(books: &[Arc<Book>]) {
     while began.elapsed() < Duration::from_secs(120) {
         let is_whole = |book: &Arc<Book>| {
             let (arrived, refused) = (book.arrived.lock(), book.refused.lock());
-            book.acknowledged.lock().iter().all(|n| arrived.contains_key(n) || refused.contains(n))
+            book.acknowledged
+                .lock()
+                .iter()
+                .all(|n| arrived.contains_key(n) || refused.contains(n))
         };
         if books.iter().all(is_whole) {
             return;
@@ -152,15 +206,32 @@ async fn until_all_arrived(books: &[Arc<Book>]) {
 fn small_disk(folder: &Path) {
     std::fs::create_dir_all(folder).expect("a folder");
     let mount = ["-t", "tmpfs", "-o", "size=96m", "tmpfs"];
-    let status = std::process::Command::new("mount").args(mount).arg(folder).status();
-    assert!(status.is_ok_and(|status| status.success()), "a small disk at {}", folder.display());
+    let status = std::process::Command::new("mount")
+        .args(mount)
+        .arg(folder)
+        .status();
+    assert!(
+        status.is_ok_and(|status| status.success()),
+        "a small disk at {}",
+        folder.display()
+    );
 }
 
 fn arguments() -> Arguments {
     let mut given = std::env::args().skip(1);
-    let binary = PathBuf::from(given.next().expect("chaos BINARY [--nodes N] [--seconds N] [FAULT ...]"));
-    let mut arguments =
-        Arguments { binary, released: None, nodes: 3, seconds: 60, keep: None, faults: Vec::new() };
+    let binary = PathBuf::from(
+        given
+            .next()
+            .expect("chaos BINARY [--nodes N] [--seconds N] [FAULT ...]"),
+    );
+    let mut arguments = Arguments {
+        binary,
+        released: None,
+        nodes: 3,
+        seconds: 60,
+        keep: None,
+        faults: Vec::new(),
+    };
     let number = |text: Option<String>| text.and_then(|text| text.parse().ok()).expect("a number");
     while let Some(word) = given.next() {
         match word.as_str() {
@@ -170,7 +241,9 @@ fn arguments() -> Arguments {
             "--keep" => arguments.keep = given.next().map(PathBuf::from),
             name => {
                 let fault = Fault::named(name);
-                arguments.faults.push(fault.unwrap_or_else(|| panic!("no fault is named {name}")));
+                arguments
+                    .faults
+                    .push(fault.unwrap_or_else(|| panic!("no fault is named {name}")));
             }
         }
     }
@@ -182,10 +255,14 @@ fn arguments() -> Arguments {
         panic!("upgrade is done alone, and needs --released BINARY");
     }
     if arguments.faults.is_empty() {
-        let (faults, left_out): (Vec<Fault>, Vec<Fault>) =
-            Fault::ALL.into_iter().partition(|fault| fault.is_for(count));
+        let (faults, left_out): (Vec<Fault>, Vec<Fault>) = Fault::ALL
+            .into_iter()
+            .partition(|fault| fault.is_for(count));
         left_out.iter().for_each(|fault| {
-            println!("chaos: {} needs another number of nodes than {count}, and is left out", fault.name())
+            println!(
+                "chaos: {} needs another number of nodes than {count}, and is left out",
+                fault.name()
+            )
         });
         arguments.faults = faults;
     }

@@ -27,9 +27,14 @@ impl Net {
         for node in 0..nodes {
             let (space, outer) = (name(node), format!("to-{}", node + 1));
             run(&format!("ip netns add {space}"));
-            run(&format!("ip link add {outer} type veth peer name eth0 netns {space}"));
+            run(&format!(
+                "ip link add {outer} type veth peer name eth0 netns {space}"
+            ));
             run(&format!("ip link set {outer} master meerkats up"));
-            run(&format!("ip -n {space} addr add {}/24 dev eth0", address(node)));
+            run(&format!(
+                "ip -n {space} addr add {}/24 dev eth0",
+                address(node)
+            ));
             run(&format!("ip -n {space} link set eth0 up"));
             run(&format!("ip -n {space} link set lo up"));
         }
@@ -45,12 +50,18 @@ impl Net {
 
     /// From now on `to` hears nothing of `from`.
     pub fn cut_one_way(&self, from: usize, to: usize) {
-        self.in_node(to, &format!("iptables -A INPUT -s {} -j DROP", address(from)));
+        self.in_node(
+            to,
+            &format!("iptables -A INPUT -s {} -j DROP", address(from)),
+        );
     }
 
     /// Nothing passes between the two sides.
     pub fn cut(&self, side: &[usize], other: &[usize]) {
-        for (one, two) in side.iter().flat_map(|one| other.iter().map(move |two| (*one, *two))) {
+        for (one, two) in side
+            .iter()
+            .flat_map(|one| other.iter().map(move |two| (*one, *two)))
+        {
             self.cut_one_way(one, two);
             self.cut_one_way(two, one);
         }
@@ -72,7 +83,9 @@ impl Net {
     pub fn passes(&self, from: usize, to: usize) -> bool {
         let mut connect = self.within(from);
         let there = format!("exec 3<>/dev/tcp/{}/4369", address(to));
-        connect.args(["timeout", "1", "bash", "-c", &there]).stderr(std::process::Stdio::null());
+        connect
+            .args(["timeout", "1", "bash", "-c", &there])
+            .stderr(std::process::Stdio::null());
         connect.status().is_ok_and(|status| status.success())
     }
 
@@ -87,6 +100,9 @@ impl Net {
 fn run(command: &str) {
     let mut words = command.split(' ');
     let program = words.next().unwrap_or_default();
-    let status = Command::new(program).args(words).status().expect("ip starts");
+    let status = Command::new(program)
+        .args(words)
+        .status()
+        .expect("ip starts");
     assert!(status.success(), "{command}");
 }

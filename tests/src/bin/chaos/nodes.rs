@@ -36,11 +36,25 @@ impl Nodes {
         let postgres = PostgresServer::start("");
         let database_is_there = Arc::new(AtomicBool::new(true));
         let processes = (0..count).map(|_| None).collect();
-        let (folder, today, released) = (folder.to_owned(), today.to_owned(), released.map(Path::to_owned));
+        let (folder, today, released) = (
+            folder.to_owned(),
+            today.to_owned(),
+            released.map(Path::to_owned),
+        );
         let binaries = vec![released.clone().unwrap_or_else(|| today.clone()); count];
         let net = Net::new(count);
         tokio::spawn(lead_to(postgres.port(), database_is_there.clone()));
-        Nodes { net, count, folder, today, released, binaries, processes, database_is_there, postgres }
+        Nodes {
+            net,
+            count,
+            folder,
+            today,
+            released,
+            binaries,
+            processes,
+            database_is_there,
+            postgres,
+        }
     }
 
     pub fn database(&self) -> String {
@@ -54,7 +68,8 @@ impl Nodes {
 
     /// SIGSTOP and SIGCONT.
     pub fn freeze_database(&self, is_frozen: bool) {
-        self.postgres.signal(if is_frozen { "STOP" } else { "CONT" });
+        self.postgres
+            .signal(if is_frozen { "STOP" } else { "CONT" });
     }
 
     pub fn data(&self, node: usize) -> PathBuf {
@@ -62,7 +77,9 @@ impl Nodes {
     }
 
     pub fn client_address(&self, node: usize) -> SocketAddr {
-        format!("{}:5222", address(node)).parse().expect("an address")
+        format!("{}:5222", address(node))
+            .parse()
+            .expect("an address")
     }
 
     pub fn start(&mut self, node: usize) {
@@ -72,11 +89,20 @@ impl Nodes {
         std::fs::write(&config, self.config(node)).expect("a configuration");
         let log = |name: &str| {
             let mut options = std::fs::OpenOptions::new();
-            options.create(true).append(true).open(self.folder.join(format!("node{}.{name}", node + 1)))
+            options
+                .create(true)
+                .append(true)
+                .open(self.folder.join(format!("node{}.{name}", node + 1)))
         };
         let mut command = self.net.within(node);
-        command.arg(&self.binaries[node]).arg("--config").arg(&config).stdin(Stdio::null());
-        command.stdout(log("out").expect("a file")).stderr(log("err").expect("a file"));
+        command
+            .arg(&self.binaries[node])
+            .arg("--config")
+            .arg(&config)
+            .stdin(Stdio::null());
+        command
+            .stdout(log("out").expect("a file"))
+            .stderr(log("err").expect("a file"));
         self.processes[node] = Some(command.spawn().expect("the server"));
     }
 
@@ -90,11 +116,13 @@ impl Nodes {
     }
 
     fn config(&self, node: usize) -> String {
-        let database = self
-            .database()
-            .replace(&format!("127.0.0.1:{}", self.postgres.port()), &format!("{OUTSIDE}:{DATABASE_PORT}"));
-        let seeds: Vec<String> =
-            (0..self.count).map(|node| format!("{:?}", format!("{}:4369", address(node)))).collect();
+        let database = self.database().replace(
+            &format!("127.0.0.1:{}", self.postgres.port()),
+            &format!("{OUTSIDE}:{DATABASE_PORT}"),
+        );
+        let seeds: Vec<String> = (0..self.count)
+            .map(|node| format!("{:?}", format!("{}:4369", address(node))))
+            .collect();
         format!(
             "[general]\nenvironment = \"development\"\ndata_dir = {:?}\nlog_level = \"info\"\ndrain_seconds = 10\n[auth]\nplain_without_tls = true\nscram_iterations = 4096\n\
              [limits]\noffline_messages = 1000000\n\
@@ -121,7 +149,9 @@ impl Nodes {
 
     /// SIGTERM, and until it has ended.
     pub async fn stop(&mut self, node: usize) {
-        let Some(mut process) = self.processes[node].take() else { return };
+        let Some(mut process) = self.processes[node].take() else {
+            return;
+        };
         signal(process.id(), "TERM");
         for _ in 0..600 {
             if process.try_wait().expect("a child").is_some() {
@@ -162,11 +192,24 @@ impl Nodes {
     /// version is asked by today's tool, as after an upgrade of its package.
     pub fn tell(&self, node: usize, words: &[&str]) -> Result<Value, String> {
         let mut command = Command::new("timeout");
-        command.arg("10").arg(self.today.with_file_name("meerkatctl"));
-        command.arg("--socket").arg(self.data(node).join("ctl.sock")).args(words).arg("--json");
-        let output = command.stdin(Stdio::null()).output().map_err(|error| error.to_string())?;
+        command
+            .arg("10")
+            .arg(self.today.with_file_name("meerkatctl"));
+        command
+            .arg("--socket")
+            .arg(self.data(node).join("ctl.sock"))
+            .args(words)
+            .arg("--json");
+        let output = command
+            .stdin(Stdio::null())
+            .output()
+            .map_err(|error| error.to_string())?;
         if !output.status.success() {
-            return Err(format!("{}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
+            return Err(format!(
+                "{}: {}",
+                output.status,
+                String::from_utf8_lossy(&output.stderr)
+            ));
         }
         serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())
     }
@@ -174,16 +217,26 @@ impl Nodes {
     /// Ends the upgrade of the database that all use (`meerkatctl db migrate --finish`).
     pub fn finish_upgrade(&self, node: usize) -> Result<(), String> {
         let (config, data) = (self.config_file(node), self.data(node));
-        let place = ["--config", &config.to_string_lossy(), "--data", &data.to_string_lossy()];
-        self.tell(node, &[&["db", "migrate", "--finish"][..], &place].concat()).map(drop)
+        let place = [
+            "--config",
+            &config.to_string_lossy(),
+            "--data",
+            &data.to_string_lossy(),
+        ];
+        self.tell(node, &[&["db", "migrate", "--finish"][..], &place].concat())
+            .map(drop)
     }
 
     /// The cluster as a node sees it: name, role, state and sessions of each.
     pub fn list(&self, node: usize) -> Option<Vec<Seen>> {
         let list = self.ask(node, &["cluster", "list"])?;
         let nodes = list.pointer("/data/cluster/list")?.as_array()?;
-        let text =
-            |node: &Value, key: &str| node.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let text = |node: &Value, key: &str| {
+            node.get(key)
+                .and_then(Value::as_str)
+                .unwrap_or_default()
+                .to_owned()
+        };
         let mut seen: Vec<Seen> = nodes
             .iter()
             .map(|node| Seen {
@@ -202,8 +255,9 @@ impl Nodes {
     pub async fn roles(&self) -> Option<Roles> {
         for _ in 0..300 {
             let running = (0..self.count).filter(|node| self.is_running(*node));
-            if let Some(roles) =
-                running.filter_map(|node| self.list(node)).find_map(|list| self.roles_in(&list))
+            if let Some(roles) = running
+                .filter_map(|node| self.list(node))
+                .find_map(|list| self.roles_in(&list))
             {
                 return Some(roles);
             }
@@ -214,20 +268,30 @@ impl Nodes {
 
     fn roles_in(&self, list: &[Seen]) -> Option<Roles> {
         let with = |role: &str| {
-            let seen = list.iter().find(|seen| seen.role == role && seen.state == "up")?;
+            let seen = list
+                .iter()
+                .find(|seen| seen.role == role && seen.state == "up")?;
             (0..self.count).find(|node| seen.node.ends_with(&format!("@{}", address(*node))))
         };
-        Some(Roles { leader: with("leader")?, follower: with("voter")?, learner: with("learner") })
+        Some(Roles {
+            leader: with("leader")?,
+            follower: with("voter")?,
+            learner: with("learner"),
+        })
     }
 
     /// Until all that run say the same, with all of them up. Gives the seconds, or what they said at last.
     pub async fn agree(&self, within: Duration) -> Result<f64, String> {
         let began = Instant::now();
         loop {
-            let running: Vec<usize> = (0..self.count).filter(|node| self.is_running(*node)).collect();
-            let lists: Vec<Option<Vec<Seen>>> = running.iter().map(|node| self.list(*node)).collect();
-            let is_whole =
-                |list: &Vec<Seen>| list.iter().filter(|seen| seen.state == "up").count() == running.len();
+            let running: Vec<usize> = (0..self.count)
+                .filter(|node| self.is_running(*node))
+                .collect();
+            let lists: Vec<Option<Vec<Seen>>> =
+                running.iter().map(|node| self.list(*node)).collect();
+            let is_whole = |list: &Vec<Seen>| {
+                list.iter().filter(|seen| seen.state == "up").count() == running.len()
+            };
             let first = lists.first().cloned().flatten();
             if first.as_ref().is_some_and(is_whole) && lists.iter().all(|list| *list == first) {
                 return Ok(began.elapsed().as_secs_f64());
@@ -262,7 +326,10 @@ pub struct Seen {
 }
 
 fn signal(process: u32, name: &str) {
-    let sent = Command::new("kill").arg(format!("-{name}")).arg(process.to_string()).status();
+    let sent = Command::new("kill")
+        .arg(format!("-{name}"))
+        .arg(process.to_string())
+        .status();
     assert!(sent.is_ok_and(|status| status.success()), "SIG{name}");
 }
 
@@ -280,8 +347,12 @@ async fn lead_to(port: u16, is_there: Arc<AtomicBool>) {
             if !is_there.load(Ordering::SeqCst) {
                 return;
             }
-            let Ok(mut server) = TcpStream::connect(("127.0.0.1", port)).await else { return };
-            let _ = client.set_nodelay(true).and_then(|()| server.set_nodelay(true));
+            let Ok(mut server) = TcpStream::connect(("127.0.0.1", port)).await else {
+                return;
+            };
+            let _ = client
+                .set_nodelay(true)
+                .and_then(|()| server.set_nodelay(true));
             tokio::select! {
                 _ = copy_bidirectional(&mut client, &mut server) => {}
                 () = until_away(&is_there) => {}

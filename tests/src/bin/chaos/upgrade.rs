@@ -14,9 +14,16 @@ use crate::nodes::Nodes;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
-    let (today, released) = (nodes.today.clone(), nodes.released.clone().expect("the released version"));
+    let (today, released) = (
+        nodes.today.clone(),
+        nodes.released.clone().expect("the released version"),
+    );
     println!("chaos: upgrade from {}", released.display());
-    let rounds = [("today's", &today), ("the released", &released), ("today's", &today)];
+    let rounds = [
+        ("today's", &today),
+        ("the released", &released),
+        ("today's", &today),
+    ];
     // Each mixture has its time under load.
     let each = lasts / (rounds.len() * nodes.count) as u32;
     for (name, binary) in rounds {
@@ -25,7 +32,10 @@ pub async fn upgrade(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
             nodes.set_binary(node, binary);
             nodes.start(node);
             if let Err(said) = nodes.agree(PATIENCE).await {
-                seen.notes.push(format!("node {} did not come back with {name} version: {said}", node + 1));
+                seen.notes.push(format!(
+                    "node {} did not come back with {name} version: {said}",
+                    node + 1
+                ));
             }
             sleep(each).await;
         }
@@ -42,7 +52,9 @@ async fn finish(nodes: &Nodes, seen: &mut Seen) {
     let began = Instant::now();
     while let Err(said) = nodes.finish_upgrade(0) {
         if began.elapsed() > PATIENCE {
-            return seen.notes.push(format!("the upgrade cannot be finished: {said}"));
+            return seen
+                .notes
+                .push(format!("the upgrade cannot be finished: {said}"));
         }
         sleep(Duration::from_secs(1)).await;
     }
@@ -50,11 +62,15 @@ async fn finish(nodes: &Nodes, seen: &mut Seen) {
     let began = Instant::now();
     let version = |node| {
         let status = nodes.ask(node, &["cluster", "status"])?;
-        status.pointer("/data/cluster/status/clusterVersion")?.as_u64()
+        status
+            .pointer("/data/cluster/status/clusterVersion")?
+            .as_u64()
     };
     while !(0..nodes.count).all(|node| version(node) == Some(READS.into())) {
         if began.elapsed() > PATIENCE * 2 {
-            return seen.notes.push(format!("the cluster version does not reach {READS}"));
+            return seen
+                .notes
+                .push(format!("the cluster version does not reach {READS}"));
         }
         sleep(Duration::from_millis(200)).await;
     }
@@ -67,9 +83,12 @@ async fn is_refused(nodes: &mut Nodes, released: &Path, seen: &mut Seen) {
     nodes.start(0);
     match nodes.end(0, PATIENCE).await {
         Some(status) if !status.success() => {}
-        Some(_) => seen.notes.push("the released version ended as if all were well".into()),
+        Some(_) => seen
+            .notes
+            .push("the released version ended as if all were well".into()),
         None => {
-            seen.notes.push("the released version serves a database whose upgrade is finished".into());
+            seen.notes
+                .push("the released version serves a database whose upgrade is finished".into());
             nodes.stop(0).await;
         }
     }

@@ -27,7 +27,10 @@ pub(crate) const MAX_PLAIN_BYTES: usize = 32_768;
 pub enum Step {
     /// Find the secret of this account and `answer` with it, with a fake one if there is none. The
     /// names are as the client sent them: unprepared, and the second not yet checked.
-    Ask { username: String, authzid: Option<String> },
+    Ask {
+        username: String,
+        authzid: Option<String>,
+    },
     /// Send this and `respond` to what comes back.
     Challenge(Vec<u8>),
     /// Run this where it may take milliseconds, and tell `checked`.
@@ -74,7 +77,10 @@ enum State {
 
 impl Exchange {
     pub fn new(mechanism: Mechanism) -> Exchange {
-        Exchange { mechanism, state: State::ExpectFirst }
+        Exchange {
+            mechanism,
+            state: State::ExpectFirst,
+        }
     }
 
     pub fn mechanism(&self) -> Mechanism {
@@ -84,7 +90,11 @@ impl Exchange {
     /// Takes a message of the client: the initial response, or the answer to a challenge. `offer` is
     /// what this stream announced.
     pub fn respond(&mut self, message: &[u8], offer: &Offer) -> Step {
-        let limit = if self.mechanism == Mechanism::Plain { MAX_PLAIN_BYTES } else { MAX_MESSAGE_BYTES };
+        let limit = if self.mechanism == Mechanism::Plain {
+            MAX_PLAIN_BYTES
+        } else {
+            MAX_MESSAGE_BYTES
+        };
         if message.len() > limit {
             self.state = State::Over;
             return Step::Failed(AuthError::Malformed);
@@ -100,7 +110,12 @@ impl Exchange {
     }
 
     /// Gives the secret that was asked for. `chance` fills its argument with random bytes.
-    pub fn answer(&mut self, secret: ScramSecret, offer: &Offer, chance: &mut dyn FnMut(&mut [u8])) -> Step {
+    pub fn answer(
+        &mut self,
+        secret: ScramSecret,
+        offer: &Offer,
+        chance: &mut dyn FnMut(&mut [u8]),
+    ) -> Step {
         let mut bytes = [0; NONCE_BYTES];
         chance(&mut bytes);
         let hash = self.mechanism.hash().filter(|_| offer.is_protected());

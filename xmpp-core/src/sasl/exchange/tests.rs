@@ -32,12 +32,26 @@ fn full_offer() -> Offer {
         server_end_point: Some(END_POINT.to_vec()),
     };
     let credentials = Credentials::Secrets(ScramHash::ALL.to_vec());
-    Offer::new(&Mechanism::ALL, &credentials, Channel { tls: Some(&tls), plain_without_tls: false })
+    Offer::new(
+        &Mechanism::ALL,
+        &credentials,
+        Channel {
+            tls: Some(&tls),
+            plain_without_tls: false,
+        },
+    )
 }
 
 pub(super) fn plain_offer() -> Offer {
     let credentials = Credentials::Secrets(ScramHash::ALL.to_vec());
-    Offer::new(&Mechanism::ALL, &credentials, Channel { tls: None, plain_without_tls: true })
+    Offer::new(
+        &Mechanism::ALL,
+        &credentials,
+        Channel {
+            tls: None,
+            plain_without_tls: true,
+        },
+    )
 }
 
 /// Chance that is not, but differs from call to call.
@@ -52,16 +66,31 @@ fn counting() -> impl FnMut(&mut [u8]) {
 }
 
 /// Runs a client of the `sasl` crate against our side behind the same crate's server trait.
-fn meet(name: &str, client: &mut dyn Client, offer: Offer, password: &str) -> Result<String, String> {
-    let stored = secret(mechanism(name).hash().unwrap_or(ScramHash::Sha256), password, "c2FsdA==", 64);
+fn meet(
+    name: &str,
+    client: &mut dyn Client,
+    offer: Offer,
+    password: &str,
+) -> Result<String, String> {
+    let stored = secret(
+        mechanism(name).hash().unwrap_or(ScramHash::Sha256),
+        password,
+        "c2FsdA==",
+        64,
+    );
     let lookup = move |_: &str| stored.clone();
     let mut server = InHand::new(Exchange::new(mechanism(name)), offer, lookup, counting());
     assert_eq!(server.name(), client.name());
     let mut message = client.initial();
     loop {
-        match server.respond(&message).map_err(|error| error.to_string())? {
+        match server
+            .respond(&message)
+            .map_err(|error| error.to_string())?
+        {
             Response::Proceed(challenge) => {
-                message = client.response(&challenge).map_err(|error| error.to_string())?
+                message = client
+                    .response(&challenge)
+                    .map_err(|error| error.to_string())?
             }
             Response::Success(Identity::Username(username), data) => {
                 client.success(&data).map_err(|error| error.to_string())?;
@@ -81,14 +110,28 @@ fn clients_of_the_sasl_crate_log_in() {
     let exporter = || ChannelBinding::TlsExporter(EXPORTER.to_vec());
     let user = Ok("user".to_owned());
     let mut client = scram_client::<Sha1>(ChannelBinding::None);
-    assert_eq!(meet("SCRAM-SHA-1", &mut client, full_offer(), "pencil"), user);
+    assert_eq!(
+        meet("SCRAM-SHA-1", &mut client, full_offer(), "pencil"),
+        user
+    );
     let mut client = scram_client::<Sha256>(ChannelBinding::Unsupported);
-    assert_eq!(meet("SCRAM-SHA-256", &mut client, plain_offer(), "pencil"), user);
+    assert_eq!(
+        meet("SCRAM-SHA-256", &mut client, plain_offer(), "pencil"),
+        user
+    );
     let mut client = scram_client::<Sha1>(exporter());
-    assert_eq!(meet("SCRAM-SHA-1-PLUS", &mut client, full_offer(), "pencil"), user);
+    assert_eq!(
+        meet("SCRAM-SHA-1-PLUS", &mut client, full_offer(), "pencil"),
+        user
+    );
     let mut client = scram_client::<Sha256>(exporter());
-    assert_eq!(meet("SCRAM-SHA-256-PLUS", &mut client, full_offer(), "pencil"), user);
-    let credentials = ClientCredentials::default().with_username("user").with_password("pencil");
+    assert_eq!(
+        meet("SCRAM-SHA-256-PLUS", &mut client, full_offer(), "pencil"),
+        user
+    );
+    let credentials = ClientCredentials::default()
+        .with_username("user")
+        .with_password("pencil");
     let mut client = PlainClient::from_credentials(credentials).expect("complete");
     assert_eq!(meet("PLAIN", &mut client, full_offer(), "pencil"), user);
 }
@@ -98,9 +141,15 @@ fn clients_of_the_sasl_crate_are_refused() {
     let mut client = scram_client::<Sha256>(ChannelBinding::None);
     assert!(meet("SCRAM-SHA-256", &mut client, full_offer(), "another").is_err());
     let mut client = scram_client::<Sha256>(ChannelBinding::Unsupported);
-    assert!(meet("SCRAM-SHA-256", &mut client, full_offer(), "pencil").is_err(), "a downgrade");
+    assert!(
+        meet("SCRAM-SHA-256", &mut client, full_offer(), "pencil").is_err(),
+        "a downgrade"
+    );
     let mut client = scram_client::<Sha256>(ChannelBinding::TlsExporter(vec![8; 32]));
-    assert!(meet("SCRAM-SHA-256-PLUS", &mut client, full_offer(), "pencil").is_err(), "another channel");
+    assert!(
+        meet("SCRAM-SHA-256-PLUS", &mut client, full_offer(), "pencil").is_err(),
+        "another channel"
+    );
     let mut client = scram_client::<Sha256>(ChannelBinding::TlsUnique(vec![8; 12]));
     assert!(meet("SCRAM-SHA-256-PLUS", &mut client, full_offer(), "pencil").is_err());
     let mut client = PlainClient::new("user", "wrong");
@@ -136,23 +185,38 @@ impl Scripted {
     /// The client's last message, and the server's that is right for it.
     fn finals(&self, server_first: &str) -> (String, String) {
         let value = |name: &str| {
-            let attribute = server_first.split(',').find_map(|attribute| attribute.strip_prefix(name));
+            let attribute = server_first
+                .split(',')
+                .find_map(|attribute| attribute.strip_prefix(name));
             attribute.expect("the server sent it").to_owned()
         };
         let binding = STANDARD.encode([self.gs2_header.as_bytes(), self.bound_to].concat());
         let nonce = self.nonce.map_or_else(|| value("r="), str::to_owned);
-        let iterations = self.iterations.unwrap_or_else(|| value("i=").parse().expect("a number"));
+        let iterations = self
+            .iterations
+            .unwrap_or_else(|| value("i=").parse().expect("a number"));
         let without_proof = format!("c={binding},r={nonce}");
         let signed = format!("n=user,r=clientnonce,{server_first},{without_proof}");
         let salt = STANDARD.decode(value("s=")).expect("base64");
-        let salted = self.hash.salted_password(self.password.as_bytes(), &salt, iterations);
+        let salted = self
+            .hash
+            .salted_password(self.password.as_bytes(), &salt, iterations);
         let client_key = self.hash.hmac(&salted, b"Client Key");
-        let signature = self.hash.hmac(&self.hash.digest(&client_key), signed.as_bytes());
-        let proof: Vec<u8> = client_key.iter().zip(&signature).map(|(key, sign)| key ^ sign).collect();
+        let signature = self
+            .hash
+            .hmac(&self.hash.digest(&client_key), signed.as_bytes());
+        let proof: Vec<u8> = client_key
+            .iter()
+            .zip(&signature)
+            .map(|(key, sign)| key ^ sign)
+            .collect();
         let server_key = self.hash.hmac(&salted, b"Server Key");
         let server_signature = self.hash.hmac(&server_key, signed.as_bytes());
         let client_final = format!("{without_proof},p={}", STANDARD.encode(proof));
-        (client_final, format!("v={}", STANDARD.encode(server_signature)))
+        (
+            client_final,
+            format!("v={}", STANDARD.encode(server_signature)),
+        )
     }
 
     /// Plays it against a server that has the secret of "pencil", to its end.
@@ -171,7 +235,8 @@ impl Scripted {
         let Step::Challenge(challenge) = exchange.answer(secret, offer, &mut counting()) else {
             panic!("a challenge follows the secret");
         };
-        let (client_final, server_final) = self.finals(&String::from_utf8(challenge).expect("text"));
+        let (client_final, server_final) =
+            self.finals(&String::from_utf8(challenge).expect("text"));
         match exchange.respond(client_final.as_bytes(), offer) {
             Step::Done(data) => {
                 assert_eq!(String::from_utf8_lossy(&data), server_final);
@@ -187,7 +252,11 @@ impl Scripted {
 #[test]
 fn both_forms_of_a_password_log_in_by_every_mechanism() {
     let binding = |plus| -> (&'static str, &'static [u8]) {
-        if plus { ("p=tls-exporter,,", &EXPORTER) } else { ("n,,", b"") }
+        if plus {
+            ("p=tls-exporter,,", &EXPORTER)
+        } else {
+            ("n,,", b"")
+        }
     };
     for [typed, prepared, wrong] in [
         ["m²", "m2", "m3"],
@@ -203,48 +272,126 @@ fn both_forms_of_a_password_log_in_by_every_mechanism() {
                 }
                 Mechanism::Scram { hash, plus } => {
                     let (gs2_header, bound_to) = binding(plus);
-                    let client = Scripted { hash, gs2_header, bound_to, password, ..HONEST };
+                    let client = Scripted {
+                        hash,
+                        gs2_header,
+                        bound_to,
+                        password,
+                        ..HONEST
+                    };
                     client.outcome_with(mechanism.name(), &full_offer(), typed)
                 }
                 Mechanism::Plain => {
-                    match meet("PLAIN", &mut PlainClient::new("user", password), full_offer(), typed) {
+                    match meet(
+                        "PLAIN",
+                        &mut PlainClient::new("user", password),
+                        full_offer(),
+                        typed,
+                    ) {
                         Ok(_) => Ok(()),
                         Err(_) => Err(AuthError::WrongPassword),
                     }
                 }
             };
             assert_eq!(log_in(typed), Ok(()), "{typed} by {}", mechanism.name());
-            assert_eq!(log_in(prepared), Ok(()), "{prepared} for {typed} by {}", mechanism.name());
-            assert_eq!(log_in(wrong), Err(AuthError::WrongPassword), "{wrong} for {typed}");
+            assert_eq!(
+                log_in(prepared),
+                Ok(()),
+                "{prepared} for {typed} by {}",
+                mechanism.name()
+            );
+            assert_eq!(
+                log_in(wrong),
+                Err(AuthError::WrongPassword),
+                "{wrong} for {typed}"
+            );
         }
     }
 }
 
 #[test]
 fn each_binding_binds() {
-    let exporter = Scripted { gs2_header: "p=tls-exporter,,", bound_to: &EXPORTER, ..HONEST };
-    let end_point = Scripted { gs2_header: "p=tls-server-end-point,,", bound_to: &END_POINT, ..HONEST };
-    assert!(HONEST.outcome("SCRAM-SHA-512", &full_offer()).is_ok(), "the scripted client itself is right");
-    assert!(exporter.outcome("SCRAM-SHA-512-PLUS", &full_offer()).is_ok());
-    assert!(end_point.outcome("SCRAM-SHA-512-PLUS", &full_offer()).is_ok());
+    let exporter = Scripted {
+        gs2_header: "p=tls-exporter,,",
+        bound_to: &EXPORTER,
+        ..HONEST
+    };
+    let end_point = Scripted {
+        gs2_header: "p=tls-server-end-point,,",
+        bound_to: &END_POINT,
+        ..HONEST
+    };
+    assert!(
+        HONEST.outcome("SCRAM-SHA-512", &full_offer()).is_ok(),
+        "the scripted client itself is right"
+    );
+    assert!(
+        exporter
+            .outcome("SCRAM-SHA-512-PLUS", &full_offer())
+            .is_ok()
+    );
+    assert!(
+        end_point
+            .outcome("SCRAM-SHA-512-PLUS", &full_offer())
+            .is_ok()
+    );
 
-    let crossed = Scripted { bound_to: &END_POINT, ..exporter };
-    assert_eq!(crossed.outcome("SCRAM-SHA-512-PLUS", &full_offer()), Err(AuthError::BindingMismatch));
-    let unbound = Scripted { bound_to: b"", ..crossed };
-    assert_eq!(unbound.outcome("SCRAM-SHA-512-PLUS", &full_offer()), Err(AuthError::BindingMismatch));
-    let bound_by_n = Scripted { bound_to: &EXPORTER, ..HONEST };
-    assert_eq!(bound_by_n.outcome("SCRAM-SHA-512", &full_offer()), Err(AuthError::BindingMismatch));
+    let crossed = Scripted {
+        bound_to: &END_POINT,
+        ..exporter
+    };
+    assert_eq!(
+        crossed.outcome("SCRAM-SHA-512-PLUS", &full_offer()),
+        Err(AuthError::BindingMismatch)
+    );
+    let unbound = Scripted {
+        bound_to: b"",
+        ..crossed
+    };
+    assert_eq!(
+        unbound.outcome("SCRAM-SHA-512-PLUS", &full_offer()),
+        Err(AuthError::BindingMismatch)
+    );
+    let bound_by_n = Scripted {
+        bound_to: &EXPORTER,
+        ..HONEST
+    };
+    assert_eq!(
+        bound_by_n.outcome("SCRAM-SHA-512", &full_offer()),
+        Err(AuthError::BindingMismatch)
+    );
 }
 
 #[test]
 fn wrong_flags_fail_before_any_secret_is_asked_for() {
-    let fails = |gs2_header, name, offer: &Offer| Scripted { gs2_header, ..HONEST }.outcome(name, offer);
+    let fails = |gs2_header, name, offer: &Offer| {
+        Scripted {
+            gs2_header,
+            ..HONEST
+        }
+        .outcome(name, offer)
+    };
     let offer = full_offer();
-    assert_eq!(fails("y,,", "SCRAM-SHA-512", &offer), Err(AuthError::Downgrade));
-    assert!(fails("y,,", "SCRAM-SHA-512", &plain_offer()).is_ok(), "nothing was offered, so `y` is true");
-    assert_eq!(fails("y,,", "SCRAM-SHA-512-PLUS", &offer), Err(AuthError::Malformed));
-    assert_eq!(fails("n,,", "SCRAM-SHA-512-PLUS", &offer), Err(AuthError::Malformed));
-    assert_eq!(fails("p=tls-exporter,,", "SCRAM-SHA-512", &offer), Err(AuthError::Malformed));
+    assert_eq!(
+        fails("y,,", "SCRAM-SHA-512", &offer),
+        Err(AuthError::Downgrade)
+    );
+    assert!(
+        fails("y,,", "SCRAM-SHA-512", &plain_offer()).is_ok(),
+        "nothing was offered, so `y` is true"
+    );
+    assert_eq!(
+        fails("y,,", "SCRAM-SHA-512-PLUS", &offer),
+        Err(AuthError::Malformed)
+    );
+    assert_eq!(
+        fails("n,,", "SCRAM-SHA-512-PLUS", &offer),
+        Err(AuthError::Malformed)
+    );
+    assert_eq!(
+        fails("p=tls-exporter,,", "SCRAM-SHA-512", &offer),
+        Err(AuthError::Malformed)
+    );
     let unsupported = fails("p=tls-unique,,", "SCRAM-SHA-512-PLUS", &offer);
     assert_eq!(unsupported, Err(AuthError::UnsupportedBinding));
     assert!(!AuthError::UnsupportedBinding.is_failed_login());
@@ -252,10 +399,22 @@ fn wrong_flags_fail_before_any_secret_is_asked_for() {
 
 #[test]
 fn wrong_proofs_are_all_the_same_to_the_client() {
-    let replayed = Scripted { nonce: Some("clientnonceAAECAwQFBgcICQoLDA0ODxAREhMUFRYW"), ..HONEST };
-    let truncated = Scripted { nonce: Some("clientnonce"), ..HONEST };
-    let iterations = Scripted { iterations: Some(63), ..HONEST };
-    let password = Scripted { password: "pencils", ..HONEST };
+    let replayed = Scripted {
+        nonce: Some("clientnonceAAECAwQFBgcICQoLDA0ODxAREhMUFRYW"),
+        ..HONEST
+    };
+    let truncated = Scripted {
+        nonce: Some("clientnonce"),
+        ..HONEST
+    };
+    let iterations = Scripted {
+        iterations: Some(63),
+        ..HONEST
+    };
+    let password = Scripted {
+        password: "pencils",
+        ..HONEST
+    };
     for (client, error) in [
         (replayed, AuthError::NonceMismatch),
         (truncated, AuthError::NonceMismatch),
@@ -278,7 +437,10 @@ fn a_secret_of_another_hash_lets_nobody_in() {
     };
     let (client_final, _) = HONEST.finals(&String::from_utf8(challenge).expect("text"));
     let step = exchange.respond(client_final.as_bytes(), &full_offer());
-    assert!(matches!(step, Step::Failed(AuthError::WrongPassword)), "{step:?}");
+    assert!(
+        matches!(step, Step::Failed(AuthError::WrongPassword)),
+        "{step:?}"
+    );
 }
 
 #[test]
@@ -286,32 +448,52 @@ fn plain_shows_its_password_to_whom_asks() {
     let mut exchange = Exchange::new(Mechanism::Plain);
     assert_eq!(exchange.take_password(), None);
     let step = exchange.respond(b"user@localhost\0user\0token", &full_offer());
-    assert!(matches!(&step, Step::Ask { authzid: Some(authzid), .. } if authzid == "user@localhost"));
+    assert!(
+        matches!(&step, Step::Ask { authzid: Some(authzid), .. } if authzid == "user@localhost")
+    );
     assert_eq!(exchange.take_password().expect("shown").as_str(), "token");
     assert!(matches!(exchange.checked(true), Step::Done(data) if data.is_empty()));
-    assert!(matches!(exchange.checked(true), Step::Failed(_)), "once is enough");
+    assert!(
+        matches!(exchange.checked(true), Step::Failed(_)),
+        "once is enough"
+    );
 }
 
 #[test]
 fn nothing_is_done_out_of_turn() {
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
-    assert!(matches!(exchange.checked(true), Step::Failed(AuthError::Malformed)));
+    assert!(matches!(
+        exchange.checked(true),
+        Step::Failed(AuthError::Malformed)
+    ));
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
     let secret = secret(ScramHash::Sha1, "pencil", "c2FsdA==", 1);
-    assert!(matches!(exchange.answer(secret, &full_offer(), &mut counting()), Step::Failed(_)));
+    assert!(matches!(
+        exchange.answer(secret, &full_offer(), &mut counting()),
+        Step::Failed(_)
+    ));
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
     exchange.respond(b"n,,n=user,r=a", &full_offer());
-    assert!(matches!(exchange.respond(b"c=biws,r=a,p=AAAA", &full_offer()), Step::Failed(_)));
+    assert!(matches!(
+        exchange.respond(b"c=biws,r=a,p=AAAA", &full_offer()),
+        Step::Failed(_)
+    ));
 }
 
 #[test]
 fn a_message_is_bounded() {
     for mechanism in Mechanism::ALL {
-        let name =
-            "u".repeat(if mechanism == Mechanism::Plain { MAX_PLAIN_BYTES } else { MAX_MESSAGE_BYTES });
+        let name = "u".repeat(if mechanism == Mechanism::Plain {
+            MAX_PLAIN_BYTES
+        } else {
+            MAX_MESSAGE_BYTES
+        });
         for message in [format!("n,,n={name},r=a"), format!("\0{name}\0pencil")] {
             let step = Exchange::new(mechanism).respond(message.as_bytes(), &full_offer());
-            assert!(matches!(step, Step::Failed(AuthError::Malformed)), "{step:?}");
+            assert!(
+                matches!(step, Step::Failed(AuthError::Malformed)),
+                "{step:?}"
+            );
         }
     }
 }

@@ -19,7 +19,10 @@ fn plays(vector: &Vector, offer: &Offer) {
     let mut exchange = Exchange::new(mechanism(vector.mechanism));
     let hash = exchange.mechanism().hash().expect("SCRAM");
     let step = exchange.respond(vector.client_first.as_bytes(), offer);
-    assert!(matches!(&step, Step::Ask { username, authzid: None } if username == "user"), "{step:?}");
+    assert!(
+        matches!(&step, Step::Ask { username, authzid: None } if username == "user"),
+        "{step:?}"
+    );
     let secret = secret(hash, "pencil", vector.salt, 4096);
     match exchange.answer_with(secret, vector.server_nonce, vector.protection) {
         Step::Challenge(data) => assert_eq!(String::from_utf8_lossy(&data), vector.server_first),
@@ -31,7 +34,10 @@ fn plays(vector: &Vector, offer: &Offer) {
     }
     // A repeated message finds the exchange over.
     let step = exchange.respond(vector.client_final.as_bytes(), offer);
-    assert!(matches!(step, Step::Failed(AuthError::Malformed)), "{step:?}");
+    assert!(
+        matches!(step, Step::Failed(AuthError::Malformed)),
+        "{step:?}"
+    );
 }
 
 #[test]
@@ -91,8 +97,10 @@ fn sha_512() {
 #[test]
 fn xep_0474_section_5_3() {
     let mechanisms = [mechanism("SCRAM-SHA-1"), mechanism("SCRAM-SHA-1-PLUS")];
-    let bindings: [(BindingType, &[u8]); 2] =
-        [(BindingType::TlsServerEndPoint, b"another"), (BindingType::TlsExporter, b"THIS IS FAKE CB DATA")];
+    let bindings: [(BindingType, &[u8]); 2] = [
+        (BindingType::TlsServerEndPoint, b"another"),
+        (BindingType::TlsExporter, b"THIS IS FAKE CB DATA"),
+    ];
     let offer = Offer::of(&mechanisms, &bindings);
     let protection = offer.downgrade_protection(ScramHash::Sha1);
     assert_eq!(protection, "G6k/rBLDqgOhRRaCuuatSDFkJ08=");

@@ -36,7 +36,12 @@ pub enum Node {
 /// Building.
 impl Element {
     pub fn new(name: &str, ns: &str) -> Element {
-        Element { name: name.into(), namespace: ns.into(), attributes: Vec::new(), nodes: Vec::new() }
+        Element {
+            name: name.into(),
+            namespace: ns.into(),
+            attributes: Vec::new(),
+            nodes: Vec::new(),
+        }
     }
 
     /// Sets an attribute: one without prefix, or `xml:lang`.
@@ -76,11 +81,16 @@ impl Element {
         };
         let same = |attribute: &&mut Attribute| {
             *attribute.name == *name
-                && attribute.namespace.as_ref().map(|(uri, _)| uri) == namespace.as_ref().map(|(uri, _)| uri)
+                && attribute.namespace.as_ref().map(|(uri, _)| uri)
+                    == namespace.as_ref().map(|(uri, _)| uri)
         };
         match self.attributes.iter_mut().find(same) {
             Some(attribute) => attribute.value = value,
-            None => self.attributes.push(Attribute { namespace, name: name.into(), value }),
+            None => self.attributes.push(Attribute {
+                namespace,
+                name: name.into(),
+                value,
+            }),
         }
     }
 
@@ -99,7 +109,8 @@ impl Element {
 
     /// Removes all children of that name.
     pub fn remove(&mut self, name: &str, ns: &str) {
-        self.nodes.retain(|node| !matches!(node, Node::Element(element) if element.is(name, ns)));
+        self.nodes
+            .retain(|node| !matches!(node, Node::Element(element) if element.is(name, ns)));
     }
 }
 
@@ -119,27 +130,41 @@ impl Element {
 
     /// An attribute without prefix.
     pub fn attribute(&self, name: &str) -> Option<&str> {
-        let attribute = self.attributes.iter().find(|it| it.namespace.is_none() && *it.name == *name)?;
+        let attribute = self
+            .attributes
+            .iter()
+            .find(|it| it.namespace.is_none() && *it.name == *name)?;
         Some(&attribute.value)
     }
 
     /// An attribute with a prefix, by its namespace.
     pub fn attribute_ns(&self, name: &str, ns: &str) -> Option<&str> {
-        let is =
-            |it: &&Attribute| *it.name == *name && it.namespace.as_ref().is_some_and(|(uri, _)| **uri == *ns);
-        self.attributes.iter().find(is).map(|attribute| &*attribute.value)
+        let is = |it: &&Attribute| {
+            *it.name == *name && it.namespace.as_ref().is_some_and(|(uri, _)| **uri == *ns)
+        };
+        self.attributes
+            .iter()
+            .find(is)
+            .map(|attribute| &*attribute.value)
     }
 
     /// Names and values of the attributes without prefix.
     pub fn attributes(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.attributes.iter().filter(|it| it.namespace.is_none()).map(|it| (&*it.name, &*it.value))
+        self.attributes
+            .iter()
+            .filter(|it| it.namespace.is_none())
+            .map(|it| (&*it.name, &*it.value))
     }
 
     /// Namespace (empty without a prefix), name and value of all attributes.
     pub fn all_attributes(&self) -> impl Iterator<Item = (&str, &str, &str)> {
-        self.attributes
-            .iter()
-            .map(|it| (it.namespace.as_ref().map_or("", |(uri, _)| uri), &*it.name, &*it.value))
+        self.attributes.iter().map(|it| {
+            (
+                it.namespace.as_ref().map_or("", |(uri, _)| uri),
+                &*it.name,
+                &*it.value,
+            )
+        })
     }
 
     /// Elements and text in their order.
@@ -205,10 +230,15 @@ impl Element {
             match token {
                 Token::Start(start) if start.empty => element.push(Element::begin(&start, tokens)),
                 Token::Start(start) => {
-                    around.push(std::mem::replace(&mut element, Element::begin(&start, tokens)));
+                    around.push(std::mem::replace(
+                        &mut element,
+                        Element::begin(&start, tokens),
+                    ));
                 }
                 Token::Text(text) => element.push_text(&text.text),
-                Token::Character(character) => element.push_text(character.encode_utf8(&mut [0; 4])),
+                Token::Character(character) => {
+                    element.push_text(character.encode_utf8(&mut [0; 4]))
+                }
                 Token::End(_) => match around.pop() {
                     Some(parent) => {
                         let child = std::mem::replace(&mut element, parent);
@@ -224,13 +254,20 @@ impl Element {
     fn begin(start: &Start, tokens: &mut Tokens) -> Element {
         let scope = &mut tokens.scope;
         let attributes = tokens.attributes.iter().map(|attribute| Attribute {
-            namespace: attribute.namespace.map(|id| (scope.shared_uri(id), attribute.prefix.into())),
+            namespace: attribute
+                .namespace
+                .map(|id| (scope.shared_uri(id), attribute.prefix.into())),
             name: attribute.name.into(),
             value: attribute.value.as_ref().into(),
         });
         let attributes = attributes.collect();
         let namespace = tokens.scope.shared_uri(start.namespace);
-        Element { name: start.name.into(), namespace, attributes, nodes: Vec::new() }
+        Element {
+            name: start.name.into(),
+            namespace,
+            attributes,
+            nodes: Vec::new(),
+        }
     }
 }
 
@@ -273,15 +310,20 @@ impl Element {
                 escape::attribute(&attribute.name, &attribute.value, out);
                 continue;
             };
-            let declared = self
-                .attributes
-                .iter()
-                .take(index)
-                .any(|before| before.namespace.as_ref().is_some_and(|(_, before)| before == prefix));
+            let declared = self.attributes.iter().take(index).any(|before| {
+                before
+                    .namespace
+                    .as_ref()
+                    .is_some_and(|(_, before)| before == prefix)
+            });
             if **uri != *ns::XML && !declared {
                 escape::attribute(&format!("xmlns:{prefix}"), uri, out);
             }
-            escape::attribute(&format!("{prefix}:{}", attribute.name), &attribute.value, out);
+            escape::attribute(
+                &format!("{prefix}:{}", attribute.name),
+                &attribute.value,
+                out,
+            );
         }
     }
 }

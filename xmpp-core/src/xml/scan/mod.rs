@@ -67,7 +67,11 @@ impl Scanner {
 
     /// For a client's stream over WebSocket (RFC 7395).
     pub fn framed(limits: Limits) -> Scanner {
-        Scanner { is_framed: true, phase: Phase::Open, ..Scanner::new(limits) }
+        Scanner {
+            is_framed: true,
+            phase: Phase::Open,
+            ..Scanner::new(limits)
+        }
     }
 
     pub fn is_framed(&self) -> bool {
@@ -114,7 +118,9 @@ impl Scanner {
             Phase::Failed(error) => return Err(StreamError::clone(error)),
             Phase::OpenedEmpty => Ok(Some(Frame::Close)),
             _ if self.is_framed => self.scan().and_then(|frame| {
-                frame.map(|frame| header::of_framing(frame, &mut self.header_seen)).transpose()
+                frame
+                    .map(|frame| header::of_framing(frame, &mut self.header_seen))
+                    .transpose()
             }),
             _ => self.scan(),
         };
@@ -141,7 +147,11 @@ impl Scanner {
     /// the new stream's bytes would be read as the old one's.
     pub fn reset(&mut self) {
         self.forget_frame();
-        self.phase = if self.is_framed { Phase::Open } else { Phase::Start { fresh: true } };
+        self.phase = if self.is_framed {
+            Phase::Open
+        } else {
+            Phase::Start { fresh: true }
+        };
         self.header_seen = false;
         self.scope = StreamScope::default();
     }
@@ -236,7 +246,11 @@ impl Scanner {
     /// same error however they are cut.
     fn lex(&mut self) -> Result<Mark, StreamError> {
         let open = self.phase == Phase::Open;
-        let limit = if open { self.limits.stanza_bytes } else { self.limits.header_bytes };
+        let limit = if open {
+            self.limits.stanza_bytes
+        } else {
+            self.limits.header_bytes
+        };
         let bytes = self.inbox.frame_on(limit).as_bytes();
         let from = self.inbox.frame().len();
         let mut at = from;
@@ -247,7 +261,9 @@ impl Scanner {
             return Err(StreamError::not_well_formed("a control character"));
         }
         if self.is_framed && bytes.get(from..at).unwrap_or_default().contains(&BOUNDARY) {
-            return Err(StreamError::not_well_formed("a message ends within an element"));
+            return Err(StreamError::not_well_formed(
+                "a message ends within an element",
+            ));
         }
         self.inbox.scan(at - from);
         self.work += (at - from) as u64;
@@ -271,7 +287,11 @@ impl Scanner {
             .count();
         let next = text.as_bytes().get(spaces).copied();
         // A byte order mark is one only as the very first character.
-        let mark = if text.starts_with(BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len_utf8() } else { 0 };
+        let mark = if text.starts_with(BYTE_ORDER_MARK) {
+            BYTE_ORDER_MARK.len_utf8()
+        } else {
+            0
+        };
         if let Phase::Start { fresh } = &mut self.phase
             && std::mem::take(fresh)
             && mark > 0
@@ -296,7 +316,9 @@ impl Scanner {
     /// RFC 6120 has no condition of its own for text between stanzas; before the header it is no XML.
     fn text_between_frames(&self) -> StreamError {
         match self.phase {
-            Phase::Open => StreamError::new(StreamCondition::BadFormat).with_text("text between stanzas"),
+            Phase::Open => {
+                StreamError::new(StreamCondition::BadFormat).with_text("text between stanzas")
+            }
             _ => StreamError::not_well_formed("no stream header"),
         }
     }
@@ -314,10 +336,12 @@ impl Scanner {
             Mark::QuestionBegins if matches!(self.phase, Phase::Start { .. }) => Ok(None),
             Mark::QuestionBegins if self.is_framed && self.open.is_empty() => Ok(None),
             Mark::DeclarationEnds => self.declaration(),
-            Mark::QuestionBegins | Mark::Restricted => {
-                Err(StreamError::restricted_xml("comments, processing instructions and DTDs are not allowed"))
+            Mark::QuestionBegins | Mark::Restricted => Err(StreamError::restricted_xml(
+                "comments, processing instructions and DTDs are not allowed",
+            )),
+            Mark::EndTagBegins | Mark::Malformed => {
+                Err(StreamError::not_well_formed("markup that is none"))
             }
-            Mark::EndTagBegins | Mark::Malformed => Err(StreamError::not_well_formed("markup that is none")),
         }
     }
 
@@ -343,14 +367,19 @@ impl Scanner {
     fn end_tag(&mut self) -> Result<Option<Frame>, StreamError> {
         let frame = self.inbox.frame();
         let tag = frame.get(self.lexer.tag_at..).unwrap_or_default();
-        let name = tag.strip_prefix("</").and_then(|rest| rest.strip_suffix('>')).unwrap_or_default();
+        let name = tag
+            .strip_prefix("</")
+            .and_then(|rest| rest.strip_suffix('>'))
+            .unwrap_or_default();
         let name = name.trim_end_matches(chars::SPACE);
         let opened_as = match self.open.last() {
             Some(at) => tag_name(frame.get(*at as usize..).unwrap_or_default(), name.len()),
             None => self.scope.name(),
         };
         if name != opened_as {
-            return Err(StreamError::not_well_formed("an end tag without its start tag"));
+            return Err(StreamError::not_well_formed(
+                "an end tag without its start tag",
+            ));
         }
         self.work += name.len() as u64;
         match self.open.pop() {
@@ -386,7 +415,11 @@ impl Scanner {
         self.scope = scope;
         self.next_frame();
         self.header_seen = true;
-        self.phase = if empty { Phase::OpenedEmpty } else { Phase::Open };
+        self.phase = if empty {
+            Phase::OpenedEmpty
+        } else {
+            Phase::Open
+        };
         Ok(Frame::Header(header))
     }
 
@@ -395,7 +428,9 @@ impl Scanner {
         let text = self.inbox.frame();
         let read = read::frame(text, scope, self.content, self.limits, &mut self.scratch)?;
         if read.length != text.len() {
-            return Err(StreamError::not_well_formed("markup that is not well-formed"));
+            return Err(StreamError::not_well_formed(
+                "markup that is not well-formed",
+            ));
         }
         self.work += read.work;
         self.has_normalized_resource = read.has_normalized_resource;

@@ -29,7 +29,9 @@ fn a_new_stream_in_the_same_bytes() {
     scanner.reset();
     assert!(!scanner.header_seen());
     assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Stanza(stanza))) if stanza.kind == Kind::Presence));
+    assert!(
+        matches!(scanner.next(), Ok(Some(Frame::Stanza(stanza))) if stanza.kind == Kind::Presence)
+    );
     assert!(matches!(scanner.next(), Ok(None)) && scanner.is_idle());
 }
 
@@ -48,7 +50,13 @@ fn a_new_stream_cut_in_the_middle() {
 /// RFC 6120 section 5.4.3.3: bytes behind `<starttls/>` are seen, whatever they are, and never read.
 #[test]
 fn bytes_behind_starttls() {
-    for behind in [&b"<presence/>"[..], b"\x16\x03\x01\xff\xfe", b"\xc3", b"\n", b""] {
+    for behind in [
+        &b"<presence/>"[..],
+        b"\x16\x03\x01\xff\xfe",
+        b"\xc3",
+        b"\n",
+        b"",
+    ] {
         let mut scanner = open();
         scanner.feed(&[b"<starttls/>", behind].concat());
         assert!(is_element(scanner.next(), "starttls"));
@@ -67,7 +75,13 @@ fn bytes_behind_starttls() {
 #[test]
 fn nothing_is_kept_between_stanzas() {
     let mut scanner = open();
-    for bytes in [&b" "[..], b"\n\n", b"<presence/>", b"<presence/> ", b"<a>b</a>"] {
+    for bytes in [
+        &b" "[..],
+        b"\n\n",
+        b"<presence/>",
+        b"<presence/> ",
+        b"<a>b</a>",
+    ] {
         scanner.feed(bytes);
         while let Ok(Some(_)) = scanner.next() {}
         assert_eq!(scanner.memory(), 0);
@@ -83,7 +97,11 @@ fn little_is_kept_of_a_large_segment() {
     let mut scanner = open();
     scanner.feed(format!("<message><body>{}</body></message><", "x".repeat(16_000)).as_bytes());
     while let Ok(Some(_)) = scanner.next() {}
-    assert!(!scanner.is_idle() && scanner.memory() < 100, "{}", scanner.memory());
+    assert!(
+        !scanner.is_idle() && scanner.memory() < 100,
+        "{}",
+        scanner.memory()
+    );
 }
 
 #[test]
@@ -103,15 +121,24 @@ fn nothing_is_kept_behind_the_end() {
 
 #[test]
 fn limits_change() {
-    let mut scanner = Scanner::new(Limits { stanza_bytes: 20, ..Limits::default() });
+    let mut scanner = Scanner::new(Limits {
+        stanza_bytes: 20,
+        ..Limits::default()
+    });
     scanner.feed(HEADER);
     assert!(matches!(scanner.next(), Ok(Some(_))));
     scanner.set_limits(Limits::default());
     scanner.feed(b"<presence><show>away</show></presence>");
     assert!(matches!(scanner.next(), Ok(Some(Frame::Stanza(_)))));
-    scanner.set_limits(Limits { stanza_bytes: 20, ..Limits::default() });
+    scanner.set_limits(Limits {
+        stanza_bytes: 20,
+        ..Limits::default()
+    });
     scanner.feed(b"<presence><show>away</show></presence>");
-    assert_eq!(scanner.next().map_err(|error| error.condition).err(), Some(StreamCondition::PolicyViolation));
+    assert_eq!(
+        scanner.next().map_err(|error| error.condition).err(),
+        Some(StreamCondition::PolicyViolation)
+    );
 }
 
 #[test]
@@ -120,10 +147,17 @@ fn other_content_namespaces() {
     scanner.feed(b"<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' xmlns:db='jabber:server:dialback'>");
     scanner
         .feed(b"<message from='a' to='b'><body>x</body></message><db:result from='a' to='b'>y</db:result>");
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.content_ns == ns::SERVER));
-    let Ok(Some(Frame::Stanza(stanza))) = scanner.next() else { panic!("a stanza") };
+    assert!(
+        matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.content_ns == ns::SERVER)
+    );
+    let Ok(Some(Frame::Stanza(stanza))) = scanner.next() else {
+        panic!("a stanza")
+    };
     // What inherits the namespace of a server's stream inherits that of a client's.
-    assert_eq!(stanza.payload.get("body", ns::CLIENT), Some(Element::new("body", ns::CLIENT).text("x")));
+    assert_eq!(
+        stanza.payload.get("body", ns::CLIENT),
+        Some(Element::new("body", ns::CLIENT).text("x"))
+    );
     assert!(is_element(scanner.next(), "result"));
 }
 
@@ -131,5 +165,9 @@ fn other_content_namespaces() {
 #[test]
 fn small_when_idle() {
     assert!(size_of::<Scanner>() <= 320, "{}", size_of::<Scanner>());
-    assert!(size_of::<crate::Stanza>() <= 104, "{}", size_of::<crate::Stanza>());
+    assert!(
+        size_of::<crate::Stanza>() <= 104,
+        "{}",
+        size_of::<crate::Stanza>()
+    );
 }

@@ -42,14 +42,22 @@ impl Jwt {
     pub fn new(settings: &JwtDirectory, patience: Duration) -> Result<Jwt, String> {
         let client = HttpClient::new(settings.ca.as_deref(), patience / 2)
             .map_err(|error| format!("auth.jwt.ca: {error}"))?;
-        Ok(Jwt { settings: settings.clone(), client, keys: Mutex::default() })
+        Ok(Jwt {
+            settings: settings.clone(),
+            client,
+            keys: Mutex::default(),
+        })
     }
 
     /// The last keys serve while their service is away.
     async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
-        let Some(url) = &self.settings.jwks_url else { return Ok(Vec::new()) };
+        let Some(url) = &self.settings.jwks_url else {
+            return Ok(Vec::new());
+        };
         let fits = |key: &&Jwk| {
-            (token.key_id.is_none() || key.common.key_id.is_none() || key.common.key_id == token.key_id)
+            (token.key_id.is_none()
+                || key.common.key_id.is_none()
+                || key.common.key_id == token.key_id)
                 && key
                     .common
                     .key_algorithm
@@ -57,13 +65,25 @@ impl Jwt {
                 && !matches!(key.algorithm, AlgorithmParameters::OctetKey(_))
         };
         let mut keys = self.keys.lock().await;
-        let pause = if keys.known.iter().any(|key| fits(&key)) { FRESH } else { AGAIN };
+        let pause = if keys.known.iter().any(|key| fits(&key)) {
+            FRESH
+        } else {
+            AGAIN
+        };
         if keys.asked.is_none_or(|asked| asked.elapsed() > pause) {
-            keys.failure = self.fetch(url.as_str()).await.map(|known| keys.known = known).err();
+            keys.failure = self
+                .fetch(url.as_str())
+                .await
+                .map(|known| keys.known = known)
+                .err();
             keys.asked = Some(Instant::now());
         }
-        let found: Vec<_> =
-            keys.known.iter().filter(fits).filter_map(|key| DecodingKey::from_jwk(key).ok()).collect();
+        let found: Vec<_> = keys
+            .known
+            .iter()
+            .filter(fits)
+            .filter_map(|key| DecodingKey::from_jwk(key).ok())
+            .collect();
         match &keys.failure {
             Some(why) if found.is_empty() => {
                 Err(StoreError::Unavailable(format!("auth.jwt.jwks_url: {why}")))
@@ -74,10 +94,15 @@ impl Jwt {
 
     /// Keys of unknown kinds are passed over (RFC 7517 section 5).
     async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, String> {
-        let body =
-            self.client.send(Request::get(url), Bytes::new()).await.map_err(|error| error.to_string())?;
+        let body = self
+            .client
+            .send(Request::get(url), Bytes::new())
+            .await
+            .map_err(|error| error.to_string())?;
         let set: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let keys = set["keys"].as_array().ok_or("the answer is no set of keys")?;
+        let keys = set["keys"]
+            .as_array()
+            .ok_or("the answer is no set of keys")?;
         Ok(keys.iter().cloned().filter_map(parse_key).collect())
     }
 
@@ -86,7 +111,12 @@ impl Jwt {
         if !token.is_symmetric() {
             return self.public_keys(token).await;
         }
-        Ok(self.settings.secret.iter().map(|own| DecodingKey::from_secret(own.reveal().as_bytes())).collect())
+        Ok(self
+            .settings
+            .secret
+            .iter()
+            .map(|own| DecodingKey::from_secret(own.reveal().as_bytes()))
+            .collect())
     }
 }
 
@@ -99,9 +129,15 @@ fn parse_key(mut key: Value) -> Option<Jwk> {
             "n" | "e" | "x" | "y" => {
                 // The members of other key types may be present as null.
                 let Some(text) = value.as_str() else { continue };
-                let text = text.trim_end_matches('=').replace('+', "-").replace('/', "_");
+                let text = text
+                    .trim_end_matches('=')
+                    .replace('+', "-")
+                    .replace('/', "_");
                 let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
-                let number = bytes.strip_prefix(&[0]).filter(|_| name == "n").unwrap_or(&bytes);
+                let number = bytes
+                    .strip_prefix(&[0])
+                    .filter(|_| name == "n")
+                    .unwrap_or(&bytes);
                 *value = URL_SAFE_NO_PAD.encode(number).into();
             }
             _ => {}
@@ -128,7 +164,9 @@ impl Authenticator for Jwt {
                 Some(_) if identified.account.local() != user => Err(Rejection::OtherUser),
                 _ => Ok(identified),
             });
-            Ok(identified.inspect_err(|reason| tracing::info!(user, domain, %reason, "JWT rejected")).ok())
+            Ok(identified
+                .inspect_err(|reason| tracing::info!(user, domain, %reason, "JWT rejected"))
+                .ok())
         })
     }
 

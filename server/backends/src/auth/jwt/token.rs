@@ -65,13 +65,21 @@ impl<'a> Token<'a> {
     }
 
     pub fn is_symmetric(&self) -> bool {
-        matches!(self.algorithm, Algorithm::HS256 | Algorithm::HS384 | Algorithm::HS512)
+        matches!(
+            self.algorithm,
+            Algorithm::HS256 | Algorithm::HS384 | Algorithm::HS512
+        )
     }
 
     pub fn verify(&self, keys: &[DecodingKey]) -> Result<Claims, Rejection> {
         let has_signed = |key: &DecodingKey| {
-            jsonwebtoken::crypto::verify(self.signature, self.signed.as_bytes(), key, self.algorithm)
-                .unwrap_or(false)
+            jsonwebtoken::crypto::verify(
+                self.signature,
+                self.signed.as_bytes(),
+                key,
+                self.algorithm,
+            )
+            .unwrap_or(false)
         };
         match keys {
             [] => Err(Rejection::NoKey),
@@ -89,35 +97,59 @@ impl Claims {
         domain: &str,
         now: SystemTime,
     ) -> Result<Identified, Rejection> {
-        let (claims, now) = (&self.0, now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64());
+        let (claims, now) = (
+            &self.0,
+            now.duration_since(UNIX_EPOCH)
+                .unwrap_or_default()
+                .as_secs_f64(),
+        );
         let expires = claims["exp"].as_f64().ok_or(Rejection::NoExpiry)?;
         if expires < now - LEEWAY_SECONDS {
             return Err(Rejection::Expired);
         }
         if !claims["nbf"].is_null()
-            && claims["nbf"].as_f64().is_none_or(|begins| begins > now + LEEWAY_SECONDS)
+            && claims["nbf"]
+                .as_f64()
+                .is_none_or(|begins| begins > now + LEEWAY_SECONDS)
         {
             return Err(Rejection::NotYetValid);
         }
-        if settings.issuer.as_deref().is_some_and(|issuer| !self.texts("iss").contains(&issuer)) {
+        if settings
+            .issuer
+            .as_deref()
+            .is_some_and(|issuer| !self.texts("iss").contains(&issuer))
+        {
             return Err(Rejection::Issuer);
         }
         // Section 4.1.3: a token that names audiences is valid only for them, also when none is configured here.
         let audiences = self.texts("aud");
-        if !settings.audience.as_deref().map_or(audiences.is_empty(), |ours| audiences.contains(&ours)) {
+        if !settings
+            .audience
+            .as_deref()
+            .map_or(audiences.is_empty(), |ours| audiences.contains(&ours))
+        {
             return Err(Rejection::Audience);
         }
         let name = identifier(&claims[&settings.claim]).ok_or(Rejection::NoAccount)?;
-        let account =
-            if name.contains('@') { BareJid::parse(&name) } else { BareJid::new(Some(&name), domain) };
-        let account = account.ok().filter(BareJid::is_strict).ok_or(Rejection::NoAccount)?;
+        let account = if name.contains('@') {
+            BareJid::parse(&name)
+        } else {
+            BareJid::new(Some(&name), domain)
+        };
+        let account = account
+            .ok()
+            .filter(BareJid::is_strict)
+            .ok_or(Rejection::NoAccount)?;
         if account.domain() != domain {
             return Err(Rejection::OtherDomain);
         }
         if settings.claim == "email" {
             self.check_email(settings.email_verification)?;
         }
-        Ok(Identified { account, until: Some((expires * 1000.0) as u64) })
+        Ok(Identified {
+            account,
+            until: Some((expires * 1000.0) as u64),
+        })
     }
 
     /// Until it is verified, `email` is whatever the user typed (OpenID Connect Core sections 5.1 and 5.7).
@@ -143,13 +175,21 @@ impl Claims {
 
 /// Accepts base64 padding, which AWS load balancers add.
 fn decode(part: &str) -> Result<Value, Rejection> {
-    let json = URL_SAFE_NO_PAD.decode(part.trim_end_matches('=')).map_err(|_| Rejection::Malformed)?;
-    serde_json::from_slice(&json).ok().filter(Value::is_object).ok_or(Rejection::Malformed)
+    let json = URL_SAFE_NO_PAD
+        .decode(part.trim_end_matches('='))
+        .map_err(|_| Rejection::Malformed)?;
+    serde_json::from_slice(&json)
+        .ok()
+        .filter(Value::is_object)
+        .ok_or(Rejection::Malformed)
 }
 
 /// Some issuers write database ids as JSON numbers.
 pub fn identifier(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned).or_else(|| value.as_u64().map(|number| number.to_string()))
+    value
+        .as_str()
+        .map(str::to_owned)
+        .or_else(|| value.as_u64().map(|number| number.to_string()))
 }
 
 impl fmt::Display for Rejection {
@@ -157,7 +197,9 @@ impl fmt::Display for Rejection {
         f.write_str(match self {
             Rejection::Malformed => "the password is not a signed JWT",
             Rejection::Algorithm => "the algorithm (alg) is missing or unsupported",
-            Rejection::NoKey => "no key in auth.jwt.secret or auth.jwt.jwks_url matches alg and kid",
+            Rejection::NoKey => {
+                "no key in auth.jwt.secret or auth.jwt.jwks_url matches alg and kid"
+            }
             Rejection::Signature => "the signature is invalid",
             Rejection::NoExpiry => "exp is missing or not a number",
             Rejection::Expired => "the token has expired",

@@ -6,7 +6,9 @@ use std::io;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-use ldap3::{LdapConnAsync, LdapConnSettings, LdapError, Scope, SearchEntry, StdStream, ldap_escape};
+use ldap3::{
+    LdapConnAsync, LdapConnSettings, LdapError, Scope, SearchEntry, StdStream, ldap_escape,
+};
 use meerkat_config::{LdapDirectory, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{Reach, tls_config};
@@ -36,8 +38,12 @@ enum Outcome {
 
 impl Ldap {
     pub fn new(settings: &LdapDirectory) -> Result<Ldap, String> {
-        let tls = tls_config(settings.ca.as_deref()).map_err(|error| format!("auth.ldap.ca: {error}"))?;
-        let ldap = Ldap { settings: settings.clone(), tls: Arc::new(tls) };
+        let tls =
+            tls_config(settings.ca.as_deref()).map_err(|error| format!("auth.ldap.ca: {error}"))?;
+        let ldap = Ldap {
+            settings: settings.clone(),
+            tls: Arc::new(tls),
+        };
         match ldap3::parse_filter(ldap.filter("user", "domain")) {
             Ok(_) => Ok(ldap),
             Err(()) => Err(format!(
@@ -48,27 +54,48 @@ impl Ldap {
     }
 
     fn filter(&self, user: &str, domain: &str) -> String {
-        let more = self.settings.filter.replace("{domain}", &ldap_escape(domain));
+        let more = self
+            .settings
+            .filter
+            .replace("{domain}", &ldap_escape(domain));
         let (prefix, suffix) = self.affixes(domain);
-        format!("(&({}={}){more})", self.settings.attribute, ldap_escape(format!("{prefix}{user}{suffix}")))
+        format!(
+            "(&({}={}){more})",
+            self.settings.attribute,
+            ldap_escape(format!("{prefix}{user}{suffix}"))
+        )
     }
 
     /// The text before and after the localpart in the attribute's value.
     fn affixes(&self, domain: &str) -> (String, String) {
-        let (prefix, suffix) = self.settings.attribute_value.split_once("{user}").unwrap_or_default();
-        (prefix.replace("{domain}", domain), suffix.replace("{domain}", domain))
+        let (prefix, suffix) = self
+            .settings
+            .attribute_value
+            .split_once("{user}")
+            .unwrap_or_default();
+        (
+            prefix.replace("{domain}", domain),
+            suffix.replace("{domain}", domain),
+        )
     }
 
     /// LDAP treats more spellings as equal than a JID does, and each of them would become an account of its own.
     fn is_entry_of(&self, entry: &SearchEntry, user: &str, domain: &str) -> bool {
         let (prefix, suffix) = self.affixes(domain);
         // The server has compared the whole value. It may return the attribute under another of its names.
-        let mut values =
-            entry.attrs.iter().filter(|(name, _)| !disabled::is_status(name)).flat_map(|(_, all)| all);
+        let mut values = entry
+            .attrs
+            .iter()
+            .filter(|(name, _)| !disabled::is_status(name))
+            .flat_map(|(_, all)| all);
         values.any(|value| {
             let end = value.len().saturating_sub(suffix.len());
-            let is_framed = value.get(..prefix.len()).is_some_and(|text| text.eq_ignore_ascii_case(&prefix))
-                && value.get(end..).is_some_and(|text| text.eq_ignore_ascii_case(&suffix));
+            let is_framed = value
+                .get(..prefix.len())
+                .is_some_and(|text| text.eq_ignore_ascii_case(&prefix))
+                && value
+                    .get(end..)
+                    .is_some_and(|text| text.eq_ignore_ascii_case(&suffix));
             let name = value.get(prefix.len()..end).filter(|_| is_framed);
             name.is_some_and(|name| {
                 BareJid::new(Some(name), domain).is_ok_and(|jid| jid.local() == Some(user))
@@ -77,8 +104,21 @@ impl Ldap {
     }
 
     /// A user is known only if exactly one entry matches.
-    async fn check(&self, user: &str, domain: &str, password: Option<&str>) -> Result<Outcome, LdapError> {
-        let LdapDirectory { url, base, attribute, bind_dn, starttls, refuse_disabled, .. } = &self.settings;
+    async fn check(
+        &self,
+        user: &str,
+        domain: &str,
+        password: Option<&str>,
+    ) -> Result<Outcome, LdapError> {
+        let LdapDirectory {
+            url,
+            base,
+            attribute,
+            bind_dn,
+            starttls,
+            refuse_disabled,
+            ..
+        } = &self.settings;
         let base = base.as_deref().unwrap_or_default();
         let mut attempts = Vec::new();
         for url in url.iter().flat_map(|urls| &urls.0) {
@@ -92,8 +132,10 @@ impl Ldap {
         }
         let mut attributes = vec![attribute.as_str()];
         attributes.extend(disabled::ATTRIBUTES);
-        let (found, _) =
-            ldap.search(base, Scope::Subtree, &self.filter(user, domain), attributes).await?.success()?;
+        let (found, _) = ldap
+            .search(base, Scope::Subtree, &self.filter(user, domain), attributes)
+            .await?
+            .success()?;
         let mut found = found
             .into_iter()
             .map(SearchEntry::construct)
@@ -106,7 +148,9 @@ impl Ldap {
             }
             Some(_) => Outcome::Accepted,
         };
-        let Some(password) = password else { return Ok(outcome) };
+        let Some(password) = password else {
+            return Ok(outcome);
+        };
         // Bind for an unknown user too, so that timing reveals little about which users exist.
         let dn = entry.map_or_else(|| format!("{attribute}=-,{base}"), |entry| entry.dn);
         let bound = ldap.simple_bind(&dn, password).await?;
@@ -129,7 +173,9 @@ async fn open(
     let (scheme, rest) = url.as_str().split_once("://").ok_or_else(invalid)?;
     let authority = rest.split(['/', '?']).next().unwrap_or_default();
     let authority: hyper::http::uri::Authority = authority.parse().map_err(|_| invalid())?;
-    let port = authority.port_u16().unwrap_or(if scheme == "ldaps" { 636 } else { 389 });
+    let port = authority
+        .port_u16()
+        .unwrap_or(if scheme == "ldaps" { 636 } else { 389 });
     let stream = connect(Reach::Any.addresses(authority.host()).await?, port).await?;
     let settings = LdapConnSettings::new()
         .set_config(tls)
@@ -147,8 +193,13 @@ impl Authenticator for Ldap {
     ) -> StoreFut<'a, Option<Identified>> {
         Box::pin(async move {
             // A bind without a password succeeds (RFC 4513 section 5.1.2).
-            let Some(user) = user.filter(|_| !secret.is_empty()) else { return Ok(None) };
-            let outcome = self.check(user, domain, Some(secret)).await.map_err(unavailable)?;
+            let Some(user) = user.filter(|_| !secret.is_empty()) else {
+                return Ok(None);
+            };
+            let outcome = self
+                .check(user, domain, Some(secret))
+                .await
+                .map_err(unavailable)?;
             if outcome == Outcome::Disabled {
                 tracing::info!(user, domain, "login rejected: the LDAP entry is disabled");
             }
@@ -158,7 +209,9 @@ impl Authenticator for Ldap {
 
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>> {
         Box::pin(async move {
-            Ok(Some(self.check(user, domain, None).await.map_err(unavailable)? != Outcome::Unknown))
+            Ok(Some(
+                self.check(user, domain, None).await.map_err(unavailable)? != Outcome::Unknown,
+            ))
         })
     }
 

@@ -38,7 +38,9 @@ impl<'a> Writer<'a> {
 
     /// Returns the size of the file, or `None` if it does not exist.
     pub fn append(&mut self, path: &Path, name: &Path) -> Result<Option<u64>, ArchiveError> {
-        let Some(file) = copying::open(path)? else { return Ok(None) };
+        let Some(file) = copying::open(path)? else {
+            return Ok(None);
+        };
         let metadata = file.metadata().map_err(copying::at(path))?;
         let mut header = Header::new_gnu();
         header.set_entry_type(EntryType::Regular);
@@ -48,7 +50,9 @@ impl<'a> Writer<'a> {
         header.set_gid(metadata.gid().into());
         header.set_mtime(metadata.mtime().try_into().unwrap_or_default());
         let mut content = File::take(file, metadata.len());
-        self.0.append_data(&mut header, name, &mut content).map_err(ArchiveError::Write)?;
+        self.0
+            .append_data(&mut header, name, &mut content)
+            .map_err(ArchiveError::Write)?;
         if content.limit() > 0 {
             return Err(copying::at(path)(io::ErrorKind::UnexpectedEof.into()).into());
         }
@@ -56,20 +60,28 @@ impl<'a> Writer<'a> {
     }
 
     pub fn finish(mut self) -> Result<(), ArchiveError> {
-        self.0.finish().and_then(|()| self.0.get_mut().flush()).map_err(ArchiveError::Write)
+        self.0
+            .finish()
+            .and_then(|()| self.0.get_mut().flush())
+            .map_err(ArchiveError::Write)
     }
 }
 
 /// Unpacks an archive into an empty directory. Owners, modes and times are ignored.
 pub fn extract(input: &mut dyn Read, folder: &Path) -> Result<(), ArchiveError> {
-    let mut input = Input { reader: input, has_ended: false };
+    let mut input = Input {
+        reader: input,
+        has_ended: false,
+    };
     let extracted = extract_entries(&mut input, folder);
     // A complete archive is never read past its end.
     if input.has_ended {
         return Err(ArchiveError::Truncated);
     }
     extracted?;
-    io::copy(&mut input.take(PADDING_MAX_BYTES), &mut io::sink()).map(drop).map_err(ArchiveError::Read)
+    io::copy(&mut input.take(PADDING_MAX_BYTES), &mut io::sink())
+        .map(drop)
+        .map_err(ArchiveError::Read)
 }
 
 fn extract_entries(input: &mut Input<'_>, folder: &Path) -> Result<(), ArchiveError> {
@@ -88,18 +100,30 @@ fn extract_entries(input: &mut Input<'_>, folder: &Path) -> Result<(), ArchiveEr
     }
     // The end marker is two blocks of zeros, and the library stops after the first.
     let mut block = [0; BLOCK_BYTES];
-    archive.into_inner().read_exact(&mut block).map_err(ArchiveError::Read)?;
-    if block == [0; BLOCK_BYTES] { Ok(()) } else { Err(ArchiveError::Truncated) }
+    archive
+        .into_inner()
+        .read_exact(&mut block)
+        .map_err(ArchiveError::Read)?;
+    if block == [0; BLOCK_BYTES] {
+        Ok(())
+    } else {
+        Err(ArchiveError::Truncated)
+    }
 }
 
 /// `None` for a path that is absolute or contains `..`.
 fn relative(path: &Path) -> Option<PathBuf> {
     let parts = path.components().filter(|part| *part != Component::CurDir);
-    parts.map(|part| matches!(part, Component::Normal(_)).then_some(part)).collect()
+    parts
+        .map(|part| matches!(part, Component::Normal(_)).then_some(part))
+        .collect()
 }
 
 fn is_in_layout(name: &Path) -> bool {
-    let is_below = |folder: &&str| name.parent().is_some_and(|parent| parent.starts_with(folder));
+    let is_below = |folder: &&str| {
+        name.parent()
+            .is_some_and(|parent| parent.starts_with(folder))
+    };
     name == Path::new(DATABASE) || [UPLOADS, COLD, TLS].iter().any(is_below)
 }
 

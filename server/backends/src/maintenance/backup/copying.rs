@@ -48,10 +48,17 @@ impl Scratch {
             Ok(()) | Err(TryLockError::Error(_)) => {}
         }
         for left in entries(path)? {
-            let removed = if left.is_dir() { fs::remove_dir_all(&left) } else { fs::remove_file(&left) };
+            let removed = if left.is_dir() {
+                fs::remove_dir_all(&left)
+            } else {
+                fs::remove_file(&left)
+            };
             removed.map_err(at(&left))?;
         }
-        Ok(Scratch { folder: Unfinished(path.to_owned()), _lock: lock })
+        Ok(Scratch {
+            folder: Unfinished(path.to_owned()),
+            _lock: lock,
+        })
     }
 
     pub fn path(&self) -> &Path {
@@ -71,7 +78,9 @@ impl Unfinished {
         let path = suffixed(finished, ".unfinished");
         match DirBuilder::new().mode(0o700).create(&path) {
             Ok(()) => Ok(Unfinished(path)),
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(CopyError::Unfinished(path)),
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                Err(CopyError::Unfinished(path))
+            }
             Err(error) => Err(CopyError::File { path, error }),
         }
     }
@@ -96,7 +105,9 @@ impl Drop for Unfinished {
 /// Returns the size, or `None` if neither file exists. An existing file of the right size is kept: blobs never change.
 pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u64>, CopyError> {
     let copied = to.metadata().ok().map(|file| file.len());
-    let Some(mut source) = open(from)? else { return Ok(copied) };
+    let Some(mut source) = open(from)? else {
+        return Ok(copied);
+    };
     let bytes = source.metadata().map_err(at(from))?.len();
     if copied == Some(bytes) {
         return Ok(copied);
@@ -121,11 +132,17 @@ pub fn open(path: &Path) -> Result<Option<File>, CopyError> {
 /// Creates a file and its parents, and returns its size.
 pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
     to.parent().map_or(Ok(()), create_folder)?;
-    let mut target = OpenOptions::new().write(true).create_new(true).mode(0o600).open(to).map_err(at(to))?;
+    let mut target = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(to)
+        .map_err(at(to))?;
     let mut bytes = 0;
     loop {
         // All of a large file at once would keep a server's commits from the disk.
-        let copied = io::copy(&mut source.by_ref().take(SYNC_BYTES), &mut target).map_err(at(to))?;
+        let copied =
+            io::copy(&mut source.by_ref().take(SYNC_BYTES), &mut target).map_err(at(to))?;
         target.sync_all().map_err(at(to))?;
         bytes += copied;
         if copied < SYNC_BYTES {
@@ -135,7 +152,11 @@ pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
 }
 
 fn create_folder(folder: &Path) -> Result<(), CopyError> {
-    DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(at(folder))
+    DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(folder)
+        .map_err(at(folder))
 }
 
 /// Copies all files below a folder, if there is one.
@@ -151,7 +172,8 @@ pub fn copy_folder(from: &Path, to: &Path, transfer: Transfer) -> Result<Files, 
 /// A file that another program has written: for nobody else's eyes, and on the disk. Gives its bytes.
 pub fn finish_file(path: &Path) -> Result<u64, CopyError> {
     let file = File::open(path).map_err(at(path))?;
-    file.set_permissions(Permissions::from_mode(0o600)).map_err(at(path))?;
+    file.set_permissions(Permissions::from_mode(0o600))
+        .map_err(at(path))?;
     file.sync_all().map_err(at(path))?;
     Ok(file.metadata().map_err(at(path))?.len())
 }
@@ -159,8 +181,13 @@ pub fn finish_file(path: &Path) -> Result<u64, CopyError> {
 /// Durable when this returns.
 pub fn rename(from: &Path, to: &Path) -> Result<(), CopyError> {
     fs::rename(from, to).map_err(at(to))?;
-    let folder = to.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(at(folder))
+    let folder = to
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty())
+        .unwrap_or(Path::new("."));
+    File::open(folder)
+        .and_then(|folder| folder.sync_all())
+        .map_err(at(folder))
 }
 
 /// A missing file is no error.
@@ -188,7 +215,9 @@ pub fn sync_folders(folder: &Path) -> Result<(), CopyError> {
     for inner in entries(folder)?.iter().filter(|entry| entry.is_dir()) {
         sync_folders(inner)?;
     }
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(at(folder))
+    File::open(folder)
+        .and_then(|folder| folder.sync_all())
+        .map_err(at(folder))
 }
 
 pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
@@ -209,12 +238,20 @@ pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
     if !rustix::process::geteuid().is_root() {
         return Ok(());
     }
-    let (Ok(made), Ok(owner)) = (path.symlink_metadata(), data_dir.metadata()) else { return Ok(()) };
+    let (Ok(made), Ok(owner)) = (path.symlink_metadata(), data_dir.metadata()) else {
+        return Ok(());
+    };
     if (made.uid(), made.gid()) != (owner.uid(), owner.gid()) {
         lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(at(path))?;
     }
-    let inner = if made.is_dir() { entries(path)? } else { Vec::new() };
-    inner.iter().try_for_each(|path| give_to_owner_of(data_dir, path))
+    let inner = if made.is_dir() {
+        entries(path)?
+    } else {
+        Vec::new()
+    };
+    inner
+        .iter()
+        .try_for_each(|path| give_to_owner_of(data_dir, path))
 }
 
 /// Nothing where there is no such folder.
@@ -223,22 +260,34 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         entries => entries.map_err(at(folder))?,
     };
-    entries.map(|entry| Ok(entry.map_err(at(folder))?.path())).collect()
+    entries
+        .map(|entry| Ok(entry.map_err(at(folder))?.path()))
+        .collect()
 }
 
 pub fn at(path: &Path) -> impl Fn(io::Error) -> CopyError {
-    |error| CopyError::File { path: path.to_owned(), error }
+    |error| CopyError::File {
+        path: path.to_owned(),
+        error,
+    }
 }
 
 fn is_denied(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem)
+    matches!(
+        error.kind(),
+        io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem
+    )
 }
 
 impl std::fmt::Display for CopyError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             CopyError::Exists(path) => {
-                write!(f, "{} is there already, and is not written over: name another", path.display())
+                write!(
+                    f,
+                    "{} is there already, and is not written over: name another",
+                    path.display()
+                )
             }
             CopyError::Unfinished(path) => write!(
                 f,
@@ -252,9 +301,10 @@ impl std::fmt::Display for CopyError {
                     path.display()
                 )
             }
-            CopyError::File { path, error } if is_denied(error) => {
-                f.write_str(&explain(&format!("{}: {error}", path.display()), Denied::writing(path)))
-            }
+            CopyError::File { path, error } if is_denied(error) => f.write_str(&explain(
+                &format!("{}: {error}", path.display()),
+                Denied::writing(path),
+            )),
             CopyError::File { path, error } => write!(f, "{}: {error}", path.display()),
         }
     }

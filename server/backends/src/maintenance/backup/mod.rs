@@ -79,8 +79,12 @@ pub async fn save(
     // Without a trailing slash, which would put the suffix of the unfinished directory inside it.
     let folder: PathBuf = folder.components().collect();
     let backup = Unfinished::create(&folder)?;
-    let (mut contents, uploads) = snapshot(config, data_dir, backup.path(), files, Transfer::Copy).await?;
-    let (from, to) = (uploads_folder(config, data_dir), backup.path().join(UPLOADS));
+    let (mut contents, uploads) =
+        snapshot(config, data_dir, backup.path(), files, Transfer::Copy).await?;
+    let (from, to) = (
+        uploads_folder(config, data_dir),
+        backup.path().join(UPLOADS),
+    );
     contents.uploads = copy_blobs(&uploads, &from, &to, Transfer::Copy)?;
     backup.finish(&folder)?;
     Ok(contents)
@@ -98,15 +102,17 @@ pub async fn stream(
     // Fails before any directory is created if there is no database.
     sqlite::tools::schema_status(&sqlite).await?;
     let staging = Scratch::create(&sqlite::suffixed(&sqlite.path, ".backup.unfinished"))?;
-    let (mut contents, uploads) = snapshot(config, data_dir, staging.path(), files, Transfer::Link).await?;
+    let (mut contents, uploads) =
+        snapshot(config, data_dir, staging.path(), files, Transfer::Link).await?;
     let mut archive = archive::Writer::new(out);
     for file in copying::files_below(staging.path())? {
         archive.append(&file, file.strip_prefix(staging.path()).unwrap_or(&file))?;
     }
     drop(staging);
     let from = uploads_folder(config, data_dir);
-    contents.uploads =
-        each_blob(&uploads, |path| archive.append(&from.join(path), &Path::new(UPLOADS).join(path)))?;
+    contents.uploads = each_blob(&uploads, |path| {
+        archive.append(&from.join(path), &Path::new(UPLOADS).join(path))
+    })?;
     archive.finish()?;
     Ok(contents)
 }
@@ -123,7 +129,12 @@ async fn snapshot(
     let (cold_from, cold_to) = (cold_folder(config, data_dir), folder.join(COLD));
     if files {
         // One that is written anew goes while the database is copied, whose copy may still name it.
-        copy_blobs(&database::places(&sqlite).await?.cold, &cold_from, &cold_to, transfer)?;
+        copy_blobs(
+            &database::places(&sqlite).await?.cold,
+            &cold_from,
+            &cold_to,
+            transfer,
+        )?;
     }
     let copy = sqlite::Options::new(folder.join(DATABASE));
     database::copy(&sqlite, &copy.path).await?;
@@ -148,8 +159,15 @@ async fn snapshot(
 }
 
 /// Copies those that are not there yet.
-fn copy_blobs(places: &[BlobPlace], from: &Path, to: &Path, transfer: Transfer) -> Result<Files, CopyError> {
-    each_blob(places, |path| copy_file(&from.join(path), &to.join(path), transfer))
+fn copy_blobs(
+    places: &[BlobPlace],
+    from: &Path,
+    to: &Path,
+    transfer: Transfer,
+) -> Result<Files, CopyError> {
+    each_blob(places, |path| {
+        copy_file(&from.join(path), &to.join(path), transfer)
+    })
 }
 
 /// Calls `save` with the relative path of each blob on disk. It returns the size, or `None` for a missing file.
@@ -169,8 +187,10 @@ fn each_blob<E>(
 
 /// Removes what was copied before it was known whether the database names it.
 fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError> {
-    let named: HashSet<PathBuf> =
-        places.iter().map(|place| folder.join(disk::path_of(&place.name))).collect();
+    let named: HashSet<PathBuf> = places
+        .iter()
+        .map(|place| folder.join(disk::path_of(&place.name)))
+        .collect();
     for file in copying::files_below(folder)? {
         if !named.contains(&file) {
             copying::remove(&file)?;

@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 
 use meerkat_config::Config;
 
-use super::copying::{self, Scratch, Transfer, copy_folder, give_to_owner_of, is_empty, sync_folders};
+use super::copying::{
+    self, Scratch, Transfer, copy_folder, give_to_owner_of, is_empty, sync_folders,
+};
 use super::{BackupError, COLD, Contents, CopyError, DATABASE, Files, TLS, UPLOADS, archive};
 use crate::sqlite::{self, backup as database, suffixed};
 use crate::{cold_folder, sqlite_options, uploads_folder};
@@ -50,7 +52,10 @@ pub async fn restore(
         replace,
     };
     if let Source::Folder(folder) = &source
-        && !folder.join(DATABASE).try_exists().map_err(copying::at(folder))?
+        && !folder
+            .join(DATABASE)
+            .try_exists()
+            .map_err(copying::at(folder))?
     {
         return Err(BackupError::NoBackup(folder.to_path_buf()));
     }
@@ -68,7 +73,9 @@ pub async fn restore(
 impl Target<'_> {
     /// The database comes last: without it a server uses none of the other files.
     async fn restore(&self, source: Source<'_>) -> Result<Contents, BackupError> {
-        let mut database_files = DATABASE_FILES.iter().map(|suffix| suffixed(&self.database, suffix));
+        let mut database_files = DATABASE_FILES
+            .iter()
+            .map(|suffix| suffixed(&self.database, suffix));
         if let Some(file) = database_files.find(|file| !self.replace && file.exists()) {
             return Err(BackupError::HasData(file));
         }
@@ -102,7 +109,13 @@ impl Target<'_> {
             self.replace_seal_key(&folder.join(TLS).join(SEAL_KEY))?;
         }
         copying::rename(&copy.path, &self.database)?;
-        Ok(Contents { accounts, bytes, uploads, cold, tls })
+        Ok(Contents {
+            accounts,
+            bytes,
+            uploads,
+            cold,
+            tls,
+        })
     }
 
     fn folders_to_fill(&self, backup: &Path) -> Result<[Option<Folder>; 3], BackupError> {
@@ -118,16 +131,26 @@ impl Target<'_> {
             }
             // Uploads and cold files never change, so they can be merged. A key and its certificate cannot.
             if was_empty || *name != TLS {
-                *folder = Some(Folder { from, to: to.clone(), was_empty });
+                *folder = Some(Folder {
+                    from,
+                    to: to.clone(),
+                    was_empty,
+                });
             }
         }
         Ok(folders)
     }
 
-    fn copy_files(&self, folders: &[Option<Folder>; 3], transfer: Transfer) -> Result<[Files; 3], CopyError> {
+    fn copy_files(
+        &self,
+        folders: &[Option<Folder>; 3],
+        transfer: Transfer,
+    ) -> Result<[Files; 3], CopyError> {
         let mut copied = [Files::default(); 3];
         for (files, folder) in copied.iter_mut().zip(folders) {
-            let Some(Folder { from, to, .. }) = folder else { continue };
+            let Some(Folder { from, to, .. }) = folder else {
+                continue;
+            };
             *files = copy_folder(from, to, transfer)?;
             sync_folders(to)?;
             give_to_owner_of(self.data_dir, to)?;
@@ -152,12 +175,18 @@ impl Target<'_> {
     fn set_database_aside(&self) -> Result<(), CopyError> {
         let aside = suffixed(&self.database, REPLACED);
         if self.database.exists() {
-            DATABASE_FILES.iter().try_for_each(|suffix| copying::remove(&suffixed(&aside, suffix)))?;
+            DATABASE_FILES
+                .iter()
+                .try_for_each(|suffix| copying::remove(&suffixed(&aside, suffix)))?;
         }
-        let files = DATABASE_FILES.map(|suffix| (suffixed(&self.database, suffix), suffixed(&aside, suffix)));
+        let files = DATABASE_FILES
+            .map(|suffix| (suffixed(&self.database, suffix), suffixed(&aside, suffix)));
         let key = self.data_dir.join(TOKEN_KEY);
-        let all = files.into_iter().chain([(key.clone(), suffixed(&key, REPLACED))]);
-        all.filter(|(from, _)| from.exists()).try_for_each(|(from, to)| copying::rename(&from, &to))
+        let all = files
+            .into_iter()
+            .chain([(key.clone(), suffixed(&key, REPLACED))]);
+        all.filter(|(from, _)| from.exists())
+            .try_for_each(|(from, to)| copying::rename(&from, &to))
     }
 }
 

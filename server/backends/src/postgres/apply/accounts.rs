@@ -11,7 +11,10 @@ use crate::postgres::failure::{Failure, Named};
 use crate::postgres::rows::contact;
 
 /// Holds the account until the transaction's end. Refuses where there is none.
-pub async fn lock_jid(connection: &mut PgConnection, jid: &BareJid) -> Result<AccountNumber, Failure> {
+pub async fn lock_jid(
+    connection: &mut PgConnection,
+    jid: &BareJid,
+) -> Result<AccountNumber, Failure> {
     let number: Option<i64> =
         sqlx::query_scalar("SELECT number FROM account WHERE jid = $1 FOR NO KEY UPDATE")
             .bind(jid.as_str())
@@ -41,7 +44,9 @@ pub async fn create(
     .bind(roster_epoch as i64)
     .fetch_optional(&mut *connection)
     .await?;
-    let Some(number) = number else { return Err(StoreError::account_exists(&jid).into()) };
+    let Some(number) = number else {
+        return Err(StoreError::account_exists(&jid).into());
+    };
     let owner = AccountNumber(number as u64);
     set_secrets(connection, owner, secrets).await?;
     Ok(Written::Account(owner))
@@ -55,8 +60,10 @@ pub async fn set_secrets(
     let forget = sqlx::query("DELETE FROM secret WHERE owner = $1").bind(owner.0 as i64);
     forget.execute(&mut *connection).await?;
     for secret in secrets {
-        let (saslprep_stored_key, saslprep_server_key) =
-            secret.saslprep.map(|keys| (keys.stored_key, keys.server_key)).unzip();
+        let (saslprep_stored_key, saslprep_server_key) = secret
+            .saslprep
+            .map(|keys| (keys.stored_key, keys.server_key))
+            .unzip();
         sqlx::query(
             "INSERT INTO secret (owner, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
                  saslprep_server_key)
@@ -85,10 +92,14 @@ pub async fn swap_secrets(
     secrets: Vec<ScramSecret>,
 ) -> Result<Written, Failure> {
     let owner = lock_jid(connection, jid).await?;
-    let has_expected =
-        sqlx::query_scalar("SELECT EXISTS (SELECT FROM secret WHERE owner = $1 AND stored_key = $2)");
-    let has_expected: bool =
-        has_expected.bind(owner.0 as i64).bind(expected).fetch_one(&mut *connection).await?;
+    let has_expected = sqlx::query_scalar(
+        "SELECT EXISTS (SELECT FROM secret WHERE owner = $1 AND stored_key = $2)",
+    );
+    let has_expected: bool = has_expected
+        .bind(owner.0 as i64)
+        .bind(expected)
+        .fetch_one(&mut *connection)
+        .await?;
     match has_expected {
         true => set_secrets(connection, owner, secrets).await,
         false => Err(StoreError::another_password(jid).into()),
@@ -100,7 +111,9 @@ pub async fn set_ban(
     jid: &BareJid,
     reason: Option<String>,
 ) -> Result<Written, Failure> {
-    let ban = sqlx::query("UPDATE account SET banned = $1 WHERE jid = $2").bind(reason).bind(jid.as_str());
+    let ban = sqlx::query("UPDATE account SET banned = $1 WHERE jid = $2")
+        .bind(reason)
+        .bind(jid.as_str());
     match ban.execute(connection).await?.rows_affected() {
         0 => Err(StoreError::no_account(jid).into()),
         _ => Ok(Written::Done),
@@ -117,7 +130,14 @@ pub async fn set_last_logout(
         "UPDATE account SET last_logout = 'epoch'::timestamptz + $1 * interval '1 millisecond', last_status = $2
          WHERE number = $3",
     );
-    match set.bind(time as i64).bind(status).bind(owner.0 as i64).execute(connection).await?.rows_affected() {
+    match set
+        .bind(time as i64)
+        .bind(status)
+        .bind(owner.0 as i64)
+        .execute(connection)
+        .await?
+        .rows_affected()
+    {
         0 => Err(StoreError::no_owner(owner).into()),
         _ => Ok(Written::Done),
     }
@@ -125,7 +145,11 @@ pub async fn set_last_logout(
 
 /// What the account owns goes with it, by its foreign keys; its messages go a little later, in slices,
 /// and nobody can reach them meanwhile.
-pub async fn remove(connection: &mut PgConnection, named: &Named, jid: BareJid) -> Result<Written, Failure> {
+pub async fn remove(
+    connection: &mut PgConnection,
+    named: &Named,
+    jid: BareJid,
+) -> Result<Written, Failure> {
     // It and its contacts, in order. Who becomes a contact meanwhile waits, for the account is among them.
     sqlx::query(
         "SELECT number FROM account
@@ -147,14 +171,17 @@ pub async fn remove(connection: &mut PgConnection, named: &Named, jid: BareJid) 
     for (text, is_local) in contacts {
         let contact = contact(&text, named)?;
         let mut parties = Parties::new(&mut *connection, named);
-        let mut pair = parties.pair((jid.clone(), true), (contact, is_local), RosterLimits::NONE).await?;
+        let mut pair = parties
+            .pair((jid.clone(), true), (contact, is_local), RosterLimits::NONE)
+            .await?;
         effects.extend(pair.remove_account());
         parties.write_back(pair).await?;
     }
     super::cold::forget(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM account WHERE number = $1").bind(owner.0 as i64);
     remove.execute(&mut *connection).await?;
-    let remember = sqlx::query("INSERT INTO account_removed (number) VALUES ($1)").bind(owner.0 as i64);
+    let remember =
+        sqlx::query("INSERT INTO account_removed (number) VALUES ($1)").bind(owner.0 as i64);
     remember.execute(connection).await?;
     Ok(Written::Effects(effects, Vec::new()))
 }

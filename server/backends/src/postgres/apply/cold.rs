@@ -1,7 +1,9 @@
 //! The catalogue of the cold archive: written.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written};
+use meerkat_storage::{
+    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written,
+};
 use sqlx::postgres::PgConnection;
 
 use super::lock;
@@ -15,31 +17,48 @@ pub async fn apply(connection: &mut PgConnection, change: ColdChange) -> Result<
         ColdChange::Swap { file } => swap(connection, file).await?,
         ColdChange::Remove { number } => {
             let remove = "DELETE FROM cold_file WHERE number = $1 RETURNING place";
-            let place: Option<String> =
-                sqlx::query_scalar(remove).bind(number as i64).fetch_optional(&mut *connection).await?;
+            let place: Option<String> = sqlx::query_scalar(remove)
+                .bind(number as i64)
+                .fetch_optional(&mut *connection)
+                .await?;
             if let Some(place) = place {
                 note(connection, &place, 0).await?;
             }
         }
-        ColdChange::Trim { number, owner, left } => trim(connection, number, owner, left).await?,
+        ColdChange::Trim {
+            number,
+            owner,
+            left,
+        } => trim(connection, number, owner, left).await?,
     }
     Ok(Written::Done)
 }
 
 /// The account goes: nothing of it counts any more, and its files are to be written anew.
-pub async fn forget(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), sqlx::Error> {
+pub async fn forget(
+    connection: &mut PgConnection,
+    owner: AccountNumber,
+) -> Result<(), sqlx::Error> {
     let forget = sqlx::query(
         "WITH gone AS (DELETE FROM cold_part WHERE owner = $1 RETURNING file)
          UPDATE cold_file SET stale = stale + 1 WHERE number IN (SELECT file FROM gone)",
     );
-    forget.bind(owner.0 as i64).execute(connection).await.map(drop)
+    forget
+        .bind(owner.0 as i64)
+        .execute(connection)
+        .await
+        .map(drop)
 }
 
 async fn note(connection: &mut PgConnection, place: &str, due: Millis) -> Result<(), sqlx::Error> {
     let note = sqlx::query(
         "INSERT INTO cold_note (place, due) VALUES ($1, $2) ON CONFLICT (place) DO UPDATE SET due = $2",
     );
-    note.bind(place).bind(due as i64).execute(connection).await.map(drop)
+    note.bind(place)
+        .bind(due as i64)
+        .execute(connection)
+        .await
+        .map(drop)
 }
 
 async fn forget_note(connection: &mut PgConnection, place: &str) -> Result<(), sqlx::Error> {
@@ -47,12 +66,23 @@ async fn forget_note(connection: &mut PgConnection, place: &str) -> Result<(), s
     forget.bind(place).execute(connection).await.map(drop)
 }
 
-async fn add(connection: &mut PgConnection, file: ColdFile, parts: &[ColdPart]) -> Result<(), Failure> {
-    let column = |of: fn(&ColdPart) -> u64| parts.iter().map(|part| of(part) as i64).collect::<Vec<i64>>();
+async fn add(
+    connection: &mut PgConnection,
+    file: ColdFile,
+    parts: &[ColdPart],
+) -> Result<(), Failure> {
+    let column = |of: fn(&ColdPart) -> u64| {
+        parts
+            .iter()
+            .map(|part| of(part) as i64)
+            .collect::<Vec<i64>>()
+    };
     let (owners, firsts) = (column(|part| part.owner.0), column(|part| part.first.0));
     // Whoever drops something of an archive, or an account, holds the account. So it was before, and then an
     // owner's first entry is not there any more, for the oldest go first; or it will see the part.
-    let held = sqlx::query("SELECT FROM account WHERE number = ANY ($1) ORDER BY number FOR NO KEY UPDATE");
+    let held = sqlx::query(
+        "SELECT FROM account WHERE number = ANY ($1) ORDER BY number FOR NO KEY UPDATE",
+    );
     held.bind(&owners).execute(&mut *connection).await?;
     let stands: bool = sqlx::query_scalar(
         "SELECT $3 > coalesce((SELECT max(last) FROM cold_file), -1) AND NOT EXISTS (
@@ -139,14 +169,20 @@ async fn trim(
     let changed = match left {
         None => {
             let trim = sqlx::query("DELETE FROM cold_part WHERE file = $1 AND owner = $2");
-            trim.bind(number as i64).bind(owner.0 as i64).execute(&mut *connection).await?
+            trim.bind(number as i64)
+                .bind(owner.0 as i64)
+                .execute(&mut *connection)
+                .await?
         }
         Some((first, entries)) => {
             let trim = sqlx::query(
                 "UPDATE cold_part SET first = $3, entries = $4 WHERE file = $1 AND owner = $2 AND first < $3",
             );
             let trim = trim.bind(number as i64).bind(owner.0 as i64);
-            trim.bind(first.0 as i64).bind(entries as i64).execute(&mut *connection).await?
+            trim.bind(first.0 as i64)
+                .bind(entries as i64)
+                .execute(&mut *connection)
+                .await?
         }
     };
     if changed.rows_affected() > 0 {

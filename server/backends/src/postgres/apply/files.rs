@@ -6,7 +6,11 @@ use sqlx::postgres::PgConnection;
 use super::lock;
 use crate::postgres::failure::Failure;
 
-pub async fn grant(connection: &mut PgConnection, file: File, quota: FileQuota) -> Result<Written, Failure> {
+pub async fn grant(
+    connection: &mut PgConnection,
+    file: File,
+    quota: FileQuota,
+) -> Result<Written, Failure> {
     let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
     lock(connection, owner).await?;
     let (files, bytes): (i64, i64) = sqlx::query_as(
@@ -51,13 +55,23 @@ pub async fn store(
         "UPDATE file SET stored = true, blob = $1, media_type = coalesce(media_type, $2)
          WHERE name = $3 AND NOT stored AND owner IS NOT NULL",
     );
-    match store.bind(blob).bind(media_type).bind(name).execute(connection).await?.rows_affected() {
+    match store
+        .bind(blob)
+        .bind(media_type)
+        .bind(name)
+        .execute(connection)
+        .await?
+        .rows_affected()
+    {
         0 => Err(StoreError::no_slot(name).into()),
         _ => Ok(Written::Done),
     }
 }
 
 pub async fn remove(connection: &mut PgConnection, name: &str) -> Result<Written, Failure> {
-    sqlx::query("DELETE FROM file WHERE name = $1").bind(name).execute(connection).await?;
+    sqlx::query("DELETE FROM file WHERE name = $1")
+        .bind(name)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }

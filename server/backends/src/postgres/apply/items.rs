@@ -21,14 +21,20 @@ pub async fn block(
 ) -> Result<Written, Failure> {
     lock(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
-    let added: Vec<Jid> = jids.into_iter().filter(|jid| blocked.insert(jid.clone())).collect();
+    let added: Vec<Jid> = jids
+        .into_iter()
+        .filter(|jid| blocked.insert(jid.clone()))
+        .collect();
     if blocked.len() > limit as usize {
         return Err(StoreError::block_list_full(limit).into());
     }
     added.iter().try_for_each(|jid| check_key(jid.as_str()))?;
     let texts: Vec<&str> = added.iter().map(Jid::as_str).collect();
     let add = sqlx::query("INSERT INTO blocked (owner, jid) SELECT $1, unnest($2::text[])");
-    add.bind(owner.0 as i64).bind(texts).execute(connection).await?;
+    add.bind(owner.0 as i64)
+        .bind(texts)
+        .execute(connection)
+        .await?;
     Ok(Written::Jids(added))
 }
 
@@ -46,7 +52,11 @@ pub async fn unblock(
     };
     let texts: Vec<&str> = removed.iter().map(Jid::as_str).collect();
     let remove = sqlx::query("DELETE FROM blocked WHERE owner = $1 AND jid = ANY ($2)");
-    remove.bind(owner.0 as i64).bind(texts).execute(connection).await?;
+    remove
+        .bind(owner.0 as i64)
+        .bind(texts)
+        .execute(connection)
+        .await?;
     Ok(Written::Jids(removed))
 }
 
@@ -59,7 +69,10 @@ async fn blocked(
         .bind(owner.0 as i64)
         .fetch_all(connection)
         .await?;
-    Ok(jids.iter().map(|jid| full_jid(jid, named)).collect::<Result<_, _>>()?)
+    Ok(jids
+        .iter()
+        .map(|jid| full_jid(jid, named))
+        .collect::<Result<_, _>>()?)
 }
 
 pub async fn set(
@@ -90,7 +103,12 @@ pub async fn set(
         "INSERT INTO item (owner, collection, key, value) VALUES ($1, $2, $3, $4)
          ON CONFLICT (owner, collection, key) DO UPDATE SET value = $4",
     );
-    set.bind(owner.0 as i64).bind(collection).bind(key).bind(value).execute(connection).await?;
+    set.bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .bind(value)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }
 
@@ -101,7 +119,12 @@ pub async fn remove(
 ) -> Result<Written, Failure> {
     lock(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
-    remove.bind(owner.0 as i64).bind(collection).bind(key).execute(connection).await?;
+    remove
+        .bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }
 
@@ -113,10 +136,20 @@ pub async fn expect(
     expected: Option<&[u8]>,
 ) -> Result<(), Failure> {
     lock(connection, owner).await?;
-    let read = sqlx::query_scalar("SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
-    let value: Option<Vec<u8>> =
-        read.bind(owner.0 as i64).bind(collection).bind(key).fetch_optional(connection).await?;
-    if value.as_deref() == expected { Ok(()) } else { Err(StoreError::another_value(collection, key).into()) }
+    let read = sqlx::query_scalar(
+        "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3",
+    );
+    let value: Option<Vec<u8>> = read
+        .bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .fetch_optional(connection)
+        .await?;
+    if value.as_deref() == expected {
+        Ok(())
+    } else {
+        Err(StoreError::another_value(collection, key).into())
+    }
 }
 
 pub async fn set_shared(
@@ -135,7 +168,11 @@ pub async fn set_shared(
         "INSERT INTO shared_item (collection, key, value) VALUES ($1, $2, $3)
          ON CONFLICT (collection, key) DO UPDATE SET value = $3, place = excluded.place",
     );
-    set.bind(collection).bind(key).bind(value).execute(&mut *connection).await?;
+    set.bind(collection)
+        .bind(key)
+        .bind(value)
+        .execute(&mut *connection)
+        .await?;
     sqlx::query(
         "DELETE FROM shared_item WHERE collection = $1 AND place <=
              (SELECT place FROM shared_item WHERE collection = $1 ORDER BY place DESC LIMIT 1 OFFSET $2)",
@@ -160,12 +197,16 @@ pub async fn swap_shared(
             "INSERT INTO shared_item (collection, key, value) VALUES ($1, $2, $3)
              ON CONFLICT (collection, key) DO NOTHING",
         ),
-        Some(_) => {
-            sqlx::query("UPDATE shared_item SET value = $3 WHERE collection = $1 AND key = $2 AND value = $4")
-        }
+        Some(_) => sqlx::query(
+            "UPDATE shared_item SET value = $3 WHERE collection = $1 AND key = $2 AND value = $4",
+        ),
     };
     let swapped = swapped.bind(collection).bind(key).bind(value);
-    let swapped = if expected.is_some() { swapped.bind(expected) } else { swapped };
+    let swapped = if expected.is_some() {
+        swapped.bind(expected)
+    } else {
+        swapped
+    };
     match swapped.execute(connection).await?.rows_affected() {
         0 => Err(Failure::Refused(StoreError::another_value(collection, key))),
         _ => Ok(Written::Done),
@@ -191,7 +232,9 @@ pub async fn purge(
     limit: u32,
 ) -> Result<Written, Failure> {
     // Times have an end (9999-12-31).
-    let before = i64::try_from(before).unwrap_or(i64::MAX).min(253_402_300_799_999);
+    let before = i64::try_from(before)
+        .unwrap_or(i64::MAX)
+        .min(253_402_300_799_999);
     let owner = owner.0 as i64;
     let ids: Vec<i64> = sqlx::query_scalar(OLDEST)
         .bind(owner)
@@ -207,7 +250,11 @@ pub async fn purge(
         "DELETE FROM archive WHERE owner = $1 AND id = ANY ($2)",
         "SELECT meerkat_sweep($2) WHERE $1 IS NOT NULL",
     ] {
-        sqlx::query(sql).bind(owner).bind(&ids).execute(&mut *connection).await?;
+        sqlx::query(sql)
+            .bind(owner)
+            .bind(&ids)
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(Written::Dropped(ids.len() as u64))
 }

@@ -11,8 +11,13 @@ pub async fn replace(
     id: MessageId,
     stanza: &[u8],
 ) -> Result<Written, Failure> {
-    let replace = sqlx::query("UPDATE message SET stanza = $2 WHERE id = $1").bind(id.0 as i64).bind(stanza);
+    let replace = sqlx::query("UPDATE message SET stanza = $2 WHERE id = $1")
+        .bind(id.0 as i64)
+        .bind(stanza);
     replace.execute(&mut *connection).await?;
-    sqlx::query("DELETE FROM message_text WHERE id = $1").bind(id.0 as i64).execute(connection).await?;
+    sqlx::query("DELETE FROM message_text WHERE id = $1")
+        .bind(id.0 as i64)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }

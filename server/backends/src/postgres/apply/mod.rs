@@ -55,11 +55,24 @@ struct Inner {
 impl Changes {
     pub fn new(pool: Arc<Pool>, boot: i64, options: Arc<Options>) -> Changes {
         // Slot 0 is that of messages.
-        let slots = (1..=options.connections.max(1) as i32).map(|slot| Commit { boot, slot, number: 0 });
+        let slots = (1..=options.connections.max(1) as i32).map(|slot| Commit {
+            boot,
+            slot,
+            number: 0,
+        });
         let next_slot = AtomicI32::new(options.connections.max(1) as i32 + 1);
-        let waiting = Arc::new(Semaphore::new(options.waiting_writes.clamp(1, Semaphore::MAX_PERMITS)));
+        let waiting = Arc::new(Semaphore::new(
+            options.waiting_writes.clamp(1, Semaphore::MAX_PERMITS),
+        ));
         let (slots, lookups) = (Mutex::new(slots.collect()), Mutex::default());
-        Changes(Arc::new(Inner { pool, slots, next_slot, waiting, lookups, options }))
+        Changes(Arc::new(Inner {
+            pool,
+            slots,
+            next_slot,
+            waiting,
+            lookups,
+            options,
+        }))
     }
 
     /// Goes on to its end even when nobody waits for it any more.
@@ -75,13 +88,19 @@ impl Changes {
 
     /// Those under way, and those that wait for a connection.
     pub fn waiting(&self) -> usize {
-        self.0.options.waiting_writes.saturating_sub(self.0.waiting.available_permits())
+        self.0
+            .options
+            .waiting_writes
+            .saturating_sub(self.0.waiting.available_permits())
     }
 }
 
 impl Inner {
     fn place(&self) -> Result<OwnedSemaphorePermit, StoreError> {
-        self.waiting.clone().try_acquire_owned().map_err(|_| self.options.named.crowded(Crowded::Writes))
+        self.waiting
+            .clone()
+            .try_acquire_owned()
+            .map_err(|_| self.options.named.crowded(Crowded::Writes))
     }
 
     async fn write(&self, write: Write) -> Result<Written, StoreError> {
@@ -89,7 +108,10 @@ impl Inner {
         let outcome = self.try_write(write).await;
         let (watch, took) = (&self.options.named.watch, begun.elapsed());
         // A write that is refused because it contradicts the data is no failure of the database.
-        let well = matches!(outcome, Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_)));
+        let well = matches!(
+            outcome,
+            Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_))
+        );
         watch.operated(Operation::PostgresWrite, took, well);
         if outcome.is_ok() {
             watch.committed(1, took);
@@ -100,17 +122,28 @@ impl Inner {
 
     async fn try_write(&self, write: Write) -> Result<Written, StoreError> {
         let (named, primary) = (&self.options.named, &self.pool.primary);
-        primary.check_writable().await.map_err(|error| named.counted(error))?;
-        let mut taken = self.pool.take().await.map_err(|error| named.counted(error))?;
+        primary
+            .check_writable()
+            .await
+            .map_err(|error| named.counted(error))?;
+        let mut taken = self
+            .pool
+            .take()
+            .await
+            .map_err(|error| named.counted(error))?;
         if self.writes_in_doubt() >= IN_DOUBT {
             self.pool.give_back(taken);
             let place = &named.place;
-            let why = format!("{place} has not completed earlier commits: check its synchronous standbys");
+            let why = format!(
+                "{place} has not completed earlier commits: check its synchronous standbys"
+            );
             return Err(named.counted(StoreError::Unavailable(why)));
         }
         // There are as many slots as connections, and a write that has a slot has a connection.
         let slot = self.slots.lock().pop();
-        let Some(mut commit) = slot else { return Err(StoreError::closed()) };
+        let Some(mut commit) = slot else {
+            return Err(StoreError::closed());
+        };
         let mut attempt = 1;
         let (outcome, is_connection_good) = loop {
             commit.number += 1;
@@ -137,7 +170,11 @@ impl Inner {
         };
         if let Err(StoreError::InDoubt(_)) = outcome {
             // The next commit in its slot would overwrite the record that is still being looked up.
-            commit = Commit { slot: self.next_slot.fetch_add(1, Ordering::Relaxed), number: 0, ..commit };
+            commit = Commit {
+                slot: self.next_slot.fetch_add(1, Ordering::Relaxed),
+                number: 0,
+                ..commit
+            };
         }
         self.slots.lock().push(commit);
         if is_connection_good {
@@ -164,16 +201,25 @@ impl Inner {
             again: meaning(error) != Meaning::No,
             error: self.options.named.error(error),
         };
-        let (primary, backend, limit) = (&self.pool.primary, taken.backend, self.options.statement_limit);
+        let (primary, backend, limit) = (
+            &self.pool.primary,
+            taken.backend,
+            self.options.statement_limit,
+        );
         let preparing = self.prepare(&mut taken.connection, commit, write);
-        let (written, transaction) = match primary.supervise(backend, limit * STATEMENTS, preparing).await {
+        let (written, transaction) = match primary
+            .supervise(backend, limit * STATEMENTS, preparing)
+            .await
+        {
             Ok(Ok(prepared)) => prepared,
             Ok(Err(refused)) => return Ok(Err(refused)),
             // Nothing was committed: the server rolls back.
             Err(error) => return Err(failed(&error)),
         };
         let sent = Instant::now();
-        let committed = primary.supervise(backend, limit, transaction.commit()).await;
+        let committed = primary
+            .supervise(backend, limit, transaction.commit())
+            .await;
         let error = match committed.and_then(|()| primary.record_commit(backend, commit)) {
             Ok(()) => return Ok(Ok(written)),
             Err(error) if meaning(&error) == Meaning::Lost => error,
@@ -181,17 +227,34 @@ impl Inner {
         };
         self.pool.forget_idle();
         // The reply was lost (delivery: unanswered-commit).
-        match timeout_at(in_doubt_commit::deadline(sent), in_doubt_commit::settle(primary, commit)).await {
+        match timeout_at(
+            in_doubt_commit::deadline(sent),
+            in_doubt_commit::settle(primary, commit),
+        )
+        .await
+        {
             Ok(settled) => {
                 (taken.connection, taken.backend) = (settled.connection, settled.backend);
-                settled.first_id.map(|_| Ok(written)).ok_or(Failed { lost: false, ..failed(&error) })
+                settled.first_id.map(|_| Ok(written)).ok_or(Failed {
+                    lost: false,
+                    ..failed(&error)
+                })
             }
             Err(_) => {
                 self.options.named.watch.in_doubt();
                 tracing::error!(%error, "the outcome of a commit is unknown");
-                let (doubt, resolver) = Doubt::new(failed(&error).error.reason().to_owned(), Some(written));
-                self.lookups.lock().spawn(in_doubt_commit::resolve(primary.clone(), commit, resolver));
-                Err(Failed { lost: true, again: false, error: StoreError::InDoubt(doubt) })
+                let (doubt, resolver) =
+                    Doubt::new(failed(&error).error.reason().to_owned(), Some(written));
+                self.lookups.lock().spawn(in_doubt_commit::resolve(
+                    primary.clone(),
+                    commit,
+                    resolver,
+                ));
+                Err(Failed {
+                    lost: true,
+                    again: false,
+                    error: StoreError::InDoubt(doubt),
+                })
             }
         }
     }
@@ -229,11 +292,19 @@ impl Inner {
             .bind(commit.number)
             .execute(&mut *connection)
             .await?;
-        while let Write::Under { lease, write: inner } = write {
+        while let Write::Under {
+            lease,
+            write: inner,
+        } = write
+        {
             leases::check(connection, &lease).await?;
             write = *inner;
         }
-        let event = self.options.outbox.as_ref().and_then(|_| outbox::event(&write));
+        let event = self
+            .options
+            .outbox
+            .as_ref()
+            .and_then(|_| outbox::event(&write));
         let written = apply(connection, &self.options.named, write).await?;
         if let Some(event) = event {
             outbox::put(connection, &event).await?;
@@ -252,71 +323,129 @@ struct Failed {
 }
 
 /// What is done under a lease comes without it, once that is checked.
-async fn apply(connection: &mut PgConnection, named: &Named, write: Write) -> Result<Written, Failure> {
+async fn apply(
+    connection: &mut PgConnection,
+    named: &Named,
+    write: Write,
+) -> Result<Written, Failure> {
     match write {
-        Write::CreateAccount { jid, secrets, time, roster_epoch } => {
-            accounts::create(connection, jid, secrets, time, roster_epoch).await
-        }
+        Write::CreateAccount {
+            jid,
+            secrets,
+            time,
+            roster_epoch,
+        } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
         Write::SetSecrets { jid, secrets } => {
             let owner = accounts::lock_jid(connection, &jid).await?;
             accounts::set_secrets(connection, owner, secrets).await
         }
-        Write::SwapSecrets { jid, expected, secrets } => {
-            accounts::swap_secrets(connection, &jid, expected, secrets).await
-        }
+        Write::SwapSecrets {
+            jid,
+            expected,
+            secrets,
+        } => accounts::swap_secrets(connection, &jid, expected, secrets).await,
         Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
         Write::RemoveAccount { jid } => accounts::remove(connection, named, jid).await,
-        Write::SetLastLogout { owner, time, status } => {
-            accounts::set_last_logout(connection, owner, time, status).await
-        }
-        Write::SetRosterItem { owner, contact, name, groups, limit } => {
-            roster::set(connection, named, owner, contact, (name, groups), limit).await
-        }
+        Write::SetLastLogout {
+            owner,
+            time,
+            status,
+        } => accounts::set_last_logout(connection, owner, time, status).await,
+        Write::SetRosterItem {
+            owner,
+            contact,
+            name,
+            groups,
+            limit,
+        } => roster::set(connection, named, owner, contact, (name, groups), limit).await,
         Write::PutRosterItem { owner, item, limit } => {
             roster::put(connection, named, owner, item, limit).await
         }
-        Write::RemoveRosterItem { owner, contact, contact_is_local } => {
-            roster::remove(connection, named, owner, (contact, contact_is_local)).await
-        }
-        Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits } => {
+        Write::RemoveRosterItem {
+            owner,
+            contact,
+            contact_is_local,
+        } => roster::remove(connection, named, owner, (contact, contact_is_local)).await,
+        Write::Subscribe {
+            from,
+            to,
+            verb,
+            from_is_local,
+            to_is_local,
+            stanza,
+            limits,
+        } => {
             let mut parties = roster::Parties::new(connection, named);
-            let mut pair = parties.pair((from, from_is_local), (to, to_is_local), limits).await?;
+            let mut pair = parties
+                .pair((from, from_is_local), (to, to_is_local), limits)
+                .await?;
             let effects = pair.send(verb, &stanza)?;
             let written = pair.written(effects);
             parties.write_back(pair).await?;
             Ok(written)
         }
-        Write::Block { owner, jids, limit } => items::block(connection, named, owner, jids, limit).await,
+        Write::Block { owner, jids, limit } => {
+            items::block(connection, named, owner, jids, limit).await
+        }
         Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
-        Write::SetItem { owner, collection, key, value, limit_bytes } => {
-            items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
-        }
-        Write::RemoveItem { owner, collection, key } => {
-            items::remove(connection, owner, (&collection, &key)).await
-        }
-        Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+        Write::SetItem {
+            owner,
+            collection,
+            key,
+            value,
+            limit_bytes,
+        } => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+        Write::RemoveItem {
+            owner,
+            collection,
+            key,
+        } => items::remove(connection, owner, (&collection, &key)).await,
+        Write::SwapItem {
+            owner,
+            collection,
+            key,
+            expected,
+            value,
+            limit_bytes,
+        } => {
             items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
             match value {
-                Some(value) => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+                Some(value) => {
+                    items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
+                }
                 None => items::remove(connection, owner, (&collection, &key)).await,
             }
         }
-        Write::SetSharedItem { collection, key, value, limit } => {
-            items::set_shared(connection, &collection, &key, &value, limit).await
-        }
-        Write::SwapSharedItem { collection, key, expected, value } => {
-            items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await
-        }
-        Write::PurgeArchive { owner, before, limit } => items::purge(connection, owner, before, limit).await,
+        Write::SetSharedItem {
+            collection,
+            key,
+            value,
+            limit,
+        } => items::set_shared(connection, &collection, &key, &value, limit).await,
+        Write::SwapSharedItem {
+            collection,
+            key,
+            expected,
+            value,
+        } => items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await,
+        Write::PurgeArchive {
+            owner,
+            before,
+            limit,
+        } => items::purge(connection, owner, before, limit).await,
         Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
-        Write::StoreFile { name, blob, media_type } => {
-            files::store(connection, &name, &blob, media_type).await
-        }
+        Write::StoreFile {
+            name,
+            blob,
+            media_type,
+        } => files::store(connection, &name, &blob, media_type).await,
         Write::RemoveFile { name } => files::remove(connection, &name).await,
         Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
-        Write::DiscardEvents { bytes, before, limit } => {
-            outbox::discard(connection, bytes, before, limit).await
-        }
+        Write::DiscardEvents {
+            bytes,
+            before,
+            limit,
+        } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write).await,
         Write::Pubsub(write) => pubsub::apply(connection, write).await,
@@ -332,5 +461,7 @@ async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(),
             .bind(owner.0 as i64)
             .fetch_optional(connection)
             .await?;
-    found.map(|_| ()).ok_or(Failure::Refused(StoreError::no_owner(owner)))
+    found
+        .map(|_| ())
+        .ok_or(Failure::Refused(StoreError::no_owner(owner)))
 }

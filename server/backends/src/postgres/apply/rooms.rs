@@ -29,7 +29,11 @@ pub async fn apply(
             lock(connection, fence).await?;
             change_items(connection, fence.room, &items).await?;
         }
-        RoomWrite::Retract { fence, id, tombstone } => {
+        RoomWrite::Retract {
+            fence,
+            id,
+            tombstone,
+        } => {
             lock(connection, fence).await?;
             messages::replace(connection, id, &tombstone).await?;
         }
@@ -43,8 +47,13 @@ pub async fn apply(
 
 /// A claim waits for the transaction's end.
 async fn lock(connection: &mut PgConnection, fence: Fence) -> Result<(), Failure> {
-    let lock = sqlx::query("SELECT FROM account WHERE number = $1 AND epoch = $2 FOR NO KEY UPDATE");
-    let row = lock.bind(fence.room.0 as i64).bind(fence.epoch as i64).fetch_optional(connection).await?;
+    let lock =
+        sqlx::query("SELECT FROM account WHERE number = $1 AND epoch = $2 FOR NO KEY UPDATE");
+    let row = lock
+        .bind(fence.room.0 as i64)
+        .bind(fence.epoch as i64)
+        .fetch_optional(connection)
+        .await?;
     row.map(drop).ok_or(StoreError::fence_passed().into())
 }
 
@@ -55,7 +64,13 @@ async fn change_items(
 ) -> Result<(), sqlx::Error> {
     let (collections, keys, values): (Vec<_>, Vec<_>, Vec<_>) = items
         .iter()
-        .map(|item| (item.collection.as_str(), item.key.as_str(), item.value.as_deref()))
+        .map(|item| {
+            (
+                item.collection.as_str(),
+                item.key.as_str(),
+                item.value.as_deref(),
+            )
+        })
         .collect();
     sqlx::query(CHANGE_ITEMS)
         .bind(room.0 as i64)

@@ -5,7 +5,9 @@
 
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
 use meerkat_storage::subscription::{Home, Pair, Party, Side};
-use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Written};
+use meerkat_storage::{
+    AccountNumber, RosterItem, RosterLimits, RosterVersion, StoreError, Written,
+};
 use smallvec::SmallVec;
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
@@ -21,7 +23,8 @@ const SIDES: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE
     FROM account LEFT JOIN roster ON owner = number AND contact = CASE WHEN jid = $1 THEN $2 ELSE $1 END
     WHERE jid IN ($1, $2)";
 /// An account, and what it has of a contact.
-const SIDE: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
+const SIDE: &str =
+    "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, contact, name, groups, subscription,
         ask, approved, request, listed, changed, number, jid
     FROM account LEFT JOIN roster ON owner = number AND contact = $2
@@ -67,8 +70,21 @@ pub async fn set(
     limit: u32,
 ) -> Result<Written, Failure> {
     let own = side(connection, named, owner, &contact).await?;
-    let item = own.item.clone().unwrap_or_else(|| RosterItem::unlisted(contact));
-    list(connection, own, RosterItem { name, groups, ..item }, limit).await
+    let item = own
+        .item
+        .clone()
+        .unwrap_or_else(|| RosterItem::unlisted(contact));
+    list(
+        connection,
+        own,
+        RosterItem {
+            name,
+            groups,
+            ..item
+        },
+        limit,
+    )
+    .await
 }
 
 /// The operator's hand.
@@ -94,8 +110,14 @@ async fn list(
     if is_new && limit < u32::MAX && counts(connection, own.number).await?.0 >= limit {
         return Err(StoreError::roster_full(limit).into());
     }
-    let item = RosterItem { listed: true, ..item };
-    let version = RosterVersion { counter: own.version.counter + 1, ..own.version };
+    let item = RosterItem {
+        listed: true,
+        ..item
+    };
+    let version = RosterVersion {
+        counter: own.version.counter + 1,
+        ..own.version
+    };
     write_item(connection, own.number, &item, Some(version)).await?;
     Ok(Written::Item(item, version))
 }
@@ -107,7 +129,9 @@ pub async fn remove(
     contact: (BareJid, bool),
 ) -> Result<Written, Failure> {
     let mut parties = Parties::new(connection, named);
-    let mut pair = parties.pair((owner, true), contact, RosterLimits::NONE).await?;
+    let mut pair = parties
+        .pair((owner, true), contact, RosterLimits::NONE)
+        .await?;
     let effects = pair.remove()?;
     let written = pair.written(effects);
     parties.write_back(pair).await?;
@@ -124,7 +148,11 @@ pub struct Parties<'a> {
 
 impl<'a> Parties<'a> {
     pub fn new(connection: &'a mut PgConnection, named: &'a Named) -> Parties<'a> {
-        Parties { connection, named, owners: SmallVec::new() }
+        Parties {
+            connection,
+            named,
+            owners: SmallVec::new(),
+        }
     }
 
     /// `true` beside an address says that its domain is ours.
@@ -136,17 +164,54 @@ impl<'a> Parties<'a> {
     ) -> Result<Pair, Failure> {
         let local = [&from, &to].into_iter().filter(|party| party.1);
         let local: Vec<&str> = local.map(|party| party.0.as_str()).collect();
-        let hold = "SELECT number FROM account WHERE jid = ANY ($1) ORDER BY number FOR NO KEY UPDATE";
-        sqlx::query(hold).bind(local).execute(&mut *self.connection).await?;
+        let hold =
+            "SELECT number FROM account WHERE jid = ANY ($1) ORDER BY number FOR NO KEY UPDATE";
+        sqlx::query(hold)
+            .bind(local)
+            .execute(&mut *self.connection)
+            .await?;
         // A statement of its own: it sees what was committed by those for whom the one before it waited.
-        let rows = sqlx::query_as(SIDES).bind(from.0.as_str()).bind(to.0.as_str());
+        let rows = sqlx::query_as(SIDES)
+            .bind(from.0.as_str())
+            .bind(to.0.as_str());
         let rows: Vec<SideRow> = rows.fetch_all(&mut *self.connection).await?;
-        let sides: Vec<Own> = rows.into_iter().map(|row| own(row, self.named)).collect::<Result<_, _>>()?;
+        let sides: Vec<Own> = rows
+            .into_iter()
+            .map(|row| own(row, self.named))
+            .collect::<Result<_, _>>()?;
         // `from` may get an item more, and `to` a request.
-        let from_home = self.home(&sides, &from, RosterLimits { requests: u32::MAX, ..limits }).await?;
-        let to_home = self.home(&sides, &to, RosterLimits { items: u32::MAX, ..limits }).await?;
-        let from = Party { jid: from.0, home: from_home };
-        Ok(Pair { from, to: Party { jid: to.0, home: to_home }, limits })
+        let from_home = self
+            .home(
+                &sides,
+                &from,
+                RosterLimits {
+                    requests: u32::MAX,
+                    ..limits
+                },
+            )
+            .await?;
+        let to_home = self
+            .home(
+                &sides,
+                &to,
+                RosterLimits {
+                    items: u32::MAX,
+                    ..limits
+                },
+            )
+            .await?;
+        let from = Party {
+            jid: from.0,
+            home: from_home,
+        };
+        Ok(Pair {
+            from,
+            to: Party {
+                jid: to.0,
+                home: to_home,
+            },
+            limits,
+        })
     }
 
     async fn home(
@@ -158,14 +223,21 @@ impl<'a> Parties<'a> {
         if !local {
             return Ok(Home::Remote);
         }
-        let Some(own) = sides.iter().find(|own| own.jid == jid.as_str()) else { return Ok(Home::Missing) };
+        let Some(own) = sides.iter().find(|own| own.jid == jid.as_str()) else {
+            return Ok(Home::Missing);
+        };
         self.owners.push((jid.clone(), own.number));
         let is_listed = own.item.as_ref().is_some_and(|item| item.listed);
         let (listed, requests) = match limits != RosterLimits::NONE && !is_listed {
             true => counts(self.connection, own.number).await?,
             false => (0, 0),
         };
-        Ok(Home::Here(Side::new(own.version, own.item.clone(), listed, requests)))
+        Ok(Home::Here(Side::new(
+            own.version,
+            own.item.clone(),
+            listed,
+            requests,
+        )))
     }
 
     pub async fn write_back(&mut self, pair: Pair) -> Result<(), Failure> {
@@ -192,10 +264,17 @@ async fn write_side(
         return write_item(connection, owner, item, side.pushed.then_some(side.version)).await;
     }
     let remove = sqlx::query("DELETE FROM roster WHERE owner = $1 AND contact = $2");
-    remove.bind(owner.0 as i64).bind(contact.as_str()).execute(&mut *connection).await?;
+    remove
+        .bind(owner.0 as i64)
+        .bind(contact.as_str())
+        .execute(&mut *connection)
+        .await?;
     if side.pushed {
         let set = sqlx::query("UPDATE account SET roster_counter = $1 WHERE number = $2");
-        set.bind(side.version.counter as i64).bind(owner.0 as i64).execute(&mut *connection).await?;
+        set.bind(side.version.counter as i64)
+            .bind(owner.0 as i64)
+            .execute(&mut *connection)
+            .await?;
         remember_removal(connection, owner, contact, side.version.counter).await?;
     }
     Ok(())
@@ -231,7 +310,8 @@ async fn remember_removal(
     contact: &BareJid,
     counter: u64,
 ) -> Result<(), sqlx::Error> {
-    let remember = sqlx::query("INSERT INTO roster_removed (owner, changed, contact) VALUES ($1, $2, $3)");
+    let remember =
+        sqlx::query("INSERT INTO roster_removed (owner, changed, contact) VALUES ($1, $2, $3)");
     remember
         .bind(owner.0 as i64)
         .bind(counter as i64)
@@ -245,11 +325,20 @@ async fn remember_removal(
     .bind(REMEMBERED_REMOVALS as i64)
     .fetch_optional(&mut *connection)
     .await?;
-    let Some(forgotten) = forgotten else { return Ok(()) };
+    let Some(forgotten) = forgotten else {
+        return Ok(());
+    };
     let forget = sqlx::query("DELETE FROM roster_removed WHERE owner = $1 AND changed <= $2");
-    forget.bind(owner.0 as i64).bind(forgotten).execute(&mut *connection).await?;
+    forget
+        .bind(owner.0 as i64)
+        .bind(forgotten)
+        .execute(&mut *connection)
+        .await?;
     let note = sqlx::query("UPDATE account SET roster_forgotten = $1 WHERE number = $2");
-    note.bind(forgotten).bind(owner.0 as i64).execute(connection).await?;
+    note.bind(forgotten)
+        .bind(owner.0 as i64)
+        .execute(connection)
+        .await?;
     Ok(())
 }
 
@@ -261,12 +350,19 @@ async fn side(
     contact: &BareJid,
 ) -> Result<Own, Failure> {
     lock(connection, owner).await?;
-    let row = sqlx::query_as(SIDE).bind(owner.0 as i64).bind(contact.as_str()).fetch_one(connection);
+    let row = sqlx::query_as(SIDE)
+        .bind(owner.0 as i64)
+        .bind(contact.as_str())
+        .fetch_one(connection);
     Ok(own(row.await?, named)?)
 }
 
 fn own(row: SideRow, named: &Named) -> Result<Own, StoreError> {
-    let SideRow { number, jid, roster } = row;
+    let SideRow {
+        number,
+        jid,
+        roster,
+    } = row;
     Ok(Own {
         number: AccountNumber(number as u64),
         jid,
@@ -276,12 +372,18 @@ fn own(row: SideRow, named: &Named) -> Result<Own, StoreError> {
 }
 
 /// How many items the owner's roster lists, and how many requests it keeps beside them.
-async fn counts(connection: &mut PgConnection, owner: AccountNumber) -> Result<(u32, u32), sqlx::Error> {
+async fn counts(
+    connection: &mut PgConnection,
+    owner: AccountNumber,
+) -> Result<(u32, u32), sqlx::Error> {
     let (listed, requests): (i64, i64) = sqlx::query_as(
         "SELECT count(*) FILTER (WHERE listed), count(*) FILTER (WHERE NOT listed) FROM roster WHERE owner = $1",
     )
     .bind(owner.0 as i64)
     .fetch_one(connection)
     .await?;
-    Ok((u32::try_from(listed).unwrap_or(u32::MAX), u32::try_from(requests).unwrap_or(u32::MAX)))
+    Ok((
+        u32::try_from(listed).unwrap_or(u32::MAX),
+        u32::try_from(requests).unwrap_or(u32::MAX),
+    ))
 }

@@ -78,18 +78,34 @@ pub async fn inspect(
     let [save, write] = commits.acknowledged;
     let (mut boots, mut slots, mut numbers, mut acknowledged) = (vec![], vec![], vec![], vec![]);
     for (last, is_acknowledged) in [(save, true), (write, true), (commits.probe, false)] {
-        let Some((commit, _)) = last.filter(|(_, time)| time + RECORDED_FOR > now()) else { continue };
+        let Some((commit, _)) = last.filter(|(_, time)| time + RECORDED_FOR > now()) else {
+            continue;
+        };
         boots.push(commit.boot);
         slots.push(commit.slot);
         numbers.push(commit.number);
         acknowledged.push(is_acknowledged);
     }
     let query = sqlx::query_as(INSPECT).bind(server.name());
-    let query = query.bind(boots).bind(slots).bind(numbers).bind(acknowledged);
-    let (accepted, generation, is_adopted, missing, is_read_only, time): (i64, i64, _, Vec<bool>, _, _) =
-        query.fetch_one(connection).await?;
+    let query = query
+        .bind(boots)
+        .bind(slots)
+        .bind(numbers)
+        .bind(acknowledged);
+    let (accepted, generation, is_adopted, missing, is_read_only, time): (
+        i64,
+        i64,
+        _,
+        Vec<bool>,
+        _,
+        _,
+    ) = query.fetch_one(connection).await?;
     Ok(Inspection {
-        lineage: Lineage { accepted: accepted as u64, generation: generation as u64, ..lineage_of(server) },
+        lineage: Lineage {
+            accepted: accepted as u64,
+            generation: generation as u64,
+            ..lineage_of(server)
+        },
         is_adopted,
         has_lost_commits: missing.contains(&true),
         is_behind: !missing.is_empty(),
@@ -106,13 +122,21 @@ pub async fn find_acceptable(
 ) -> Result<Result<Session, StoreError>, Opening> {
     let mut refused = None;
     for mut session in connect::find_primaries(options).await? {
-        let verified = connect::within(options.statement_limit, verify(&mut session, options, state)).await;
+        let verified = connect::within(
+            options.statement_limit,
+            verify(&mut session, options, state),
+        )
+        .await;
         match verified.map_err(|error| Opening::of(error, &options.named))? {
             Ok(()) => return Ok(Ok(session)),
-            Err(mismatch) => _ = refused.get_or_insert_with(|| refusal(options, session.host, mismatch)),
+            Err(mismatch) => {
+                _ = refused.get_or_insert_with(|| refusal(options, session.host, mismatch))
+            }
         }
     }
-    Ok(Err(refused.unwrap_or_else(|| connect::read_only(&options.named))))
+    Ok(Err(
+        refused.unwrap_or_else(|| connect::read_only(&options.named))
+    ))
 }
 
 async fn verify(
@@ -121,7 +145,9 @@ async fn verify(
     state: &State,
 ) -> Result<Result<(), Mismatch>, sqlx::Error> {
     let known = &state.lineage;
-    let Some(server) = session.server.filter(|_| *known != Lineage::default()) else { return Ok(Ok(())) };
+    let Some(server) = session.server.filter(|_| *known != Lineage::default()) else {
+        return Ok(Ok(()));
+    };
     if schema::look(&mut session.connection).await?.prepared < LINEAGE {
         return Ok(lineage_of(server).continues(known));
     }
@@ -153,9 +179,14 @@ pub async fn adopt(
 ) -> Result<u64, sqlx::Error> {
     let mut transaction = connection.begin().await?;
     // Reads must not wait for a synchronous standby. Any later commit that is replicated brings this one with it.
-    sqlx::raw_sql("SET LOCAL synchronous_commit = local").execute(&mut *transaction).await?;
+    sqlx::raw_sql("SET LOCAL synchronous_commit = local")
+        .execute(&mut *transaction)
+        .await?;
     let adopt = sqlx::query_scalar("SELECT meerkat_adopt($1, $2, $3)");
-    let adopt = adopt.bind(server.name()).bind(known as i64).bind(has_lost_commits);
+    let adopt = adopt
+        .bind(server.name())
+        .bind(known as i64)
+        .bind(has_lost_commits);
     let generation: i64 = adopt.fetch_one(&mut *transaction).await?;
     transaction.commit().await?;
     Ok(generation as u64)
@@ -169,11 +200,19 @@ pub async fn accept(
 ) -> Result<Lineage, sqlx::Error> {
     let mut transaction = connection.begin().await?;
     let adopt = "SELECT meerkat_adopt($1, greatest(generation, $2), true) FROM lineage";
-    let adopt = sqlx::query_scalar(adopt).bind(server.name()).bind(known as i64);
+    let adopt = sqlx::query_scalar(adopt)
+        .bind(server.name())
+        .bind(known as i64);
     let generation: i64 = adopt.fetch_one(&mut *transaction).await?;
-    sqlx::raw_sql("UPDATE lineage SET accepted = generation").execute(&mut *transaction).await?;
+    sqlx::raw_sql("UPDATE lineage SET accepted = generation")
+        .execute(&mut *transaction)
+        .await?;
     transaction.commit().await?;
-    Ok(Lineage { accepted: generation as u64, generation: generation as u64, ..lineage_of(server) })
+    Ok(Lineage {
+        accepted: generation as u64,
+        generation: generation as u64,
+        ..lineage_of(server)
+    })
 }
 
 pub fn refusal(options: &Options, host: usize, mismatch: Mismatch) -> StoreError {

@@ -123,7 +123,11 @@ impl Primary {
         primary.select_first(&mut session).await?;
         let (first, mut session, mut monitors) = (session.host, Some(session), JoinSet::new());
         for host in 0..primary.options.hosts.len() {
-            monitors.spawn(monitor::run(primary.clone(), host, session.take_if(|_| host == first)));
+            monitors.spawn(monitor::run(
+                primary.clone(),
+                host,
+                session.take_if(|_| host == first),
+            ));
         }
         monitors.spawn(primary.clone().save_state_regularly());
         Ok((primary, monitors))
@@ -148,7 +152,8 @@ impl Primary {
             self.poll_now.notify_waiters();
             attempts -= 1;
             // A connection that was terminated at once, or a failover that is over, deserves another attempt.
-            let may_succeed = began.elapsed() < Duration::from_secs(1) || self.epoch() != target.epoch;
+            let may_succeed =
+                began.elapsed() < Duration::from_secs(1) || self.epoch() != target.epoch;
             if attempts == 0 || !may_succeed || !matches!(failure, Opening::Late(_)) {
                 return Err(failure);
             }
@@ -174,8 +179,15 @@ impl Primary {
                     return io::Error::from(io::ErrorKind::TimedOut).into();
                 }
                 if began.elapsed() > STALL {
-                    if report.get_or_insert_with(|| self.stalls.report(backend.pid)).is_broken() {
-                        return io::Error::new(io::ErrorKind::TimedOut, "the connection is half-open").into();
+                    if report
+                        .get_or_insert_with(|| self.stalls.report(backend.pid))
+                        .is_broken()
+                    {
+                        return io::Error::new(
+                            io::ErrorKind::TimedOut,
+                            "the connection is half-open",
+                        )
+                        .into();
                     }
                     self.poll_now.notify_waiters();
                 }
@@ -224,7 +236,13 @@ impl Primary {
     }
 
     pub fn is_read_only(&self) -> bool {
-        matches!(self.status.borrow().target, TargetState::Up(Target { is_read_only: true, .. }))
+        matches!(
+            self.status.borrow().target,
+            TargetState::Up(Target {
+                is_read_only: true,
+                ..
+            })
+        )
     }
 
     /// The target's time in milliseconds since 1970. The estimate is never too early.
@@ -244,12 +262,16 @@ impl Primary {
     /// Resolves as soon as the target is silent or a commit is overdue.
     pub async fn until_unresponsive(&self) -> StoreError {
         let mut status = self.status.subscribe();
-        let status = status.wait_for(|status| status.is_silent || status.is_commit_overdue).await;
+        let status = status
+            .wait_for(|status| status.is_silent || status.is_commit_overdue)
+            .await;
         let place = &self.options.named.place;
         StoreError::Unavailable(match status.is_ok_and(|status| status.is_silent) {
             true => format!("{place} does not answer"),
             false => {
-                format!("{place} does not complete a commit: check its locks and its synchronous standbys")
+                format!(
+                    "{place} does not complete a commit: check its locks and its synchronous standbys"
+                )
             }
         })
     }
@@ -259,7 +281,11 @@ impl Primary {
             return Ok(target);
         }
         let (mut status, limit) = (self.status.subscribe(), self.options.connect_limit);
-        let _ = timeout(limit, status.wait_for(|status| status.target != TargetState::Switching)).await;
+        let _ = timeout(
+            limit,
+            status.wait_for(|status| status.target != TargetState::Switching),
+        )
+        .await;
         match &self.status.borrow().target {
             TargetState::Up(target) => Ok(*target),
             TargetState::Down(error) => Err(error.clone()),
@@ -268,7 +294,11 @@ impl Primary {
     }
 
     fn current_target(&self) -> Option<Target> {
-        if let TargetState::Up(target) = self.status.borrow().target { Some(target) } else { None }
+        if let TargetState::Up(target) = self.status.borrow().target {
+            Some(target)
+        } else {
+            None
+        }
     }
 
     fn epoch(&self) -> u64 {
@@ -283,7 +313,11 @@ impl Primary {
     }
 
     async fn until_epoch_ends(&self, epoch: u64) {
-        let _ = self.status.subscribe().wait_for(|_| self.epoch() != epoch).await;
+        let _ = self
+            .status
+            .subscribe()
+            .wait_for(|_| self.epoch() != epoch)
+            .await;
     }
 
     fn update(&self, change: impl FnOnce(&mut Status)) {
@@ -303,7 +337,10 @@ impl Primary {
     }
 
     fn changed_primary(&self) -> StoreError {
-        StoreError::Unavailable(format!("{} is failing over or restarting", self.options.named.place))
+        StoreError::Unavailable(format!(
+            "{} is failing over or restarting",
+            self.options.named.place
+        ))
     }
 }
 
@@ -353,5 +390,9 @@ impl Failover for Primary {
 }
 
 fn epoch_ended() -> sqlx::Error {
-    io::Error::new(io::ErrorKind::ConnectionAborted, "the primary is unreachable or was replaced").into()
+    io::Error::new(
+        io::ErrorKind::ConnectionAborted,
+        "the primary is unreachable or was replaced",
+    )
+    .into()
 }

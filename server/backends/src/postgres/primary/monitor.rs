@@ -42,7 +42,11 @@ pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
 }
 
 /// Polls the host and acts on the result. Returns the connection for the next time, if it is still good.
-async fn check(primary: &Primary, host: usize, mut session: Option<Box<Session>>) -> Option<Box<Session>> {
+async fn check(
+    primary: &Primary,
+    host: usize,
+    mut session: Option<Box<Session>>,
+) -> Option<Box<Session>> {
     let mut failure = None;
     for _ in 0..ATTEMPTS {
         let polled = tokio::select! {
@@ -53,8 +57,7 @@ async fn check(primary: &Primary, host: usize, mut session: Option<Box<Session>>
             Polled::Answered(mut session, Ok(observation)) => {
                 primary.set_silent(host, false);
                 // `ALTER DATABASE ... RESET default_transaction_read_only` only reaches new connections.
-                let is_reusable =
-                    !matches!(&observation, Observation::Primary(_, found, _) if found.is_read_only);
+                let is_reusable = !matches!(&observation, Observation::Primary(_, found, _) if found.is_read_only);
                 let selected = primary.select(&mut session, observation).await;
                 return (selected.is_ok() && is_reusable).then_some(session);
             }
@@ -74,7 +77,9 @@ async fn check(primary: &Primary, host: usize, mut session: Option<Box<Session>>
                 break;
             }
             // The host is up, and the connections that exist may well work.
-            Polled::Unreachable(Opening::Busy(_) | Opening::Never(_)) if primary.is_target(host) => {
+            Polled::Unreachable(Opening::Busy(_) | Opening::Never(_))
+                if primary.is_target(host) =>
+            {
                 return None;
             }
             Polled::Unreachable(other) => {
@@ -118,7 +123,11 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
 /// address may lead to a new primary at any moment.
 async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, Opening> {
     let mut attempts = FuturesUnordered::new();
-    let mut retries = if primary.is_target(host) { ATTEMPTS - 1 } else { 1 };
+    let mut retries = if primary.is_target(host) {
+        ATTEMPTS - 1
+    } else {
+        1
+    };
     loop {
         attempts.push(connect::open(&primary.options, host));
         match timeout(SILENCE, attempts.next()).await {

@@ -29,8 +29,12 @@ impl Primary {
         if session.server.is_none() {
             session.server = Server::behind(&mut session.connection).await?;
         }
-        let Some(server) = session.server else { return Ok(Observation::Standby) };
-        if self.current_target().is_some_and(|target| (target.host, target.server) == (session.host, server))
+        let Some(server) = session.server else {
+            return Ok(Observation::Standby);
+        };
+        if self
+            .current_target()
+            .is_some_and(|target| (target.host, target.server) == (session.host, server))
         {
             match self.stalls.resolve(&mut session.connection).await {
                 Err(error) if meaning(&error) == Meaning::No => {
@@ -48,9 +52,13 @@ impl Primary {
     pub(super) async fn select_first(&self, session: &mut Session) -> Result<(), Opening> {
         let failed = |error| Opening::of(error, &self.options.named);
         let observed = connect::within(self.options.statement_limit, self.observe(session)).await;
-        self.select(session, observed.map_err(failed)?).await.map_err(failed)?;
+        self.select(session, observed.map_err(failed)?)
+            .await
+            .map_err(failed)?;
         let rejection = self.selecting.lock().await[session.host].clone();
-        rejection.map_or(Ok(()), |rejection| Err(Opening::Late(self.error_of(session.host, &rejection))))
+        rejection.map_or(Ok(()), |rejection| {
+            Err(Opening::Late(self.error_of(session.host, &rejection)))
+        })
     }
 
     /// Keeps, takes or leaves the observed host as the target. After an error its connection is unusable.
@@ -71,13 +79,16 @@ impl Primary {
             return Ok(());
         }
         rejections[host] = None;
-        let is_newer = (found.lineage.accepted, found.lineage.timeline) > (known.accepted, known.timeline)
+        let is_newer = (found.lineage.accepted, found.lineage.timeline)
+            > (known.accepted, known.timeline)
             || (found.is_adopted && found.lineage.generation > known.generation);
         let stays = match self.current_target() {
             Some(target) if target.host == host => {
                 *self.clock.lock() = (found.time, sent);
-                let needs_adoption = !found.is_read_only && (!found.is_adopted || found.has_lost_commits);
-                (target.server, target.is_read_only) == (server, found.is_read_only) && !needs_adoption
+                let needs_adoption =
+                    !found.is_read_only && (!found.is_adopted || found.has_lost_commits);
+                (target.server, target.is_read_only) == (server, found.is_read_only)
+                    && !needs_adoption
             }
             Some(target) => !target.is_read_only || found.is_read_only,
             None => false,
@@ -111,13 +122,16 @@ impl Primary {
         if let Err(mismatch) = found.continues(&known, self.was_last_target(session.host)) {
             return Ok(Err(mismatch));
         }
-        let (address, mut generation) = (self.options.address(session.host), found.lineage.generation);
+        let (address, mut generation) =
+            (self.options.address(session.host), found.lineage.generation);
         if found.is_read_only {
             // Nothing can be written, so that no identifier can be reused before it is adopted.
             generation = generation.max(known.generation);
         } else if !found.is_adopted || found.has_lost_commits {
             let connection = &mut session.connection;
-            generation = history::adopt(connection, server, known.generation, found.has_lost_commits).await?;
+            generation =
+                history::adopt(connection, server, known.generation, found.has_lost_commits)
+                    .await?;
             if found.has_lost_commits {
                 *self.commits.lock() = LastCommits::default();
                 self.options.named.watch.rolled_back();
@@ -128,23 +142,35 @@ impl Primary {
                 );
             }
         }
-        let lineage = Lineage { generation, ..found.lineage };
+        let lineage = Lineage {
+            generation,
+            ..found.lineage
+        };
         let mut outcome = Ok(());
         self.lineage.send_if_modified(|newest| {
             // Another node may have announced a newer one meanwhile.
-            outcome = if *newest == known { Ok(()) } else { lineage.continues(newest) };
+            outcome = if *newest == known {
+                Ok(())
+            } else {
+                lineage.continues(newest)
+            };
             if outcome.is_err() {
                 return false;
             }
             *self.clock.lock() = (found.time, sent);
             *self.last_host.lock() = Some(session.host);
-            let target =
-                Target { host: session.host, server, is_read_only: found.is_read_only, epoch: self.epoch() };
+            let target = Target {
+                host: session.host,
+                server,
+                is_read_only: found.is_read_only,
+                epoch: self.epoch(),
+            };
             self.update(|status| status.target = TargetState::Up(target));
             std::mem::replace(newest, lineage) != lineage
         });
         if outcome.is_ok() {
-            self.generation.send_if_modified(|used| std::mem::replace(used, generation) != generation);
+            self.generation
+                .send_if_modified(|used| std::mem::replace(used, generation) != generation);
             let (timeline, read_only) = (server.timeline, found.is_read_only);
             tracing::info!(
                 host = address,
@@ -161,19 +187,31 @@ impl Primary {
         self.record_rejection(&mut self.selecting.lock().await, host, rejection);
     }
 
-    fn record_rejection(&self, rejections: &mut [Option<Rejection>], host: usize, rejection: Rejection) {
+    fn record_rejection(
+        &self,
+        rejections: &mut [Option<Rejection>],
+        host: usize,
+        rejection: Rejection,
+    ) {
         let error = self.error_of(host, &rejection);
         if self.is_target(host) {
             tracing::warn!(host = self.options.address(host), %error, "lost the database primary");
-        } else if matches!(rejection, Rejection::Refused(_)) && rejections[host].as_ref() != Some(&rejection)
+        } else if matches!(rejection, Rejection::Refused(_))
+            && rejections[host].as_ref() != Some(&rejection)
         {
             tracing::warn!(%error, "refused a database host");
         }
         rejections[host] = Some(rejection);
-        if self.current_target().is_some_and(|target| target.host != host) {
+        if self
+            .current_target()
+            .is_some_and(|target| target.host != host)
+        {
             return;
         }
-        let rejected = rejections.iter().enumerate().filter_map(|(host, why)| Some((host, why.as_ref()?)));
+        let rejected = rejections
+            .iter()
+            .enumerate()
+            .filter_map(|(host, why)| Some((host, why.as_ref()?)));
         let most_telling = rejected.max_by_key(|(_, why)| match why {
             Rejection::Unreachable(_) => 0,
             Rejection::Standby => 1,
@@ -205,7 +243,8 @@ impl Primary {
     }
 
     pub(super) fn is_target(&self, host: usize) -> bool {
-        self.current_target().is_some_and(|target| target.host == host)
+        self.current_target()
+            .is_some_and(|target| target.host == host)
     }
 
     fn was_last_target(&self, host: usize) -> bool {

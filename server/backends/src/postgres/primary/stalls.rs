@@ -45,7 +45,11 @@ impl Stalls {
     pub fn report(&self, pid: i32) -> Report<'_> {
         let is_broken = Arc::<AtomicBool>::default();
         self.0.lock().insert(pid, is_broken.clone());
-        Report { stalls: self, pid, is_broken }
+        Report {
+            stalls: self,
+            pid,
+            is_broken,
+        }
     }
 
     /// Does nothing unless a statement is slow.
@@ -55,7 +59,9 @@ impl Stalls {
             return Ok(());
         }
         let pids: Vec<i32> = reported.keys().copied().collect();
-        let terminate = sqlx::query_scalar::<_, i32>(TERMINATE).bind(pids).bind(STALL.as_secs_f64());
+        let terminate = sqlx::query_scalar::<_, i32>(TERMINATE)
+            .bind(pids)
+            .bind(STALL.as_secs_f64());
         for pid in terminate.fetch_all(connection).await? {
             match reported.get(&pid) {
                 Some(is_broken) => {
@@ -63,7 +69,10 @@ impl Stalls {
                     is_broken.store(true, Ordering::Relaxed);
                 }
                 None => {
-                    tracing::warn!(pid, "terminated a stalled database backend that blocked other writes")
+                    tracing::warn!(
+                        pid,
+                        "terminated a stalled database backend that blocked other writes"
+                    )
                 }
             }
         }

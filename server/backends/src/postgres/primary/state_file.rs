@@ -26,7 +26,9 @@ pub struct State {
 impl State {
     /// The default if the node has no file yet.
     pub fn load(options: &Options) -> Result<State, StoreError> {
-        let Some(file) = &options.state_file else { return Ok(State::default()) };
+        let Some(file) = &options.state_file else {
+            return Ok(State::default());
+        };
         let parsed = match std::fs::read(file) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(State::default()),
             Err(error) => Err(error.to_string()),
@@ -34,7 +36,9 @@ impl State {
                 format!("{error}; delete it if storage.postgres.url leads to the current primary")
             }),
         };
-        parsed.map_err(|why| StoreError::Unavailable(format!("failed to read {}: {why}", file.display())))
+        parsed.map_err(|why| {
+            StoreError::Unavailable(format!("failed to read {}: {why}", file.display()))
+        })
     }
 }
 
@@ -52,9 +56,14 @@ impl Primary {
     pub async fn save_state(&self) {
         /// Writes share a temporary file, and one may outlive the task that started it.
         static WRITING: parking_lot::Mutex<()> = parking_lot::Mutex::new(());
-        let Some(file) = self.options.state_file.clone() else { return };
+        let Some(file) = self.options.state_file.clone() else {
+            return;
+        };
         let lineage = *self.lineage.borrow();
-        let state = State { lineage, commits: *self.commits.lock() };
+        let state = State {
+            lineage,
+            commits: *self.commits.lock(),
+        };
         let write = move || {
             let _writing = WRITING.lock();
             let json = serde_json::to_vec(&state).unwrap_or_default();

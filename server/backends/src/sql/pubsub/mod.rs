@@ -57,14 +57,26 @@ fn list(texts: &[impl serde::Serialize]) -> SqlValue {
 
 impl SqlRow {
     fn number(&mut self) -> u64 {
-        if let Some(SqlValue::Number(number)) = self.0.next() { number } else { 0 }
+        if let Some(SqlValue::Number(number)) = self.0.next() {
+            number
+        } else {
+            0
+        }
     }
 
     fn text(&mut self) -> String {
-        if let Some(SqlValue::Text(text)) = self.0.next() { text } else { String::new() }
+        if let Some(SqlValue::Text(text)) = self.0.next() {
+            text
+        } else {
+            String::new()
+        }
     }
 
     fn blob(&mut self) -> Bytes {
-        if let Some(SqlValue::Blob(bytes)) = self.0.next() { bytes } else { Bytes::new() }
+        if let Some(SqlValue::Blob(bytes)) = self.0.next() {
+            bytes
+        } else {
+            Bytes::new()
+        }
     }
 }

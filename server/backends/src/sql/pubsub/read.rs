@@ -23,16 +23,19 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
     ) -> StoreFut<'a, Vec<StoredNode>> {
         let by_number = |condition: &str| format!("{condition} AND number > $2 ORDER BY number");
         let (condition, more) = match filter {
-            NodeFilter::Named(service, name) => {
-                ("service = $3 AND name = $4".into(), vec![text(service), text(name)])
-            }
+            NodeFilter::Named(service, name) => (
+                "service = $3 AND name = $4".into(),
+                vec![text(service), text(name)],
+            ),
             NodeFilter::OfService(service) => (
                 "service = $3 AND name > $4 ORDER BY name".into(),
                 vec![text(service), text(after.map_or("", |after| &after.name))],
             ),
             NodeFilter::OfAccount(account) => (by_number("account = $3"), vec![Number(account.0)]),
             NodeFilter::RelatedTo(jid) => (
-                by_number("number IN (SELECT node FROM pubsub_entity WHERE bare = $3 AND node > $2)"),
+                by_number(
+                    "number IN (SELECT node FROM pubsub_entity WHERE bare = $3 AND node > $2)",
+                ),
                 vec![text(jid)],
             ),
             NodeFilter::Expiring => (by_number("expires = 1"), vec![]),
@@ -46,11 +49,16 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
                     AND (SELECT published FROM pubsub_item WHERE node = number ORDER BY sequence DESC LIMIT 1) >= $3",
                     (S::DIALECT.one_of)("$4")
                 );
-                (by_number(&condition), vec![Number(time), list(services), text(jid)])
+                (
+                    by_number(&condition),
+                    vec![Number(time), list(services), text(jid)],
+                )
             }
         };
-        let values =
-            [limit as u64, after.map_or(0, |after| after.number)].map(Number).into_iter().chain(more);
+        let values = [limit as u64, after.map_or(0, |after| after.number)]
+            .map(Number)
+            .into_iter()
+            .chain(more);
         read(
             &self.0,
             format!("SELECT {COUNTERS}, {NODE} FROM pubsub_node n WHERE {condition} LIMIT $1"),
@@ -60,18 +68,32 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
     }
 
     fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>> {
-        let payload = if filter.with_payloads { ", payload" } else { "" };
+        let payload = if filter.with_payloads {
+            ", payload"
+        } else {
+            ""
+        };
         let direction = if filter.newest { "DESC" } else { "" };
         // `+ 0` keeps the planner from a column's index.
         let (ids, sequence) = match filter.ids {
-            Some(_) => (format!("AND id {}", (S::DIALECT.one_of)("$6")), "sequence + 0"),
+            Some(_) => (
+                format!("AND id {}", (S::DIALECT.one_of)("$6")),
+                "sequence + 0",
+            ),
             None => (String::new(), "sequence"),
         };
         let sql = format!(
             "SELECT {ITEM}{payload} FROM pubsub_item i WHERE node = $1 {ids} AND {sequence} > $2 AND {sequence} < $3
             AND published + 0 >= $4 ORDER BY {sequence} {direction} LIMIT $5"
         );
-        let values = [filter.node, filter.after, filter.before, filter.since, filter.limit].map(Number);
+        let values = [
+            filter.node,
+            filter.after,
+            filter.before,
+            filter.since,
+            filter.limit,
+        ]
+        .map(Number);
         let values = values.into_iter().chain(filter.ids.map(list)).collect();
         Box::pin(async move {
             let mut items = read(&self.0, sql, values, item).await?;
@@ -81,9 +103,10 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
     }
 
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64> {
-        let sql =
-            "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
-        let rows = self.0.rows(sql.into(), [node, since, before].map(Number).into());
+        let sql = "SELECT count(*) FROM pubsub_item WHERE node = $1 AND published + 0 >= $2 AND sequence < $3";
+        let rows = self
+            .0
+            .rows(sql.into(), [node, since, before].map(Number).into());
         Box::pin(async { Ok(rows.await?.first_mut().map_or(0, SqlRow::number)) })
     }
 
@@ -98,18 +121,38 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             AND i.sequence = (SELECT max(sequence) FROM pubsub_item WHERE node = number) LIMIT $2",
             (S::DIALECT.one_of)("$1")
         );
-        read(&self.0, sql, vec![list(services), Number(limit as u64)], |row| Some((node(row)?, item(row)?)))
+        read(
+            &self.0,
+            sql,
+            vec![list(services), Number(limit as u64)],
+            |row| Some((node(row)?, item(row)?)),
+        )
     }
 
-    fn subscriptions<'a>(&'a self, node: u64, of: Option<&'a BareJid>) -> StoreFut<'a, Vec<(Jid, String)>> {
-        let condition = if of.is_some() { "bare = $2 AND relation + 0 = 1" } else { "relation = 1" };
-        let sql =
-            format!("SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid");
+    fn subscriptions<'a>(
+        &'a self,
+        node: u64,
+        of: Option<&'a BareJid>,
+    ) -> StoreFut<'a, Vec<(Jid, String)>> {
+        let condition = if of.is_some() {
+            "bare = $2 AND relation + 0 = 1"
+        } else {
+            "relation = 1"
+        };
+        let sql = format!(
+            "SELECT jid, state FROM pubsub_entity WHERE node = $1 AND {condition} ORDER BY jid"
+        );
         let values = [Number(node)].into_iter().chain(of.map(text)).collect();
-        read(&self.0, sql, values, |row| Some((Jid::parse_stored(&row.text()).ok()?, row.text())))
+        read(&self.0, sql, values, |row| {
+            Some((Jid::parse_stored(&row.text()).ok()?, row.text()))
+        })
     }
 
-    fn hidden_from<'a>(&'a self, accounts: &'a [BareJid], viewer: &'a Jid) -> StoreFut<'a, Vec<BareJid>> {
+    fn hidden_from<'a>(
+        &'a self,
+        accounts: &'a [BareJid],
+        viewer: &'a Jid,
+    ) -> StoreFut<'a, Vec<BareJid>> {
         let sql = format!(
             "SELECT value FROM {} WHERE (SELECT (
                 SELECT 1 FROM roster WHERE owner = number AND contact = $2 AND subscription IN ('from', 'both')
@@ -117,8 +160,15 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             ) FROM account WHERE jid = value) IS NULL",
             (S::DIALECT.table_of)("$1")
         );
-        let values = vec![list(accounts), text(viewer.bare_str()), text(viewer), text(viewer.domain())];
-        read(&self.0, sql, values, |row| BareJid::parse_stored(&row.text()).ok())
+        let values = vec![
+            list(accounts),
+            text(viewer.bare_str()),
+            text(viewer),
+            text(viewer.domain()),
+        ];
+        read(&self.0, sql, values, |row| {
+            BareJid::parse_stored(&row.text()).ok()
+        })
     }
 }
 
@@ -129,14 +179,27 @@ fn read<T: 'static>(
     parse: fn(&mut SqlRow) -> Option<T>,
 ) -> StoreFut<'_, Vec<T>> {
     Box::pin(async move {
-        let parsed: Option<Vec<T>> = store.rows(sql, values).await?.iter_mut().map(parse).collect();
-        parsed.ok_or_else(|| StoreError::Damaged("an address in the tables of PubSub cannot be read".into()))
+        let parsed: Option<Vec<T>> = store
+            .rows(sql, values)
+            .await?
+            .iter_mut()
+            .map(parse)
+            .collect();
+        parsed.ok_or_else(|| {
+            StoreError::Damaged("an address in the tables of PubSub cannot be read".into())
+        })
     })
 }
 
 pub(super) fn counters(row: &mut SqlRow) -> NodeCounters {
     let [sequence, audience, items, subscribers, bytes] = [(); 5].map(|()| row.number());
-    NodeCounters { sequence, audience, items, subscribers, bytes }
+    NodeCounters {
+        sequence,
+        audience,
+        items,
+        subscribers,
+        bytes,
+    }
 }
 
 fn node(row: &mut SqlRow) -> Option<StoredNode> {
@@ -155,7 +218,12 @@ fn node(row: &mut SqlRow) -> Option<StoredNode> {
     while let Some((jid, state)) = words.next().zip(words.next()) {
         affiliations.push((BareJid::parse_stored(jid).ok()?, state.to_owned()));
     }
-    Some(StoredNode { at, counters, config, affiliations })
+    Some(StoredNode {
+        at,
+        counters,
+        config,
+        affiliations,
+    })
 }
 
 fn item(row: &mut SqlRow) -> Option<PubsubItem> {

@@ -9,7 +9,8 @@ use super::read::{COUNTERS, counters};
 use super::{SqlRow, SqlTransaction, list, text};
 
 const CREATE: &str = "INSERT INTO pubsub_node (service, name, account) VALUES ($1, $2, nullif($3, 0)) ON CONFLICT DO NOTHING RETURNING number";
-const CONFIGURE: &str = "UPDATE pubsub_node SET config = $2, sends_last = $3, expires = $4 WHERE number = $1";
+const CONFIGURE: &str =
+    "UPDATE pubsub_node SET config = $2, sends_last = $3, expires = $4 WHERE number = $1";
 const PUT_ENTITY: &str =
     "INSERT INTO pubsub_entity (node, relation, jid, bare, state) VALUES ($1, $2, $3, $4, $5)
     ON CONFLICT (node, relation, jid) DO UPDATE SET state = excluded.state";
@@ -27,7 +28,10 @@ struct Plan {
     usage: PubsubUsage,
 }
 
-pub async fn apply<T: SqlTransaction>(sql: &mut T, write: PubsubWrite) -> Result<Written, T::Failure> {
+pub async fn apply<T: SqlTransaction>(
+    sql: &mut T,
+    write: PubsubWrite,
+) -> Result<Written, T::Failure> {
     let mut plans = Vec::new();
     for change in &write.changes {
         plans.push(plan(sql, change).await?);
@@ -37,18 +41,25 @@ pub async fn apply<T: SqlTransaction>(sql: &mut T, write: PubsubWrite) -> Result
     for (change, plan) in write.changes.iter().zip(&plans) {
         let stays = u64::from(change.removal != Removal::Node && !change.leaves_account);
         after.nodes = (after.nodes + stays).saturating_sub(u64::from(change.at.number > 0));
-        after.bytes = (after.bytes + stays * plan.changed.counters.bytes).saturating_sub(plan.bytes);
+        after.bytes =
+            (after.bytes + stays * plan.changed.counters.bytes).saturating_sub(plan.bytes);
     }
     write.quota.check(before, after)?;
     for (change, plan) in write.changes.iter().zip(&mut plans) {
         carry_out(sql, change, &mut plan.changed).await?;
     }
-    if let Some(account) =
-        write.changes.first().and_then(|change| change.at.account).filter(|_| after != before)
+    if let Some(account) = write
+        .changes
+        .first()
+        .and_then(|change| change.at.account)
+        .filter(|_| after != before)
     {
-        sql.rows(USAGE, &[account.0, after.nodes, after.bytes].map(Number)).await?;
+        sql.rows(USAGE, &[account.0, after.nodes, after.bytes].map(Number))
+            .await?;
     }
-    Ok(Written::Nodes(plans.into_iter().map(|plan| plan.changed).collect()))
+    Ok(Written::Nodes(
+        plans.into_iter().map(|plan| plan.changed).collect(),
+    ))
 }
 
 async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Plan, T::Failure> {
@@ -56,50 +67,87 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     let account = change.at.account.map_or(0, |account| account.0);
     let mut generation = 0;
     if let Some(lock) = T::DIALECT.lock
-        && let Some(mut row) = sql.rows(lock, &[account, at.number].map(Number)).await?.pop()
+        && let Some(mut row) = sql
+            .rows(lock, &[account, at.number].map(Number))
+            .await?
+            .pop()
     {
         [_, _, generation] = [(); 3].map(|()| row.number());
     }
-    let ids: Vec<&String> = change.publish.iter().map(|item| &item.id).chain(&change.retract).collect();
+    let ids: Vec<&String> = change
+        .publish
+        .iter()
+        .map(|item| &item.id)
+        .chain(&change.retract)
+        .collect();
     let named = format!("id {}", (T::DIALECT.one_of)("$3"));
     let mut found = if at.number == 0 {
         let free = "SELECT nodes, bytes FROM account LEFT JOIN pubsub_usage u ON u.account = number
             WHERE number = $1 AND NOT EXISTS (SELECT 1 FROM pubsub_node WHERE service = $2 AND name = $3)";
-        sql.rows(free, &[Number(account), text(&at.service), text(&at.name)]).await?
+        sql.rows(free, &[Number(account), text(&at.service), text(&at.name)])
+            .await?
     } else {
-        let going = if change.removal == Removal::Nothing { &named } else { "true" };
+        let going = if change.removal == Removal::Nothing {
+            &named
+        } else {
+            "true"
+        };
         // A node without an account has a quota to itself.
         let unchanged = format!(
             "SELECT u.nodes, coalesce(u.bytes, n.bytes), {COUNTERS}, going.*
             FROM (SELECT count(*), CAST(sum(bytes) AS BIGINT) FROM pubsub_item WHERE node = $1 AND {going}) going
             CROSS JOIN pubsub_node n LEFT JOIN pubsub_usage u ON u.account = n.account WHERE number = $1 AND version = $2"
         );
-        sql.rows(&unchanged, &[Number(at.number), Number(at.version), list(&ids)]).await?
+        sql.rows(
+            &unchanged,
+            &[Number(at.number), Number(at.version), list(&ids)],
+        )
+        .await?
     };
     let row = found.first_mut().ok_or_else(|| change.stale())?;
-    let usage = PubsubUsage { nodes: row.number(), bytes: row.number() };
+    let usage = PubsubUsage {
+        nodes: row.number(),
+        bytes: row.number(),
+    };
     let before = counters(row);
     let mut changed = change.advance(before, generation)?;
     let now = &mut changed.counters;
     now.items = now.items.saturating_sub(row.number()) + change.publish.len() as u64;
-    now.bytes =
-        now.bytes.saturating_sub(row.number()) + change.publish.iter().map(|item| item.bytes).sum::<u64>();
+    now.bytes = now.bytes.saturating_sub(row.number())
+        + change.publish.iter().map(|item| item.bytes).sum::<u64>();
     if now.items > change.max_items {
         let oldest = format!(
             "SELECT id, bytes FROM pubsub_item WHERE node = $1 AND NOT {named} ORDER BY sequence LIMIT $2"
         );
-        for mut row in
-            sql.rows(&oldest, &[Number(at.number), Number(now.items - change.max_items), list(&ids)]).await?
+        for mut row in sql
+            .rows(
+                &oldest,
+                &[
+                    Number(at.number),
+                    Number(now.items - change.max_items),
+                    list(&ids),
+                ],
+            )
+            .await?
         {
             changed.evicted.push(row.text());
             (now.items, now.bytes) = (now.items - 1, now.bytes.saturating_sub(row.number()));
         }
     }
     for entity in &change.entities {
-        let key = [Number(at.number), Number(entity.relation as u64), text(&entity.jid)];
-        let was_there = !sql.rows(&format!("SELECT node FROM {ENTITY}"), &key).await?.is_empty();
+        let key = [
+            Number(at.number),
+            Number(entity.relation as u64),
+            text(&entity.jid),
+        ];
+        let was_there = !sql
+            .rows(&format!("SELECT node FROM {ENTITY}"), &key)
+            .await?
+            .is_empty();
         let more = i64::from(entity.state.is_some()) - i64::from(was_there);
-        now.bytes = now.bytes.saturating_add_signed(more * entity.bytes() as i64);
+        now.bytes = now
+            .bytes
+            .saturating_add_signed(more * entity.bytes() as i64);
         if entity.relation == Relation::Subscription {
             now.subscribers = now.subscribers.saturating_add_signed(more);
         }
@@ -107,7 +155,11 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
     if change.removal >= Removal::Contents {
         (now.subscribers, now.bytes) = (0, 0);
     }
-    Ok(Plan { changed, bytes: before.bytes, usage })
+    Ok(Plan {
+        changed,
+        bytes: before.bytes,
+        usage,
+    })
 }
 
 async fn carry_out<T: SqlTransaction>(
@@ -115,18 +167,42 @@ async fn carry_out<T: SqlTransaction>(
     change: &NodeChange,
     changed: &mut ChangedNode,
 ) -> Result<(), T::Failure> {
-    let ChangedNode { at, counters: now, evicted } = changed;
+    let ChangedNode {
+        at,
+        counters: now,
+        evicted,
+    } = changed;
     if at.number == 0 {
-        let values = [text(&at.service), text(&at.name), Number(at.account.map_or(0, |account| account.0))];
+        let values = [
+            text(&at.service),
+            text(&at.name),
+            Number(at.account.map_or(0, |account| account.0)),
+        ];
         // On PostgreSQL another account may have made it since the plan.
-        at.number =
-            sql.rows(CREATE, &values).await?.first_mut().map(SqlRow::number).ok_or_else(|| change.stale())?;
+        at.number = sql
+            .rows(CREATE, &values)
+            .await?
+            .first_mut()
+            .map(SqlRow::number)
+            .ok_or_else(|| change.stale())?;
     }
     for (applies, statement) in [
-        (change.removal >= Removal::Items, "DELETE FROM pubsub_item WHERE node = $1"),
-        (change.removal >= Removal::Contents, "DELETE FROM pubsub_entity WHERE node = $1"),
-        (change.removal == Removal::Node, "DELETE FROM pubsub_node WHERE number = $1"),
-        (change.leaves_account, "UPDATE pubsub_node SET account = NULL WHERE number = $1"),
+        (
+            change.removal >= Removal::Items,
+            "DELETE FROM pubsub_item WHERE node = $1",
+        ),
+        (
+            change.removal >= Removal::Contents,
+            "DELETE FROM pubsub_entity WHERE node = $1",
+        ),
+        (
+            change.removal == Removal::Node,
+            "DELETE FROM pubsub_node WHERE number = $1",
+        ),
+        (
+            change.leaves_account,
+            "UPDATE pubsub_node SET account = NULL WHERE number = $1",
+        ),
     ] {
         if applies {
             sql.rows(statement, &[Number(at.number)]).await?;
@@ -144,12 +220,27 @@ async fn carry_out<T: SqlTransaction>(
         )
         .await?;
     }
-    for Entity { relation, jid, state } in &change.entities {
-        let statement = if state.is_some() { PUT_ENTITY } else { &format!("DELETE FROM {ENTITY}") };
+    for Entity {
+        relation,
+        jid,
+        state,
+    } in &change.entities
+    {
+        let statement = if state.is_some() {
+            PUT_ENTITY
+        } else {
+            &format!("DELETE FROM {ENTITY}")
+        };
         let state = text(state.as_deref().unwrap_or_default());
         sql.rows(
             statement,
-            &[Number(at.number), Number(*relation as u64), text(jid), text(jid.bare_str()), state],
+            &[
+                Number(at.number),
+                Number(*relation as u64),
+                text(jid),
+                text(jid.bare_str()),
+                state,
+            ],
         )
         .await?;
     }
@@ -170,13 +261,27 @@ async fn carry_out<T: SqlTransaction>(
         sql.rows(PUT_ITEM, &values(item)).await?;
     }
     let gone: Vec<&String> = change.retract.iter().chain(&*evicted).collect();
-    let delete = format!("DELETE FROM pubsub_item WHERE node = $1 AND id {}", (T::DIALECT.one_of)("$14"));
+    let delete = format!(
+        "DELETE FROM pubsub_item WHERE node = $1 AND id {}",
+        (T::DIALECT.one_of)("$14")
+    );
     let mut statements = vec![COUNT];
     statements.extend((!gone.is_empty()).then_some(&*delete));
     statements.extend(last.is_some().then_some(PUT_ITEM));
     let mut values = values(last.unwrap_or_default());
-    values
-        .extend([at.version, now.sequence, now.audience, now.items, now.subscribers, now.bytes].map(Number));
+    values.extend(
+        [
+            at.version,
+            now.sequence,
+            now.audience,
+            now.items,
+            now.subscribers,
+            now.bytes,
+        ]
+        .map(Number),
+    );
     values.push(list(&gone));
-    sql.rows(&(T::DIALECT.together)(&statements), &values).await.map(drop)
+    sql.rows(&(T::DIALECT.together)(&statements), &values)
+        .await
+        .map(drop)
 }

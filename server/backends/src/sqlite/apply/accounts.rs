@@ -12,8 +12,13 @@ use super::sides::Sides;
 use crate::sqlite::failure::{Failure, Named};
 use crate::sqlite::read::contact;
 
-pub async fn number(connection: &mut SqliteConnection, jid: &BareJid) -> Result<AccountNumber, Failure> {
-    find(connection, jid).await?.ok_or(Failure::Refused(StoreError::no_account(jid)))
+pub async fn number(
+    connection: &mut SqliteConnection,
+    jid: &BareJid,
+) -> Result<AccountNumber, Failure> {
+    find(connection, jid)
+        .await?
+        .ok_or(Failure::Refused(StoreError::no_account(jid)))
 }
 
 async fn find(
@@ -59,8 +64,10 @@ pub async fn set_secrets(
     let forget = sqlx::query("DELETE FROM secret WHERE owner = ?").bind(owner.0 as i64);
     forget.execute(&mut *connection).await?;
     for secret in secrets {
-        let (saslprep_stored_key, saslprep_server_key) =
-            secret.saslprep.map(|keys| (keys.stored_key, keys.server_key)).unzip();
+        let (saslprep_stored_key, saslprep_server_key) = secret
+            .saslprep
+            .map(|keys| (keys.stored_key, keys.server_key))
+            .unzip();
         sqlx::query(
             "INSERT OR REPLACE INTO secret (owner, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
                  saslprep_server_key)
@@ -87,10 +94,14 @@ pub async fn swap_secrets(
     secrets: Vec<ScramSecret>,
 ) -> Result<Written, Failure> {
     let owner = number(connection, jid).await?;
-    let has_expected =
-        sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM secret WHERE owner = ? AND stored_key = ?)");
-    let has_expected: bool =
-        has_expected.bind(owner.0 as i64).bind(expected).fetch_one(&mut *connection).await?;
+    let has_expected = sqlx::query_scalar(
+        "SELECT EXISTS (SELECT 1 FROM secret WHERE owner = ? AND stored_key = ?)",
+    );
+    let has_expected: bool = has_expected
+        .bind(owner.0 as i64)
+        .bind(expected)
+        .fetch_one(&mut *connection)
+        .await?;
     match has_expected {
         true => set_secrets(connection, owner, secrets).await,
         false => Err(StoreError::another_password(jid).into()),
@@ -102,7 +113,9 @@ pub async fn set_ban(
     jid: &BareJid,
     reason: Option<String>,
 ) -> Result<Written, Failure> {
-    let ban = sqlx::query("UPDATE account SET banned = ? WHERE jid = ?").bind(reason).bind(jid.as_str());
+    let ban = sqlx::query("UPDATE account SET banned = ? WHERE jid = ?")
+        .bind(reason)
+        .bind(jid.as_str());
     match ban.execute(connection).await?.rows_affected() {
         0 => Err(StoreError::no_account(jid).into()),
         _ => Ok(Written::Done),
@@ -122,14 +135,18 @@ pub async fn remove(
             .bind(owner.0 as i64)
             .fetch_all(&mut *connection)
             .await?;
-    let contacts: Vec<BareJid> =
-        contacts.iter().map(|text| contact(text, named)).collect::<Result<_, _>>()?;
+    let contacts: Vec<BareJid> = contacts
+        .iter()
+        .map(|text| contact(text, named))
+        .collect::<Result<_, _>>()?;
     let pairs: Vec<[&BareJid; 2]> = contacts.iter().map(|contact| [&jid, contact]).collect();
     let mut sides = Sides::of(connection, named, &pairs).await?;
     let mut effects = Vec::new();
     for contact in &contacts {
         let contact = (contact.clone(), sides.has(contact));
-        let mut pair = sides.pair(connection, (jid.clone(), true), contact, RosterLimits::NONE).await?;
+        let mut pair = sides
+            .pair(connection, (jid.clone(), true), contact, RosterLimits::NONE)
+            .await?;
         effects.extend(pair.remove_account());
         sides.put_back(pair);
     }
@@ -137,7 +154,8 @@ pub async fn remove(
     super::cold::forget(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM account WHERE number = ?").bind(owner.0 as i64);
     remove.execute(&mut *connection).await?;
-    let remember = sqlx::query("INSERT INTO account_removed (number) VALUES (?)").bind(owner.0 as i64);
+    let remember =
+        sqlx::query("INSERT INTO account_removed (number) VALUES (?)").bind(owner.0 as i64);
     remember.execute(connection).await?;
     Ok((owner, effects))
 }

@@ -1,14 +1,19 @@
 //! The catalogue of the cold archive: written.
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written};
+use meerkat_storage::{
+    AccountNumber, ColdChange, ColdFile, ColdPart, MessageId, StoreError, Written,
+};
 use serde_json::json;
 use sqlx::SqliteConnection;
 
 use super::exists;
 use crate::sqlite::failure::Failure;
 
-pub async fn apply(connection: &mut SqliteConnection, change: ColdChange) -> Result<Written, Failure> {
+pub async fn apply(
+    connection: &mut SqliteConnection,
+    change: ColdChange,
+) -> Result<Written, Failure> {
     match change {
         ColdChange::Note { place, due } => note(connection, &place, due).await?,
         ColdChange::Forget { place } => forget_note(connection, &place).await?,
@@ -16,33 +21,57 @@ pub async fn apply(connection: &mut SqliteConnection, change: ColdChange) -> Res
         ColdChange::Swap { file } => swap(connection, file).await?,
         ColdChange::Remove { number } => {
             let remove = "DELETE FROM cold_file WHERE number = ?1 RETURNING place";
-            let place: Option<String> =
-                sqlx::query_scalar(remove).bind(number as i64).fetch_optional(&mut *connection).await?;
+            let place: Option<String> = sqlx::query_scalar(remove)
+                .bind(number as i64)
+                .fetch_optional(&mut *connection)
+                .await?;
             if let Some(place) = place {
                 note(connection, &place, 0).await?;
             }
         }
-        ColdChange::Trim { number, owner, left } => trim(connection, number, owner, left).await?,
+        ColdChange::Trim {
+            number,
+            owner,
+            left,
+        } => trim(connection, number, owner, left).await?,
     }
     Ok(Written::Done)
 }
 
 /// The account goes: nothing of it counts any more, and its files are to be written anew.
-pub async fn forget(connection: &mut SqliteConnection, owner: AccountNumber) -> Result<(), sqlx::Error> {
+pub async fn forget(
+    connection: &mut SqliteConnection,
+    owner: AccountNumber,
+) -> Result<(), sqlx::Error> {
     let forget = sqlx::query(
         "UPDATE cold_file SET stale = stale + 1
          WHERE number IN (SELECT file FROM cold_part WHERE owner = ?1)",
     );
-    forget.bind(owner.0 as i64).execute(&mut *connection).await?;
+    forget
+        .bind(owner.0 as i64)
+        .execute(&mut *connection)
+        .await?;
     let forget = sqlx::query("DELETE FROM cold_part WHERE owner = ?1");
-    forget.bind(owner.0 as i64).execute(connection).await.map(drop)
+    forget
+        .bind(owner.0 as i64)
+        .execute(connection)
+        .await
+        .map(drop)
 }
 
-async fn note(connection: &mut SqliteConnection, place: &str, due: Millis) -> Result<(), sqlx::Error> {
+async fn note(
+    connection: &mut SqliteConnection,
+    place: &str,
+    due: Millis,
+) -> Result<(), sqlx::Error> {
     let note = sqlx::query(
         "INSERT INTO cold_note (place, due) VALUES (?1, ?2) ON CONFLICT (place) DO UPDATE SET due = ?2",
     );
-    note.bind(place).bind(due as i64).execute(connection).await.map(drop)
+    note.bind(place)
+        .bind(due as i64)
+        .execute(connection)
+        .await
+        .map(drop)
 }
 
 async fn forget_note(connection: &mut SqliteConnection, place: &str) -> Result<(), sqlx::Error> {
@@ -50,8 +79,14 @@ async fn forget_note(connection: &mut SqliteConnection, place: &str) -> Result<(
     forget.bind(place).execute(connection).await.map(drop)
 }
 
-async fn add(connection: &mut SqliteConnection, file: ColdFile, parts: &[ColdPart]) -> Result<(), Failure> {
-    let rows = parts.iter().map(|part| json!([part.owner.0, part.first.0, part.last.0, part.entries]));
+async fn add(
+    connection: &mut SqliteConnection,
+    file: ColdFile,
+    parts: &[ColdPart],
+) -> Result<(), Failure> {
+    let rows = parts
+        .iter()
+        .map(|part| json!([part.owner.0, part.first.0, part.last.0, part.entries]));
     let rows = json!(rows.collect::<Vec<_>>()).to_string();
     // An archive's oldest entries go first.
     let stands: bool = sqlx::query_scalar(
@@ -96,10 +131,11 @@ async fn add(connection: &mut SqliteConnection, file: ColdFile, parts: &[ColdPar
 }
 
 async fn swap(connection: &mut SqliteConnection, file: ColdFile) -> Result<(), Failure> {
-    let found: Option<(String, i64)> = sqlx::query_as("SELECT place, stale FROM cold_file WHERE number = ?1")
-        .bind(file.number as i64)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let found: Option<(String, i64)> =
+        sqlx::query_as("SELECT place, stale FROM cold_file WHERE number = ?1")
+            .bind(file.number as i64)
+            .fetch_optional(&mut *connection)
+            .await?;
     let Some((old, _)) = found.filter(|(_, stale)| *stale as u64 == file.stale) else {
         return Err(StoreError::cold_changed().into());
     };
@@ -133,14 +169,20 @@ async fn trim(
     let changed = match left {
         None => {
             let trim = sqlx::query("DELETE FROM cold_part WHERE file = ?1 AND owner = ?2");
-            trim.bind(number as i64).bind(owner.0 as i64).execute(&mut *connection).await?
+            trim.bind(number as i64)
+                .bind(owner.0 as i64)
+                .execute(&mut *connection)
+                .await?
         }
         Some((first, entries)) => {
             let trim = sqlx::query(
                 "UPDATE cold_part SET first = ?3, entries = ?4 WHERE file = ?1 AND owner = ?2 AND first < ?3",
             );
             let trim = trim.bind(number as i64).bind(owner.0 as i64);
-            trim.bind(first.0 as i64).bind(entries as i64).execute(&mut *connection).await?
+            trim.bind(first.0 as i64)
+                .bind(entries as i64)
+                .execute(&mut *connection)
+                .await?
         }
     };
     if changed.rows_affected() > 0 {

@@ -14,12 +14,13 @@ pub async fn grant(
 ) -> Result<Written, Failure> {
     let owner = file.owner.ok_or_else(|| StoreError::no_slot(&file.name))?;
     exists(connection, owner).await?;
-    let (files, bytes): (i64, i64) =
-        sqlx::query_as("SELECT count(*), ifnull(sum(size), 0) FROM file WHERE owner = ? AND created >= ?")
-            .bind(owner.0 as i64)
-            .bind(format_utc(quota.since))
-            .fetch_one(&mut *connection)
-            .await?;
+    let (files, bytes): (i64, i64) = sqlx::query_as(
+        "SELECT count(*), ifnull(sum(size), 0) FROM file WHERE owner = ? AND created >= ?",
+    )
+    .bind(owner.0 as i64)
+    .bind(format_utc(quota.since))
+    .fetch_one(&mut *connection)
+    .await?;
     if files as u64 + 1 > quota.files || (bytes as u64).saturating_add(file.size) > quota.bytes {
         return Err(StoreError::quota_reached().into());
     }
@@ -52,13 +53,23 @@ pub async fn store(
         "UPDATE file SET stored = 1, blob = ?, media_type = ifnull(media_type, ?)
          WHERE name = ? AND stored = 0 AND owner IS NOT NULL",
     );
-    match store.bind(blob).bind(media_type).bind(name).execute(connection).await?.rows_affected() {
+    match store
+        .bind(blob)
+        .bind(media_type)
+        .bind(name)
+        .execute(connection)
+        .await?
+        .rows_affected()
+    {
         0 => Err(StoreError::no_slot(name).into()),
         _ => Ok(Written::Done),
     }
 }
 
 pub async fn remove(connection: &mut SqliteConnection, name: &str) -> Result<Written, Failure> {
-    sqlx::query("DELETE FROM file WHERE name = ?").bind(name).execute(connection).await?;
+    sqlx::query("DELETE FROM file WHERE name = ?")
+        .bind(name)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }

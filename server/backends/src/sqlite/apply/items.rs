@@ -18,14 +18,20 @@ pub async fn block(
 ) -> Result<Written, Failure> {
     exists(connection, owner).await?;
     let mut blocked = blocked(connection, named, owner).await?;
-    let added: Vec<Jid> = jids.into_iter().filter(|jid| blocked.insert(jid.clone())).collect();
+    let added: Vec<Jid> = jids
+        .into_iter()
+        .filter(|jid| blocked.insert(jid.clone()))
+        .collect();
     if blocked.len() > limit as usize {
         return Err(StoreError::block_list_full(limit).into());
     }
     added.iter().try_for_each(|jid| check_key(jid.as_str()))?;
     for jid in &added {
         let add = sqlx::query("INSERT INTO blocked (owner, jid) VALUES (?, ?)");
-        add.bind(owner.0 as i64).bind(jid.as_str()).execute(&mut *connection).await?;
+        add.bind(owner.0 as i64)
+            .bind(jid.as_str())
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(Written::Jids(added))
 }
@@ -46,7 +52,11 @@ pub async fn unblock(
     let removed: Vec<Jid> = jids.iter().filter_map(|jid| blocked.take(jid)).collect();
     for jid in &removed {
         let remove = sqlx::query("DELETE FROM blocked WHERE owner = ? AND jid = ?");
-        remove.bind(owner.0 as i64).bind(jid.as_str()).execute(&mut *connection).await?;
+        remove
+            .bind(owner.0 as i64)
+            .bind(jid.as_str())
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(Written::Jids(removed))
 }
@@ -60,7 +70,10 @@ async fn blocked(
         .bind(owner.0 as i64)
         .fetch_all(connection)
         .await?;
-    Ok(jids.iter().map(|jid| full_jid(jid, named)).collect::<Result<_, _>>()?)
+    Ok(jids
+        .iter()
+        .map(|jid| full_jid(jid, named))
+        .collect::<Result<_, _>>()?)
 }
 
 pub async fn set(
@@ -87,8 +100,15 @@ pub async fn set(
     if is_new {
         check_key(key)?;
     }
-    let set = sqlx::query("INSERT OR REPLACE INTO item (owner, collection, key, value) VALUES (?, ?, ?, ?)");
-    set.bind(owner.0 as i64).bind(collection).bind(key).bind(value).execute(connection).await?;
+    let set = sqlx::query(
+        "INSERT OR REPLACE INTO item (owner, collection, key, value) VALUES (?, ?, ?, ?)",
+    );
+    set.bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .bind(value)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }
 
@@ -99,7 +119,12 @@ pub async fn remove(
 ) -> Result<Written, Failure> {
     exists(connection, owner).await?;
     let remove = sqlx::query("DELETE FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
-    remove.bind(owner.0 as i64).bind(collection).bind(key).execute(connection).await?;
+    remove
+        .bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .execute(connection)
+        .await?;
     Ok(Written::Done)
 }
 
@@ -110,10 +135,20 @@ pub async fn expect(
     (collection, key): (&str, &str),
     expected: Option<&[u8]>,
 ) -> Result<(), Failure> {
-    let read = sqlx::query_scalar("SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3");
-    let value: Option<Vec<u8>> =
-        read.bind(owner.0 as i64).bind(collection).bind(key).fetch_optional(connection).await?;
-    if value.as_deref() == expected { Ok(()) } else { Err(StoreError::another_value(collection, key).into()) }
+    let read = sqlx::query_scalar(
+        "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3",
+    );
+    let value: Option<Vec<u8>> = read
+        .bind(owner.0 as i64)
+        .bind(collection)
+        .bind(key)
+        .fetch_optional(connection)
+        .await?;
+    if value.as_deref() == expected {
+        Ok(())
+    } else {
+        Err(StoreError::another_value(collection, key).into())
+    }
 }
 
 pub async fn set_shared(
@@ -125,8 +160,13 @@ pub async fn set_shared(
 ) -> Result<Written, Failure> {
     check_key(key)?;
     // A replaced value is a new one: it goes to the end of the line.
-    let set = sqlx::query("INSERT OR REPLACE INTO shared_item (collection, key, value) VALUES (?, ?, ?)");
-    set.bind(collection).bind(key).bind(value).execute(&mut *connection).await?;
+    let set =
+        sqlx::query("INSERT OR REPLACE INTO shared_item (collection, key, value) VALUES (?, ?, ?)");
+    set.bind(collection)
+        .bind(key)
+        .bind(value)
+        .execute(&mut *connection)
+        .await?;
     sqlx::query(
         "DELETE FROM shared_item WHERE collection = ?1 AND place <=
              (SELECT place FROM shared_item WHERE collection = ?1 ORDER BY place DESC LIMIT 1 OFFSET ?2)",
@@ -151,12 +191,16 @@ pub async fn swap_shared(
             "INSERT INTO shared_item (collection, key, value) VALUES (?1, ?2, ?3)
              ON CONFLICT (collection, key) DO NOTHING",
         ),
-        Some(_) => {
-            sqlx::query("UPDATE shared_item SET value = ?3 WHERE collection = ?1 AND key = ?2 AND value = ?4")
-        }
+        Some(_) => sqlx::query(
+            "UPDATE shared_item SET value = ?3 WHERE collection = ?1 AND key = ?2 AND value = ?4",
+        ),
     };
     let swapped = swapped.bind(collection).bind(key).bind(value);
-    let swapped = if expected.is_some() { swapped.bind(expected) } else { swapped };
+    let swapped = if expected.is_some() {
+        swapped.bind(expected)
+    } else {
+        swapped
+    };
     match swapped.execute(connection).await?.rows_affected() {
         0 => Err(Failure::Refused(StoreError::another_value(collection, key))),
         _ => Ok(Written::Done),

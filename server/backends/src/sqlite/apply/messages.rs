@@ -12,11 +12,19 @@ pub async fn replace(
     stanza: &[u8],
 ) -> Result<Written, Failure> {
     // The words are dropped by the trigger of a deletion.
-    let delete = sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
+    let delete =
+        sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
     let deleted: Vec<(String, Vec<u8>)> = delete.fetch_all(&mut *connection).await?;
     for (time, owners) in deleted {
-        let insert = sqlx::query("INSERT INTO message (id, time, owners, stanza) VALUES (?, ?, ?, ?)");
-        insert.bind(id.0 as i64).bind(time).bind(owners).bind(stanza).execute(&mut *connection).await?;
+        let insert =
+            sqlx::query("INSERT INTO message (id, time, owners, stanza) VALUES (?, ?, ?, ?)");
+        insert
+            .bind(id.0 as i64)
+            .bind(time)
+            .bind(owners)
+            .bind(stanza)
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(Written::Done)
 }

@@ -123,14 +123,16 @@ pub async fn apply(
             None => std::mem::take(&mut sides).write_back(connection).await?,
         }
         let event = change.event(time());
-        outcomes.push(match apply_one(connection, named, change, &mut sides, removed).await {
-            Ok(written) => {
-                events.account(event);
-                Ok(written)
-            }
-            Err(Failure::Refused(error)) => Err(error),
-            Err(Failure::Broken(error)) => return Err(error),
-        });
+        outcomes.push(
+            match apply_one(connection, named, change, &mut sides, removed).await {
+                Ok(written) => {
+                    events.account(event);
+                    Ok(written)
+                }
+                Err(Failure::Refused(error)) => Err(error),
+                Err(Failure::Broken(error)) => return Err(error),
+            },
+        );
     }
     sides.write_back(connection).await?;
     Ok(outcomes)
@@ -147,12 +149,17 @@ async fn apply_one(
     match change {
         Change::Write(write) => apply_write(connection, named, *write, sides, removed).await,
         Change::ShareSecret { name, proposed } => {
-            let share = sqlx::query("INSERT OR IGNORE INTO shared_secret (name, value) VALUES (?, ?)");
+            let share =
+                sqlx::query("INSERT OR IGNORE INTO shared_secret (name, value) VALUES (?, ?)");
             share.bind(name).bind(proposed).execute(connection).await?;
             Ok(Written::Done)
         }
         Change::FindText | Change::IndexOld(_) => Ok(Written::Done),
-        Change::ClearCold { after, up_to, limit } => Ok(clear_cold(connection, after, up_to, limit).await?),
+        Change::ClearCold {
+            after,
+            up_to,
+            limit,
+        } => Ok(clear_cold(connection, after, up_to, limit).await?),
         Change::Probe => {
             schema::probe(connection).await?;
             Ok(Written::Done)
@@ -174,36 +181,71 @@ async fn apply_write(
     removed: &mut Vec<AccountNumber>,
 ) -> Result<Written, Failure> {
     match write {
-        Write::CreateAccount { jid, secrets, time, roster_epoch } => {
-            accounts::create(connection, jid, secrets, time, roster_epoch).await
-        }
+        Write::CreateAccount {
+            jid,
+            secrets,
+            time,
+            roster_epoch,
+        } => accounts::create(connection, jid, secrets, time, roster_epoch).await,
         Write::SetSecrets { jid, secrets } => {
             let owner = accounts::number(connection, &jid).await?;
             accounts::set_secrets(connection, owner, secrets).await
         }
-        Write::SwapSecrets { jid, expected, secrets } => {
-            accounts::swap_secrets(connection, &jid, expected, secrets).await
-        }
+        Write::SwapSecrets {
+            jid,
+            expected,
+            secrets,
+        } => accounts::swap_secrets(connection, &jid, expected, secrets).await,
         Write::SetBan { jid, reason } => accounts::set_ban(connection, &jid, reason).await,
         Write::RemoveAccount { jid } => {
             let (owner, effects) = accounts::remove(connection, named, jid).await?;
             removed.push(owner);
             Ok(Written::Effects(effects, Vec::new()))
         }
-        Write::SetLastLogout { owner, time, status } => {
-            let gone = logouts::write(connection, &[Logout { owner, time, status }]).await?;
-            if gone.is_empty() { Ok(Written::Done) } else { Err(StoreError::no_owner(owner).into()) }
+        Write::SetLastLogout {
+            owner,
+            time,
+            status,
+        } => {
+            let gone = logouts::write(
+                connection,
+                &[Logout {
+                    owner,
+                    time,
+                    status,
+                }],
+            )
+            .await?;
+            if gone.is_empty() {
+                Ok(Written::Done)
+            } else {
+                Err(StoreError::no_owner(owner).into())
+            }
         }
-        Write::SetRosterItem { owner, contact, name, groups, limit } => {
-            roster::set(connection, named, owner, contact, (name, groups), limit).await
-        }
+        Write::SetRosterItem {
+            owner,
+            contact,
+            name,
+            groups,
+            limit,
+        } => roster::set(connection, named, owner, contact, (name, groups), limit).await,
         Write::PutRosterItem { owner, item, limit } => {
             roster::put(connection, named, owner, item, limit).await
         }
-        Write::RemoveRosterItem { owner, contact, contact_is_local } => {
-            roster::remove(connection, named, owner, (contact, contact_is_local)).await
-        }
-        Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits } => {
+        Write::RemoveRosterItem {
+            owner,
+            contact,
+            contact_is_local,
+        } => roster::remove(connection, named, owner, (contact, contact_is_local)).await,
+        Write::Subscribe {
+            from,
+            to,
+            verb,
+            from_is_local,
+            to_is_local,
+            stanza,
+            limits,
+        } => {
             let (from, to) = ((from, from_is_local), (to, to_is_local));
             let mut pair = sides.pair(connection, from, to, limits).await?;
             let effects = pair.send(verb, &stanza)?;
@@ -211,39 +253,70 @@ async fn apply_write(
             sides.put_back(pair);
             Ok(written)
         }
-        Write::Block { owner, jids, limit } => items::block(connection, named, owner, jids, limit).await,
+        Write::Block { owner, jids, limit } => {
+            items::block(connection, named, owner, jids, limit).await
+        }
         Write::Unblock { owner, jids } => items::unblock(connection, named, owner, jids).await,
-        Write::SetItem { owner, collection, key, value, limit_bytes } => {
-            items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
-        }
-        Write::RemoveItem { owner, collection, key } => {
-            items::remove(connection, owner, (&collection, &key)).await
-        }
-        Write::SwapItem { owner, collection, key, expected, value, limit_bytes } => {
+        Write::SetItem {
+            owner,
+            collection,
+            key,
+            value,
+            limit_bytes,
+        } => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+        Write::RemoveItem {
+            owner,
+            collection,
+            key,
+        } => items::remove(connection, owner, (&collection, &key)).await,
+        Write::SwapItem {
+            owner,
+            collection,
+            key,
+            expected,
+            value,
+            limit_bytes,
+        } => {
             items::expect(connection, owner, (&collection, &key), expected.as_deref()).await?;
             match value {
-                Some(value) => items::set(connection, owner, (&collection, &key), &value, limit_bytes).await,
+                Some(value) => {
+                    items::set(connection, owner, (&collection, &key), &value, limit_bytes).await
+                }
                 None => items::remove(connection, owner, (&collection, &key)).await,
             }
         }
-        Write::SetSharedItem { collection, key, value, limit } => {
-            items::set_shared(connection, &collection, &key, &value, limit).await
-        }
-        Write::SwapSharedItem { collection, key, expected, value } => {
-            items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await
-        }
-        Write::PurgeArchive { owner, before, limit } => {
-            Ok(Written::Dropped(purge(connection, owner, before, limit).await?))
-        }
+        Write::SetSharedItem {
+            collection,
+            key,
+            value,
+            limit,
+        } => items::set_shared(connection, &collection, &key, &value, limit).await,
+        Write::SwapSharedItem {
+            collection,
+            key,
+            expected,
+            value,
+        } => items::swap_shared(connection, &collection, &key, expected.as_deref(), &value).await,
+        Write::PurgeArchive {
+            owner,
+            before,
+            limit,
+        } => Ok(Written::Dropped(
+            purge(connection, owner, before, limit).await?,
+        )),
         Write::GrantFile { file, quota } => files::grant(connection, file, quota).await,
-        Write::StoreFile { name, blob, media_type } => {
-            files::store(connection, &name, &blob, media_type).await
-        }
+        Write::StoreFile {
+            name,
+            blob,
+            media_type,
+        } => files::store(connection, &name, &blob, media_type).await,
         Write::RemoveFile { name } => files::remove(connection, &name).await,
         Write::ConfirmEvents { places } => outbox::confirm(connection, &places).await,
-        Write::DiscardEvents { bytes, before, limit } => {
-            outbox::discard(connection, bytes, before, limit).await
-        }
+        Write::DiscardEvents {
+            bytes,
+            before,
+            limit,
+        } => outbox::discard(connection, bytes, before, limit).await,
         Write::Retract { id, tombstone, .. } => messages::replace(connection, id, &tombstone).await,
         Write::Room(write) => rooms::apply(connection, named, write, removed).await,
         Write::Pubsub(write) => pubsub::apply(connection, write).await,
@@ -258,5 +331,7 @@ async fn exists(connection: &mut SqliteConnection, owner: AccountNumber) -> Resu
         .bind(owner.0 as i64)
         .fetch_optional(connection)
         .await?;
-    found.map(|_| ()).ok_or(Failure::Refused(StoreError::no_owner(owner)))
+    found
+        .map(|_| ())
+        .ok_or(Failure::Refused(StoreError::no_owner(owner)))
 }

@@ -40,15 +40,25 @@ async fn change_items(
     room: AccountNumber,
     items: Vec<ItemChange>,
 ) -> Result<(), sqlx::Error> {
-    for ItemChange { collection, key, value } in items {
+    for ItemChange {
+        collection,
+        key,
+        value,
+    } in items
+    {
         let change = match &value {
-            Some(value) => {
-                sqlx::query("INSERT OR REPLACE INTO item (value, owner, collection, key) VALUES (?, ?, ?, ?)")
-                    .bind(&**value)
-            }
+            Some(value) => sqlx::query(
+                "INSERT OR REPLACE INTO item (value, owner, collection, key) VALUES (?, ?, ?, ?)",
+            )
+            .bind(&**value),
             None => sqlx::query("DELETE FROM item WHERE owner = ? AND collection = ? AND key = ?"),
         };
-        change.bind(room.0 as i64).bind(collection).bind(key).execute(&mut *connection).await?;
+        change
+            .bind(room.0 as i64)
+            .bind(collection)
+            .bind(key)
+            .execute(&mut *connection)
+            .await?;
     }
     Ok(())
 }

@@ -19,7 +19,11 @@ pub async fn set(
 ) -> Result<Written, Failure> {
     list(connection, named, owner, contact.clone(), limit, |before| {
         let item = before.unwrap_or_else(|| RosterItem::unlisted(contact));
-        RosterItem { name, groups, ..item }
+        RosterItem {
+            name,
+            groups,
+            ..item
+        }
     })
     .await
 }
@@ -32,9 +36,14 @@ pub async fn put(
     item: RosterItem,
     limit: u32,
 ) -> Result<Written, Failure> {
-    list(connection, named, owner, item.contact.clone(), limit, |before| {
-        item.put_by_hand(before.and_then(|item| item.request))
-    })
+    list(
+        connection,
+        named,
+        owner,
+        item.contact.clone(),
+        limit,
+        |before| item.put_by_hand(before.and_then(|item| item.request)),
+    )
     .await
 }
 
@@ -58,7 +67,10 @@ async fn list(
     if !is_listed && limit < u32::MAX && counts(connection, owner).await?.0 >= limit {
         return Err(StoreError::roster_full(limit).into());
     }
-    let item = RosterItem { listed: true, ..item(before) };
+    let item = RosterItem {
+        listed: true,
+        ..item(before)
+    };
     let version = sides.put(&jid, item.clone())?;
     sides.write_back(connection).await?;
     Ok(Written::Item(item, version))
@@ -71,7 +83,9 @@ pub async fn remove(
     contact: (BareJid, bool),
 ) -> Result<Written, Failure> {
     let mut sides = Sides::of(connection, named, &[[&owner, &contact.0]]).await?;
-    let mut pair = sides.pair(connection, (owner, true), contact, RosterLimits::NONE).await?;
+    let mut pair = sides
+        .pair(connection, (owner, true), contact, RosterLimits::NONE)
+        .await?;
     let effects = pair.remove()?;
     let written = pair.written(effects);
     sides.put_back(pair);

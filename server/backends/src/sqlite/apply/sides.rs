@@ -79,7 +79,9 @@ impl Sides {
         named: &Named,
         pairs: &[[&BareJid; 2]],
     ) -> Result<Sides, sqlx::Error> {
-        let asked = pairs.iter().flat_map(|[one, other]| [(*one, *other), (*other, *one)]);
+        let asked = pairs
+            .iter()
+            .flat_map(|[one, other]| [(*one, *other), (*other, *one)]);
         let mut asked: Vec<(&BareJid, &BareJid)> = asked.collect();
         asked.sort_unstable();
         asked.dedup();
@@ -99,19 +101,60 @@ impl Sides {
     }
 
     fn add(&mut self, jid: BareJid, contact: BareJid, row: SideRow, named: &Named) {
-        let (_, number, epoch, counter, has_removed, name, groups, subscription, ask, approved, request, ..) =
-            row;
+        let (
+            _,
+            number,
+            epoch,
+            counter,
+            has_removed,
+            name,
+            groups,
+            subscription,
+            ask,
+            approved,
+            request,
+            ..,
+        ) = row;
         let (listed, changed) = (row.11, row.12.unwrap_or(0));
-        let cells = || Some((name?, groups?, subscription?, ask?, approved?, request, listed?));
-        let item = cells().map(|cells| item_of(contact.clone(), cells, named)).transpose();
+        let cells = || {
+            Some((
+                name?,
+                groups?,
+                subscription?,
+                ask?,
+                approved?,
+                request,
+                listed?,
+            ))
+        };
+        let item = cells()
+            .map(|cells| item_of(contact.clone(), cells, named))
+            .transpose();
         let was_listed = listed == Some(true);
         self.rows.insert(
             (jid.clone(), contact),
-            Row { item, changed, was_listed, is_changed: false, is_pushed: false },
+            Row {
+                item,
+                changed,
+                was_listed,
+                is_changed: false,
+                is_pushed: false,
+            },
         );
-        let version = RosterVersion { epoch: epoch as u64, counter: counter as u64 };
+        let version = RosterVersion {
+            epoch: epoch as u64,
+            counter: counter as u64,
+        };
         let number = AccountNumber(number as u64);
-        self.owners.insert(jid, Owner { number, version, has_removed, is_changed: false });
+        self.owners.insert(
+            jid,
+            Owner {
+                number,
+                version,
+                has_removed,
+                is_changed: false,
+            },
+        );
     }
 
     pub fn is_empty(&self) -> bool {
@@ -123,7 +166,11 @@ impl Sides {
         self.owners.contains_key(jid)
     }
 
-    pub fn item(&self, owner: &BareJid, contact: &BareJid) -> Result<Option<RosterItem>, StoreError> {
+    pub fn item(
+        &self,
+        owner: &BareJid,
+        contact: &BareJid,
+    ) -> Result<Option<RosterItem>, StoreError> {
         let row = self.rows.get(&(owner.clone(), contact.clone()));
         row.map_or(Ok(None), |row| row.item.clone())
     }
@@ -137,12 +184,30 @@ impl Sides {
         limits: RosterLimits,
     ) -> Result<Pair, Failure> {
         // `from` may get an item more, and `to` a request.
-        let (items, requests) =
-            (RosterLimits { requests: u32::MAX, ..limits }, RosterLimits { items: u32::MAX, ..limits });
+        let (items, requests) = (
+            RosterLimits {
+                requests: u32::MAX,
+                ..limits
+            },
+            RosterLimits {
+                items: u32::MAX,
+                ..limits
+            },
+        );
         let from_home = self.home(connection, &from, &to.0, items).await?;
         let to_home = self.home(connection, &to, &from.0, requests).await?;
-        let from = Party { jid: from.0, home: from_home };
-        Ok(Pair { from, to: Party { jid: to.0, home: to_home }, limits })
+        let from = Party {
+            jid: from.0,
+            home: from_home,
+        };
+        Ok(Pair {
+            from,
+            to: Party {
+                jid: to.0,
+                home: to_home,
+            },
+            limits,
+        })
     }
 
     async fn home(
@@ -155,7 +220,9 @@ impl Sides {
         if !local {
             return Ok(Home::Remote);
         }
-        let Some(owner) = self.owners.get(jid) else { return Ok(Home::Missing) };
+        let Some(owner) = self.owners.get(jid) else {
+            return Ok(Home::Missing);
+        };
         let (number, version) = (owner.number, owner.version);
         let item = self.item(jid, contact)?;
         let (mut listed, mut requests) = (0, 0);
@@ -171,9 +238,15 @@ impl Sides {
     pub fn put_back(&mut self, pair: Pair) {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
-            let Home::Here(side) = party.home else { continue };
-            let (Some(owner), true) = (self.owners.get_mut(&party.jid), side.changed) else { continue };
-            let Some(row) = self.rows.get_mut(&(party.jid, contact)) else { continue };
+            let Home::Here(side) = party.home else {
+                continue;
+            };
+            let (Some(owner), true) = (self.owners.get_mut(&party.jid), side.changed) else {
+                continue;
+            };
+            let Some(row) = self.rows.get_mut(&(party.jid, contact)) else {
+                continue;
+            };
             if side.pushed {
                 owner.version = side.version;
                 owner.is_changed = true;
@@ -199,7 +272,10 @@ impl Sides {
     }
 
     /// Brings what was changed into the file.
-    pub async fn write_back(&mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    pub async fn write_back(
+        &mut self,
+        connection: &mut SqliteConnection,
+    ) -> Result<(), sqlx::Error> {
         let counter = |owner: &mut Owner| {
             let is_changed = std::mem::take(&mut owner.is_changed);
             is_changed.then_some((owner.number.0 as i64, owner.version.counter as i64))
@@ -219,19 +295,32 @@ impl Sides {
 
         let mut put = Vec::new();
         for ((jid, contact), row) in &mut self.rows {
-            let Some(owner) = self.owners.get_mut(jid).filter(|_| std::mem::take(&mut row.is_changed)) else {
+            let Some(owner) = self
+                .owners
+                .get_mut(jid)
+                .filter(|_| std::mem::take(&mut row.is_changed))
+            else {
                 continue;
             };
             let is_pushed = std::mem::take(&mut row.is_pushed);
             let is_listed = matches!(&row.item, Ok(Some(item)) if item.listed);
             if is_pushed && owner.has_removed && is_listed && !row.was_listed {
                 // It is back.
-                let forget = sqlx::query("DELETE FROM roster_removed WHERE owner = ? AND contact = ?");
-                forget.bind(owner.number.0 as i64).bind(contact.as_str()).execute(&mut *connection).await?;
+                let forget =
+                    sqlx::query("DELETE FROM roster_removed WHERE owner = ? AND contact = ?");
+                forget
+                    .bind(owner.number.0 as i64)
+                    .bind(contact.as_str())
+                    .execute(&mut *connection)
+                    .await?;
             }
             if matches!(row.item, Ok(None)) {
                 let remove = sqlx::query("DELETE FROM roster WHERE owner = ? AND contact = ?");
-                remove.bind(owner.number.0 as i64).bind(contact.as_str()).execute(&mut *connection).await?;
+                remove
+                    .bind(owner.number.0 as i64)
+                    .bind(contact.as_str())
+                    .execute(&mut *connection)
+                    .await?;
                 if is_pushed {
                     remember_removal(connection, owner.number, contact, row.changed).await?;
                     owner.has_removed = true;
@@ -242,7 +331,9 @@ impl Sides {
         }
         let put: Vec<(AccountNumber, &RosterItem, i64)> = put
             .into_iter()
-            .filter_map(|(owner, row)| Some((owner, row.item.as_ref().ok()?.as_ref()?, row.changed)))
+            .filter_map(|(owner, row)| {
+                Some((owner, row.item.as_ref().ok()?.as_ref()?, row.changed))
+            })
             .collect();
         for part in parts(&put) {
             write_items(connection, part).await?;
@@ -280,8 +371,14 @@ async fn remember_removal(
     contact: &BareJid,
     counter: i64,
 ) -> Result<(), sqlx::Error> {
-    let remember = sqlx::query("INSERT INTO roster_removed (owner, changed, contact) VALUES (?, ?, ?)");
-    remember.bind(owner.0 as i64).bind(counter).bind(contact.as_str()).execute(&mut *connection).await?;
+    let remember =
+        sqlx::query("INSERT INTO roster_removed (owner, changed, contact) VALUES (?, ?, ?)");
+    remember
+        .bind(owner.0 as i64)
+        .bind(counter)
+        .bind(contact.as_str())
+        .execute(&mut *connection)
+        .await?;
     let forgotten: Option<i64> = sqlx::query_scalar(
         "SELECT changed FROM roster_removed WHERE owner = ? ORDER BY changed DESC LIMIT 1 OFFSET ?",
     )
@@ -289,11 +386,20 @@ async fn remember_removal(
     .bind(REMEMBERED_REMOVALS as i64)
     .fetch_optional(&mut *connection)
     .await?;
-    let Some(forgotten) = forgotten else { return Ok(()) };
+    let Some(forgotten) = forgotten else {
+        return Ok(());
+    };
     let forget = sqlx::query("DELETE FROM roster_removed WHERE owner = ? AND changed <= ?");
-    forget.bind(owner.0 as i64).bind(forgotten).execute(&mut *connection).await?;
+    forget
+        .bind(owner.0 as i64)
+        .bind(forgotten)
+        .execute(&mut *connection)
+        .await?;
     let note = sqlx::query("UPDATE account SET roster_forgotten = ? WHERE number = ?");
-    note.bind(forgotten).bind(owner.0 as i64).execute(connection).await?;
+    note.bind(forgotten)
+        .bind(owner.0 as i64)
+        .execute(connection)
+        .await?;
     Ok(())
 }
 

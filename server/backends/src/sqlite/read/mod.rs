@@ -49,7 +49,14 @@ impl Users for Sqlite {
             let (known, banned) = rows.first().map_or((false, false), |row| (row.0, row.1));
             let secrets = rows.into_iter().filter(|row| row.2.is_some());
             let by_hash: Result<_, _> = secrets.map(|row| secret(row, &self.named)).collect();
-            if known { Ok(Some(Secrets { by_hash: by_hash?, banned })) } else { Ok(None) }
+            if known {
+                Ok(Some(Secrets {
+                    by_hash: by_hash?,
+                    banned,
+                }))
+            } else {
+                Ok(None)
+            }
         })
     }
 
@@ -63,10 +70,14 @@ impl Users for Sqlite {
             let sql = "SELECT number, jid, created, banned FROM account
                        WHERE domain = ? AND jid > ? ORDER BY jid LIMIT ?";
             let after = after.map_or("", |after| after.as_str());
-            let query =
-                sqlx::query_as(sql).bind(domain).bind(after).bind(i64::try_from(limit).unwrap_or(i64::MAX));
+            let query = sqlx::query_as(sql)
+                .bind(domain)
+                .bind(after)
+                .bind(i64::try_from(limit).unwrap_or(i64::MAX));
             let rows: Vec<AccountRow> = self.all(query).await?;
-            rows.into_iter().map(|row| account(row, &self.named)).collect()
+            rows.into_iter()
+                .map(|row| account(row, &self.named))
+                .collect()
         })
     }
 
@@ -80,10 +91,11 @@ impl Users for Sqlite {
 
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>> {
         Box::pin(async move {
-            let sql =
-                "SELECT last_logout, last_status FROM account WHERE number = ? AND last_logout NOT NULL";
-            let row: Option<(String, String)> = self.one(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            row.map(|(time, status)| Ok((millis(&time, &self.named)?, status))).transpose()
+            let sql = "SELECT last_logout, last_status FROM account WHERE number = ? AND last_logout NOT NULL";
+            let row: Option<(String, String)> =
+                self.one(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
+            row.map(|(time, status)| Ok((millis(&time, &self.named)?, status)))
+                .transpose()
         })
     }
 
@@ -92,9 +104,16 @@ impl Users for Sqlite {
             if let Some(value) = self.shared(name).await? {
                 return Ok(value);
             }
-            self.change(Change::ShareSecret { name: name.to_owned(), proposed }).await?;
+            self.change(Change::ShareSecret {
+                name: name.to_owned(),
+                proposed,
+            })
+            .await?;
             let value = self.shared(name).await?;
-            value.ok_or_else(|| self.named.damaged(format!("the shared secret {name} was lost")))
+            value.ok_or_else(|| {
+                self.named
+                    .damaged(format!("the shared secret {name} was lost"))
+            })
         })
     }
 }
@@ -102,14 +121,27 @@ impl Users for Sqlite {
 impl Rosters for Sqlite {
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster> {
         Box::pin(async move {
-            let mut reader = self.readers.get().await.map_err(|error| self.named.error(&error))?;
-            let mut reading = reader.begin().await.map_err(|error| self.named.error(&error))?;
+            let mut reader = self
+                .readers
+                .get()
+                .await
+                .map_err(|error| self.named.error(&error))?;
+            let mut reading = reader
+                .begin()
+                .await
+                .map_err(|error| self.named.error(&error))?;
             let Some((version, _)) = self.version(&mut reading, owner).await? else {
                 return Ok(Roster::default());
             };
-            let items = sqlx::query_as(ITEMS).bind(owner.0 as i64).fetch_all(&mut *reading).await;
+            let items = sqlx::query_as(ITEMS)
+                .bind(owner.0 as i64)
+                .fetch_all(&mut *reading)
+                .await;
             let items: Vec<ItemRow> = items.map_err(|error| self.named.error(&error))?;
-            let items = items.into_iter().map(|row| item(row, &self.named)).collect::<Result<_, _>>()?;
+            let items = items
+                .into_iter()
+                .map(|row| item(row, &self.named))
+                .collect::<Result<_, _>>()?;
             Ok(Roster { version, items })
         })
     }
@@ -120,10 +152,20 @@ impl Rosters for Sqlite {
         version: RosterVersion,
     ) -> StoreFut<'a, Option<Vec<RosterChange>>> {
         Box::pin(async move {
-            let mut reader = self.readers.get().await.map_err(|error| self.named.error(&error))?;
-            let mut reading = reader.begin().await.map_err(|error| self.named.error(&error))?;
-            let Some((now, forgotten)) = self.version(&mut reading, owner).await? else { return Ok(None) };
-            let known = version.epoch == now.epoch && (forgotten..=now.counter).contains(&version.counter);
+            let mut reader = self
+                .readers
+                .get()
+                .await
+                .map_err(|error| self.named.error(&error))?;
+            let mut reading = reader
+                .begin()
+                .await
+                .map_err(|error| self.named.error(&error))?;
+            let Some((now, forgotten)) = self.version(&mut reading, owner).await? else {
+                return Ok(None);
+            };
+            let known =
+                version.epoch == now.epoch && (forgotten..=now.counter).contains(&version.counter);
             if !known {
                 return Ok(None);
             }
@@ -131,13 +173,17 @@ impl Rosters for Sqlite {
         })
     }
 
-    fn subscription_requests<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
+    fn subscription_requests<'a>(
+        &'a self,
+        owner: AccountNumber,
+    ) -> StoreFut<'a, Vec<(BareJid, Bytes)>> {
         Box::pin(async move {
-            let sql =
-                "SELECT contact, request FROM roster WHERE owner = ? AND request NOT NULL ORDER BY contact";
-            let rows: Vec<(String, Vec<u8>)> = self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            let requests =
-                rows.into_iter().map(|(jid, stanza)| Ok((contact(&jid, &self.named)?, stanza.into())));
+            let sql = "SELECT contact, request FROM roster WHERE owner = ? AND request NOT NULL ORDER BY contact";
+            let rows: Vec<(String, Vec<u8>)> =
+                self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
+            let requests = rows
+                .into_iter()
+                .map(|(jid, stanza)| Ok((contact(&jid, &self.named)?, stanza.into())));
             requests.collect()
         })
     }
@@ -146,7 +192,9 @@ impl Rosters for Sqlite {
         Box::pin(async move {
             let sql = "SELECT jid FROM blocked WHERE owner = ? ORDER BY jid";
             let rows: Vec<(String,)> = self.all(sqlx::query_as(sql).bind(owner.0 as i64)).await?;
-            rows.iter().map(|row| full_jid(&row.0, &self.named)).collect()
+            rows.iter()
+                .map(|row| full_jid(&row.0, &self.named))
+                .collect()
         })
     }
 }
@@ -170,22 +218,32 @@ impl OfflineQueue for Sqlite {
                        WHERE owner = ? AND waiting.id > ? AND waiting.id <= ?
                        AND EXISTS (SELECT 1 FROM account WHERE number = owner)
                        ORDER BY waiting.id LIMIT ?";
-            let query = sqlx::query_as(sql).bind(owner.0 as i64).bind(after.0 as i64);
-            let query =
-                query.bind(sources.indexed.0 as i64).bind(i64::try_from(entries_limit).unwrap_or(i64::MAX));
+            let query = sqlx::query_as(sql)
+                .bind(owner.0 as i64)
+                .bind(after.0 as i64);
+            let query = query
+                .bind(sources.indexed.0 as i64)
+                .bind(i64::try_from(entries_limit).unwrap_or(i64::MAX));
             let entries: Vec<WaitingRow> = self.all(query).await?;
             let saved_entry = |(id, time, stanza, owners, archived): WaitingRow| {
                 let message = saved((id, time, stanza, owners), owner, &self.named)?;
                 // It was, when it was saved; it may have been purged since.
-                Ok(Saved { archived, ..message })
+                Ok(Saved {
+                    archived,
+                    ..message
+                })
             };
-            let mut rows: Vec<Saved> = entries.into_iter().map(saved_entry).collect::<Result<_, _>>()?;
+            let mut rows: Vec<Saved> = entries
+                .into_iter()
+                .map(saved_entry)
+                .collect::<Result<_, _>>()?;
             if rows.len() < entries_limit && !sources.tail.is_empty() {
                 let sql = "SELECT id, time, stanza, owners FROM message
                            WHERE id IN (SELECT value FROM json_each(?)) ORDER BY id";
                 let ids: Vec<String> = sources.tail.iter().map(|id| id.0.to_string()).collect();
-                let tail: Vec<SavedRow> =
-                    self.all(sqlx::query_as(sql).bind(format!("[{}]", ids.join(",")))).await?;
+                let tail: Vec<SavedRow> = self
+                    .all(sqlx::query_as(sql).bind(format!("[{}]", ids.join(","))))
+                    .await?;
                 for row in tail {
                     rows.push(saved(row, owner, &self.named)?);
                 }
@@ -215,7 +273,9 @@ impl OfflineQueue for Sqlite {
                 };
                 let sql = "SELECT count(*) FROM waiting WHERE owner = ? AND id <= ?
                            AND EXISTS (SELECT 1 FROM account WHERE number = owner)";
-                let query = sqlx::query_as(sql).bind(owner.0 as i64).bind(up_to.0 as i64);
+                let query = sqlx::query_as(sql)
+                    .bind(owner.0 as i64)
+                    .bind(up_to.0 as i64);
                 let entries: Option<(i64,)> = self.one(query).await?;
                 let entries = entries.map_or(0, |row| row.0 as u64);
                 let learnt = self.write_state.lock().learn_count(owner, entries, state);
@@ -245,9 +305,15 @@ impl Sqlite {
     ) -> Result<Option<T>, StoreError> {
         let read = async {
             let mut reader = self.readers.get().await?;
-            query.fetch_optional(&mut *reader).await.inspect_err(|_| reader.discard())
+            query
+                .fetch_optional(&mut *reader)
+                .await
+                .inspect_err(|_| reader.discard())
         };
-        self.named.reading(read).await.map_err(|error| self.named.error(&error))
+        self.named
+            .reading(read)
+            .await
+            .map_err(|error| self.named.error(&error))
     }
 
     pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
@@ -269,11 +335,21 @@ impl Sqlite {
         reading: &mut sqlx::SqliteConnection,
         owner: AccountNumber,
     ) -> Result<Option<(RosterVersion, u64)>, StoreError> {
-        let sql = "SELECT roster_epoch, roster_counter, roster_forgotten FROM account WHERE number = ?";
-        let row = sqlx::query_as(sql).bind(owner.0 as i64).fetch_optional(reading).await;
+        let sql =
+            "SELECT roster_epoch, roster_counter, roster_forgotten FROM account WHERE number = ?";
+        let row = sqlx::query_as(sql)
+            .bind(owner.0 as i64)
+            .fetch_optional(reading)
+            .await;
         let row: Option<(i64, i64, i64)> = row.map_err(|error| self.named.error(&error))?;
         Ok(row.map(|(epoch, counter, forgotten)| {
-            (RosterVersion { epoch: epoch as u64, counter: counter as u64 }, forgotten as u64)
+            (
+                RosterVersion {
+                    epoch: epoch as u64,
+                    counter: counter as u64,
+                },
+                forgotten as u64,
+            )
         }))
     }
 
@@ -283,35 +359,61 @@ impl Sqlite {
         owner: AccountNumber,
         since: RosterVersion,
     ) -> Result<Vec<RosterChange>, StoreError> {
-        let bind = |sql| sqlx::query_as(sql).bind(owner.0 as i64).bind(since.counter as i64);
+        let bind = |sql| {
+            sqlx::query_as(sql)
+                .bind(owner.0 as i64)
+                .bind(since.counter as i64)
+        };
         let items = bind(CHANGED_ITEMS).fetch_all(&mut *reading).await;
         let items: Vec<ItemRow> = items.map_err(|error| self.named.error(&error))?;
         let sql = "SELECT changed, contact FROM roster_removed WHERE owner = ? AND changed > ?";
-        let removed = sqlx::query_as(sql).bind(owner.0 as i64).bind(since.counter as i64);
+        let removed = sqlx::query_as(sql)
+            .bind(owner.0 as i64)
+            .bind(since.counter as i64);
         let removed = removed.fetch_all(reading).await;
         let removed: Vec<(i64, String)> = removed.map_err(|error| self.named.error(&error))?;
 
-        let at = |counter: i64| RosterVersion { counter: counter as u64, ..since };
+        let at = |counter: i64| RosterVersion {
+            counter: counter as u64,
+            ..since
+        };
         let mut changes = std::collections::BTreeMap::new();
         for row in items {
             let changed = row.8;
-            changes.insert(changed, RosterChange::Put(item(row, &self.named)?, at(changed)));
+            changes.insert(
+                changed,
+                RosterChange::Put(item(row, &self.named)?, at(changed)),
+            );
         }
         for (changed, jid) in removed {
-            changes.insert(changed, RosterChange::Removed(contact(&jid, &self.named)?, at(changed)));
+            changes.insert(
+                changed,
+                RosterChange::Removed(contact(&jid, &self.named)?, at(changed)),
+            );
         }
         Ok(changes.into_values().collect())
     }
 }
 
-const ITEMS: &str = "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
+const ITEMS: &str =
+    "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
     FROM roster WHERE owner = ? ORDER BY contact";
 const CHANGED_ITEMS: &str =
     "SELECT contact, name, groups, subscription, ask, approved, request, listed, changed
     FROM roster WHERE owner = ? AND changed > ? AND listed";
 /// An item without its contact: name, groups, subscription, ask, approved, request, listed.
 pub type ItemCells = (String, String, String, bool, bool, Option<Vec<u8>>, bool);
-pub type ItemRow = (String, String, String, String, bool, bool, Option<Vec<u8>>, bool, i64);
+pub type ItemRow = (
+    String,
+    String,
+    String,
+    String,
+    bool,
+    bool,
+    Option<Vec<u8>>,
+    bool,
+    i64,
+);
 type AccountRow = (i64, String, String, Option<String>);
 type SecretRow = (
     bool,
@@ -331,10 +433,18 @@ type WaitingRow = (i64, String, Vec<u8>, Vec<u8>, bool);
 
 pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
     let (jid, name, groups, subscription, ask, approved, request, listed, _) = row;
-    item_of(contact(&jid, named)?, (name, groups, subscription, ask, approved, request, listed), named)
+    item_of(
+        contact(&jid, named)?,
+        (name, groups, subscription, ask, approved, request, listed),
+        named,
+    )
 }
 
-pub fn item_of(contact: BareJid, cells: ItemCells, named: &Named) -> Result<RosterItem, StoreError> {
+pub fn item_of(
+    contact: BareJid,
+    cells: ItemCells,
+    named: &Named,
+) -> Result<RosterItem, StoreError> {
     let (name, groups, subscription, ask, approved, request, listed) = cells;
     let subscription = match subscription.as_str() {
         "to" => Subscription::To,
@@ -343,10 +453,19 @@ pub fn item_of(contact: BareJid, cells: ItemCells, named: &Named) -> Result<Rost
         _ => Subscription::None,
     };
     let groups = serde_json::from_str(&groups);
-    let groups =
-        groups.map_err(|_| named.damaged(format!("the roster's groups of {contact} are garbled")))?;
+    let groups = groups
+        .map_err(|_| named.damaged(format!("the roster's groups of {contact} are garbled")))?;
     let request = request.map(Bytes::from);
-    Ok(RosterItem { contact, name, groups, subscription, ask, approved, request, listed })
+    Ok(RosterItem {
+        contact,
+        name,
+        groups,
+        subscription,
+        ask,
+        approved,
+        request,
+        listed,
+    })
 }
 
 pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
@@ -355,31 +474,59 @@ pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
-    Jid::parse_stored(text).map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+    Jid::parse_stored(text)
+        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
 }
 
-fn account((number, jid, created, banned): AccountRow, named: &Named) -> Result<Account, StoreError> {
+fn account(
+    (number, jid, created, banned): AccountRow,
+    named: &Named,
+) -> Result<Account, StoreError> {
     let (jid, created) = (contact(&jid, named)?, millis(&created, named)?);
-    Ok(Account { number: AccountNumber(number as u64), jid, created, banned })
+    Ok(Account {
+        number: AccountNumber(number as u64),
+        jid,
+        created,
+        banned,
+    })
 }
 
 fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
     let garbled = || named.damaged("a password's secret is garbled");
-    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) = row else {
+    let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
+        row
+    else {
         return Err(garbled());
     };
-    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys { stored_key, server_key });
+    let saslprep = row.7.zip(row.8).map(|(stored_key, server_key)| ScramKeys {
+        stored_key,
+        server_key,
+    });
     let hash = ScramHash::from_name(&hash).ok_or_else(garbled)?;
     let iterations = u32::try_from(iterations).map_err(|_| garbled())?;
-    Ok(ScramSecret { hash, salt, iterations, stored_key, server_key, saslprep })
+    Ok(ScramSecret {
+        hash,
+        salt,
+        iterations,
+        stored_key,
+        server_key,
+        saslprep,
+    })
 }
 
 pub fn saved(row: SavedRow, owner: AccountNumber, named: &Named) -> Result<Saved, StoreError> {
     let (id, time, stanza, owners) = row;
     let owners = unpack_owners(&owners);
     let owners = owners.ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
-    let archived = owners.iter().any(|of| of.account == owner && of.role.archived);
-    Ok(Saved { id: MessageId(id as u64), time: millis(&time, named)?, archived, stanza: stanza.into() })
+    let archived = owners
+        .iter()
+        .any(|of| of.account == owner && of.role.archived);
+    Ok(Saved {
+        id: MessageId(id as u64),
+        time: millis(&time, named)?,
+        archived,
+        stanza: stanza.into(),
+    })
 }
 
 pub fn millis(text: &str, named: &Named) -> Result<Millis, StoreError> {
@@ -394,7 +541,13 @@ pub(super) async fn all<T: Send + Unpin + for<'r> FromRow<'r, SqliteRow>>(
 ) -> Result<Vec<T>, StoreError> {
     let read = async {
         let mut reader = readers.get().await?;
-        query.fetch_all(&mut *reader).await.inspect_err(|_| reader.discard())
+        query
+            .fetch_all(&mut *reader)
+            .await
+            .inspect_err(|_| reader.discard())
     };
-    named.reading(read).await.map_err(|error| named.error(&error))
+    named
+        .reading(read)
+        .await
+        .map_err(|error| named.error(&error))
 }

@@ -15,8 +15,10 @@ async fn what_is_taken_leaves_nothing_in_the_file() {
             store.acknowledged(romeo, id);
         }
     }
-    work_until(&store, |write_state| write_state.tail().len() < BULK && !write_state.has_acks_or_notes())
-        .await;
+    work_until(&store, |write_state| {
+        write_state.tail().len() < BULK && !write_state.has_acks_or_notes()
+    })
+    .await;
     // The last bulk's rows are deleted in slices behind it.
     for _ in 0..50 {
         store.health().await.expect("writes");
@@ -25,7 +27,12 @@ async fn what_is_taken_leaves_nothing_in_the_file() {
     assert_eq!(place.sql("SELECT count(*) FROM waiting").await, 0);
     let rows = place.sql("SELECT count(*) FROM message").await;
     assert!(rows < BULK as i64 + 100, "{rows} rows are left");
-    assert_eq!(place.sql("SELECT count(*) FROM message WHERE id <= (SELECT indexed FROM progress)").await, 0);
+    assert_eq!(
+        place
+            .sql("SELECT count(*) FROM message WHERE id <= (SELECT indexed FROM progress)")
+            .await,
+        0
+    );
 }
 
 #[tokio::test]
@@ -44,7 +51,10 @@ async fn what_waits_and_is_taken_later_leaves_nothing_either() {
     assert_eq!(store.count_waiting(romeo).await, Ok(3000 - BULK as u64));
     store.close().await;
     assert_eq!(place.sql("SELECT count(*) FROM waiting").await, 0);
-    assert_eq!(place.sql("SELECT min(id) FROM message").await, BULK as i64 + 1);
+    assert_eq!(
+        place.sql("SELECT min(id) FROM message").await,
+        BULK as i64 + 1
+    );
 }
 
 #[tokio::test]
@@ -55,8 +65,10 @@ async fn a_bulk_that_was_cut_off_is_made_again_without_what_was_taken() {
     let ids = save(&store, romeo, 0..10).await;
     store.close().await;
     // As after a crash: entries are made of a bulk that did not come to its end, and some of it was taken.
-    let note: String =
-        pack_pairs(&[(romeo, ids[1]), (romeo, ids[9])]).iter().map(|byte| format!("{byte:02x}")).collect();
+    let note: String = pack_pairs(&[(romeo, ids[1]), (romeo, ids[9])])
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect();
     place
         .sql(&format!(
             "INSERT INTO waiting SELECT {}, id, 1 FROM message WHERE id <= 3;
@@ -77,7 +89,12 @@ async fn a_bulk_that_was_cut_off_is_made_again_without_what_was_taken() {
     work_until(&store, |write_state| write_state.tail().len() < BULK).await;
     store.close().await;
     assert_eq!(place.sql("SELECT count(*) FROM waiting").await, 8);
-    assert_eq!(place.sql("SELECT count(*) FROM waiting WHERE id = 2 OR id >= 10").await, 0);
+    assert_eq!(
+        place
+            .sql("SELECT count(*) FROM waiting WHERE id = 2 OR id >= 10")
+            .await,
+        0
+    );
     assert_eq!(bodies(&place.open().await, romeo).await, left);
 }
 
@@ -88,7 +105,10 @@ async fn rows_that_were_to_be_deleted_are_deleted_after_a_crash() {
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..10).await;
     store.close().await;
-    let dead: String = pack_ranges(&[(1, 4), (6, 6)]).iter().map(|byte| format!("{byte:02x}")).collect();
+    let dead: String = pack_ranges(&[(1, 4), (6, 6)])
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect();
     place
         .sql(&format!(
             "UPDATE progress SET indexed = 7, dead = x'{dead}';
@@ -114,12 +134,22 @@ async fn an_account_that_went_before_a_crash_is_cleared_away() {
     let juliet = account(&store, "juliet@example.com").await;
     save(&store, romeo, 0..BULK / 2).await;
     let both = [romeo, juliet].map(Owner::queued);
-    let shared = |body: u8| Draft { time: 1, owners: both.into(), stanza: Bytes::from(vec![b'0' + body]) };
-    store.save((0..10).map(shared).collect()).await.expect("saves");
+    let shared = |body: u8| Draft {
+        time: 1,
+        owners: both.into(),
+        stanza: Bytes::from(vec![b'0' + body]),
+    };
+    store
+        .save((0..10).map(shared).collect())
+        .await
+        .expect("saves");
     save(&store, romeo, 0..BULK / 2).await;
     work_until(&store, |write_state| write_state.tail().len() < BULK).await;
     let jid = BareJid::parse("romeo@example.com").expect("an address");
-    store.write(Write::RemoveAccount { jid }).await.expect("removes");
+    store
+        .write(Write::RemoveAccount { jid })
+        .await
+        .expect("removes");
     // Nothing of it is deleted yet, unless by chance.
     store.close().await;
 
@@ -130,11 +160,21 @@ async fn an_account_that_went_before_a_crash_is_cleared_away() {
     }
     assert_eq!(bodies(&store, juliet).await.len(), 10);
     store.close().await;
-    assert_eq!(place.sql(&format!("SELECT count(*) FROM waiting WHERE owner = {}", romeo.0)).await, 0);
+    assert_eq!(
+        place
+            .sql(&format!(
+                "SELECT count(*) FROM waiting WHERE owner = {}",
+                romeo.0
+            ))
+            .await,
+        0
+    );
     assert_eq!(place.sql("SELECT count(*) FROM account_removed").await, 0);
     // The tail's last rows wait for their bulk; of those behind it, Juliet's alone are left.
     assert_eq!(
-        place.sql("SELECT count(*) FROM message WHERE id <= (SELECT indexed FROM progress)").await,
+        place
+            .sql("SELECT count(*) FROM message WHERE id <= (SELECT indexed FROM progress)")
+            .await,
         10
     );
 }

@@ -10,16 +10,27 @@ use crate::sqlite::open::suffixed;
 #[tokio::test]
 async fn a_file_that_another_process_has_locked() {
     let place = TestFolder::new();
-    let options = Options { lock_wait: Duration::from_millis(50), ..Options::new(place.path()) };
+    let options = Options {
+        lock_wait: Duration::from_millis(50),
+        ..Options::new(place.path())
+    };
     let store = Sqlite::open(options.clone()).await.expect("opens");
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..3).await;
 
     let mut other = options.connect().await.expect("connects");
     let holding = other.begin_with("BEGIN IMMEDIATE").await.expect("locks");
-    for refused in [store.save(drafts(romeo, 3..4, 0)).await.err(), store.health().await.err()] {
-        let Some(StoreError::Unavailable(sentence)) = refused else { panic!("{refused:?}") };
-        assert!(sentence.contains("another process") && sentence.contains("meerkat.db"), "{sentence}");
+    for refused in [
+        store.save(drafts(romeo, 3..4, 0)).await.err(),
+        store.health().await.err(),
+    ] {
+        let Some(StoreError::Unavailable(sentence)) = refused else {
+            panic!("{refused:?}")
+        };
+        assert!(
+            sentence.contains("another process") && sentence.contains("meerkat.db"),
+            "{sentence}"
+        );
     }
     // Who only reads is not concerned.
     assert_eq!(bodies(&store, romeo).await, [0, 1, 2]);
@@ -33,18 +44,28 @@ async fn a_file_that_another_process_has_locked() {
 #[tokio::test]
 async fn a_file_that_may_grow_no_more() {
     let place = TestFolder::new();
-    let store = Sqlite::open(Options { max_bytes: Some(1 << 20), ..Options::new(place.path()) }).await;
+    let store = Sqlite::open(Options {
+        max_bytes: Some(1 << 20),
+        ..Options::new(place.path())
+    })
+    .await;
     let store = store.expect("opens");
     let romeo = account(&store, "romeo@example.com").await;
     let mut ids = Vec::new();
     let sentence = loop {
-        match store.save(drafts(romeo, ids.len()..ids.len() + 1, 10_000)).await {
+        match store
+            .save(drafts(romeo, ids.len()..ids.len() + 1, 10_000))
+            .await
+        {
             Ok(saved) => ids.extend(saved),
             Err(StoreError::Full(sentence)) => break sentence,
             Err(other) => panic!("{other:?}"),
         }
     };
-    assert!(sentence.contains("no room left") && sentence.contains("meerkat.db"), "{sentence}");
+    assert!(
+        sentence.contains("no room left") && sentence.contains("meerkat.db"),
+        "{sentence}"
+    );
     assert!(ids.len() > 50, "{} messages fit", ids.len());
     assert_eq!(bodies(&store, romeo).await.len(), ids.len());
 
@@ -78,7 +99,12 @@ async fn a_file_that_nobody_may_write_for_a_while() {
         for _ in 0..2 {
             kinds.push(store.save(drafts(romeo, 3..4, 0)).await.err());
         }
-        assert!(kinds.iter().all(|kind| matches!(kind, Some(StoreError::Unavailable(_)))), "{kinds:?}");
+        assert!(
+            kinds
+                .iter()
+                .all(|kind| matches!(kind, Some(StoreError::Unavailable(_)))),
+            "{kinds:?}"
+        );
         assert_eq!(bodies(&store, romeo).await, [0, 1, 2]);
     }
     save(&store, romeo, 4..5).await;
@@ -96,7 +122,10 @@ impl Immutable {
 
     fn change(&self, attribute: &str) -> bool {
         let mut change = std::process::Command::new("chattr");
-        change.arg(attribute).args(&self.0).stderr(std::process::Stdio::null());
+        change
+            .arg(attribute)
+            .args(&self.0)
+            .stderr(std::process::Stdio::null());
         change.status().is_ok_and(|status| status.success())
     }
 }
@@ -112,11 +141,19 @@ async fn a_file_that_was_damaged_while_it_was_closed() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
-    store.save(drafts(romeo, 0..2000, 300)).await.expect("saves");
+    store
+        .save(drafts(romeo, 0..2000, 300))
+        .await
+        .expect("saves");
     store.close().await;
     damage(&place);
-    let StoreError::Damaged(sentence) = place.refusal().await else { panic!("another error") };
-    assert!(sentence.contains("meerkat.db") && sentence.contains(".recover"), "{sentence}");
+    let StoreError::Damaged(sentence) = place.refusal().await else {
+        panic!("another error")
+    };
+    assert!(
+        sentence.contains("meerkat.db") && sentence.contains(".recover"),
+        "{sentence}"
+    );
 }
 
 #[tokio::test]
@@ -124,12 +161,17 @@ async fn a_file_that_is_damaged_while_it_is_read() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
-    store.save(drafts(romeo, 0..2000, 300)).await.expect("saves");
+    store
+        .save(drafts(romeo, 0..2000, 300))
+        .await
+        .expect("saves");
     store.close().await;
     let store = place.open().await;
     damage(&place);
     let read = store.waiting(romeo, MessageId(0), 10_000).await;
-    let Err(StoreError::Damaged(sentence)) = read else { panic!("{:?}", read.map(|read| read.len())) };
+    let Err(StoreError::Damaged(sentence)) = read else {
+        panic!("{:?}", read.map(|read| read.len()))
+    };
     assert!(sentence.contains("meerkat.db"), "{sentence}");
     // What lies elsewhere in the file is still there.
     assert_eq!(store.count_accounts("example.com").await, Ok(1));
@@ -138,7 +180,10 @@ async fn a_file_that_is_damaged_while_it_is_read() {
 /// Most of the messages' pages.
 fn damage(place: &TestFolder) {
     use std::os::unix::fs::FileExt;
-    let file = std::fs::OpenOptions::new().write(true).open(place.path()).expect("opens");
+    let file = std::fs::OpenOptions::new()
+        .write(true)
+        .open(place.path())
+        .expect("opens");
     let length = file.metadata().expect("is there").len();
     let garbage = vec![0x5a; length as usize / 2];
     file.write_all_at(&garbage, length / 2).expect("writes");
@@ -155,10 +200,20 @@ async fn a_refused_write_does_not_touch_its_neighbours() {
         let store = store.clone();
         tasks.spawn(async move {
             // Every other one exists.
-            let name = if number % 2 == 0 { "romeo".to_owned() } else { format!("user{number}") };
+            let name = if number % 2 == 0 {
+                "romeo".to_owned()
+            } else {
+                format!("user{number}")
+            };
             let jid = BareJid::parse(&format!("{name}@example.com")).expect("an address");
-            let created =
-                store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await;
+            let created = store
+                .write(Write::CreateAccount {
+                    jid,
+                    secrets: vec![],
+                    time: 1,
+                    roster_epoch: 7,
+                })
+                .await;
             assert_eq!(created.is_ok(), number % 2 == 1, "{created:?}");
             save(&store, romeo, number..number + 1).await;
         });
@@ -174,26 +229,47 @@ async fn a_refused_write_does_not_touch_its_neighbours() {
 async fn a_disk_that_is_too_slow_does_not_fill_the_memory() {
     let place = TestFolder::new();
     let seen = Arc::new(Seen::default());
-    let bounds = Options { waiting_writes: 4, waiting_bytes: 10_000, ..Options::new(place.path()) };
-    let options = Options { watch: seen.clone(), ..bounds };
+    let bounds = Options {
+        waiting_writes: 4,
+        waiting_bytes: 10_000,
+        ..Options::new(place.path())
+    };
+    let options = Options {
+        watch: seen.clone(),
+        ..bounds
+    };
     let store = Arc::new(Sqlite::open(options).await.expect("opens"));
     let romeo = account(&store, "romeo@example.com").await;
     // None of them is waited for before all were asked.
     let saving = |padding| store.save(drafts(romeo, 0..1, padding));
-    let (outcomes, health) =
-        tokio::join!(async { tokio::join!(saving(4000), saving(4000), saving(4000), saving(10)) }, async {
-            tokio::join!(store.health(), store.health(), store.health())
-        },);
+    let (outcomes, health) = tokio::join!(
+        async { tokio::join!(saving(4000), saving(4000), saving(4000), saving(10)) },
+        async { tokio::join!(store.health(), store.health(), store.health()) },
+    );
     let (first, second, third, fourth) = outcomes;
     assert!(first.is_ok() && second.is_ok() && fourth.is_ok());
     for refused in [third.err(), health.1.err(), health.2.err()] {
-        assert!(matches!(refused, Some(StoreError::Unavailable(_))), "{refused:?}");
+        assert!(
+            matches!(refused, Some(StoreError::Unavailable(_))),
+            "{refused:?}"
+        );
     }
     assert_eq!(bodies(&store, romeo).await.len(), 3);
     // Longer than all that may wait, it goes alone.
-    store.save(drafts(romeo, 0..1, 20_000)).await.expect("saves");
-    assert_eq!(seen.crowded.lock().as_slice(), [Crowded::Bytes, Crowded::Writes, Crowded::Writes]);
-    assert!(seen.failed.lock().iter().all(|error| matches!(error, StoreError::Unavailable(_))));
+    store
+        .save(drafts(romeo, 0..1, 20_000))
+        .await
+        .expect("saves");
+    assert_eq!(
+        seen.crowded.lock().as_slice(),
+        [Crowded::Bytes, Crowded::Writes, Crowded::Writes]
+    );
+    assert!(
+        seen.failed
+            .lock()
+            .iter()
+            .all(|error| matches!(error, StoreError::Unavailable(_)))
+    );
     assert_eq!(seen.failed.lock().len(), 3);
     // The account, three messages together, and the last one; a question for its health is no write.
     assert_eq!(seen.committed.lock().as_slice(), [1, 3, 1]);

@@ -14,8 +14,14 @@ async fn nobody_else_reads_it() {
     let store = place.open().await;
     account(&store, "romeo@example.com").await;
     for suffix in ["", "-wal", "-shm", ".lock"] {
-        let metadata = suffixed(&place.path(), suffix).metadata().expect("it is there");
-        assert_eq!(metadata.permissions().mode() & 0o777, 0o600, "meerkat.db{suffix}");
+        let metadata = suffixed(&place.path(), suffix)
+            .metadata()
+            .expect("it is there");
+        assert_eq!(
+            metadata.permissions().mode() & 0o777,
+            0o600,
+            "meerkat.db{suffix}"
+        );
     }
 }
 
@@ -23,8 +29,18 @@ async fn nobody_else_reads_it() {
 async fn a_folder_that_is_not_there_is_made() {
     let place = TestFolder::new();
     let path = place.folder.path().join("a/b/meerkat.db");
-    Sqlite::open(Options::new(&path)).await.expect("opens").close().await;
-    let mode = path.parent().expect("a folder").metadata().expect("it is there").permissions().mode();
+    Sqlite::open(Options::new(&path))
+        .await
+        .expect("opens")
+        .close()
+        .await;
+    let mode = path
+        .parent()
+        .expect("a folder")
+        .metadata()
+        .expect("it is there")
+        .permissions()
+        .mode();
     assert_eq!(mode & 0o777, 0o700);
 }
 
@@ -32,9 +48,17 @@ async fn a_folder_that_is_not_there_is_made() {
 async fn it_serves_one_server_at_a_time() {
     let place = TestFolder::new();
     let store = place.open().await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
-    assert!(sentence.contains(&format!("process {} serves", std::process::id())), "{sentence}");
-    assert!(sentence.contains("meerkat.db") && sentence.contains("storage.sqlite.path"), "{sentence}");
+    let StoreError::Unavailable(sentence) = place.refusal().await else {
+        panic!("another error")
+    };
+    assert!(
+        sentence.contains(&format!("process {} serves", std::process::id())),
+        "{sentence}"
+    );
+    assert!(
+        sentence.contains("meerkat.db") && sentence.contains("storage.sqlite.path"),
+        "{sentence}"
+    );
     store.close().await;
     place.open().await.close().await;
 }
@@ -44,8 +68,13 @@ async fn a_newer_schema_is_not_touched() {
     let place = TestFolder::new();
     place.open().await.close().await;
     place.sql("PRAGMA user_version = 999").await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
-    assert!(sentence.contains("schema 999") && sentence.contains("newer"), "{sentence}");
+    let StoreError::Unavailable(sentence) = place.refusal().await else {
+        panic!("another error")
+    };
+    assert!(
+        sentence.contains("schema 999") && sentence.contains("newer"),
+        "{sentence}"
+    );
     assert_eq!(place.sql("PRAGMA user_version").await, 999);
 }
 
@@ -60,10 +89,20 @@ async fn an_upgrade_that_is_cut_off_leaves_the_file_to_the_release_before() {
     place.sql(&released).await;
     // Not one table more has room.
     let max_bytes = Some(place.sql("PRAGMA page_count").await as u64 * 4096);
-    let refused = Sqlite::open(Options { max_bytes, ..Options::new(place.path()) }).await.map(|_| ());
+    let refused = Sqlite::open(Options {
+        max_bytes,
+        ..Options::new(place.path())
+    })
+    .await
+    .map(|_| ());
     assert!(matches!(refused, Err(StoreError::Full(_))), "{refused:?}");
     assert_eq!(place.sql("PRAGMA user_version").await, 9);
-    assert_eq!(place.sql("SELECT count(*) FROM sqlite_schema WHERE name = 'meerkat_schema'").await, 0);
+    assert_eq!(
+        place
+            .sql("SELECT count(*) FROM sqlite_schema WHERE name = 'meerkat_schema'")
+            .await,
+        0
+    );
     let schema = place.open().await.schema().await.expect("reads");
     assert_eq!((schema.version, schema.prepared), (9, schema.newest));
 }
@@ -73,7 +112,9 @@ async fn a_database_of_somebody_else_is_not_touched() {
     let place = TestFolder::new();
     std::fs::write(place.path(), b"").expect("writes");
     place.sql("CREATE TABLE cookies (id)").await;
-    let StoreError::Unavailable(sentence) = place.refusal().await else { panic!("another error") };
+    let StoreError::Unavailable(sentence) = place.refusal().await else {
+        panic!("another error")
+    };
     assert!(sentence.contains("another program"), "{sentence}");
     assert_eq!(place.sql("SELECT count(*) FROM sqlite_schema").await, 1);
 }
@@ -81,9 +122,18 @@ async fn a_database_of_somebody_else_is_not_touched() {
 #[tokio::test]
 async fn what_is_no_database_is_said_to_be_damaged() {
     let place = TestFolder::new();
-    std::fs::write(place.path(), "Two households, both alike in dignity. ".repeat(200)).expect("writes");
-    let StoreError::Damaged(sentence) = place.refusal().await else { panic!("another error") };
-    assert!(sentence.contains("meerkat.db") && sentence.contains("backup"), "{sentence}");
+    std::fs::write(
+        place.path(),
+        "Two households, both alike in dignity. ".repeat(200),
+    )
+    .expect("writes");
+    let StoreError::Damaged(sentence) = place.refusal().await else {
+        panic!("another error")
+    };
+    assert!(
+        sentence.contains("meerkat.db") && sentence.contains("backup"),
+        "{sentence}"
+    );
 }
 
 #[tokio::test]
@@ -93,7 +143,8 @@ async fn times_are_utc_for_who_looks_into_the_file() {
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..1).await;
     store.close().await;
-    let written = "SELECT count(*) FROM message JOIN account WHERE time = '1970-01-01T00:00:00.001Z'
+    let written =
+        "SELECT count(*) FROM message JOIN account WHERE time = '1970-01-01T00:00:00.001Z'
                    AND created = time";
     assert_eq!(place.sql(written).await, 1);
 }

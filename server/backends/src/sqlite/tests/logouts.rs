@@ -6,7 +6,10 @@ use super::*;
 async fn those_that_log_out_together_are_each_noted() {
     let place = TestFolder::new();
     let seen = Arc::new(Commits::default());
-    let options = Options { watch: seen.clone(), ..Options::new(place.path()) };
+    let options = Options {
+        watch: seen.clone(),
+        ..Options::new(place.path())
+    };
     let store = Sqlite::open(options).await.expect("opens");
     let mut owners = Vec::new();
     for number in 0..20 {
@@ -15,17 +18,31 @@ async fn those_that_log_out_together_are_each_noted() {
     owners.push(AccountNumber(999));
     let before = seen.0.lock().len();
     let log_out = |owner, time, status: &str| {
-        store.write(Write::SetLastLogout { owner, time, status: status.to_owned() })
+        store.write(Write::SetLastLogout {
+            owner,
+            time,
+            status: status.to_owned(),
+        })
     };
     // One of them twice.
     let first = log_out(owners[0], 1, "first");
-    let twice = futures_util::future::join(log_out(owners[1], 2, "away"), log_out(owners[1], 3, "\"gone\""));
-    let others = futures_util::future::join_all(owners[2..].iter().map(|owner| log_out(*owner, 4, "")));
+    let twice = futures_util::future::join(
+        log_out(owners[1], 2, "away"),
+        log_out(owners[1], 3, "\"gone\""),
+    );
+    let others =
+        futures_util::future::join_all(owners[2..].iter().map(|owner| log_out(*owner, 4, "")));
     let (first, twice, others) = tokio::join!(first, twice, others);
-    assert_eq!((first, twice), (Ok(Written::Done), (Ok(Written::Done), Ok(Written::Done))));
+    assert_eq!(
+        (first, twice),
+        (Ok(Written::Done), (Ok(Written::Done), Ok(Written::Done)))
+    );
     let (gone, there) = others.split_last().expect("the last one is gone");
     assert!(matches!(gone, Err(StoreError::Conflict(_))), "{gone:?}");
-    assert!(there.iter().all(|outcome| *outcome == Ok(Written::Done)), "{there:?}");
+    assert!(
+        there.iter().all(|outcome| *outcome == Ok(Written::Done)),
+        "{there:?}"
+    );
     assert!(seen.0.lock().len() - before <= 2, "{:?}", seen.0.lock());
 
     let noted = |time, status: &str| Ok(Some((time, status.to_owned())));

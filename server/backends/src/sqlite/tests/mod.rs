@@ -24,7 +24,9 @@ struct TestFolder {
 
 impl TestFolder {
     fn new() -> TestFolder {
-        TestFolder { folder: TempDir::new().expect("a folder") }
+        TestFolder {
+            folder: TempDir::new().expect("a folder"),
+        }
     }
 
     fn path(&self) -> std::path::PathBuf {
@@ -36,21 +38,32 @@ impl TestFolder {
     }
 
     async fn try_open(&self) -> Result<Sqlite, StoreError> {
-        Sqlite::open(Options { bulk_rows: 2048, ..Options::new(self.path()) }).await
+        Sqlite::open(Options {
+            bulk_rows: 2048,
+            ..Options::new(self.path())
+        })
+        .await
     }
 
     /// The sentence that an operator reads.
     async fn refusal(&self) -> StoreError {
-        self.try_open().await.err().expect("the store does not open")
+        self.try_open()
+            .await
+            .err()
+            .expect("the store does not open")
     }
 
     /// Looks into the file, or meddles with it.
     async fn sql(&self, sql: &str) -> i64 {
         let mut connection = Options::new(self.path()).connect().await.expect("connects");
-        let rows =
-            sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).fetch_all(&mut connection).await.expect("valid SQL");
+        let rows = sqlx::raw_sql(sqlx::AssertSqlSafe(sql))
+            .fetch_all(&mut connection)
+            .await
+            .expect("valid SQL");
         sqlx::Connection::close(connection).await.expect("closes");
-        rows.first().and_then(|row| sqlx::Row::try_get(row, 0).ok()).unwrap_or(0)
+        rows.first()
+            .and_then(|row| sqlx::Row::try_get(row, 0).ok())
+            .unwrap_or(0)
     }
 }
 
@@ -58,7 +71,9 @@ impl TestFolder {
     /// The first column.
     async fn texts(&self, sql: &str) -> Vec<String> {
         let mut connection = Options::new(self.path()).connect().await.expect("connects");
-        let texts = sqlx::query_scalar(sqlx::AssertSqlSafe(sql)).fetch_all(&mut connection).await;
+        let texts = sqlx::query_scalar(sqlx::AssertSqlSafe(sql))
+            .fetch_all(&mut connection)
+            .await;
         sqlx::Connection::close(connection).await.expect("closes");
         texts.expect("valid SQL")
     }
@@ -66,7 +81,15 @@ impl TestFolder {
 
 async fn account(store: &Sqlite, jid: &str) -> AccountNumber {
     let jid = BareJid::parse(jid).expect("an address");
-    match store.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await {
+    match store
+        .write(Write::CreateAccount {
+            jid,
+            secrets: vec![],
+            time: 1,
+            roster_epoch: 7,
+        })
+        .await
+    {
         Ok(Written::Account(number)) => number,
         other => panic!("{other:?}"),
     }
@@ -75,16 +98,34 @@ async fn account(store: &Sqlite, jid: &str) -> AccountNumber {
 fn drafts(owner: AccountNumber, bodies: std::ops::Range<usize>, padding: usize) -> Vec<Draft> {
     let owners = [Owner::queued(owner)];
     let stanza = |body: usize| Bytes::from(format!("{body}{:padding$}", ""));
-    bodies.map(|body| Draft { time: 1, owners: owners.into_iter().collect(), stanza: stanza(body) }).collect()
+    bodies
+        .map(|body| Draft {
+            time: 1,
+            owners: owners.into_iter().collect(),
+            stanza: stanza(body),
+        })
+        .collect()
 }
 
-async fn save(store: &Sqlite, owner: AccountNumber, bodies: std::ops::Range<usize>) -> Vec<MessageId> {
+async fn save(
+    store: &Sqlite,
+    owner: AccountNumber,
+    bodies: std::ops::Range<usize>,
+) -> Vec<MessageId> {
     store.save(drafts(owner, bodies, 0)).await.expect("saves")
 }
 
 async fn bodies(store: &Sqlite, owner: AccountNumber) -> Vec<usize> {
-    let waiting = store.waiting(owner, MessageId(0), usize::MAX).await.expect("reads");
-    let text = |message: &Saved| String::from_utf8_lossy(&message.stanza).trim().parse().expect("a number");
+    let waiting = store
+        .waiting(owner, MessageId(0), usize::MAX)
+        .await
+        .expect("reads");
+    let text = |message: &Saved| {
+        String::from_utf8_lossy(&message.stanza)
+            .trim()
+            .parse()
+            .expect("a number")
+    };
     waiting.iter().map(text).collect()
 }
 

@@ -55,22 +55,62 @@ async fn done(store: &Sqlite, write: Write) -> Written {
 
 /// A row of the account in every table.
 async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
-    let secret =
-        ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1).expect("a password");
-    let write = Write::CreateAccount { jid: bare(jid), secrets: vec![secret], time: 1, roster_epoch: 7 };
-    let Written::Account(owner) = done(store, write).await else { panic!("no account") };
+    let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
+        .expect("a password");
+    let write = Write::CreateAccount {
+        jid: bare(jid),
+        secrets: vec![secret],
+        time: 1,
+        roster_epoch: 7,
+    };
+    let Written::Account(owner) = done(store, write).await else {
+        panic!("no account")
+    };
     let status = format!("{jid} was here");
-    done(store, Write::SetLastLogout { owner, time: 2, status }).await;
+    done(
+        store,
+        Write::SetLastLogout {
+            owner,
+            time: 2,
+            status,
+        },
+    )
+    .await;
     for contact in [contact, "gone@elsewhere.example"] {
         let (name, groups) = (format!("known to {jid}"), vec![format!("of {jid}")]);
         let contact = bare(contact);
-        done(store, Write::SetRosterItem { owner, contact, name, groups, limit: 9 }).await;
+        done(
+            store,
+            Write::SetRosterItem {
+                owner,
+                contact,
+                name,
+                groups,
+                limit: 9,
+            },
+        )
+        .await;
     }
     let (owner_jid, contact_jid) = (bare(jid), bare("gone@elsewhere.example"));
-    done(store, Write::RemoveRosterItem { owner: owner_jid, contact: contact_jid, contact_is_local: false })
-        .await;
+    done(
+        store,
+        Write::RemoveRosterItem {
+            owner: owner_jid,
+            contact: contact_jid,
+            contact_is_local: false,
+        },
+    )
+    .await;
     let jids = vec![Jid::parse("tybalt@elsewhere.example").expect("an address")];
-    done(store, Write::Block { owner, jids, limit: 9 }).await;
+    done(
+        store,
+        Write::Block {
+            owner,
+            jids,
+            limit: 9,
+        },
+    )
+    .await;
     let value = Bytes::from(format!("<x>{jid}</x>"));
     let item = |collection: &str| Write::SetItem {
         owner,
@@ -93,7 +133,13 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     };
     done(
         store,
-        Write::Pubsub(PubsubWrite { changes: vec![node], quota: PubsubUsage { nodes: 9, bytes: 999 } }),
+        Write::Pubsub(PubsubWrite {
+            changes: vec![node],
+            quota: PubsubUsage {
+                nodes: 9,
+                bytes: 999,
+            },
+        }),
     )
     .await;
     let file = File {
@@ -108,20 +154,47 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
         stored: false,
         blob: None,
     };
-    done(store, Write::GrantFile { file, quota: FileQuota { since: 0, files: 9, bytes: 99 } }).await;
+    done(
+        store,
+        Write::GrantFile {
+            file,
+            quota: FileQuota {
+                since: 0,
+                files: 9,
+                bytes: 99,
+            },
+        },
+    )
+    .await;
     owner
 }
 
 fn message(from: &str, to: &str, body: &str, owners: &[Owner]) -> Draft {
     let stanza = format!("<message from='{from}/x' to='{to}'><body>{body}</body></message>");
-    Draft { time: 3, owners: owners.iter().copied().collect(), stanza: stanza.into() }
+    Draft {
+        time: 3,
+        owners: owners.iter().copied().collect(),
+        stanza: stanza.into(),
+    }
 }
 
-const RECEIVED: Role = Role { waits: true, archived: true, sent: false };
-const SENT: Role = Role { waits: false, archived: true, sent: true };
+const RECEIVED: Role = Role {
+    waits: true,
+    archived: true,
+    sent: false,
+};
+const SENT: Role = Role {
+    waits: false,
+    archived: true,
+    sent: true,
+};
 
 fn owner(account: AccountNumber, role: Role) -> Owner {
-    Owner { account, role, peer: RemoteJidHash(1) }
+    Owner {
+        account,
+        role,
+        peer: RemoteJidHash(1),
+    }
 }
 
 /// One of each kind, before and behind the border of what is indexed.
@@ -131,13 +204,29 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
         let both = [owner(romeo, SENT), owner(juliet, RECEIVED)];
         let mut drafts = vec![
             message("nurse@elsewhere.example", ROMEO, "only for Romeo", &own),
-            message(ROMEO, "nurse@elsewhere.example", "only of Romeo", &[owner(romeo, SENT)]),
-            message("nurse@elsewhere.example", ROMEO, "waits for Romeo", &[Owner::queued(romeo)]),
+            message(
+                ROMEO,
+                "nurse@elsewhere.example",
+                "only of Romeo",
+                &[owner(romeo, SENT)],
+            ),
+            message(
+                "nurse@elsewhere.example",
+                ROMEO,
+                "waits for Romeo",
+                &[Owner::queued(romeo)],
+            ),
             message(ROMEO, JULIET, "for both", &both),
         ];
         if part == "early" {
-            let more =
-                (0..600).map(|n| message("n@elsewhere.example", ROMEO, &format!("only for Romeo {n}"), &own));
+            let more = (0..600).map(|n| {
+                message(
+                    "n@elsewhere.example",
+                    ROMEO,
+                    &format!("only for Romeo {n}"),
+                    &own,
+                )
+            });
             drafts.extend(more);
         }
         for part in drafts.chunks(100) {
@@ -145,7 +234,14 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
         }
         if part == "early" {
             // A purge of what is older than everything makes the entries.
-            store.write(Write::PurgeArchive { owner: romeo, before: 4, limit: 0 }).await.expect("writes");
+            store
+                .write(Write::PurgeArchive {
+                    owner: romeo,
+                    before: 4,
+                    limit: 0,
+                })
+                .await
+                .expect("writes");
             file_away(store, romeo).await;
         }
     }
@@ -153,7 +249,10 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
 
 /// As if the oldest message of his archive were in a file.
 async fn file_away(store: &Sqlite, owner: AccountNumber) {
-    let oldest = store.archived(owner, &Filter::default(), End::Oldest, 1).await.expect("reads");
+    let oldest = store
+        .archived(owner, &Filter::default(), End::Oldest, 1)
+        .await
+        .expect("reads");
     let id = oldest[0].id;
     let file = ColdFile {
         number: 0,
@@ -169,7 +268,12 @@ async fn file_away(store: &Sqlite, owner: AccountNumber) {
         sum: String::new(),
         stale: 0,
     };
-    let parts = vec![ColdPart { owner, first: id, last: id, entries: 1 }];
+    let parts = vec![ColdPart {
+        owner,
+        first: id,
+        last: id,
+        entries: 1,
+    }];
     done(store, Write::Cold(ColdChange::Add { file, parts })).await;
 }
 
@@ -180,23 +284,31 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
     let romeo = furnish(&store, ROMEO, JULIET).await;
     let juliet = furnish(&store, JULIET, ROMEO).await;
     talk(&store, romeo, juliet).await;
-    let tables =
-        place.texts("SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'").await;
+    let tables = place
+        .texts("SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'")
+        .await;
     for table in &tables {
         let is_owned = OWNED.iter().any(|(owned, _)| owned == table);
-        assert!(is_owned || NOBODYS.contains(&table.as_str()), "whose is what is in the table {table}?");
+        assert!(
+            is_owned || NOBODYS.contains(&table.as_str()),
+            "whose is what is in the table {table}?"
+        );
         if !is_owned {
             let columns = format!("SELECT name FROM pragma_table_info('{table}')");
             for column in place.texts(&columns).await {
-                let is_address =
-                    ["owner", "jid", "contact", "account", "domain", "user"].contains(&column.as_str());
-                assert!(!is_address, "{table}.{column} says that the table belongs to accounts");
+                let is_address = ["owner", "jid", "contact", "account", "domain", "user"]
+                    .contains(&column.as_str());
+                assert!(
+                    !is_address,
+                    "{table}.{column} says that the table belongs to accounts"
+                );
             }
         }
     }
     assert_eq!(tables.len(), OWNED.len() + NOBODYS.len(), "{tables:?}");
-    let rows =
-        |table: &str, column: &str| format!("SELECT count(*) FROM {table} WHERE {column} = {}", romeo.0);
+    let rows = |table: &str, column: &str| {
+        format!("SELECT count(*) FROM {table} WHERE {column} = {}", romeo.0)
+    };
     for (table, column) in OWNED {
         assert!(
             place.sql(&rows(table, column)).await > 0,
@@ -206,32 +318,57 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
     finish(&store).await;
     for (table, column) in OWNED {
-        assert_eq!(place.sql(&rows(table, column)).await, 0, "Romeo left something in {table}");
+        assert_eq!(
+            place.sql(&rows(table, column)).await,
+            0,
+            "Romeo left something in {table}"
+        );
     }
     // What the file has of him is to leave it.
     assert_eq!(place.sql("SELECT stale FROM cold_file").await, 1);
     let left = "SELECT count(*) FROM account_removed";
     assert_eq!(place.sql(left).await, 0);
     // Juliet has lost nothing, and hers are the only places where he is still named.
-    let hers = store.archived(juliet, &Filter::default(), End::Oldest, 99).await.expect("reads");
+    let hers = store
+        .archived(juliet, &Filter::default(), End::Oldest, 99)
+        .await
+        .expect("reads");
     assert_eq!(hers.len(), 2);
     assert_eq!(place.sql("SELECT count(*) FROM message").await, 2);
     assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
     for table in tables {
-        let columns = place.texts(&format!("SELECT name FROM pragma_table_info('{table}')")).await;
+        let columns = place
+            .texts(&format!("SELECT name FROM pragma_table_info('{table}')"))
+            .await;
         for column in columns {
-            let named =
-                format!("SELECT count(*) FROM {table} WHERE instr(CAST({column} AS TEXT), '{ROMEO}') > 0");
-            let is_hers = [("message", "stanza"), ("roster", "contact")].contains(&(&*table, &*column));
+            let named = format!(
+                "SELECT count(*) FROM {table} WHERE instr(CAST({column} AS TEXT), '{ROMEO}') > 0"
+            );
+            let is_hers =
+                [("message", "stanza"), ("roster", "contact")].contains(&(&*table, &*column));
             let found = place.sql(&named).await;
             assert_eq!(found > 0, is_hers, "{found} times in {table}.{column}");
         }
     }
     store.close().await;
     let bytes = std::fs::read(place.path()).expect("reads");
-    for gone in ["only for Romeo", "only of Romeo", "waits for Romeo", "known to romeo", "was here"] {
-        let gone = if gone == "was here" { format!("{ROMEO} was here") } else { gone.to_owned() };
-        assert_eq!(memchr(&bytes, gone.as_bytes()), 0, "{gone:?} is still in the file");
+    for gone in [
+        "only for Romeo",
+        "only of Romeo",
+        "waits for Romeo",
+        "known to romeo",
+        "was here",
+    ] {
+        let gone = if gone == "was here" {
+            format!("{ROMEO} was here")
+        } else {
+            gone.to_owned()
+        };
+        assert_eq!(
+            memchr(&bytes, gone.as_bytes()),
+            0,
+            "{gone:?} is still in the file"
+        );
     }
 }
 
@@ -250,15 +387,25 @@ async fn no_byte_of_a_hermit_is_left() {
         ];
         store.save(drafts).await.expect("saves");
     }
-    let bytes =
-        |suffix| std::fs::read(crate::sqlite::open::suffixed(&place.path(), suffix)).unwrap_or_default();
+    let bytes = |suffix| {
+        std::fs::read(crate::sqlite::open::suffixed(&place.path(), suffix)).unwrap_or_default()
+    };
     let files = ["", "-wal"];
-    assert!(files.iter().any(|file| memchr(&bytes(file), ROMEO.as_bytes()) > 0), "the test is blind");
+    assert!(
+        files
+            .iter()
+            .any(|file| memchr(&bytes(file), ROMEO.as_bytes()) > 0),
+        "the test is blind"
+    );
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
     finish(&store).await;
     store.close().await;
     for suffix in files {
-        assert_eq!(memchr(&bytes(suffix), ROMEO.as_bytes()), 0, "meerkat.db{suffix}");
+        assert_eq!(
+            memchr(&bytes(suffix), ROMEO.as_bytes()),
+            0,
+            "meerkat.db{suffix}"
+        );
     }
 }
 
@@ -271,5 +418,8 @@ async fn finish(store: &Sqlite) {
 
 /// How often it is there.
 fn memchr(bytes: &[u8], what: &[u8]) -> usize {
-    bytes.windows(what.len()).filter(|window| *window == what).count()
+    bytes
+        .windows(what.len())
+        .filter(|window| *window == what)
+        .count()
 }

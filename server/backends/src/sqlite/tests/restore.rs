@@ -6,13 +6,37 @@ use super::*;
 
 /// Creates an account and a PubSub node, and returns their numbers.
 async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
-    let (store, jid) = (folder.open().await, BareJid::new(Some(name), "example.com").expect("an address"));
-    let create = Write::CreateAccount { jid: jid.clone(), secrets: vec![], time: 1, roster_epoch: 7 };
-    let Ok(Written::Account(account)) = store.write(create).await else { panic!("no account") };
-    let config = Some(StoredConfig { json: "{}".into(), ..StoredConfig::default() });
-    let changes = vec![NodeChange { config, ..NodeChange::of(NodeRef::new(&jid, name, Some(account)), 1) }];
-    let create = Write::Pubsub(PubsubWrite { changes, quota: PubsubUsage { nodes: 1, bytes: 1_000 } });
-    let Ok(Written::Nodes(nodes)) = store.write(create).await else { panic!("no PubSub node") };
+    let (store, jid) = (
+        folder.open().await,
+        BareJid::new(Some(name), "example.com").expect("an address"),
+    );
+    let create = Write::CreateAccount {
+        jid: jid.clone(),
+        secrets: vec![],
+        time: 1,
+        roster_epoch: 7,
+    };
+    let Ok(Written::Account(account)) = store.write(create).await else {
+        panic!("no account")
+    };
+    let config = Some(StoredConfig {
+        json: "{}".into(),
+        ..StoredConfig::default()
+    });
+    let changes = vec![NodeChange {
+        config,
+        ..NodeChange::of(NodeRef::new(&jid, name, Some(account)), 1)
+    }];
+    let create = Write::Pubsub(PubsubWrite {
+        changes,
+        quota: PubsubUsage {
+            nodes: 1,
+            bytes: 1_000,
+        },
+    });
+    let Ok(Written::Nodes(nodes)) = store.write(create).await else {
+        panic!("no PubSub node")
+    };
     store.close().await;
     (account.0, nodes[0].at.number)
 }
@@ -21,7 +45,9 @@ async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
 async fn numbers_continue_above_the_lost_ones() {
     let (original, restored) = (TestFolder::new(), TestFolder::new());
     original.open().await.close().await;
-    backup::copy(&Options::new(original.path()), &restored.path()).await.expect("copies");
+    backup::copy(&Options::new(original.path()), &restored.path())
+        .await
+        .expect("copies");
     backup::revive(&restored.path()).await.expect("restores");
     let lost = take_numbers(&original, "lost").await;
     let new = take_numbers(&restored, "new").await;

@@ -21,7 +21,9 @@ const FILL: &str = "INSERT INTO account (jid, domain, created, roster_epoch)
 async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
     let place = TestFolder::new();
     place.open().await.close().await;
-    place.sql(&FILL.replace("CONTACTS", &contacts.to_string())).await;
+    place
+        .sql(&FILL.replace("CONTACTS", &contacts.to_string()))
+        .await;
     let options = Options::new(place.path());
     let mut connection = options.connect().await.expect("connects");
     let mut events = Events::of(&options);
@@ -32,14 +34,36 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         counted.fetch_add(1, Ordering::Relaxed);
         true
     };
-    connection.lock_handle().await.expect("a handle").set_progress_handler(1, count);
+    connection
+        .lock_handle()
+        .await
+        .expect("a handle")
+        .set_progress_handler(1, count);
     let (romeo, juliet) = ("romeo@example.com", "juliet@example.com");
-    for (from, verb, to) in [(romeo, Verb::Subscribe, juliet), (juliet, Verb::Subscribed, romeo)] {
+    for (from, verb, to) in [
+        (romeo, Verb::Subscribe, juliet),
+        (juliet, Verb::Subscribed, romeo),
+    ] {
         let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("an address"));
         let (from_is_local, to_is_local, stanza) = (true, true, Bytes::from_static(b"<presence/>"));
-        let write = Write::Subscribe { from, to, verb, from_is_local, to_is_local, stanza, limits };
+        let write = Write::Subscribe {
+            from,
+            to,
+            verb,
+            from_is_local,
+            to_is_local,
+            stanza,
+            limits,
+        };
         let changes = vec![Change::Write(Box::new(write))];
-        let done = apply(&mut connection, &named, changes, &mut Vec::new(), &mut events).await;
+        let done = apply(
+            &mut connection,
+            &named,
+            changes,
+            &mut Vec::new(),
+            &mut events,
+        )
+        .await;
         assert!(
             matches!(&done.expect("applied")[..], [Ok(Written::Effects(effects, _))] if effects.len() > 1)
         );
@@ -52,6 +76,9 @@ async fn a_subscription_costs_the_same_whatever_the_roster() {
     let few = steps(20, RosterLimits::NONE).await;
     assert_eq!(steps(2_000, RosterLimits::NONE).await, few);
     // Only near a bound each row is looked at, which shows here.
-    let limits = RosterLimits { items: 3_000, requests: 1_000 };
+    let limits = RosterLimits {
+        items: 3_000,
+        requests: 1_000,
+    };
     assert!(steps(2_000, limits).await > few + 2_000);
 }

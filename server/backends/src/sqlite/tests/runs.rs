@@ -21,35 +21,77 @@ fn entry(n: u64) -> (u64, RemoteJidHash) {
 
 fn draft(n: u64, accounts: &[AccountNumber]) -> Draft {
     let (owner, peer) = entry(n);
-    let role = Role { waits: false, archived: true, sent: n.is_multiple_of(2) };
-    let owner = Owner { account: accounts[owner as usize], role, peer };
-    Draft { time: NOON + n, owners: [owner].into_iter().collect(), stanza: n.to_string().into() }
+    let role = Role {
+        waits: false,
+        archived: true,
+        sent: n.is_multiple_of(2),
+    };
+    let owner = Owner {
+        account: accounts[owner as usize],
+        role,
+        peer,
+    };
+    Draft {
+        time: NOON + n,
+        owners: [owner].into_iter().collect(),
+        stanza: n.to_string().into(),
+    }
 }
 
 impl TestFolder {
     async fn open_with_bulks_of(&self, bulk_rows: usize) -> Sqlite {
-        Sqlite::open(Options { bulk_rows, ..Options::new(self.path()) }).await.expect("the store opens")
+        Sqlite::open(Options {
+            bulk_rows,
+            ..Options::new(self.path())
+        })
+        .await
+        .expect("the store opens")
     }
 }
 
 /// The numbers of the messages that are found.
-async fn found(store: &Sqlite, owner: AccountNumber, filter: &Filter, end: End, limit: usize) -> Vec<u64> {
-    let page = store.archived(owner, filter, end, limit).await.expect("reads");
-    let text = |saved: &Saved| String::from_utf8_lossy(&saved.stanza).parse().expect("a number");
+async fn found(
+    store: &Sqlite,
+    owner: AccountNumber,
+    filter: &Filter,
+    end: End,
+    limit: usize,
+) -> Vec<u64> {
+    let page = store
+        .archived(owner, filter, end, limit)
+        .await
+        .expect("reads");
+    let text = |saved: &Saved| {
+        String::from_utf8_lossy(&saved.stanza)
+            .parse()
+            .expect("a number")
+    };
     page.iter().map(text).collect()
 }
 
 async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Range<u64>) {
     for (owner, account) in (0u64..).zip(accounts.iter().copied()) {
         for peer in (0..PEERS).map(|peer| RemoteJidHash(peer + (1 << 63))) {
-            let all: Vec<u64> = there.clone().filter(|n| entry(*n) == (owner, peer)).collect();
+            let all: Vec<u64> = there
+                .clone()
+                .filter(|n| entry(*n) == (owner, peer))
+                .collect();
             for after in (0..1_100).step_by(197) {
                 // The message n has the id n + 1.
                 let (after, before) = (MessageId(after), MessageId(after + 400));
-                let bounds =
-                    [(None, None), (Some(after), None), (None, Some(before)), (Some(after), Some(before))];
+                let bounds = [
+                    (None, None),
+                    (Some(after), None),
+                    (None, Some(before)),
+                    (Some(after), Some(before)),
+                ];
                 for (after, before) in bounds {
-                    let filter = Filter { with: Some(peer), after, before, ..Filter::default() };
+                    let filter = Filter {
+                        with: Some(peer),
+                        after,
+                        before,
+                        ..Filter::default()
+                    };
                     let within = |n: &&u64| {
                         after.is_none_or(|after| **n + 1 > after.0)
                             && before.is_none_or(|before| **n + 1 < before.0)
@@ -61,9 +103,16 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
                         "{filter:?}"
                     );
                     let few = expected.len().min(10);
-                    assert_eq!(found(store, account, &filter, End::Oldest, 10).await, expected[..few]);
+                    assert_eq!(
+                        found(store, account, &filter, End::Oldest, 10).await,
+                        expected[..few]
+                    );
                     let last = &expected[expected.len() - few..];
-                    assert_eq!(found(store, account, &filter, End::Newest, 10).await, last, "{filter:?}");
+                    assert_eq!(
+                        found(store, account, &filter, End::Newest, 10).await,
+                        last,
+                        "{filter:?}"
+                    );
                     let count = store.count_archived(account, &filter, 9_999).await;
                     assert_eq!(count, Ok(expected.len() as u64));
                 }
@@ -80,19 +129,30 @@ async fn a_search_by_peer_finds_what_there_is_with_bulks_of_any_length_and_after
     for name in ["romeo", "juliet", "tybalt"] {
         accounts.push(account(&store, &format!("{name}@example.com")).await);
     }
-    store.save((0..600).map(|n| draft(n, &accounts)).collect()).await.expect("saves");
+    store
+        .save((0..600).map(|n| draft(n, &accounts)).collect())
+        .await
+        .expect("saves");
     work_until(&store, |write_state| write_state.tail().len() < 64).await;
     compare(&store, &accounts, 0..600).await;
     store.close().await;
-    assert!(place.sql("SELECT count(*) FROM run").await < 200, "runs are fewer than entries");
+    assert!(
+        place.sql("SELECT count(*) FROM run").await < 200,
+        "runs are fewer than entries"
+    );
 
     // A bulk of all that is left was made but for its end, which a crash took away; it comes back shorter.
     let indexed = place.sql("SELECT indexed FROM progress").await;
     let store = place.open_with_bulks_of(400).await;
-    store.save((600..1000).map(|n| draft(n, &accounts)).collect()).await.expect("saves");
+    store
+        .save((600..1000).map(|n| draft(n, &accounts)).collect())
+        .await
+        .expect("saves");
     work_until(&store, |write_state| write_state.tail().len() < 400).await;
     store.close().await;
-    place.sql(&format!("UPDATE progress SET indexed = {indexed}")).await;
+    place
+        .sql(&format!("UPDATE progress SET indexed = {indexed}"))
+        .await;
     let store = place.open_with_bulks_of(50).await;
     compare(&store, &accounts, 0..1000).await;
     work_until(&store, |write_state| write_state.tail().len() < 50).await;
@@ -100,13 +160,29 @@ async fn a_search_by_peer_finds_what_there_is_with_bulks_of_any_length_and_after
     assert_eq!(store.verify_archives().await.expect("reads").not_named, 0);
 
     for account in &accounts {
-        let write = Write::PurgeArchive { owner: *account, before: NOON + 500, limit: 9_999 };
+        let write = Write::PurgeArchive {
+            owner: *account,
+            before: NOON + 500,
+            limit: 9_999,
+        };
         store.write(write).await.expect("purges");
     }
     compare(&store, &accounts, 500..1000).await;
     store.close().await;
-    assert_eq!(place.sql("SELECT count(*) FROM run WHERE last < 501").await, 0);
+    assert_eq!(
+        place.sql("SELECT count(*) FROM run WHERE last < 501").await,
+        0
+    );
     // And the other way round: an entry that no run leads to is a fault.
     place.sql("DELETE FROM run WHERE first > 700").await;
-    assert_ne!(place.open().await.verify_archives().await.expect("reads").not_named, 0);
+    assert_ne!(
+        place
+            .open()
+            .await
+            .verify_archives()
+            .await
+            .expect("reads")
+            .not_named,
+        0
+    );
 }

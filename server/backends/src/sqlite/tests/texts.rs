@@ -10,32 +10,66 @@ const NOON: Millis = 1_795_261_800_000;
 
 impl TestFolder {
     async fn open_searchable(&self, full_text: bool) -> Sqlite {
-        Sqlite::open(Options { full_text, bulk_rows: 2048, ..Options::new(self.path()) })
-            .await
-            .expect("the store opens")
+        Sqlite::open(Options {
+            full_text,
+            bulk_rows: 2048,
+            ..Options::new(self.path())
+        })
+        .await
+        .expect("the store opens")
     }
 }
 
 fn draft(n: u64, romeo: AccountNumber, juliet: AccountNumber) -> Draft {
-    let body =
-        ["Wherefore art thou", "Thou art \"bold\" &amp; FAIR", "good night, good night", "J\u{fc}rgen 3:1"];
+    let body = [
+        "Wherefore art thou",
+        "Thou art \"bold\" &amp; FAIR",
+        "good night, good night",
+        "J\u{fc}rgen 3:1",
+    ];
     let place = body[n as usize % body.len()];
-    let language = if n.is_multiple_of(7) { "<body xml:lang='it'>buona notte</body>" } else { "" };
-    let no_body = if n.is_multiple_of(11) { "<store xmlns='urn:xmpp:hints'/>" } else { "" };
+    let language = if n.is_multiple_of(7) {
+        "<body xml:lang='it'>buona notte</body>"
+    } else {
+        ""
+    };
+    let no_body = if n.is_multiple_of(11) {
+        "<store xmlns='urn:xmpp:hints'/>"
+    } else {
+        ""
+    };
     let stanza = match no_body {
-        "" => format!("<message><body>{place} {n}</body>{language}<subject>secret</subject></message>"),
+        "" => format!(
+            "<message><body>{place} {n}</body>{language}<subject>secret</subject></message>"
+        ),
         hint => format!("<message>{hint}</message>"),
     };
     let owner = |account, sent: bool| {
-        let role = Role { waits: !sent, archived: !n.is_multiple_of(13), sent };
-        Owner { account, role, peer: RemoteJidHash(n % 5) }
+        let role = Role {
+            waits: !sent,
+            archived: !n.is_multiple_of(13),
+            sent,
+        };
+        Owner {
+            account,
+            role,
+            peer: RemoteJidHash(n % 5),
+        }
     };
-    let (from, to) = if n.is_multiple_of(3) { (romeo, juliet) } else { (juliet, romeo) };
+    let (from, to) = if n.is_multiple_of(3) {
+        (romeo, juliet)
+    } else {
+        (juliet, romeo)
+    };
     let owners = match n % 17 {
         0 => [owner(romeo, true)].into_iter().collect(),
         _ => [owner(from, true), owner(to, false)].into_iter().collect(),
     };
-    Draft { time: NOON + n * 1_000, owners, stanza: stanza.into() }
+    Draft {
+        time: NOON + n * 1_000,
+        owners,
+        stanza: stanza.into(),
+    }
 }
 
 fn questions() -> Vec<Filter> {
@@ -62,7 +96,10 @@ fn questions() -> Vec<Filter> {
     ];
     let mut questions = Vec::new();
     for text in texts {
-        questions.push(Filter { text: Some(text.to_owned()), ..all.clone() });
+        questions.push(Filter {
+            text: Some(text.to_owned()),
+            ..all.clone()
+        });
     }
     for text in ["thou", "good", "art thou"] {
         let text = Some(text.to_owned());
@@ -73,23 +110,55 @@ fn questions() -> Vec<Filter> {
             ..all.clone()
         });
         let (start, end) = (Some(NOON + 500_000), Some(NOON + 2_600_000));
-        questions.push(Filter { text: text.clone(), start, end, ..all.clone() });
+        questions.push(Filter {
+            text: text.clone(),
+            start,
+            end,
+            ..all.clone()
+        });
         let (after, before) = (Some(MessageId(40)), Some(MessageId(2_900)));
-        questions.push(Filter { text: text.clone(), after, before, ..all.clone() });
-        questions.push(Filter { text, ids: Some((50..90).map(MessageId).collect()), ..all.clone() });
+        questions.push(Filter {
+            text: text.clone(),
+            after,
+            before,
+            ..all.clone()
+        });
+        questions.push(Filter {
+            text,
+            ids: Some((50..90).map(MessageId).collect()),
+            ..all.clone()
+        });
     }
     questions
 }
 
 async fn compare(store: &Sqlite, plain: &Memory, owner: AccountNumber) {
-    let ids = |messages: Vec<Saved>| messages.into_iter().map(|message| message.id).collect::<Vec<_>>();
+    let ids = |messages: Vec<Saved>| {
+        messages
+            .into_iter()
+            .map(|message| message.id)
+            .collect::<Vec<_>>()
+    };
     for filter in questions() {
-        let all = plain.archived(owner, &filter, End::Oldest, 9_999).await.expect("reads");
+        let all = plain
+            .archived(owner, &filter, End::Oldest, 9_999)
+            .await
+            .expect("reads");
         let all = ids(all);
         for limit in [20, 9_999] {
-            let found = store.archived(owner, &filter, End::Oldest, limit).await.expect("reads");
-            assert_eq!(ids(found), all[..limit.min(all.len())], "the oldest {limit} of {filter:?}");
-            let found = store.archived(owner, &filter, End::Newest, limit).await.expect("reads");
+            let found = store
+                .archived(owner, &filter, End::Oldest, limit)
+                .await
+                .expect("reads");
+            assert_eq!(
+                ids(found),
+                all[..limit.min(all.len())],
+                "the oldest {limit} of {filter:?}"
+            );
+            let found = store
+                .archived(owner, &filter, End::Newest, limit)
+                .await
+                .expect("reads");
             assert_eq!(
                 ids(found),
                 all[all.len().saturating_sub(limit)..],
@@ -109,13 +178,22 @@ async fn what_is_found_is_what_has_the_words() {
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let owner = account(&store, jid).await;
         let jid = BareJid::parse(jid).expect("an address");
-        let same = plain.write(Write::CreateAccount { jid, secrets: vec![], time: 1, roster_epoch: 7 }).await;
+        let same = plain
+            .write(Write::CreateAccount {
+                jid,
+                secrets: vec![],
+                time: 1,
+                roster_epoch: 7,
+            })
+            .await;
         assert_eq!(same, Ok(Written::Account(owner)));
         owners.push(owner);
     }
     let (romeo, juliet) = (owners[0], owners[1]);
     for first in (0..3_000).step_by(100) {
-        let drafts: Vec<Draft> = (first..first + 100).map(|n| draft(n, romeo, juliet)).collect();
+        let drafts: Vec<Draft> = (first..first + 100)
+            .map(|n| draft(n, romeo, juliet))
+            .collect();
         let ids = store.save(drafts.clone()).await.expect("saves");
         assert_eq!(plain.save(drafts).await, Ok(ids));
     }
@@ -123,7 +201,11 @@ async fn what_is_found_is_what_has_the_words() {
         compare(&store, &plain, owner).await;
     }
     for store in [&store as &dyn Store, &plain] {
-        let write = Write::PurgeArchive { owner: romeo, before: NOON + 1_000_000, limit: 9_999 };
+        let write = Write::PurgeArchive {
+            owner: romeo,
+            before: NOON + 1_000_000,
+            limit: 9_999,
+        };
         store.write(write).await.expect("writes");
     }
     compare(&store, &plain, romeo).await;
@@ -140,7 +222,10 @@ async fn what_is_found_is_what_has_the_words() {
     // Nothing of it outlives its message.
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let jid = BareJid::parse(jid).expect("an address");
-        store.write(Write::RemoveAccount { jid }).await.expect("writes");
+        store
+            .write(Write::RemoveAccount { jid })
+            .await
+            .expect("writes");
     }
     for _ in 0..200 {
         store.health().await.expect("writes");
@@ -150,6 +235,11 @@ async fn what_is_found_is_what_has_the_words() {
     store.close().await;
     let bytes = std::fs::read(place.path()).expect("reads");
     for word in ["wherefore", "Wherefore", "notte"] {
-        assert!(!bytes.windows(word.len()).any(|window| window == word.as_bytes()), "{word} is left");
+        assert!(
+            !bytes
+                .windows(word.len())
+                .any(|window| window == word.as_bytes()),
+            "{word} is left"
+        );
     }
 }

@@ -17,12 +17,24 @@ async fn a_long_log_goes_into_the_file_beside_the_commits_and_begins_anew() {
     let salt = || std::fs::read(suffixed(&place.path(), "-wal")).expect("a log")[16..24].to_vec();
     let (first, mut saved) = (salt(), 0);
     while salt() == first {
-        assert!(saved * PAGES < 10 * LONG as usize, "the log has grown by {saved} messages");
-        store.save(drafts(romeo, saved..saved + 10, BYTES)).await.expect("saves");
+        assert!(
+            saved * PAGES < 10 * LONG as usize,
+            "the log has grown by {saved} messages"
+        );
+        store
+            .save(drafts(romeo, saved..saved + 10, BYTES))
+            .await
+            .expect("saves");
         saved += 10;
     }
-    assert!(saved * PAGES >= LONG as usize, "it was folded after {saved} messages");
+    assert!(
+        saved * PAGES >= LONG as usize,
+        "it was folded after {saved} messages"
+    );
     assert_eq!(bodies(&store, romeo).await.len(), saved);
     store.close().await;
-    assert!(!suffixed(&place.path(), "-wal").exists(), "who closes the file last takes the log along");
+    assert!(
+        !suffixed(&place.path(), "-wal").exists(),
+        "who closes the file last takes the log along"
+    );
 }

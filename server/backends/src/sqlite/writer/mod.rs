@@ -11,7 +11,9 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, Crowded, Draft, MessageId, Operation, Plugin, StoreError, Written};
+use meerkat_storage::{
+    AccountNumber, Crowded, Draft, MessageId, Operation, Plugin, StoreError, Written,
+};
 use parking_lot::Mutex;
 use sqlx::{Connection, SqliteConnection};
 use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc, oneshot};
@@ -132,7 +134,9 @@ impl Writer {
                     self.commit(gathered).await;
                     if !flushes.is_empty() {
                         let flushed = self.write_noted().await;
-                        flushes.into_iter().for_each(|answer| answer_with(answer, flushed.clone()));
+                        flushes
+                            .into_iter()
+                            .for_each(|answer| answer_with(answer, flushed.clone()));
                     }
                 }
                 Next::Maintenance => {}
@@ -207,14 +211,23 @@ impl Writer {
             }
             jobs += 1;
             let more = jobs < COMMIT_JOBS && rows < COMMIT_ROWS && bytes < COMMIT_BYTES;
-            next = if more { self.jobs.try_recv().ok() } else { None };
+            next = if more {
+                self.jobs.try_recv().ok()
+            } else {
+                None
+            };
         }
         gathered
     }
 
     /// Commits all or nothing, and answers.
     async fn commit(&mut self, gathered: Gathered) {
-        let Gathered { savings, changes, answers, .. } = gathered;
+        let Gathered {
+            savings,
+            changes,
+            answers,
+            ..
+        } = gathered;
         let savings = self.admitted(savings);
         let mut batch = Batch::new(self.next);
         let mut events = Events::of(&self.options);
@@ -228,7 +241,9 @@ impl Writer {
         // Whatever becomes of the commit, its ids are not given again.
         self.next = batch.end();
         if rows.is_empty() && changes.is_empty() {
-            return savings.into_iter().for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
+            return savings
+                .into_iter()
+                .for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
         }
         // That it can be written at all is asked every few seconds, and counts for nothing.
         let asked = changes.iter().filter(|change| change.only_asks()).count();
@@ -237,39 +252,62 @@ impl Writer {
         let outcomes = match self.put(batch, changes, &mut removed, &mut events).await {
             Ok(outcomes) => outcomes,
             Err(error) => {
-                self.options.watch.operated(Operation::SqliteCommit, begun.elapsed(), false);
+                self.options
+                    .watch
+                    .operated(Operation::SqliteCommit, begun.elapsed(), false);
                 self.state.lock().put_back_notes(notes);
                 let error = self.record_failure(&error);
-                savings.into_iter().for_each(|saving| answer_with(saving.answer, Err(error.clone())));
-                answers.into_iter().for_each(|answer| answer_with(answer, Err(error.clone())));
+                savings
+                    .into_iter()
+                    .for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+                answers
+                    .into_iter()
+                    .for_each(|answer| answer_with(answer, Err(error.clone())));
                 return;
             }
         };
         if writes > 0 {
             let took = begun.elapsed();
             self.options.watch.committed(writes, took);
-            self.options.watch.operated(Operation::SqliteCommit, took, true);
+            self.options
+                .watch
+                .operated(Operation::SqliteCommit, took, true);
             self.options.watch.batched(Plugin::Sqlite, writes);
         }
         self.record_success();
         self.log.wrote(rows.iter().map(|row| row.bytes).sum());
         events.committed(&outcomes);
-        let mut ids = rows.iter().map(|row| row.id).collect::<Vec<_>>().into_iter();
+        let mut ids = rows
+            .iter()
+            .map(|row| row.id)
+            .collect::<Vec<_>>()
+            .into_iter();
         self.record_committed(rows, &removed);
         for saving in savings {
             let saved = ids.by_ref().take(saving.drafts.len()).collect();
             answer_with(saving.answer, Ok(saved));
         }
-        answers.into_iter().zip(outcomes).for_each(|(answer, outcome)| answer_with(answer, outcome));
+        answers
+            .into_iter()
+            .zip(outcomes)
+            .for_each(|(answer, outcome)| answer_with(answer, outcome));
     }
 
     /// Without those for which the outbox has no room; they are answered.
     fn admitted(&self, savings: Vec<Saving>) -> Vec<Saving> {
-        let refused = self.options.outbox.as_ref().and_then(|gate| gate.admit().err());
-        let Some(error) = refused.filter(|_| !savings.is_empty()) else { return savings };
+        let refused = self
+            .options
+            .outbox
+            .as_ref()
+            .and_then(|gate| gate.admit().err());
+        let Some(error) = refused.filter(|_| !savings.is_empty()) else {
+            return savings;
+        };
         self.options.watch.crowded(Crowded::Outbox);
         let error = self.named.counted(error);
-        savings.into_iter().for_each(|saving| answer_with(saving.answer, Err(error.clone())));
+        savings
+            .into_iter()
+            .for_each(|saving| answer_with(saving.answer, Err(error.clone())));
         Vec::new()
     }
 
@@ -284,7 +322,11 @@ impl Writer {
         let notes = self.state.lock().notes(ACKS);
         if !notes.is_empty() {
             let (id, bytes) = (batch.push_note(time(), &notes), notes.len());
-            rows.push(Row { id, bytes, owners: Owners::new() });
+            rows.push(Row {
+                id,
+                bytes,
+                owners: Owners::new(),
+            });
         }
         notes
     }
@@ -302,18 +344,27 @@ impl Writer {
         if let Some(before) = changes.iter().filter_map(Change::looks_before).max() {
             self.index_what_is_old(before).await?;
         }
-        if changes.iter().any(|change| matches!(change, Change::FindText)) {
+        if changes
+            .iter()
+            .any(|change| matches!(change, Change::FindText))
+        {
             let write_state = self.state.clone();
             self.connection().await?;
-            let Some(connection) = &mut self.connection else { return Ok(Vec::new()) };
-            self.maintenance.catch_up_text(connection, &write_state).await?;
+            let Some(connection) = &mut self.connection else {
+                return Ok(Vec::new());
+            };
+            self.maintenance
+                .catch_up_text(connection, &write_state)
+                .await?;
         }
         let connection = self.connection().await?;
         if removes || purge.is_some() {
             secure_delete_on(connection).await?;
         }
         if changes.is_empty() {
-            batch.append_with_events(connection, events.finish()).await?;
+            batch
+                .append_with_events(connection, events.finish())
+                .await?;
             return Ok(Vec::new());
         }
         let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
@@ -334,7 +385,9 @@ impl Writer {
         let indexed = self.state.lock().tail().indexed();
         let write_state = self.state.clone();
         self.connection().await?;
-        let Some(connection) = &mut self.connection else { return Ok(()) };
+        let Some(connection) = &mut self.connection else {
+            return Ok(());
+        };
         let oldest: Option<String> = sqlx::query_scalar(OLDEST_OF_TAIL)
             .bind(indexed.0 as i64)
             .fetch_optional(&mut *connection)
@@ -403,7 +456,9 @@ impl Writer {
         self.log.close().await;
         if let Some(mut connection) = self.connection.take() {
             // Both are for order's sake: a start would do the same.
-            let _ = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)").execute(&mut connection).await;
+            let _ = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)")
+                .execute(&mut connection)
+                .await;
             let _ = connection.close().await;
         }
         self.lock = None;
@@ -416,5 +471,7 @@ fn answer_with<T>(answer: Answer<T>, outcome: Result<T, StoreError>) {
 }
 
 pub fn time() -> Millis {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
+    SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |time| time.as_millis() as u64)
 }

@@ -59,7 +59,9 @@ impl Writer {
         let write_state = self.state.clone();
         while self.maintenance.waiting(write_state.lock().tail()) {
             self.connection().await?;
-            let Some(connection) = &mut self.connection else { return Ok(()) };
+            let Some(connection) = &mut self.connection else {
+                return Ok(());
+            };
             self.maintenance.slice(connection, &write_state).await?;
             self.log.wrote(SLICE_BYTES);
             if !self.maintenance.behind(write_state.lock().tail()) {
@@ -70,7 +72,10 @@ impl Writer {
     }
 
     async fn set(&mut self, pragma: &'static str) -> Result<(), sqlx::Error> {
-        sqlx::query(pragma).execute(self.connection().await?).await.map(drop)
+        sqlx::query(pragma)
+            .execute(self.connection().await?)
+            .await
+            .map(drop)
     }
 
     pub(super) fn acks_are_due(&self) -> bool {
@@ -85,10 +90,16 @@ impl Writer {
         if !pairs.is_empty() {
             let deleted = async { delete_taken(self.connection().await?, &pairs).await }.await;
             let dealt_with = if deleted.is_ok() { &pairs[..] } else { &[] };
-            self.state.lock().deleted(dealt_with, deleted.as_deref().unwrap_or_default());
+            self.state
+                .lock()
+                .deleted(dealt_with, deleted.as_deref().unwrap_or_default());
             deleted?;
         }
-        let wait = if self.failed.is_some() { AFTER_ERROR } else { Duration::ZERO };
+        let wait = if self.failed.is_some() {
+            AFTER_ERROR
+        } else {
+            Duration::ZERO
+        };
         let more = self.state.lock().has_acks_or_notes();
         self.acks_at = more.then(|| Instant::now() + wait);
         Ok(())
@@ -118,12 +129,16 @@ impl Writer {
         let begun = Instant::now();
         let written = async { logouts::write(self.connection().await?, &logouts).await }.await;
         let took = begun.elapsed();
-        self.options.watch.operated(Operation::SqliteCommit, took, written.is_ok());
+        self.options
+            .watch
+            .operated(Operation::SqliteCommit, took, written.is_ok());
         let gone = match written {
             Ok(gone) => gone,
             Err(error) => {
                 let error = self.record_failure(&error);
-                return answers.into_iter().for_each(|answer| answer_with(answer, Err(error.clone())));
+                return answers
+                    .into_iter()
+                    .for_each(|answer| answer_with(answer, Err(error.clone())));
             }
         };
         self.options.watch.committed(logouts.len(), took);
@@ -134,7 +149,11 @@ impl Writer {
             let is_gone = gone.contains(&logout.owner);
             answer_with(
                 answer,
-                if is_gone { Err(StoreError::no_owner(logout.owner)) } else { Ok(Written::Done) },
+                if is_gone {
+                    Err(StoreError::no_owner(logout.owner))
+                } else {
+                    Ok(Written::Done)
+                },
             );
         }
     }

@@ -44,7 +44,10 @@ impl AnswerIq for PrivacyModule {
             }
             let resource = iq.session.and_then(|session| session.jid.resource());
             match iq.is_set {
-                true => self.set(account, resource, Request::read(&iq.query)?, router).await.map(|()| None),
+                true => self
+                    .set(account, resource, Request::read(&iq.query)?, router)
+                    .await
+                    .map(|()| None),
                 false => get(account, resource, &iq.query).map(Some),
             }
         })
@@ -53,21 +56,37 @@ impl AnswerIq for PrivacyModule {
 
 impl OnSession for PrivacyModule {
     /// Section 2.2: a new session does not inherit the active list of the last session with its resource.
-    fn on_bound<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_bound<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         let resource = session.jid.resource().unwrap_or_default();
         let inherits = |account: &Arc<AccountInfo>| {
-            account.privacy.as_ref().is_some_and(|privacy| privacy.lists.active.contains_key(resource))
+            account
+                .privacy
+                .as_ref()
+                .is_some_and(|privacy| privacy.lists.active.contains_key(resource))
         };
-        let Some(account) = session.info.load_full().filter(inherits) else { return Answer::Now(()) };
+        let Some(account) = session.info.load_full().filter(inherits) else {
+            return Answer::Now(());
+        };
         Answer::later(async move {
-            if let Err(error) = self.set(&account, Some(resource), Request::Activate(None), router).await {
+            if let Err(error) = self
+                .set(&account, Some(resource), Request::Activate(None), router)
+                .await
+            {
                 let error = error.condition.as_str();
                 tracing::warn!(jid = %session.jid, error, "failed to reset the active privacy list");
             }
         })
     }
 
-    fn on_missed_push<'a>(&'a self, session: &'a Arc<Session>, router: &'a Arc<Router>) -> Answer<'a, ()> {
+    fn on_missed_push<'a>(
+        &'a self,
+        session: &'a Arc<Session>,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, ()> {
         Answer::later(router.apply_privacy_change(session))
     }
 }
@@ -75,7 +94,11 @@ impl OnSession for PrivacyModule {
 impl OnRemote for PrivacyModule {
     /// A contact that moves to another roster group can become hidden or visible.
     fn on_roster_push(&self, owner: &BareJid, _: &dyn Fn() -> Payload, router: &Router) {
-        if router.sessions_of(owner).iter().any(|session| session.has_privacy_change()) {
+        if router
+            .sessions_of(owner)
+            .iter()
+            .any(|session| session.has_privacy_change())
+        {
             router.push_later(owner);
         }
     }
@@ -94,9 +117,9 @@ impl PrivacyModule {
             let entries = router.cluster.find(&account.jid);
             let others = entries.iter().filter_map(|entry| entry.jid.resource());
             let others: Vec<&str> = others.filter(|other| Some(*other) != resource).collect();
-            lists
-                .active
-                .retain(|owner, _| Some(owner.as_str()) == resource || others.contains(&owner.as_str()));
+            lists.active.retain(|owner, _| {
+                Some(owner.as_str()) == resource || others.contains(&owner.as_str())
+            });
             match &request {
                 Request::Activate(name) => activate(lists, resource, name.as_ref()),
                 Request::SetDefault(name) => set_default(lists, &others, name.as_ref()),
@@ -118,7 +141,11 @@ pub(super) fn push(account: &BareJid, name: &str, router: &Router) {
 }
 
 /// Section 2.3.
-fn get(account: &AccountInfo, resource: Option<&str>, query: &Element) -> Result<Element, StanzaError> {
+fn get(
+    account: &AccountInfo,
+    resource: Option<&str>,
+    query: &Element,
+) -> Result<Element, StanzaError> {
     let mut block_list_only = PrivacyLists::default();
     let lists = match &account.privacy {
         Some(privacy) => &privacy.lists,
@@ -129,7 +156,10 @@ fn get(account: &AccountInfo, resource: Option<&str>, query: &Element) -> Result
     };
     match xml::requested_list(query)? {
         None => Ok(xml::names(lists, resource)),
-        Some(name) => Ok(xml::list(name, lists.lists.get(name).ok_or_else(no_such_list)?)),
+        Some(name) => Ok(xml::list(
+            name,
+            lists.lists.get(name).ok_or_else(no_such_list)?,
+        )),
     }
 }
 
@@ -139,8 +169,8 @@ fn activate(
     resource: Option<&str>,
     name: Option<&String>,
 ) -> Result<(), StanzaError> {
-    let resource =
-        resource.ok_or_else(|| StanzaError::not_allowed().with_text("only a session has an active list"))?;
+    let resource = resource
+        .ok_or_else(|| StanzaError::not_allowed().with_text("only a session has an active list"))?;
     match name {
         Some(name) if !lists.lists.contains_key(name) => return Err(no_such_list()),
         Some(name) => lists.active.insert(resource.to_owned(), name.clone()),
@@ -150,12 +180,20 @@ fn activate(
 }
 
 /// Section 2.5. `others` are the other connected resources.
-fn set_default(lists: &mut PrivacyLists, others: &[&str], name: Option<&String>) -> Result<(), StanzaError> {
+fn set_default(
+    lists: &mut PrivacyLists,
+    others: &[&str],
+    name: Option<&String>,
+) -> Result<(), StanzaError> {
     if name.is_some_and(|name| !lists.lists.contains_key(name)) {
         return Err(no_such_list());
     }
     let is_replaced = lists.default.is_some() && lists.default.as_ref() != name;
-    if is_replaced && others.iter().any(|other| !lists.active.contains_key(*other)) {
+    if is_replaced
+        && others
+            .iter()
+            .any(|other| !lists.active.contains_key(*other))
+    {
         return Err(StanzaError::conflict().with_text("another session uses the default list"));
     }
     lists.default = name.cloned();
@@ -163,11 +201,19 @@ fn set_default(lists: &mut PrivacyLists, others: &[&str], name: Option<&String>)
 }
 
 /// Sections 2.6 and 2.7.
-fn replace(lists: &mut PrivacyLists, name: &str, rules: &[Rule], config: &Config) -> Result<(), StanzaError> {
+fn replace(
+    lists: &mut PrivacyLists,
+    name: &str,
+    rules: &[Rule],
+    config: &Config,
+) -> Result<(), StanzaError> {
     let settings = &config.modules.blocking;
     let refuse = |why: String| Err(StanzaError::not_acceptable().with_text(why));
     if !lists.lists.contains_key(name) && lists.lists.len() >= settings.privacy_lists as usize {
-        return refuse(format!("an account has at most {} privacy lists", settings.privacy_lists));
+        return refuse(format!(
+            "an account has at most {} privacy lists",
+            settings.privacy_lists
+        ));
     }
     // A client must be able to add rules to a default list that contains a full block list.
     let limit = config.limits.block_list_items as usize + settings.privacy_list_items as usize;
@@ -180,7 +226,10 @@ fn replace(lists: &mut PrivacyLists, name: &str, rules: &[Rule], config: &Config
 
 /// Section 2.8.
 fn remove(lists: &mut PrivacyLists, others: &[&str], name: &String) -> Result<(), StanzaError> {
-    if others.iter().any(|other| lists.name_in_use(Some(other)) == Some(name)) {
+    if others
+        .iter()
+        .any(|other| lists.name_in_use(Some(other)) == Some(name))
+    {
         return Err(StanzaError::conflict().with_text("another session uses the list"));
     }
     lists.lists.remove(name).ok_or_else(no_such_list)?;

@@ -27,13 +27,25 @@ pub async fn update(
     block_list_limit: u32,
     router: &Arc<Router>,
 ) -> Result<(), StanzaError> {
-    let _turn = router.lock_accounts(std::slice::from_ref(&account.jid)).await;
-    let read = || async { router.accounts.find(&account.jid).get().await.map_err(|e| stanza_error(&e)) };
+    let _turn = router
+        .lock_accounts(std::slice::from_ref(&account.jid))
+        .await;
+    let read = || async {
+        router
+            .accounts
+            .find(&account.jid)
+            .get()
+            .await
+            .map_err(|e| stanza_error(&e))
+    };
     let before = read().await?.ok_or_else(StanzaError::item_not_found)?;
     let stored = store(account, edit, block_list_limit, router).await;
     // Also after an error: the lists may have been written, and the block list not.
     router.refresh_account(&account.jid).await;
-    if let Some(after) = read().await?.filter(|after| after.privacy != before.privacy) {
+    if let Some(after) = read()
+        .await?
+        .filter(|after| after.privacy != before.privacy)
+    {
         router.show_difference(&before, &after).await;
         push_difference(&before, &after, router);
     }
@@ -48,9 +60,17 @@ async fn store(
 ) -> Result<(), StanzaError> {
     let (owner, failed) = (account.number, |error: StoreError| stanza_error(&error));
     for _ in 0..ATTEMPTS {
-        let expected = router.store.item(owner, COLLECTION, KEY).await.map_err(failed)?;
+        let expected = router
+            .store
+            .item(owner, COLLECTION, KEY)
+            .await
+            .map_err(failed)?;
         let blocked = router.store.blocked(owner).await.map_err(failed)?;
-        let stored: Option<PrivacyLists> = expected.as_deref().map(decode).transpose().map_err(failed)?;
+        let stored: Option<PrivacyLists> = expected
+            .as_deref()
+            .map(decode)
+            .transpose()
+            .map_err(failed)?;
         let mut before = stored.unwrap_or_default();
         before.merge_block_list(&blocked);
         let mut after = before.clone();
@@ -60,9 +80,9 @@ async fn store(
         }
         // Nodes of an older release would not enforce the lists, and would leave them out of the shared cache.
         if expected.is_none() && !router.store.schema().await.map_err(failed)?.is_finished() {
-            return Err(
-                wait().with_text("privacy lists are unavailable until the server's upgrade is finished")
-            );
+            return Err(wait().with_text(
+                "privacy lists are unavailable until the server's upgrade is finished",
+            ));
         }
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
@@ -78,7 +98,11 @@ async fn store(
             limit_bytes: LIMIT_BYTES,
         };
         match write(account, swap, router).await {
-            Ok(()) => return replace_block_list(account, &old, &new, router).await.map_err(failed),
+            Ok(()) => {
+                return replace_block_list(account, &old, &new, router)
+                    .await
+                    .map_err(failed);
+            }
             Err(StoreError::Conflict(_)) => {}
             Err(StoreError::Full(why)) => return Err(StanzaError::not_acceptable().with_text(why)),
             Err(error) => return Err(failed(error)),
@@ -97,17 +121,36 @@ async fn replace_block_list(
     let owner = account.number;
     if !new.is_subset(old) {
         let jids = new.difference(old).cloned().collect();
-        write(account, Write::Block { owner, jids, limit: u32::MAX }, router).await?;
+        write(
+            account,
+            Write::Block {
+                owner,
+                jids,
+                limit: u32::MAX,
+            },
+            router,
+        )
+        .await?;
     }
     if !old.is_subset(new) {
-        write(account, Write::Unblock { owner, jids: old.difference(new).cloned().collect() }, router)
-            .await?;
+        write(
+            account,
+            Write::Unblock {
+                owner,
+                jids: old.difference(new).cloned().collect(),
+            },
+            router,
+        )
+        .await?;
     }
     Ok(())
 }
 
 async fn write(account: &AccountInfo, write: Write, router: &Router) -> Result<(), StoreError> {
-    let change = router.accounts.begin(std::slice::from_ref(&account.jid)).await;
+    let change = router
+        .accounts
+        .begin(std::slice::from_ref(&account.jid))
+        .await;
     let written = router.store.write(write).await;
     change.end(&written, &[]).await;
     written.map(drop)

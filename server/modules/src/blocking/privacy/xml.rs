@@ -26,15 +26,24 @@ impl Request {
     pub fn read(query: &Element) -> Result<Request, StanzaError> {
         let child = only_child(query)?.ok_or_else(|| bad("the query is empty"))?;
         // Some clients decline a list with an empty name instead of none.
-        let name = child.attribute("name").filter(|name| !name.is_empty()).map(str::to_owned);
+        let name = child
+            .attribute("name")
+            .filter(|name| !name.is_empty())
+            .map(str::to_owned);
         match (child.name(), name) {
             ("active", name) => Ok(Request::Activate(name)),
             ("default", name) => Ok(Request::SetDefault(name)),
             ("list", Some(name)) if name.len() <= NAME_BYTES => {
                 let rules = read_rules(child)?;
-                Ok(if rules.is_empty() { Request::Remove(name) } else { Request::Replace(name, rules) })
+                Ok(if rules.is_empty() {
+                    Request::Remove(name)
+                } else {
+                    Request::Replace(name, rules)
+                })
             }
-            ("list", _) => Err(bad(&format!("a list needs a name of at most {NAME_BYTES} bytes"))),
+            ("list", _) => Err(bad(&format!(
+                "a list needs a name of at most {NAME_BYTES} bytes"
+            ))),
             _ => Err(bad("expected active, default or list")),
         }
     }
@@ -42,9 +51,12 @@ impl Request {
 
 /// The name in an IQ get. `None`: the client requests the names of all lists.
 pub fn requested_list(query: &Element) -> Result<Option<&str>, StanzaError> {
-    let Some(child) = only_child(query)? else { return Ok(None) };
+    let Some(child) = only_child(query)? else {
+        return Ok(None);
+    };
     let name = child.attribute("name").filter(|_| child.name() == "list");
-    name.map(Some).ok_or_else(|| bad("expected a list with a name"))
+    name.map(Some)
+        .ok_or_else(|| bad("expected a list with a name"))
 }
 
 pub fn names(lists: &PrivacyLists, resource: Option<&str>) -> Element {
@@ -57,7 +69,9 @@ pub fn names(lists: &PrivacyLists, resource: Option<&str>) -> Element {
 }
 
 pub fn list(name: &str, rules: &[Rule]) -> Element {
-    let list = Element::new("list", PRIVACY).attr("name", name).children(rules.iter().map(item));
+    let list = Element::new("list", PRIVACY)
+        .attr("name", name)
+        .children(rules.iter().map(item));
     Element::new("query", PRIVACY).child(list)
 }
 
@@ -69,7 +83,9 @@ fn item(rule: &Rule) -> Element {
         Subject::Subscription(subscription) => Some(("subscription", subscription.as_str())),
     }
     .unzip();
-    let traffic = TRAFFIC.iter().filter(|(_, traffic)| rule.traffic.contains(traffic));
+    let traffic = TRAFFIC
+        .iter()
+        .filter(|(_, traffic)| rule.traffic.contains(traffic));
     Element::new("item", PRIVACY)
         .attr_opt("type", type_)
         .attr_opt("value", value)
@@ -89,7 +105,10 @@ fn only_child(query: &Element) -> Result<Option<&Element>, StanzaError> {
 
 /// Unknown children are errors. Ignoring them would delete the list, or apply a rule to all stanzas.
 fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
-    let mut rules = list.elements().map(read_rule).collect::<Result<Vec<_>, _>>()?;
+    let mut rules = list
+        .elements()
+        .map(read_rule)
+        .collect::<Result<Vec<_>, _>>()?;
     rules.sort_by_key(|rule| rule.order);
     match rules.is_sorted_by(|one, next| one.order < next.order) {
         true => Ok(rules),
@@ -101,8 +120,11 @@ fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
     if !item.is("item", PRIVACY) {
         return Err(bad("a list contains only items"));
     }
-    let order = item.attribute("order").and_then(|order| order.trim().parse().ok());
-    let order = order.ok_or_else(|| bad("the order of an item must be a non-negative 32-bit integer"))?;
+    let order = item
+        .attribute("order")
+        .and_then(|order| order.trim().parse().ok());
+    let order =
+        order.ok_or_else(|| bad("the order of an item must be a non-negative 32-bit integer"))?;
     let allow = match item.attribute("action") {
         Some("allow") => true,
         Some("deny") => false,
@@ -111,12 +133,18 @@ fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
     let mut traffic = Vec::new();
     for child in item.elements() {
         let known = TRAFFIC.iter().find(|(name, _)| child.is(name, PRIVACY));
-        let (_, known) = known.ok_or_else(|| bad("expected message, iq, presence-in or presence-out"))?;
+        let (_, known) =
+            known.ok_or_else(|| bad("expected message, iq, presence-in or presence-out"))?;
         if !traffic.contains(known) {
             traffic.push(*known);
         }
     }
-    Ok(Rule { order, allow, subject: read_subject(item)?, traffic })
+    Ok(Rule {
+        order,
+        allow,
+        subject: read_subject(item)?,
+        traffic,
+    })
 }
 
 fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
@@ -126,18 +154,31 @@ fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
         (Some("jid"), Some(value)) => match Jid::parse(value) {
             // It may become an entry of the block list.
             Ok(jid) if jid.as_str().len() > KEY_BYTES => Err(StanzaError::not_acceptable()
-                .with_text(format!("a JID in a privacy list has at most {KEY_BYTES} bytes"))),
+                .with_text(format!(
+                    "a JID in a privacy list has at most {KEY_BYTES} bytes"
+                ))),
             Ok(jid) => Ok(Subject::Jid(jid)),
             Err(_) => Err(StanzaError::jid_malformed()),
         },
         // The group need not exist yet, as in MongooseIM: apps create the list first and fill the group later.
         (Some("group"), Some(value)) => Ok(Subject::Group(value.to_owned())),
         (Some("subscription"), Some(value)) => {
-            let all = [Subscription::None, Subscription::To, Subscription::From, Subscription::Both];
-            let found = all.into_iter().find(|subscription| subscription.as_str() == value);
-            found.map(Subject::Subscription).ok_or_else(|| bad("a subscription is none, to, from or both"))
+            let all = [
+                Subscription::None,
+                Subscription::To,
+                Subscription::From,
+                Subscription::Both,
+            ];
+            let found = all
+                .into_iter()
+                .find(|subscription| subscription.as_str() == value);
+            found
+                .map(Subject::Subscription)
+                .ok_or_else(|| bad("a subscription is none, to, from or both"))
         }
-        _ => Err(bad("an item has a type (jid, group or subscription) and a value, or neither")),
+        _ => Err(bad(
+            "an item has a type (jid, group or subscription) and a value, or neither",
+        )),
     }
 }
 

@@ -34,7 +34,9 @@ pub struct Retractions {
 
 impl Default for Retractions {
     fn default() -> Retractions {
-        Retractions { deep_search: Semaphore::new(1) }
+        Retractions {
+            deep_search: Semaphore::new(1),
+        }
     }
 }
 
@@ -50,7 +52,11 @@ impl Module for Retractions {
 }
 
 impl OnSent for Retractions {
-    fn on_sent<'a>(&'a self, routed: &'a mut RoutedStanza, router: &'a Arc<Router>) -> Answer<'a, Verdict> {
+    fn on_sent<'a>(
+        &'a self,
+        routed: &'a mut RoutedStanza,
+        router: &'a Arc<Router>,
+    ) -> Answer<'a, Verdict> {
         if !is_retraction(&routed.stanza) {
             return Answer::Now(Verdict::Pass);
         }
@@ -92,11 +98,13 @@ impl Retractions {
     /// has another sender.
     async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<(), StoreError> {
         let retraction = &routed.stanza;
-        let (Kind::Message, Type::None | Type::Normal | Type::Chat) = (retraction.kind, retraction.type_)
+        let (Kind::Message, Type::None | Type::Normal | Type::Chat) =
+            (retraction.kind, retraction.type_)
         else {
             return Ok(());
         };
-        let (Some(Reference::Retraction(target)), Some(from)) = (Reference::of(retraction), &retraction.from)
+        let (Some(Reference::Retraction(target)), Some(from)) =
+            (Reference::of(retraction), &retraction.from)
         else {
             return Ok(());
         };
@@ -107,7 +115,10 @@ impl Retractions {
             false => None,
         };
         // The stored copy is shared, and a blocked sender must not erase what the recipient has reported.
-        if recipient.as_ref().is_some_and(|recipient| recipient.denies(None, Traffic::Message, from)) {
+        if recipient
+            .as_ref()
+            .is_some_and(|recipient| recipient.denies(None, Traffic::Message, from))
+        {
             return Ok(());
         }
         let mut search = Search::new(retraction, from.bare(), target, &self.deep_search, router);
@@ -121,11 +132,24 @@ impl Retractions {
         let retracted = Element::new("retracted", ns::RETRACTION)
             .attr_opt("id", retraction.id.as_deref())
             .attr("stamp", date::format_utc(routed.time));
-        for (id, Candidate { remainder, owners, .. }) in search.into_versions() {
+        for (
+            id,
+            Candidate {
+                remainder, owners, ..
+            },
+        ) in search.into_versions()
+        {
             let Some(remainder) = remainder else { continue };
             let mut bytes = Vec::new();
             remainder.with_child(&retracted).write(&mut bytes);
-            router.store.write(Write::Retract { id, tombstone: bytes.into(), owners }).await?;
+            router
+                .store
+                .write(Write::Retract {
+                    id,
+                    tombstone: bytes.into(),
+                    owners,
+                })
+                .await?;
         }
         Ok(())
     }

@@ -53,15 +53,34 @@ impl<'a> Search<'a> {
         router: &'a Router,
     ) -> Search<'a> {
         let deadline = Instant::now() + DEEP_TIMEOUT;
-        Search { retraction, sender, target, candidates: BTreeMap::new(), deep_search, deadline, router }
+        Search {
+            retraction,
+            sender,
+            target,
+            candidates: BTreeMap::new(),
+            deep_search,
+            deadline,
+            router,
+        }
     }
 
     /// Reads the conversation backwards until the original is found. Its corrections are all newer.
-    pub async fn read_archive(&mut self, owner: AccountNumber, peer: &BareJid) -> Result<(), StoreError> {
-        let mut filter = Filter { with: Some(RemoteJidHash::of(peer)), ..Filter::default() };
+    pub async fn read_archive(
+        &mut self,
+        owner: AccountNumber,
+        peer: &BareJid,
+    ) -> Result<(), StoreError> {
+        let mut filter = Filter {
+            with: Some(RemoteJidHash::of(peer)),
+            ..Filter::default()
+        };
         let (mut limit, mut searched, mut permit) = (FIRST_PAGE, 0, None);
         loop {
-            let page = self.router.store.archived(owner, &filter, End::Newest, limit).await?;
+            let page = self
+                .router
+                .store
+                .archived(owner, &filter, End::Newest, limit)
+                .await?;
             page.iter().for_each(|saved| self.add(saved, owner));
             filter.before = page.first().map(|oldest| oldest.id);
             let is_past_original = self.original().is_some_and(|id| filter.before <= Some(id));
@@ -78,7 +97,9 @@ impl<'a> Search<'a> {
                 || searched >= DEEP_MESSAGES
                 || self.candidates.len() > RECENT_MESSAGES;
             if !is_finished && permit.is_none() {
-                permit = timeout_at(self.deadline, self.deep_search.acquire()).await.ok();
+                permit = timeout_at(self.deadline, self.deep_search.acquire())
+                    .await
+                    .ok();
             }
             if is_finished || Instant::now() >= self.deadline {
                 return self.add_owner_of_versions(owner).await;
@@ -102,16 +123,25 @@ impl<'a> Search<'a> {
 
     /// The original and all of its corrections. The corrections are found even if the original has expired.
     pub fn into_versions(mut self) -> Vec<(MessageId, Candidate)> {
-        self.versions().iter().filter_map(|id| self.candidates.remove_entry(id)).collect()
+        self.versions()
+            .iter()
+            .filter_map(|id| self.candidates.remove_entry(id))
+            .collect()
     }
 
     fn versions(&self) -> Vec<MessageId> {
         let original = self.original();
-        let oldest = self.chain().last().and_then(|(_, oldest)| oldest.corrects.as_ref());
+        let oldest = self
+            .chain()
+            .last()
+            .and_then(|(_, oldest)| oldest.corrects.as_ref());
         let mut ids = HashSet::from([oldest.unwrap_or(&self.target)]);
         let mut versions = Vec::new();
         for (&id, candidate) in &self.candidates {
-            let is_correction = candidate.corrects.as_ref().is_some_and(|corrected| ids.contains(corrected));
+            let is_correction = candidate
+                .corrects
+                .as_ref()
+                .is_some_and(|corrected| ids.contains(corrected));
             if Some(id) == original || (Some(id) > original && is_correction) {
                 ids.extend(&candidate.ids);
                 versions.push(id);
@@ -123,8 +153,15 @@ impl<'a> Search<'a> {
     /// The cold archive keeps a tombstone for each owner, so all owners of a version must be known.
     async fn add_owner_of_versions(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
         for ids in self.versions().chunks(Filter::IDS) {
-            let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
-            let page = self.router.store.archived(owner, &filter, End::Oldest, ids.len()).await?;
+            let filter = Filter {
+                ids: Some(ids.to_vec()),
+                ..Filter::default()
+            };
+            let page = self
+                .router
+                .store
+                .archived(owner, &filter, End::Oldest, ids.len())
+                .await?;
             page.iter().for_each(|saved| self.add(saved, owner));
         }
         Ok(())
@@ -133,7 +170,8 @@ impl<'a> Search<'a> {
     /// Limits the memory of a deep search. Any correction may still turn out to belong to the original.
     fn forget_unrelated(&mut self) {
         let original = self.original();
-        self.candidates.retain(|id, candidate| candidate.corrects.is_some() || Some(*id) == original);
+        self.candidates
+            .retain(|id, candidate| candidate.corrects.is_some() || Some(*id) == original);
     }
 
     fn add(&mut self, saved: &Saved, owner: AccountNumber) {
@@ -143,7 +181,9 @@ impl<'a> Search<'a> {
             }
             return;
         }
-        let Some(stanza) = Stanza::read(&saved.stanza).ok().filter(|stanza| self.is_from_sender(stanza))
+        let Some(stanza) = Stanza::read(&saved.stanza)
+            .ok()
+            .filter(|stanza| self.is_from_sender(stanza))
         else {
             return;
         };
@@ -155,23 +195,44 @@ impl<'a> Search<'a> {
         };
         let ids = sender_ids(&stanza);
         let remainder = remainder(&stanza);
-        if remainder.len_bytes() + ids.iter().map(String::len).sum::<usize>() > TOMBSTONE_MAX_BYTES {
+        if remainder.len_bytes() + ids.iter().map(String::len).sum::<usize>() > TOMBSTONE_MAX_BYTES
+        {
             return;
         }
-        let remainder = (!is_tombstone(&stanza)).then_some(Stanza { payload: remainder, ..stanza });
-        self.candidates.insert(saved.id, Candidate { ids, corrects, remainder, owners: vec![owner] });
+        let remainder = (!is_tombstone(&stanza)).then_some(Stanza {
+            payload: remainder,
+            ..stanza
+        });
+        self.candidates.insert(
+            saved.id,
+            Candidate {
+                ids,
+                corrects,
+                remainder,
+                owners: vec![owner],
+            },
+        );
     }
 
     /// Section 5: the same bare JID. All occupants of a room share one, so a private message from a room needs the
     /// same nick and the same occupant id (XEP-0421).
     fn is_from_sender(&self, stanza: &Stanza) -> bool {
-        let is_from_room =
-            |stanza: &Stanza| stanza.payload.has_ns(ns::MUC_USER) || stanza.payload.has_ns(ns::OCCUPANT_ID);
-        let occupant_id = |stanza: &Stanza| {
-            Some(stanza.payload.get("occupant-id", ns::OCCUPANT_ID)?.attribute("id")?.to_owned())
+        let is_from_room = |stanza: &Stanza| {
+            stanza.payload.has_ns(ns::MUC_USER) || stanza.payload.has_ns(ns::OCCUPANT_ID)
         };
-        let is_same_occupant =
-            || stanza.from == self.retraction.from && occupant_id(stanza) == occupant_id(self.retraction);
+        let occupant_id = |stanza: &Stanza| {
+            Some(
+                stanza
+                    .payload
+                    .get("occupant-id", ns::OCCUPANT_ID)?
+                    .attribute("id")?
+                    .to_owned(),
+            )
+        };
+        let is_same_occupant = || {
+            stanza.from == self.retraction.from
+                && occupant_id(stanza) == occupant_id(self.retraction)
+        };
         stanza.from.as_ref().map(Jid::bare_str) == Some(self.sender.as_str())
             && (self.router.is_served(self.sender.domain())
                 || !(is_from_room(stanza) || is_from_room(self.retraction))
@@ -182,26 +243,38 @@ impl<'a> Search<'a> {
     /// twice, the newer message counts.
     fn chain(&self) -> impl Iterator<Item = (MessageId, &Candidate)> {
         let mut wanted = Some(&self.target);
-        self.candidates.iter().rev().filter_map(move |(id, candidate)| {
-            wanted.filter(|wanted| candidate.ids.contains(wanted))?;
-            wanted = candidate.corrects.as_ref();
-            Some((*id, candidate))
-        })
+        self.candidates
+            .iter()
+            .rev()
+            .filter_map(move |(id, candidate)| {
+                wanted.filter(|wanted| candidate.ids.contains(wanted))?;
+                wanted = candidate.corrects.as_ref();
+                Some((*id, candidate))
+            })
     }
 
     fn original(&self) -> Option<MessageId> {
-        self.chain().last().filter(|(_, oldest)| oldest.corrects.is_none()).map(|(id, _)| id)
+        self.chain()
+            .last()
+            .filter(|(_, oldest)| oldest.corrects.is_none())
+            .map(|(id, _)| id)
     }
 }
 
 /// Section 4: a tombstone keeps only the elements that identify the message.
 fn remainder(stanza: &Stanza) -> Payload {
-    let identifying =
-        [("origin-id", ns::STANZA_ID), ("replace", CORRECTION), ("occupant-id", ns::OCCUPANT_ID)];
+    let identifying = [
+        ("origin-id", ns::STANZA_ID),
+        ("replace", CORRECTION),
+        ("occupant-id", ns::OCCUPANT_ID),
+    ];
     let kept = identifying.into_iter().filter_map(|(name, namespace)| {
         let element = stanza.payload.get(name, namespace)?;
         Some(Element::new(name, namespace).attr_opt("id", element.attribute("id")))
     });
-    let private = stanza.payload.has_ns(ns::MUC_USER).then(|| Element::new("x", ns::MUC_USER));
+    let private = stanza
+        .payload
+        .has_ns(ns::MUC_USER)
+        .then(|| Element::new("x", ns::MUC_USER));
     Payload::from_elements(&kept.chain(private).collect::<Vec<_>>())
 }

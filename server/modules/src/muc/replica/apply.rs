@@ -33,7 +33,9 @@ impl Replica {
                 (Entry::Decided(outcome), _) => self.decide(*outcome),
                 (Entry::Detached, _) => return self.detach(RETRY),
                 (Entry::Pong, _) => {}
-                (Entry::Synced { floor, start }, _) => self.apply_snapshot(floor, start.map(|start| *start)),
+                (Entry::Synced { floor, start }, _) => {
+                    self.apply_snapshot(floor, start.map(|start| *start))
+                }
                 (entry, Some(snapshot)) => snapshot.push(entry),
                 (Entry::Message(first), _) => {
                     // Messages that follow each other go into a mailbox together, and out in one write.
@@ -49,9 +51,14 @@ impl Replica {
                 (Entry::Present { occupant, .. }, _) if self.view.is_light => {
                     _ = self.members.insert(occupant.account(), occupant)
                 }
-                (Entry::Present { occupant, note, joiner }, _) => {
-                    self.apply_presence(occupant, note.as_deref(), joiner)
-                }
+                (
+                    Entry::Present {
+                        occupant,
+                        note,
+                        joiner,
+                    },
+                    _,
+                ) => self.apply_presence(occupant, note.as_deref(), joiner),
                 (Entry::Left { occupant, note }, _) => self.apply_leave(&occupant, &note),
                 (Entry::Retracted(tombstone), _) => self.view.log.replace(&tombstone),
                 (Entry::Notice(audience, stanza), _) => self.apply_notice(audience, *stanza),
@@ -69,23 +76,39 @@ impl Replica {
         let mut copies = self.show_to_hooks(&deliveries);
         for follower in self.followers.values_mut() {
             let session = follower.session.as_ref().filter(|_| !copies.is_empty());
-            let own = session.and_then(|session| copies.remove(&session.id)).map(|(index, copy)| {
-                let mut own = deliveries.clone();
-                own[index] = copy;
-                own
-            });
-            self.catch_up.has_backlogs |=
-                follower.give(own.as_ref().unwrap_or(&deliveries), &self.view, &self.router);
+            let own =
+                session
+                    .and_then(|session| copies.remove(&session.id))
+                    .map(|(index, copy)| {
+                        let mut own = deliveries.clone();
+                        own[index] = copy;
+                        own
+                    });
+            self.catch_up.has_backlogs |= follower.give(
+                own.as_ref().unwrap_or(&deliveries),
+                &self.view,
+                &self.router,
+            );
         }
-        messages.into_iter().for_each(|message| self.view.log.push(message));
+        messages
+            .into_iter()
+            .for_each(|message| self.view.log.push(message));
     }
 
     fn show_to_hooks(&self, deliveries: &[Arc<Delivery>]) -> OwnCopies {
-        let (batch, mut copies) = (RoomBatch { room: &self.view.room, deliveries }, OwnCopies::default());
+        let (batch, mut copies) = (
+            RoomBatch {
+                room: &self.view.room,
+                deliveries,
+            },
+            OwnCopies::default(),
+        );
         for (_, hook) in &self.router.modules().delivered {
             // MUC Light has no occupants: the room notifies all devices that are not connected.
-            let watched =
-                self.followers.values().filter(|follower| !(self.view.is_light && follower.is_hibernating()));
+            let watched = self
+                .followers
+                .values()
+                .filter(|follower| !(self.view.is_light && follower.is_hibernating()));
             hook.on_room_delivery(
                 &batch,
                 &mut watched.filter_map(Follower::reader),
@@ -101,7 +124,10 @@ impl Replica {
         let notice = [Arc::new(self.view.delivery(stanza, self.router.now()))];
         for follower in self.followers.values_mut() {
             if audience == Audience::All
-                || follower.own.affiliation.may_read_lists(self.view.is_non_anonymous())
+                || follower
+                    .own
+                    .affiliation
+                    .may_read_lists(self.view.is_non_anonymous())
             {
                 self.catch_up.has_backlogs |= follower.give(&notice, &self.view, &self.router);
             }
@@ -109,18 +135,35 @@ impl Replica {
     }
 
     fn apply_direct(&mut self, direct: Direct) {
-        let is_repeated = direct.request.is_some_and(|request| self.private.contains(&request));
+        let is_repeated = direct
+            .request
+            .is_some_and(|request| self.private.contains(&request));
         self.private.truncate(PRIVATE_REMEMBERED);
-        direct.request.into_iter().for_each(|request| self.private.push_front(request));
+        direct
+            .request
+            .into_iter()
+            .for_each(|request| self.private.push_front(request));
         let mut delivery = self.view.delivery(direct.stanza, self.router.now());
         (delivery.saved, delivery.copy) = (direct.saved, direct.saved.is_none());
         let delivery = Arc::new(delivery);
-        let addresses = match direct.to.first().and_then(|member| self.members.get(&member.bare())).cloned() {
-            Some(member) => self.seat_member(&member, None).into_iter().map(|seat| seat.jid).collect(),
+        let addresses = match direct
+            .to
+            .first()
+            .and_then(|member| self.members.get(&member.bare()))
+            .cloned()
+        {
+            Some(member) => self
+                .seat_member(&member, None)
+                .into_iter()
+                .map(|seat| seat.jid)
+                .collect(),
             None => direct.to,
         };
         for address in addresses {
-            let Some(follower) = self.followers.get_mut(&address).filter(|follower| !follower.is_out())
+            let Some(follower) = self
+                .followers
+                .get_mut(&address)
+                .filter(|follower| !follower.is_out())
             else {
                 continue;
             };
@@ -139,37 +182,61 @@ impl Replica {
         }
     }
 
-    fn apply_presence(&mut self, occupant: Arc<Occupant>, note: Option<&Note>, joiner: Option<Box<Joiner>>) {
+    fn apply_presence(
+        &mut self,
+        occupant: Arc<Occupant>,
+        note: Option<&Note>,
+        joiner: Option<Box<Joiner>>,
+    ) {
         let was_visible = self.view.occupants().contains_key(&occupant.address);
         let plain = Note::default();
         if occupant.is_visible || was_visible {
             self.show_to_others(
                 &occupant,
-                if occupant.is_visible { Type::None } else { Type::Unavailable },
+                if occupant.is_visible {
+                    Type::None
+                } else {
+                    Type::Unavailable
+                },
                 note,
             );
         }
-        for seat in occupant.seats().filter(|seat| joiner.as_ref().is_none_or(|joiner| joiner.seat != **seat))
+        for seat in occupant
+            .seats()
+            .filter(|seat| joiner.as_ref().is_none_or(|joiner| joiner.seat != **seat))
         {
-            if let Some(follower) = self.followers.get_mut(&seat.jid).filter(|follower| !follower.is_out()) {
-                let own = delivery(occupant.presence(Type::None, note.unwrap_or(&plain), Reader::Own));
+            if let Some(follower) = self
+                .followers
+                .get_mut(&seat.jid)
+                .filter(|follower| !follower.is_out())
+            {
+                let own =
+                    delivery(occupant.presence(Type::None, note.unwrap_or(&plain), Reader::Own));
                 let stanzas = [vec![own], self.view.unveiled(&follower.own, &occupant)].concat();
                 self.catch_up.has_backlogs |= follower.give(&stanzas, &self.view, &self.router);
                 follower.own = occupant.clone();
             }
         }
         if occupant.is_visible {
-            self.view.occupants_mut().insert(occupant.address.clone(), occupant.clone());
+            self.view
+                .occupants_mut()
+                .insert(occupant.address.clone(), occupant.clone());
         } else if was_visible {
             self.view.occupants_mut().remove(&occupant.address);
         }
-        joiner.into_iter().for_each(|joiner| self.welcome(&occupant, *joiner));
+        joiner
+            .into_iter()
+            .for_each(|joiner| self.welcome(&occupant, *joiner));
     }
 
     /// XEP-0045 section 7.1: the others, oneself, the history, the subject.
     fn welcome(&mut self, own: &Arc<Occupant>, joiner: Joiner) {
         let sees_real_jids = self.view.shows_real_jids_to(own);
-        let others = self.view.occupants().values().filter(|other| other.address != own.address);
+        let others = self
+            .view
+            .occupants()
+            .values()
+            .filter(|other| other.address != own.address);
         let mut stanzas: Vec<_> = joiner.before.into_iter().map(delivery).collect();
         stanzas.extend(others.map(|other| self.view.shown(other, sees_real_jids)));
         stanzas.push(delivery(own.presence(Type::None, &joiner.own, Reader::Own)));
@@ -193,7 +260,10 @@ impl Replica {
 
     fn apply_leave(&mut self, occupant: &Occupant, note: &Note) {
         if self.members.remove(&occupant.account()).is_some() {
-            let own = self.followers.values_mut().filter(|follower| follower.own.address == occupant.address);
+            let own = self
+                .followers
+                .values_mut()
+                .filter(|follower| follower.own.address == occupant.address);
             own.for_each(|follower| follower.dismiss(occupant, note, &self.view));
             return self.hurry();
         }
@@ -201,7 +271,10 @@ impl Replica {
             self.show_to_others(occupant, Type::Unavailable, Some(note));
         }
         for seat in occupant.seats() {
-            let Some(follower) = self.followers.get_mut(&seat.jid).filter(|follower| !follower.is_out())
+            let Some(follower) = self
+                .followers
+                .get_mut(&seat.jid)
+                .filter(|follower| !follower.is_out())
             else {
                 continue;
             };
@@ -230,14 +303,15 @@ impl Replica {
             .filter(|follower| occupant.seats().all(|seat| seat.jid != follower.seat.jid))
         {
             let sees_real_jids = view.shows_real_jids_to(&follower.own);
-            let form = forms[usize::from(sees_real_jids)].get_or_insert_with(|| match (type_, note) {
-                (Type::None, None) => [view.shown(occupant, sees_real_jids)],
-                _ => [delivery(occupant.presence(
-                    type_,
-                    note.unwrap_or(&Note::default()),
-                    Reader::Other { sees_real_jids },
-                ))],
-            });
+            let form =
+                forms[usize::from(sees_real_jids)].get_or_insert_with(|| match (type_, note) {
+                    (Type::None, None) => [view.shown(occupant, sees_real_jids)],
+                    _ => [delivery(occupant.presence(
+                        type_,
+                        note.unwrap_or(&Note::default()),
+                        Reader::Other { sees_real_jids },
+                    ))],
+                });
             self.catch_up.has_backlogs |= follower.give(form, view, &self.router);
         }
     }
@@ -253,28 +327,46 @@ impl Replica {
                 Entry::Message(message) => self.view.log.push(message),
                 Entry::Present { occupant, .. } => {
                     seated.extend(
-                        occupant.seats().map(|seat| (seat.jid.clone(), (seat.clone(), occupant.clone()))),
+                        occupant
+                            .seats()
+                            .map(|seat| (seat.jid.clone(), (seat.clone(), occupant.clone()))),
                     );
                     if occupant.is_visible {
-                        self.view.occupants_mut().insert(occupant.address.clone(), occupant);
+                        self.view
+                            .occupants_mut()
+                            .insert(occupant.address.clone(), occupant);
                     }
                 }
                 _ => {}
             }
         }
         self.view.is_missing = self.view.state.is_none();
-        self.link_due = Instant::now() + if self.view.is_missing { MISSING } else { PING_EVERY };
+        self.link_due = Instant::now()
+            + if self.view.is_missing {
+                MISSING
+            } else {
+                PING_EVERY
+            };
         let serves_guests = self.serves_guests();
-        let epoch =
-            |position: &Option<Position>| position.as_ref().map(|position| position.state.fence.epoch);
+        let epoch = |position: &Option<Position>| {
+            position.as_ref().map(|position| position.state.fence.epoch)
+        };
         // Under a later epoch another node has served them since.
         let keeps_guests = serves_guests && epoch(&start) <= epoch(&before);
-        self.remove_followers(|follower| follower.session.is_none() && !keeps_guests && !follower.is_out());
-        for follower in self.followers.values_mut().filter(|follower| follower.standing() == Standing::In) {
+        self.remove_followers(|follower| {
+            follower.session.is_none() && !keeps_guests && !follower.is_out()
+        });
+        for follower in self
+            .followers
+            .values_mut()
+            .filter(|follower| follower.standing() == Standing::In)
+        {
             follower.open_gap(before.clone(), true);
             let found = match self.view.is_light {
                 true => seated.get(&follower.seat.jid.to_bare()),
-                false => seated.get(&follower.seat.jid).filter(|(seat, _)| *seat == follower.seat),
+                false => seated
+                    .get(&follower.seat.jid)
+                    .filter(|(seat, _)| *seat == follower.seat),
             };
             match found {
                 Some((_, own)) => follower.own = own.clone(),
@@ -282,7 +374,10 @@ impl Replica {
             }
         }
         if self.view.is_light {
-            self.members = seated.into_values().map(|(seat, member)| (seat.jid.bare(), member)).collect();
+            self.members = seated
+                .into_values()
+                .map(|(seat, member)| (seat.jid.bare(), member))
+                .collect();
             self.seat_members(before.or(start).as_ref());
         } else if serves_guests {
             seated
@@ -294,13 +389,17 @@ impl Replica {
     }
 
     fn serves_guests(&self) -> bool {
-        self.link.as_ref().is_some_and(|link| link.node == self.router.node())
+        self.link
+            .as_ref()
+            .is_some_and(|link| link.node == self.router.node())
     }
 
     /// In MUC Light nobody joins: whoever is available when there is something to read follows from then on.
     fn seat_members(&mut self, start: Option<&Position>) {
         let members = std::mem::take(&mut self.members);
-        members.values().for_each(|member| _ = self.seat_member(member, start));
+        members
+            .values()
+            .for_each(|member| _ = self.seat_member(member, start));
         if !members.is_empty() {
             self.used = Instant::now();
         }
@@ -310,11 +409,12 @@ impl Replica {
     fn seat_member(&mut self, member: &Arc<Occupant>, start: Option<&Position>) -> Vec<Seat> {
         let (account, router) = (member.account(), &self.router);
         let sessions = router.cluster.find(&account);
-        let available = sessions
-            .iter()
-            .filter(|entry| entry.session.node == router.node() && entry.presence != Presence::None);
-        let mut seats: Vec<_> =
-            available.map(|entry| Seat::new(entry.jid.clone(), Some(entry.session))).collect();
+        let available = sessions.iter().filter(|entry| {
+            entry.session.node == router.node() && entry.presence != Presence::None
+        });
+        let mut seats: Vec<_> = available
+            .map(|entry| Seat::new(entry.jid.clone(), Some(entry.session)))
+            .collect();
         if self.serves_guests() && !router.is_served(account.domain()) {
             seats.push(Seat::new(account.jid(), None));
         }
@@ -333,13 +433,21 @@ impl Replica {
     }
 
     /// It takes the place of an earlier one of its address. `None`: its session has ended.
-    pub(super) fn add_follower(&mut self, seat: &Seat, own: &Arc<Occupant>) -> Option<&mut Follower> {
+    pub(super) fn add_follower(
+        &mut self,
+        seat: &Seat,
+        own: &Arc<Occupant>,
+    ) -> Option<&mut Follower> {
         self.remove_follower(&seat.jid);
         let mut session = None;
         if let Some(id) = seat.session() {
             // First, so that the session's end either finds the room or is seen here.
             self.rooms.set_followed(id, &self.view.room, true);
-            session = self.router.sessions.find(id).filter(|session| session.ended().is_none());
+            session = self
+                .router
+                .sessions
+                .find(id)
+                .filter(|session| session.ended().is_none());
             if session.is_none() {
                 self.rooms.set_followed(id, &self.view.room, false);
                 return None;
@@ -375,8 +483,10 @@ impl Replica {
 
     /// Tells a follower that it is out for a technical reason (XEP-0045 section 11.1).
     pub(super) fn put_out(&mut self, seat: &Seat) {
-        if let Some(follower) =
-            self.followers.get_mut(&seat.jid).filter(|follower| follower.seat == *seat && !follower.is_out())
+        if let Some(follower) = self
+            .followers
+            .get_mut(&seat.jid)
+            .filter(|follower| follower.seat == *seat && !follower.is_out())
         {
             follower.dismiss(&follower.own.clone(), &Note::with_code(333), &self.view);
             self.hurry();

@@ -61,7 +61,11 @@ type KnownChanges = Option<(Arc<Vec<(Jid, u64)>>, Changes)>;
 impl Replica {
     /// A follower may be able to take something now.
     pub fn hurry(&mut self) {
-        (self.catch_up.has_backlogs, self.catch_up.next, self.catch_up.pause) = (true, None, Duration::ZERO);
+        (
+            self.catch_up.has_backlogs,
+            self.catch_up.next,
+            self.catch_up.pause,
+        ) = (true, None, Duration::ZERO);
     }
 
     pub(super) fn receive_page(&mut self, page: Page) {
@@ -70,7 +74,11 @@ impl Replica {
     }
 
     /// Gives the time for the next round. Hibernating sessions need none: their return is an event.
-    pub(super) fn serve_backlogs(&mut self, handle: &Arc<ReplicaHandle>, now: Instant) -> Option<Instant> {
+    pub(super) fn serve_backlogs(
+        &mut self,
+        handle: &Arc<ReplicaHandle>,
+        now: Instant,
+    ) -> Option<Instant> {
         if !self.catch_up.has_backlogs || self.catch_up.next.is_some_and(|next| next > now) {
             return self.catch_up.next;
         }
@@ -86,15 +94,25 @@ impl Replica {
             .filter(|follower| follower.backlog.is_some() && !follower.is_hibernating())
         {
             has_moved |= follower.drain(&self.router);
-            let Some(backlog) = &follower.backlog else { continue };
+            let Some(backlog) = &follower.backlog else {
+                continue;
+            };
             let is_guest_away_for = |time| follower.session.is_none() && backlog.moved + time < now;
             match backlog.standing {
                 Standing::Out if backlog.queue.is_empty() || is_guest_away_for(GUEST_FAREWELL) => {
                     done.push(follower.seat.jid.clone())
                 }
-                Standing::In if is_guest_away_for(GUEST_PATIENCE) => dropped.push(follower.seat.clone()),
+                Standing::In if is_guest_away_for(GUEST_PATIENCE) => {
+                    dropped.push(follower.seat.clone())
+                }
                 Standing::In if backlog.queue.is_empty() => {
-                    match fill(follower, &self.view, page.as_ref(), &mut changes, self.router.now()) {
+                    match fill(
+                        follower,
+                        &self.view,
+                        page.as_ref(),
+                        &mut changes,
+                        self.router.now(),
+                    ) {
                         Filled::Some => has_moved |= follower.drain(&self.router),
                         Filled::NeedsPage(after) => wanted = Some(after),
                         Filled::TooFarBehind => {
@@ -106,25 +124,40 @@ impl Replica {
                 _ => {}
             }
         }
-        done.iter().for_each(|address| _ = self.remove_follower(address));
-        dropped.into_iter().for_each(|seat| self.drop_follower(seat));
-        wanted.into_iter().for_each(|after| self.read_page(after, handle));
+        done.iter()
+            .for_each(|address| _ = self.remove_follower(address));
+        dropped
+            .into_iter()
+            .for_each(|seat| self.drop_follower(seat));
+        wanted
+            .into_iter()
+            .for_each(|after| self.read_page(after, handle));
         let catch_up = &mut self.catch_up;
-        let mut behind = self.followers.values().filter(|follower| follower.backlog.is_some()).peekable();
+        let mut behind = self
+            .followers
+            .values()
+            .filter(|follower| follower.backlog.is_some())
+            .peekable();
         catch_up.has_backlogs = behind.peek().is_some();
         catch_up.pause = if has_moved {
             SHORTEST_PAUSE
         } else {
             (catch_up.pause * 2).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)
         };
-        catch_up.next = behind.any(|follower| !follower.is_hibernating()).then(|| now + catch_up.pause);
+        catch_up.next = behind
+            .any(|follower| !follower.is_hibernating())
+            .then(|| now + catch_up.pause);
         catch_up.next
     }
 
     /// In a task of its own, so that live followers do not wait for the store.
     fn read_page(&mut self, after: MessageId, handle: &Arc<ReplicaHandle>) {
-        let Some(room) =
-            self.view.state.as_ref().map(|state| state.fence.room).filter(|_| !self.catch_up.is_reading)
+        let Some(room) = self
+            .view
+            .state
+            .as_ref()
+            .map(|state| state.fence.room)
+            .filter(|_| !self.catch_up.is_reading)
         else {
             return;
         };
@@ -154,13 +187,31 @@ async fn read(
     most: u64,
     router: &Router,
 ) -> Result<Page, StoreError> {
-    let filter = Filter { after: Some(after), before: Some(MessageId(last.0 + 1)), ..Filter::default() };
+    let filter = Filter {
+        after: Some(after),
+        before: Some(MessageId(last.0 + 1)),
+        ..Filter::default()
+    };
     if router.store.count_archived(room, &filter, most + 1).await? > most {
-        return Ok(Page { after, last, messages: None });
+        return Ok(Page {
+            after,
+            last,
+            messages: None,
+        });
     }
-    let saved = router.store.archived(room, &filter, End::Oldest, PAGE).await?;
-    let messages = saved.iter().filter_map(|saved| Message::read(saved, room, router)).collect();
-    Ok(Page { after, last: saved.get(PAGE - 1).map_or(last, |saved| saved.id), messages: Some(messages) })
+    let saved = router
+        .store
+        .archived(room, &filter, End::Oldest, PAGE)
+        .await?;
+    let messages = saved
+        .iter()
+        .filter_map(|saved| Message::read(saved, room, router))
+        .collect();
+    Ok(Page {
+        after,
+        last: saved.get(PAGE - 1).map_or(last, |saved| saved.id),
+        messages: Some(messages),
+    })
 }
 
 fn fill(
@@ -172,37 +223,66 @@ fn fill(
 ) -> Filled {
     let (own, session) = (follower.own.clone(), follower.seat.jid.clone());
     let backlog = follower.backlog();
-    let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else { return Filled::TooFarBehind };
+    let (Some(gap), Some(current)) = (&mut backlog.gap, view.position()) else {
+        return Filled::TooFarBehind;
+    };
     let (mark, floor) = (gap.position.mark, view.log.floor);
     let late = |message: &Message| {
         // A client takes its own echo with a date for history, and shows it a second time.
         let is_dated = message.time + DELAYED < now && message.sender != session;
-        let stanza = if is_dated { message.delayed(&view.room) } else { message.stanza.clone() };
+        let stanza = if is_dated {
+            message.delayed(&view.room)
+        } else {
+            message.stanza.clone()
+        };
         Arc::new(view.delivery(stanza, message.time))
     };
     if mark.saved < floor.saved {
         let (last, messages) = match page {
-            Some(Page { after, messages: None, .. }) if mark.saved <= *after => return Filled::TooFarBehind,
-            Some(Page { after, last, messages: Some(messages) }) if (*after..*last).contains(&mark.saved) => {
-                (*last, messages)
-            }
+            Some(Page {
+                after,
+                messages: None,
+                ..
+            }) if mark.saved <= *after => return Filled::TooFarBehind,
+            Some(Page {
+                after,
+                last,
+                messages: Some(messages),
+            }) if (*after..*last).contains(&mark.saved) => (*last, messages),
             _ => return Filled::NeedsPage(mark.saved),
         };
-        backlog.queue.extend(presence_since(gap, &own, view, changes));
-        backlog.queue.extend(messages.iter().filter(|message| message.mark > mark).map(late));
-        (gap.position.mark, gap.position.occupants, gap.own) = (Mark::of(last), current.occupants, own);
+        backlog
+            .queue
+            .extend(presence_since(gap, &own, view, changes));
+        backlog.queue.extend(
+            messages
+                .iter()
+                .filter(|message| message.mark > mark)
+                .map(late),
+        );
+        (gap.position.mark, gap.position.occupants, gap.own) =
+            (Mark::of(last), current.occupants, own);
         return Filled::Some;
     }
     // In a room with an archive, what is missing between two saved messages asked not to be stored.
     if mark < floor && !current.state.is_archived {
         return Filled::TooFarBehind;
     }
-    backlog.queue.extend(presence_since(gap, &own, view, changes));
-    backlog.queue.extend(view.log.after(mark).map(|message| late(message)));
+    backlog
+        .queue
+        .extend(presence_since(gap, &own, view, changes));
+    backlog
+        .queue
+        .extend(view.log.after(mark).map(|message| late(message)));
     let state = &current.state;
-    let codes = state.codes_since(&gap.position.state, [gap.position.state.is_archived, state.is_archived]);
+    let codes = state.codes_since(
+        &gap.position.state,
+        [gap.position.state.is_archived, state.is_archived],
+    );
     if !view.is_light {
-        backlog.queue.extend((!codes.is_empty()).then(|| delivery(status_message(&view.room, codes))));
+        backlog
+            .queue
+            .extend((!codes.is_empty()).then(|| delivery(status_message(&view.room, codes))));
         backlog.queue.extend(
             (state.subject.payload != gap.position.state.subject.payload)
                 .then(|| delivery(state.subject.clone())),
@@ -213,26 +293,53 @@ fn fill(
 }
 
 /// Those who went come first: another may have the nick by now.
-fn presence_since(gap: &Gap, own: &Occupant, view: &View, known: &mut KnownChanges) -> Vec<Arc<Delivery>> {
+fn presence_since(
+    gap: &Gap,
+    own: &Occupant,
+    view: &View,
+    known: &mut KnownChanges,
+) -> Vec<Arc<Delivery>> {
     if view.is_light {
         return Vec::new();
     }
     let before = &gap.position.occupants;
     known.take_if(|(of, _)| !Arc::ptr_eq(of, before));
     let (_, changes) = known.get_or_insert_with(|| (before.clone(), view.changes_since(before)));
-    let gone = changes.gone.iter().filter(|address| **address != gap.own.address);
+    let gone = changes
+        .gone
+        .iter()
+        .filter(|address| **address != gap.own.address);
     let mut stanzas: Vec<_> = gone
-        .map(|address| delivery(absence(address.clone(), if gap.is_of_break { &[333] } else { &[] })))
+        .map(|address| {
+            delivery(absence(
+                address.clone(),
+                if gap.is_of_break { &[333] } else { &[] },
+            ))
+        })
         .collect();
     let is_renamed = gap.own.address != own.address;
     if is_renamed {
-        let note = Note { new_nick: Some(own.nick().to_owned()), ..Note::with_code(303) };
-        stanzas.push(delivery(gap.own.presence(Type::Unavailable, &note, Reader::Own)));
+        let note = Note {
+            new_nick: Some(own.nick().to_owned()),
+            ..Note::with_code(303)
+        };
+        stanzas.push(delivery(gap.own.presence(
+            Type::Unavailable,
+            &note,
+            Reader::Own,
+        )));
     }
     if is_renamed || gap.own.presence_hash() != own.presence_hash() {
-        stanzas.push(delivery(own.presence(Type::None, &Note::default(), Reader::Own)));
+        stanzas.push(delivery(own.presence(
+            Type::None,
+            &Note::default(),
+            Reader::Own,
+        )));
     }
-    let others = changes.changed.iter().filter(|other| other.address != own.address);
+    let others = changes
+        .changed
+        .iter()
+        .filter(|other| other.address != own.address);
     stanzas.extend(others.map(|other| view.shown(other, view.shows_real_jids_to(own))));
     stanzas.extend(view.unveiled(&gap.own, own));
     stanzas

@@ -84,7 +84,9 @@ impl Follower {
     }
 
     pub fn standing(&self) -> Standing {
-        self.backlog.as_ref().map_or(Standing::In, |backlog| backlog.standing)
+        self.backlog
+            .as_ref()
+            .map_or(Standing::In, |backlog| backlog.standing)
     }
 
     pub fn gap(&self) -> Option<&Gap> {
@@ -96,7 +98,9 @@ impl Follower {
     }
 
     pub fn has_ended(&self) -> bool {
-        self.session.as_ref().is_some_and(|session| session.ended().is_some())
+        self.session
+            .as_ref()
+            .is_some_and(|session| session.ended().is_some())
     }
 
     /// The room has its guests from the store.
@@ -105,7 +109,9 @@ impl Follower {
     }
 
     pub fn is_hibernating(&self) -> bool {
-        self.session.as_ref().is_some_and(|session| session.control.is_hibernating())
+        self.session
+            .as_ref()
+            .is_some_and(|session| session.control.is_hibernating())
     }
 
     /// Gives it stanzas that it could catch up on. `view` is the room before them. True: it has a backlog.
@@ -119,12 +125,16 @@ impl Follower {
     }
 
     pub fn give_direct(&mut self, delivery: &Arc<Delivery>, router: &Arc<Router>) {
-        let is_private = delivery.stanza.kind == Kind::Message && delivery.stanza.type_ != Type::Groupchat;
+        let is_private =
+            delivery.stanza.kind == Kind::Message && delivery.stanza.type_ != Type::Groupchat;
         let own = self.reader().filter(|_| is_private).and_then(|reader| {
             let mut hooks = router.modules().delivered.iter();
             hooks.find_map(|(_, hook)| hook.on_private_delivery(reader.session, delivery, router))
         });
-        self.enqueue(std::slice::from_ref(own.as_ref().unwrap_or(delivery)), router);
+        self.enqueue(
+            std::slice::from_ref(own.as_ref().unwrap_or(delivery)),
+            router,
+        );
     }
 
     /// The follower as the *delivered* hooks see it. The next node answers for a session that has moved there.
@@ -138,8 +148,11 @@ impl Follower {
     }
 
     fn enqueue(&mut self, deliveries: &[Arc<Delivery>], router: &Router) {
-        let rest =
-            if self.backlog.is_none() { &deliveries[self.offer(deliveries, router)..] } else { deliveries };
+        let rest = if self.backlog.is_none() {
+            &deliveries[self.offer(deliveries, router)..]
+        } else {
+            deliveries
+        };
         if !rest.is_empty() {
             let backlog = self.backlog();
             backlog.growth += bytes(rest);
@@ -159,41 +172,65 @@ impl Follower {
     /// From here on it is given nothing that it can catch up on.
     pub fn open_gap(&mut self, position: Option<Position>, is_of_break: bool) {
         if self.gap().is_none() && !self.is_out() {
-            self.backlog().gap =
-                position.map(|position| Gap { position, own: self.own.clone(), is_of_break });
+            self.backlog().gap = position.map(|position| Gap {
+                position,
+                own: self.own.clone(),
+                is_of_break,
+            });
         }
     }
 
     /// It gets what is queued for it, and then its end under the nick that it knows. MUC Light has no presence.
     pub fn dismiss(&mut self, occupant: &Occupant, note: &Note, view: &View) {
-        let address = self.gap().map_or(&self.own.address, |gap| &gap.own.address).clone();
-        let farewell = occupant.presence(Type::Unavailable, note, Reader::Own).with_from(address);
+        let address = self
+            .gap()
+            .map_or(&self.own.address, |gap| &gap.own.address)
+            .clone();
+        let farewell = occupant
+            .presence(Type::Unavailable, note, Reader::Own)
+            .with_from(address);
         let backlog = self.backlog();
         backlog.close_gap();
-        backlog.queue.extend((!view.is_light).then(|| delivery(farewell)));
+        backlog
+            .queue
+            .extend((!view.is_light).then(|| delivery(farewell)));
         backlog.standing = Standing::Out;
     }
 
     /// Gives it as much of its queue as it takes. True: it took something.
     pub fn drain(&mut self, router: &Router) -> bool {
-        let Some(mut backlog) = self.backlog.take() else { return false };
+        let Some(mut backlog) = self.backlog.take() else {
+            return false;
+        };
         let taken = self.offer(backlog.queue.make_contiguous(), router);
         if taken > 0 {
-            let left: usize = backlog.queue.drain(..taken).map(|delivery| delivery.bytes as usize).sum();
+            let left: usize = backlog
+                .queue
+                .drain(..taken)
+                .map(|delivery| delivery.bytes as usize)
+                .sum();
             (backlog.growth, backlog.moved) = (backlog.growth.saturating_sub(left), Instant::now());
         }
-        let is_live = backlog.queue.is_empty() && backlog.gap.is_none() && backlog.standing == Standing::In;
+        let is_live =
+            backlog.queue.is_empty() && backlog.gap.is_none() && backlog.standing == Standing::In;
         self.backlog = (!is_live).then_some(backlog);
         taken > 0
     }
 
     /// How many of the first it has taken.
     fn offer(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
-        let Some(session) = &self.session else { return self.offer_to_guest(deliveries, router) };
+        let Some(session) = &self.session else {
+            return self.offer_to_guest(deliveries, router);
+        };
         if session.control.is_hibernating() {
             return 0;
         }
-        if session.info.load().as_deref().is_none_or(|account| account.blocked.is_empty()) {
+        if session
+            .info
+            .load()
+            .as_deref()
+            .is_none_or(|account| account.blocked.is_empty())
+        {
             return session.offer(deliveries);
         }
         deliveries
@@ -207,11 +244,18 @@ impl Follower {
             return 0;
         }
         let is_taken = |shared: &&Arc<Delivery>| {
-            let mut own = Delivery::new(shared.stanza.clone().with_to(self.seat.jid.clone()), router.now());
+            let mut own = Delivery::new(
+                shared.stanza.clone().with_to(self.seat.jid.clone()),
+                router.now(),
+            );
             own.addressing = shared.addressing;
             router.send_remote(&Arc::new(own)).is_ok()
         };
-        deliveries.iter().take(GUEST_BURST).take_while(is_taken).count()
+        deliveries
+            .iter()
+            .take(GUEST_BURST)
+            .take_while(is_taken)
+            .count()
     }
 }
 
@@ -223,5 +267,8 @@ impl Backlog {
 }
 
 fn bytes(deliveries: &[Arc<Delivery>]) -> usize {
-    deliveries.iter().map(|delivery| delivery.bytes as usize).sum()
+    deliveries
+        .iter()
+        .map(|delivery| delivery.bytes as usize)
+        .sum()
 }

@@ -103,7 +103,10 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, room: BareJid) -> Arc<Repli
         sent_bytes: 0,
         used: now,
     };
-    let handle = Arc::new(ReplicaHandle { inbox: Inbox::new(), state: Mutex::new(replica) });
+    let handle = Arc::new(ReplicaHandle {
+        inbox: Inbox::new(),
+        state: Mutex::new(replica),
+    });
     tokio::spawn(run(handle.clone()));
     handle
 }
@@ -116,7 +119,9 @@ async fn run(handle: Arc<ReplicaHandle>) {
             () = handle.inbox.wake.notified() => tokio::task::coop::consume_budget().await,
             () = &mut timer => {}
         }
-        let Some(due) = handle.state.lock().work(&handle) else { return };
+        let Some(due) = handle.state.lock().work(&handle) else {
+            return;
+        };
         if timer.is_elapsed() || due < timer.deadline() {
             timer.as_mut().reset(due);
         }
@@ -125,7 +130,11 @@ async fn run(handle: Arc<ReplicaHandle>) {
 
 impl Waiter {
     fn session(&self) -> Option<&Arc<Session>> {
-        if let Waiter::Stanza(stanza) = self { stanza.session() } else { None }
+        if let Waiter::Stanza(stanza) = self {
+            stanza.session()
+        } else {
+            None
+        }
     }
 
     pub fn finish(self, outcome: Outcome, router: &Arc<Router>) {
@@ -156,8 +165,15 @@ impl Replica {
         if self.link_due <= now {
             self.tend_link();
         }
-        let link_due = if self.send() { self.link_due } else { now + RETRY };
-        [Some(link_due), catch_up_due, self.next_deadline()].into_iter().flatten().min()
+        let link_due = if self.send() {
+            self.link_due
+        } else {
+            now + RETRY
+        };
+        [Some(link_due), catch_up_due, self.next_deadline()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     pub fn read(&mut self, inbox: &Inbox<Event>) {
@@ -173,7 +189,8 @@ impl Replica {
 
     fn queue(&mut self, request: Request, waiter: Waiter) {
         self.used = Instant::now();
-        self.pending.push_back((request, waiter, self.used + PATIENCE));
+        self.pending
+            .push_back((request, waiter, self.used + PATIENCE));
     }
 
     fn request(&mut self, from: Seat, action: Action) {
@@ -214,7 +231,11 @@ impl Replica {
                 self.link_due = Instant::now() + PING_EVERY;
                 // Without an archive the log is all that a follower can catch up from.
                 if !self.catch_up.has_backlogs
-                    || self.view.state.as_ref().is_some_and(|state| state.is_archived)
+                    || self
+                        .view
+                        .state
+                        .as_ref()
+                        .is_some_and(|state| state.is_archived)
                 {
                     self.view.trim(self.router.now());
                 }
@@ -231,32 +252,53 @@ impl Replica {
             router,
         );
         let mut position = self.view.position();
-        for follower in self.followers.values().filter(|follower| follower.is_reported()) {
+        for follower in self
+            .followers
+            .values()
+            .filter(|follower| follower.is_reported())
+        {
             position = position.or_else(|| follower.gap().map(|gap| gap.position.clone()));
             if !self.view.is_light {
                 link.push(Item::Seated(follower.seat.clone(), follower.own.clone()));
             }
         }
-        if self.view.state.as_ref().is_some_and(|state| !state.is_archived) {
-            self.view.log.messages.iter().for_each(|message| link.push(Item::Message(message.clone())));
+        if self
+            .view
+            .state
+            .as_ref()
+            .is_some_and(|state| !state.is_archived)
+        {
+            self.view
+                .log
+                .messages
+                .iter()
+                .for_each(|message| link.push(Item::Message(message.clone())));
         }
         link.push(Item::Reported(position, self.view.log.floor));
-        (self.link, self.snapshot, self.link_due) = (Some(link), Some(Vec::new()), Instant::now() + PATIENCE);
+        (self.link, self.snapshot, self.link_due) =
+            (Some(link), Some(Vec::new()), Instant::now() + PATIENCE);
     }
 
     /// False: the link has not taken all.
     fn send(&mut self) -> bool {
-        let Some(link) = &mut self.link else { return true };
+        let Some(link) = &mut self.link else {
+            return true;
+        };
         // While the room recovers, new requests stay here: those can still be refused if it does not.
-        let is_recovering =
-            self.snapshot.is_some() && self.pending.front().is_some_and(|(first, ..)| first.is_repeated);
+        let is_recovering = self.snapshot.is_some()
+            && self
+                .pending
+                .front()
+                .is_some_and(|(first, ..)| first.is_repeated);
         while self.sent < WINDOW
             && self.sent_bytes < WINDOW_BYTES
             && let Some((request, waiter, _)) = self.pending.get_mut(self.sent)
             && (request.is_repeated || !is_recovering)
         {
             // Its client's retry may have overtaken it.
-            request.is_repeated |= waiter.session().is_some_and(|session| self.router.is_superseded(session));
+            request.is_repeated |= waiter
+                .session()
+                .is_some_and(|session| self.router.is_superseded(session));
             link.push(Item::Request(Box::new(request.clone())));
             request.is_repeated = true;
             self.sent += 1;
@@ -278,7 +320,9 @@ impl Replica {
 
     /// Ends the oldest request.
     fn decide(&mut self, outcome: Outcome) {
-        let Some((request, waiter, _)) = self.pending.pop_front() else { return };
+        let Some((request, waiter, _)) = self.pending.pop_front() else {
+            return;
+        };
         if self.sent > 0 {
             self.sent -= 1;
             self.sent_bytes -= request.bytes();
@@ -289,7 +333,14 @@ impl Replica {
         match (&request.action, &outcome) {
             (Action::Resume, _) => self.finish_resume(&request.from, &outcome),
             // A session can always leave: a new report lacks it.
-            (Action::Stanza(Stanza { type_: Type::Unavailable, .. }) | Action::Drop, Err(_)) => {
+            (
+                Action::Stanza(Stanza {
+                    type_: Type::Unavailable,
+                    ..
+                })
+                | Action::Drop,
+                Err(_),
+            ) => {
                 self.put_out(&request.from);
                 self.detach(RETRY);
             }
@@ -319,7 +370,14 @@ impl Replica {
 
     fn next_deadline(&self) -> Option<Instant> {
         let (request, _, deadline) = self.pending.front()?;
-        Some(*deadline + if request.may_have_taken_effect() { MORE_PATIENCE } else { Duration::ZERO })
+        Some(
+            *deadline
+                + if request.may_have_taken_effect() {
+                    MORE_PATIENCE
+                } else {
+                    Duration::ZERO
+                },
+        )
     }
 
     fn is_idle(&self) -> bool {
@@ -327,7 +385,9 @@ impl Replica {
             true => self.catch_up.has_backlogs || self.rooms.is_cut_off(),
             false => !self.followers.is_empty(),
         };
-        self.pending.is_empty() && !has_followers && (self.view.is_missing || self.used.elapsed() >= IDLE)
+        self.pending.is_empty()
+            && !has_followers
+            && (self.view.is_missing || self.used.elapsed() >= IDLE)
     }
 
     /// False: more has come meanwhile.
@@ -346,15 +406,19 @@ impl Replica {
     }
 
     pub fn is_non_anonymous(&self) -> bool {
-        self.view.state.as_ref().is_some_and(|state| state.is_non_anonymous)
+        self.view
+            .state
+            .as_ref()
+            .is_some_and(|state| state.is_non_anonymous)
     }
 
     /// Asks the room to put a new avatar hash into the session's presence.
     pub fn change_avatar(&mut self, session: &Session, hash: &str) {
         let seat = Seat::of(session);
         if !self.view.is_light && self.address_of(&seat).is_some() {
-            let update =
-                Stanza::presence(Type::None).with_to(self.view.room.jid()).with_child(&avatar_update(hash));
+            let update = Stanza::presence(Type::None)
+                .with_to(self.view.room.jid())
+                .with_child(&avatar_update(hash));
             self.request(seat, Action::Command(update));
         }
     }
@@ -362,7 +426,9 @@ impl Replica {
     /// The session has become unavailable, or ends.
     pub fn leave(&mut self, session: &Session, presence: &Stanza) {
         let seat = Seat::of(session);
-        let Some(address) = self.address_of(&seat).cloned() else { return };
+        let Some(address) = self.address_of(&seat).cloned() else {
+            return;
+        };
         match session.ended() {
             _ if is_light(&self.view.room) => self.forget(session),
             // Its client will be back, and is to find a temporary room as it was.

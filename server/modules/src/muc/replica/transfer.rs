@@ -31,22 +31,43 @@ pub struct Carried {
 
 impl Replica {
     pub fn carry(&mut self, session: &Session, room_left: &mut usize) -> Option<Carried> {
-        let follower =
-            self.followers.get_mut(&session.jid).filter(|follower| follower.seat == Seat::of(session))?;
+        let follower = self
+            .followers
+            .get_mut(&session.jid)
+            .filter(|follower| follower.seat == Seat::of(session))?;
         follower.open_gap(self.view.position(), false);
         let (own, is_out) = (follower.own.clone(), follower.is_out());
         let backlog = follower.backlog();
         let queue = Vec::from(std::mem::take(&mut backlog.queue));
         let after_gap = std::mem::take(&mut backlog.after_gap);
-        backlog.standing = if is_out { Standing::Out } else { Standing::Carried };
-        let bytes = queue.iter().chain(&after_gap).map(|delivery| delivery.bytes as usize).sum::<usize>()
-            + backlog.gap.as_ref().map_or(0, |gap| gap.position.occupants.len() * OCCUPANT_BYTES);
+        backlog.standing = if is_out {
+            Standing::Out
+        } else {
+            Standing::Carried
+        };
+        let bytes = queue
+            .iter()
+            .chain(&after_gap)
+            .map(|delivery| delivery.bytes as usize)
+            .sum::<usize>()
+            + backlog
+                .gap
+                .as_ref()
+                .map_or(0, |gap| gap.position.occupants.len() * OCCUPANT_BYTES);
         let Some(left) = room_left.checked_sub(bytes) else {
-            return Some(Carried { own, queue: Vec::new(), gap: None, after_gap: Vec::new(), is_out: false });
+            return Some(Carried {
+                own,
+                queue: Vec::new(),
+                gap: None,
+                after_gap: Vec::new(),
+                is_out: false,
+            });
         };
         *room_left = left;
         let pack = |all: Vec<Arc<Delivery>>| {
-            all.iter().map(|one| (one.stanza.clone(), one.time, one.saved)).collect()
+            all.iter()
+                .map(|one| (one.stanza.clone(), one.time, one.saved))
+                .collect()
         };
         Some(Carried {
             own,
@@ -75,7 +96,11 @@ impl Replica {
         };
         let backlog = follower.backlog();
         ((backlog.queue, backlog.after_gap), backlog.gap) = (queues, carried.gap);
-        backlog.standing = if carried.is_out { Standing::Out } else { Standing::Resuming };
+        backlog.standing = if carried.is_out {
+            Standing::Out
+        } else {
+            Standing::Resuming
+        };
         if backlog.gap.is_none() {
             self.drop_follower(seat);
         }
@@ -100,12 +125,19 @@ impl Replica {
 
     /// The session has ended, or goes on on another node: what came for it alone since it left is forwarded.
     pub fn forget(&mut self, session: &Session) {
-        if self.followers.get(&session.jid).is_some_and(|follower| follower.seat == Seat::of(session))
-            && let Some(mut backlog) =
-                self.remove_follower(&session.jid).and_then(|follower| follower.backlog)
+        if self
+            .followers
+            .get(&session.jid)
+            .is_some_and(|follower| follower.seat == Seat::of(session))
+            && let Some(mut backlog) = self
+                .remove_follower(&session.jid)
+                .and_then(|follower| follower.backlog)
         {
             backlog.close_gap();
-            backlog.queue.into_iter().for_each(|delivery| _ = session.put_if_room(&delivery));
+            backlog
+                .queue
+                .into_iter()
+                .for_each(|delivery| _ = session.put_if_room(&delivery));
         }
     }
 }

@@ -39,12 +39,24 @@ pub struct Changes {
 impl View {
     pub fn new(room: BareJid) -> View {
         let (log, visible, hashes) = Default::default();
-        View { is_light: is_light(&room), room, state: None, is_missing: false, log, visible, hashes }
+        View {
+            is_light: is_light(&room),
+            room,
+            state: None,
+            is_missing: false,
+            log,
+            visible,
+            hashes,
+        }
     }
 
     pub fn set_state(&mut self, state: Arc<RoomState>) {
         // The room was destroyed, and another has its name.
-        if self.state.as_ref().is_some_and(|before| before.fence.room != state.fence.room) {
+        if self
+            .state
+            .as_ref()
+            .is_some_and(|before| before.fence.room != state.fence.room)
+        {
             self.log = Log::default();
         }
         (self.state, self.is_missing) = (Some(state), false);
@@ -90,12 +102,19 @@ impl View {
                 .filter(|address| !self.visible.contains_key(*address))
                 .cloned()
                 .collect(),
-            changed: self.visible.values().filter(|occupant| !is_known(occupant)).cloned().collect(),
+            changed: self
+                .visible
+                .values()
+                .filter(|occupant| !is_known(occupant))
+                .cloned()
+                .collect(),
         }
     }
 
     pub fn is_non_anonymous(&self) -> bool {
-        self.state.as_ref().is_some_and(|state| state.is_non_anonymous)
+        self.state
+            .as_ref()
+            .is_some_and(|state| state.is_non_anonymous)
     }
 
     /// XEP-0045 sections 7.2.3 and 7.2.4.
@@ -125,16 +144,29 @@ impl View {
     }
 
     pub fn delivery(&self, stanza: Stanza, time: Millis) -> Delivery {
-        Delivery::shared(stanza, time, if self.is_light { Addressing::BareJid } else { Addressing::FullJid })
+        Delivery::shared(
+            stanza,
+            time,
+            if self.is_light {
+                Addressing::BareJid
+            } else {
+                Addressing::FullJid
+            },
+        )
     }
 
     /// Without an archive the replicas have the history for the room's next owner node.
     pub fn trim(&mut self, now: Millis) {
         self.log.trim(
-            self.state.as_ref().filter(|state| !state.is_archived).map_or(0, |state| state.history),
+            self.state
+                .as_ref()
+                .filter(|state| !state.is_archived)
+                .map_or(0, |state| state.history),
             now,
         );
         self.hashes.take();
-        self.visible.values().for_each(|occupant| occupant.forget_shown());
+        self.visible
+            .values()
+            .for_each(|occupant| occupant.forget_shown());
     }
 }

@@ -24,64 +24,76 @@ impl Room {
     pub(super) fn list(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
         let asked = |name| child_named(query, "item")?.attribute(name);
         let item = |jid: &str, affiliation: Affiliation| {
-            Element::new("item", ns::MUC_ADMIN).attr("affiliation", affiliation.as_str()).attr("jid", jid)
+            Element::new("item", ns::MUC_ADMIN)
+                .attr("affiliation", affiliation.as_str())
+                .attr("jid", jid)
         };
-        let items: BTreeMap<String, Element> =
-            match (asked("affiliation").and_then(Affiliation::parse), asked("role").and_then(Role::parse)) {
-                (Some(affiliation), None) if affiliation != Affiliation::None => {
-                    let config = &self.record.config;
-                    actor.require(match affiliation {
-                        Affiliation::Outcast => Affiliation::Admin,
-                        Affiliation::Member if config.member_list_readers.contains(&actor.role) => {
-                            Affiliation::None
-                        }
-                        _ if config.non_anonymous => Affiliation::Member,
-                        Affiliation::Member => Affiliation::Admin,
-                        _ => Affiliation::Owner,
-                    })?;
-                    let listed = |(jid, member): (&BareJid, &Member)| {
-                        let reason = member
-                            .reason
-                            .iter()
-                            .map(|reason| Element::new("reason", ns::MUC_ADMIN).text(reason));
-                        (
-                            jid.to_string(),
-                            item(jid.as_str(), affiliation)
-                                .attr_opt("nick", member.nick.as_ref())
-                                .children(reason),
-                        )
-                    };
-                    self.with_affiliation(affiliation).map(listed).collect()
-                }
-                (None, Some(role)) if role != Role::None => {
-                    if role == Role::Moderator || !actor.is_moderator() {
-                        actor.require(Affiliation::Admin)?;
+        let items: BTreeMap<String, Element> = match (
+            asked("affiliation").and_then(Affiliation::parse),
+            asked("role").and_then(Role::parse),
+        ) {
+            (Some(affiliation), None) if affiliation != Affiliation::None => {
+                let config = &self.record.config;
+                actor.require(match affiliation {
+                    Affiliation::Outcast => Affiliation::Admin,
+                    Affiliation::Member if config.member_list_readers.contains(&actor.role) => {
+                        Affiliation::None
                     }
-                    let listed = |one: &Occupant| {
-                        item(one.newest().0.jid.as_str(), one.affiliation)
-                            .attr("nick", one.nick())
-                            .attr("role", role.as_str())
-                    };
-                    self.occupants
+                    _ if config.non_anonymous => Affiliation::Member,
+                    Affiliation::Member => Affiliation::Admin,
+                    _ => Affiliation::Owner,
+                })?;
+                let listed = |(jid, member): (&BareJid, &Member)| {
+                    let reason = member
+                        .reason
                         .iter()
-                        .filter(|(_, one)| one.role == role)
-                        .map(|(key, one)| (key.clone(), listed(one)))
-                        .collect()
+                        .map(|reason| Element::new("reason", ns::MUC_ADMIN).text(reason));
+                    (
+                        jid.to_string(),
+                        item(jid.as_str(), affiliation)
+                            .attr_opt("nick", member.nick.as_ref())
+                            .children(reason),
+                    )
+                };
+                self.with_affiliation(affiliation).map(listed).collect()
+            }
+            (None, Some(role)) if role != Role::None => {
+                if role == Role::Moderator || !actor.is_moderator() {
+                    actor.require(Affiliation::Admin)?;
                 }
-                _ => {
-                    return Err(StanzaError::bad_request()
-                        .with_text("ask for the list of one affiliation, or of one role"));
-                }
-            };
+                let listed = |one: &Occupant| {
+                    item(one.newest().0.jid.as_str(), one.affiliation)
+                        .attr("nick", one.nick())
+                        .attr("role", role.as_str())
+                };
+                self.occupants
+                    .iter()
+                    .filter(|(_, one)| one.role == role)
+                    .map(|(key, one)| (key.clone(), listed(one)))
+                    .collect()
+            }
+            _ => {
+                return Err(StanzaError::bad_request()
+                    .with_text("ask for the list of one affiliation, or of one role"));
+            }
+        };
         let page = Page::within(query, PAGE)?;
         let has_set = page.is_asked_for || items.len() > PAGE;
         let (items, set) = page.cut(items.into_iter().collect());
-        Ok(Element::new("query", ns::MUC_ADMIN).children(items).children(has_set.then_some(set)))
+        Ok(Element::new("query", ns::MUC_ADMIN)
+            .children(items)
+            .children(has_set.then_some(set)))
     }
 
-    pub(super) async fn administer(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
+    pub(super) async fn administer(
+        &mut self,
+        actor: &Actor,
+        query: &Element,
+    ) -> Result<(), StanzaError> {
         if !actor.is_moderator() {
-            return Err(StanzaError::forbidden().with_text("this is for moderators, admins and owners"));
+            return Err(
+                StanzaError::forbidden().with_text("this is for moderators, admins and owners")
+            );
         }
         let (mut members, mut roles) = (BTreeMap::new(), Vec::new());
         let bad = || {
@@ -96,9 +108,10 @@ impl Room {
             ) {
                 (Some(Some(affiliation)), None) => {
                     let (jid, reserved) = match item.attribute("jid") {
-                        Some(jid) => {
-                            (parse_jid(jid)?.bare(), nick.filter(|_| affiliation >= Affiliation::Member))
-                        }
+                        Some(jid) => (
+                            parse_jid(jid)?.bare(),
+                            nick.filter(|_| affiliation >= Affiliation::Member),
+                        ),
                         None => (self.occupant_named(nick.ok_or_else(bad)?)?.account(), None),
                     };
                     let jid = self.listed_spelling(jid, affiliation);
@@ -108,16 +121,23 @@ impl Room {
                         affiliation,
                         jid == actor.jid.bare(),
                     )?;
-                    let mut member = Member { reason, ..self.member_as(&jid, affiliation) };
-                    reserved
-                        .into_iter()
-                        .for_each(|nick| member.nick = Some(nick.to_owned()).filter(|nick| !nick.is_empty()));
+                    let mut member = Member {
+                        reason,
+                        ..self.member_as(&jid, affiliation)
+                    };
+                    reserved.into_iter().for_each(|nick| {
+                        member.nick = Some(nick.to_owned()).filter(|nick| !nick.is_empty())
+                    });
                     members.insert(jid, member);
                 }
                 (None, Some(Some(role))) => {
                     self.check_majority()?;
                     let target = self.occupant_named(nick.ok_or_else(bad)?)?;
-                    check_role((actor.affiliation, actor.role), (target.affiliation, target.role), role)?;
+                    check_role(
+                        (actor.affiliation, actor.role),
+                        (target.affiliation, target.role),
+                        role,
+                    )?;
                     roles.push((target.nick().to_owned(), role, actor.note(reason)));
                 }
                 _ => return Err(bad()),
@@ -127,12 +147,19 @@ impl Room {
             return Err(bad());
         }
         let is_newcomer = |(jid, member): &(&BareJid, &Member)| {
-            member.affiliation == Affiliation::Member && self.affiliation_of(jid) == Affiliation::None
+            member.affiliation == Affiliation::Member
+                && self.affiliation_of(jid) == Affiliation::None
         };
-        let newcomers: Vec<BareJid> =
-            members.iter().filter(is_newcomer).map(|(jid, _)| jid.clone()).collect();
-        self.change_members(members.into_iter().collect(), actor.note(None)).await?;
-        roles.into_iter().for_each(|(nick, role, note)| self.set_role(&nick, role, note));
+        let newcomers: Vec<BareJid> = members
+            .iter()
+            .filter(is_newcomer)
+            .map(|(jid, _)| jid.clone())
+            .collect();
+        self.change_members(members.into_iter().collect(), actor.note(None))
+            .await?;
+        roles
+            .into_iter()
+            .for_each(|(nick, role, note)| self.set_role(&nick, role, note));
         self.invite_new_members(actor, newcomers).await;
         Ok(())
     }
@@ -140,7 +167,8 @@ impl Room {
     /// A localpart that PRECIS rejects is not normalised. A ban replaces the entry of another spelling, which would
     /// override it, and lifting a ban finds it in any spelling.
     fn listed_spelling(&self, jid: BareJid, wanted: Affiliation) -> BareJid {
-        if wanted > Affiliation::None || jid.as_str().is_ascii() || self.members.contains_key(&jid) {
+        if wanted > Affiliation::None || jid.as_str().is_ascii() || self.members.contains_key(&jid)
+        {
             return jid;
         }
         let listed = self.members.iter().find(|(listed, member)| {
@@ -151,17 +179,34 @@ impl Room {
     }
 
     pub(super) fn set_role(&mut self, nick: &str, role: Role, note: Note) {
-        let Ok(before) = self.occupant_named(nick).map(|occupant| Occupant::clone(occupant)) else { return };
+        let Ok(before) = self
+            .occupant_named(nick)
+            .map(|occupant| Occupant::clone(occupant))
+        else {
+            return;
+        };
         if role == Role::None {
-            return self.remove_sessions(before, Note { codes: vec![307], ..note });
+            return self.remove_sessions(
+                before,
+                Note {
+                    codes: vec![307],
+                    ..note
+                },
+            );
         }
         if before.affiliation < Affiliation::Admin
-            && (self.voices.len() < VOICES_REMEMBERED || self.voices.contains_key(&before.account()))
+            && (self.voices.len() < VOICES_REMEMBERED
+                || self.voices.contains_key(&before.account()))
         {
-            self.voices.insert(before.account(), role.min(Role::Participant));
+            self.voices
+                .insert(before.account(), role.min(Role::Participant));
         }
         self.put_occupant(
-            Occupant { role, is_visible: self.is_shown(role, before.is_visible), ..before },
+            Occupant {
+                role,
+                is_visible: self.is_shown(role, before.is_visible),
+                ..before
+            },
             Some(note),
             None,
         );
@@ -174,19 +219,26 @@ impl Room {
         note: Note,
     ) -> Result<(), StanzaError> {
         changes.retain(|(jid, member)| {
-            self.members.get(jid).map_or(member.affiliation != Affiliation::None, |known| known != member)
+            self.members
+                .get(jid)
+                .map_or(member.affiliation != Affiliation::None, |known| {
+                    known != member
+                })
         });
         if changes.is_empty() {
             return Ok(());
         }
         self.check_members(&changes)?;
-        self.commit_members(self.record.clone(), changes, note).await
+        self.commit_members(self.record.clone(), changes, note)
+            .await
     }
 
     /// An owner is left, and no two have one nick.
     pub(super) fn check_members(&self, changes: &MemberChanges) -> Result<(), StanzaError> {
-        let mut owners =
-            self.with_affiliation(Affiliation::Owner).map(|(jid, _)| jid).collect::<HashSet<_>>();
+        let mut owners = self
+            .with_affiliation(Affiliation::Owner)
+            .map(|(jid, _)| jid)
+            .collect::<HashSet<_>>();
         let mut nicks = HashSet::default();
         let had_owner = !owners.is_empty();
         for (jid, member) in changes {
@@ -222,8 +274,10 @@ impl Room {
             }
         }
         self.commit(record, &changes, None).await?;
-        let mut concerned: HashMap<&str, Vec<String>> =
-            changes.iter().map(|(jid, _)| (jid.as_str(), Vec::new())).collect();
+        let mut concerned: HashMap<&str, Vec<String>> = changes
+            .iter()
+            .map(|(jid, _)| (jid.as_str(), Vec::new()))
+            .collect();
         for (key, occupant) in &self.occupants {
             let jid = &occupant.newest().0.jid;
             let name = match jid.bare_str() {
@@ -236,13 +290,19 @@ impl Room {
                     banned.map_or(jid.domain(), |(banned, _)| banned.as_str())
                 }
             };
-            concerned.get_mut(name).into_iter().for_each(|keys| keys.push(key.clone()));
+            concerned
+                .get_mut(name)
+                .into_iter()
+                .for_each(|keys| keys.push(key.clone()));
         }
         for (jid, member) in &changes {
             self.voices.remove(jid);
             let version = self.version_element(Some(member.changed - 1), member.changed);
-            let occupants: Vec<Arc<Occupant>> =
-                concerned[jid.as_str()].iter().filter_map(|key| self.occupants.get(key)).cloned().collect();
+            let occupants: Vec<Arc<Occupant>> = concerned[jid.as_str()]
+                .iter()
+                .filter_map(|key| self.occupants.get(key))
+                .cloned()
+                .collect();
             if jid.is_domain() || occupants.iter().all(|occupant| !occupant.is_visible) {
                 let x = Element::new("x", ns::MUC_USER)
                     .child(super::versions::item(jid, member).attr("role", "none"))
@@ -257,9 +317,9 @@ impl Room {
                 more: Some(version).filter(|_| !jid.is_domain()),
                 ..note.clone()
             };
-            occupants
-                .iter()
-                .for_each(|occupant| self.follow_affiliation(Occupant::clone(occupant), note.clone()));
+            occupants.iter().for_each(|occupant| {
+                self.follow_affiliation(Occupant::clone(occupant), note.clone())
+            });
         }
         Ok(())
     }
@@ -268,18 +328,37 @@ impl Room {
         let affiliation = self.affiliation_of(&occupant.account());
         let config = &self.record.config;
         // A moderator who becomes a member stays one.
-        let least = if affiliation >= occupant.affiliation { occupant.role } else { Role::None };
+        let least = if affiliation >= occupant.affiliation {
+            occupant.role
+        } else {
+            Role::None
+        };
         if affiliation != occupant.affiliation {
-            (occupant.affiliation, occupant.role) =
-                (affiliation, affiliation.default_role(config.moderated).max(least));
+            (occupant.affiliation, occupant.role) = (
+                affiliation,
+                affiliation.default_role(config.moderated).max(least),
+            );
         }
         match affiliation {
-            Affiliation::Outcast => self.remove_sessions(occupant, Note { codes: vec![301], ..note }),
-            Affiliation::None if config.members_only => {
-                self.remove_sessions(occupant, Note { codes: vec![321], ..note })
-            }
+            Affiliation::Outcast => self.remove_sessions(
+                occupant,
+                Note {
+                    codes: vec![301],
+                    ..note
+                },
+            ),
+            Affiliation::None if config.members_only => self.remove_sessions(
+                occupant,
+                Note {
+                    codes: vec![321],
+                    ..note
+                },
+            ),
             _ => self.put_occupant(
-                Occupant { is_visible: self.is_shown(occupant.role, occupant.is_visible), ..occupant },
+                Occupant {
+                    is_visible: self.is_shown(occupant.role, occupant.is_visible),
+                    ..occupant
+                },
                 Some(note),
                 None,
             ),
@@ -287,15 +366,28 @@ impl Room {
     }
 
     /// The account is being removed. A room that it alone owned has no owner until the operator names one.
-    pub(super) async fn forget(&mut self, account: BareJid, request: &Request) -> Result<(), StanzaError> {
+    pub(super) async fn forget(
+        &mut self,
+        account: BareJid,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
         match self.members.get(&account).map(|member| member.affiliation) {
             None | Some(Affiliation::Outcast) => Ok(()),
             Some(_) if is_light(&self.jid) => {
-                self.change_light_members([(account, Affiliation::None)].into(), request).await
+                self.change_light_members([(account, Affiliation::None)].into(), request)
+                    .await
             }
             Some(_) => {
-                let nobody = Member { hats: Vec::new(), ..self.member_as(&account, Affiliation::None) };
-                self.commit_members(self.record.clone(), vec![(account, nobody)], Note::default()).await
+                let nobody = Member {
+                    hats: Vec::new(),
+                    ..self.member_as(&account, Affiliation::None)
+                };
+                self.commit_members(
+                    self.record.clone(),
+                    vec![(account, nobody)],
+                    Note::default(),
+                )
+                .await
             }
         }
     }

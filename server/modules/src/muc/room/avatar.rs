@@ -20,13 +20,28 @@ const PHOTOS: usize = 8;
 
 impl Room {
     pub(super) async fn vcard(&self) -> Result<Element, StanzaError> {
-        let stored = self.router.store.item(self.number(), COLLECTION, KEY).await.map_err(store_away)?;
-        Ok(stored.and_then(|card| Element::parse(&card).ok()).unwrap_or_else(|| Element::new(KEY, ns::VCARD)))
+        let stored = self
+            .router
+            .store
+            .item(self.number(), COLLECTION, KEY)
+            .await
+            .map_err(store_away)?;
+        Ok(stored
+            .and_then(|card| Element::parse(&card).ok())
+            .unwrap_or_else(|| Element::new(KEY, ns::VCARD)))
     }
 
-    pub(super) async fn set_vcard(&mut self, actor: &Actor, card: &Element) -> Result<(), StanzaError> {
+    pub(super) async fn set_vcard(
+        &mut self,
+        actor: &Actor,
+        card: &Element,
+    ) -> Result<(), StanzaError> {
         actor.require(Affiliation::Owner)?;
-        let xml = within("a vCard", card.to_xml(), self.config().limits.vcard_bytes as usize)?;
+        let xml = within(
+            "a vCard",
+            card.to_xml(),
+            self.config().limits.vcard_bytes as usize,
+        )?;
         let photos = card
             .elements()
             .filter(|photo| photo.name() == "PHOTO")
@@ -36,14 +51,27 @@ impl Room {
             .filter(|data| !data.is_empty());
         let hashes: Result<_, _> = photos
             .take(PHOTOS)
-            .map(|data| STANDARD.decode(data).map(|image| hex::encode(Sha1::digest(image))))
+            .map(|data| {
+                STANDARD
+                    .decode(data)
+                    .map(|image| hex::encode(Sha1::digest(image)))
+            })
             .collect();
         let avatar_hashes: Vec<String> =
             hashes.map_err(|_| StanzaError::bad_request().with_text("BINVAL is not base64"))?;
         let before = self.state();
         let is_new_avatar = avatar_hashes.first() != self.record.avatar_hashes.first();
-        let record = Record { avatar_hashes, configured: self.record.configured + 1, ..self.record.clone() };
-        self.commit(record, &[], Some(ItemChange::new(COLLECTION, KEY, Some(xml.into())))).await?;
+        let record = Record {
+            avatar_hashes,
+            configured: self.record.configured + 1,
+            ..self.record.clone()
+        };
+        self.commit(
+            record,
+            &[],
+            Some(ItemChange::new(COLLECTION, KEY, Some(xml.into()))),
+        )
+        .await?;
         self.announce_change(before.as_deref(), self.is_logged());
         if is_new_avatar {
             self.send_to_all(&self.avatar_presence());
@@ -55,13 +83,17 @@ impl Room {
     /// way, and Prosody and ejabberd send it.
     pub(super) fn avatar_presence(&self) -> Stanza {
         let hash = self.record.avatar_hashes.first().map_or("", String::as_str);
-        Stanza::presence(Type::None).with_from(self.jid.jid()).with_child(&avatar_update(hash))
+        Stanza::presence(Type::None)
+            .with_from(self.jid.jid())
+            .with_child(&avatar_update(hash))
     }
 
     /// The occupant's account has changed its avatar. All sessions of the nick are updated at once and keep their order, so
     /// that the others receive one presence in which only the hash differs.
     pub(super) fn change_occupant_avatar(&mut self, actor: &Actor, update: &Stanza) {
-        let (Some(own), Some(hash)) = (&actor.occupant, avatar_hash(update)) else { return };
+        let (Some(own), Some(hash)) = (&actor.occupant, avatar_hash(update)) else {
+            return;
+        };
         let mut occupant = Occupant::clone(own);
         let mut has_changed = false;
         for (seat, shown) in &mut occupant.sessions {
@@ -81,7 +113,9 @@ impl Room {
         if self.presence_rate.take(&seat.jid, PRESENCE_BURST) {
             self.put_occupant(occupant, None, None);
         } else {
-            self.postponed.entry(seat.jid.clone()).or_insert_with(|| presence.clone());
+            self.postponed
+                .entry(seat.jid.clone())
+                .or_insert_with(|| presence.clone());
         }
     }
 }

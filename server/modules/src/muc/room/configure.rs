@@ -14,8 +14,10 @@ use crate::muc::occupant::{Note, Occupant, status_message};
 use crate::muc::record::{Destroyed, Record};
 use crate::muc::wire::{Audience, Entry, RoomState};
 
-const LISTS: [(&str, &str, Affiliation); 2] =
-    [("roomadmins", "Admins", Affiliation::Admin), ("roomowners", "Owners", Affiliation::Owner)];
+const LISTS: [(&str, &str, Affiliation); 2] = [
+    ("roomadmins", "Admins", Affiliation::Admin),
+    ("roomowners", "Owners", Affiliation::Owner),
+];
 /// Whoever joins a destroyed room is told so for this long.
 const REMEMBERED: Millis = 30 * DAY;
 
@@ -23,13 +25,20 @@ impl Room {
     pub(super) fn config_form(&self, actor: &Actor) -> Result<Element, StanzaError> {
         actor.require(Affiliation::Owner)?;
         let lists = LISTS.map(|(name, label, affiliation)| {
-            field("jid-multi", &var(name), label)
-                .children(self.with_affiliation(affiliation).map(|(jid, _)| value(jid)))
+            field("jid-multi", &var(name), label).children(
+                self.with_affiliation(affiliation)
+                    .map(|(jid, _)| value(jid)),
+            )
         });
-        Ok(Element::new("query", ns::MUC_OWNER).child(self.record.config.clone().form().children(lists)))
+        Ok(Element::new("query", ns::MUC_OWNER)
+            .child(self.record.config.clone().form().children(lists)))
     }
 
-    pub(super) async fn configure(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
+    pub(super) async fn configure(
+        &mut self,
+        actor: &Actor,
+        query: &Element,
+    ) -> Result<(), StanzaError> {
         actor.require(Affiliation::Owner)?;
         let was_locked = self.record.locked_until > 0;
         let form = match (child_named(query, "destroy"), Submitted::within(query)) {
@@ -50,18 +59,32 @@ impl Room {
             self.history = None;
         }
         self.commit_members(
-            Record { config, configured, locked_until: 0, ..self.record.clone() },
+            Record {
+                config,
+                configured,
+                locked_until: 0,
+                ..self.record.clone()
+            },
             members,
             actor.note(None),
         )
         .await?;
-        self.history.iter_mut().for_each(|history| history.keep_last(self.record.config.history));
+        self.history
+            .iter_mut()
+            .for_each(|history| history.keep_last(self.record.config.history));
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
             let is_visible = self.is_shown(occupant.role, occupant.is_visible);
             if self.record.config.members_only && occupant.affiliation == Affiliation::None {
                 self.remove_sessions(Occupant::clone(&occupant), Note::with_code(322));
             } else if is_visible != occupant.is_visible {
-                self.put_occupant(Occupant { is_visible, ..Occupant::clone(&occupant) }, None, None);
+                self.put_occupant(
+                    Occupant {
+                        is_visible,
+                        ..Occupant::clone(&occupant)
+                    },
+                    None,
+                    None,
+                );
             }
         }
         self.announce_change(before.as_deref(), was_logged);
@@ -77,7 +100,10 @@ impl Room {
             .map(|(now, before)| now.codes_since(before, logging))
             .unwrap_or_default();
         if !codes.is_empty() {
-            self.publish(Entry::Notice(Audience::All, Box::new(status_message(&self.jid, codes))));
+            self.publish(Entry::Notice(
+                Audience::All,
+                Box::new(status_message(&self.jid, codes)),
+            ));
         }
         self.publish_state();
     }
@@ -85,22 +111,36 @@ impl Room {
     /// The form has whole lists. Whoever is dropped from one goes down a step.
     fn listed_in(&self, form: Submitted) -> Result<MemberChanges, StanzaError> {
         let (mut dropped, mut named) = (BTreeMap::new(), BTreeMap::new());
-        for ((name, _, affiliation), lower) in
-            LISTS.into_iter().zip([Affiliation::Member, Affiliation::Admin])
+        for ((name, _, affiliation), lower) in LISTS
+            .into_iter()
+            .zip([Affiliation::Member, Affiliation::Admin])
         {
-            let Some(jids) = form.values(&var(name)) else { continue };
-            dropped.extend(self.with_affiliation(affiliation).map(|(jid, _)| (jid.clone(), lower)));
+            let Some(jids) = form.values(&var(name)) else {
+                continue;
+            };
+            dropped.extend(
+                self.with_affiliation(affiliation)
+                    .map(|(jid, _)| (jid.clone(), lower)),
+            );
             for jid in jids.iter().filter(|jid| !jid.trim().is_empty()) {
                 named.insert(parse_jid(jid)?.bare(), affiliation);
             }
         }
         dropped.extend(named);
-        let changed = dropped.iter().filter(|(jid, affiliation)| self.affiliation_of(jid) != **affiliation);
-        Ok(changed.map(|(jid, affiliation)| (jid.clone(), self.member_as(jid, *affiliation))).collect())
+        let changed = dropped
+            .iter()
+            .filter(|(jid, affiliation)| self.affiliation_of(jid) != **affiliation);
+        Ok(changed
+            .map(|(jid, affiliation)| (jid.clone(), self.member_as(jid, *affiliation)))
+            .collect())
     }
 
     async fn destroy(&mut self, asked: &Element) -> Result<(), StanzaError> {
-        let alternate = asked.attribute("jid").filter(|jid| !jid.is_empty()).map(parse_jid).transpose()?;
+        let alternate = asked
+            .attribute("jid")
+            .filter(|jid| !jid.is_empty())
+            .map(parse_jid)
+            .transpose()?;
         let reason = reason_in(asked)?;
         let password = child_named(asked, "password")
             .map(|password| within("a password", password.content(), TEXT_BYTES))
@@ -112,14 +152,33 @@ impl Room {
             .children(texts.into_iter().flatten());
         let is_remembered =
             alternate.is_some() || (self.record.config.persistent && self.record.locked_until == 0);
-        let owners = self.with_affiliation(Affiliation::Owner).map(|(jid, _)| jid.clone()).collect();
+        let owners = self
+            .with_affiliation(Affiliation::Owner)
+            .map(|(jid, _)| jid.clone())
+            .collect();
         self.remove().await?;
-        self.evacuate(Note { more: Some(destroy), ..Note::default() });
+        self.evacuate(Note {
+            more: Some(destroy),
+            ..Note::default()
+        });
         if is_remembered {
-            let destroyed =
-                Some(Destroyed { until: self.router.now() + REMEMBERED, owners, alternate, reason });
+            let destroyed = Some(Destroyed {
+                until: self.router.now() + REMEMBERED,
+                owners,
+                alternate,
+                reason,
+            });
             // The room is gone all the same.
-            let _ = self.create(Record { destroyed, ..Record::default() }, Vec::new(), None).await;
+            let _ = self
+                .create(
+                    Record {
+                        destroyed,
+                        ..Record::default()
+                    },
+                    Vec::new(),
+                    None,
+                )
+                .await;
         }
         Ok(())
     }

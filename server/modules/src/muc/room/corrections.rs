@@ -42,19 +42,32 @@ impl Room {
         let (mark, sender) = (message.mark, message.sender.bare());
         let mut candidates = self.candidates_in_memory(&sender);
         candidates.insert(mark, Version::of(message));
-        let of_sender = Filter { with: Some(RemoteJidHash::of(&sender)), ..Filter::default() };
-        let mut earlier = Filter { before: Some(MessageId(mark.saved.0 + 1)), ..of_sender.clone() };
+        let of_sender = Filter {
+            with: Some(RemoteJidHash::of(&sender)),
+            ..Filter::default()
+        };
+        let mut earlier = Filter {
+            before: Some(MessageId(mark.saved.0 + 1)),
+            ..of_sender.clone()
+        };
         for _ in 0..PAGES {
             if oldest_version(&candidates, mark).1
-                || !self.read_candidates(&mut earlier, End::Newest, &mut candidates).await?
+                || !self
+                    .read_candidates(&mut earlier, End::Newest, &mut candidates)
+                    .await?
             {
                 break;
             }
         }
-        let mut later = Filter { after: Some(mark.saved), ..of_sender };
+        let mut later = Filter {
+            after: Some(mark.saved),
+            ..of_sender
+        };
         for _ in 0..PAGES {
             if self.log.newest().saved <= mark.saved
-                || !self.read_candidates(&mut later, End::Oldest, &mut candidates).await?
+                || !self
+                    .read_candidates(&mut later, End::Oldest, &mut candidates)
+                    .await?
             {
                 break;
             }
@@ -63,25 +76,41 @@ impl Room {
     }
 
     /// The account's latest message that has this ID, origin ID or stanza ID, without its content.
-    pub(super) async fn find_own(&self, sender: &BareJid, id: &str) -> Result<Option<Message>, StanzaError> {
+    pub(super) async fn find_own(
+        &self,
+        sender: &BareJid,
+        id: &str,
+    ) -> Result<Option<Message>, StanzaError> {
         let mut candidates = self.candidates_in_memory(sender);
         let is_named = |version: &Version| version.ids.iter().any(|own| own == id);
-        let mut filter = Filter { with: Some(RemoteJidHash::of(sender)), ..Filter::default() };
+        let mut filter = Filter {
+            with: Some(RemoteJidHash::of(sender)),
+            ..Filter::default()
+        };
         for _ in 0..PAGES {
             if candidates.values().any(is_named)
-                || !self.read_candidates(&mut filter, End::Newest, &mut candidates).await?
+                || !self
+                    .read_candidates(&mut filter, End::Newest, &mut candidates)
+                    .await?
             {
                 break;
             }
         }
         let found = candidates.into_values().rfind(is_named);
-        Ok(found.filter(|found| !found.is_retraction).map(|found| found.emptied))
+        Ok(found
+            .filter(|found| !found.is_retraction)
+            .map(|found| found.emptied))
     }
 
     fn candidates_in_memory(&self, sender: &BareJid) -> Candidates {
-        let messages = self.history.iter().chain([&self.log]).flat_map(|log| &log.messages);
+        let messages = self
+            .history
+            .iter()
+            .chain([&self.log])
+            .flat_map(|log| &log.messages);
         let own = messages.filter(|message| message.sender.bare_str() == sender.as_str());
-        own.map(|message| (message.mark, Version::of(Message::clone(message)))).collect()
+        own.map(|message| (message.mark, Version::of(Message::clone(message))))
+            .collect()
     }
 
     /// Reads one page and moves the filter past it. Returns whether there may be more.
@@ -91,12 +120,19 @@ impl Room {
         end: End,
         candidates: &mut Candidates,
     ) -> Result<bool, StanzaError> {
-        let page = self.router.store.archived(self.number(), filter, end, PAGE).await.map_err(store_away)?;
+        let page = self
+            .router
+            .store
+            .archived(self.number(), filter, end, PAGE)
+            .await
+            .map_err(store_away)?;
         match end {
             End::Newest => filter.before = page.first().map(|saved| saved.id),
             End::Oldest => filter.after = page.last().map(|saved| saved.id),
         }
-        let messages = page.iter().filter_map(|saved| Message::read(saved, self.number(), &self.router));
+        let messages = page
+            .iter()
+            .filter_map(|saved| Message::read(saved, self.number(), &self.router));
         candidates.extend(messages.map(|message| (message.mark, Version::of(message))));
         Ok(page.len() == PAGE)
     }
@@ -108,23 +144,39 @@ impl Version {
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
         let usable = |id: Option<&str>| id.filter(|id| id.len() <= ID_BYTES).map(str::to_owned);
         let id_in = |name, namespace| usable(payload.get(name, namespace)?.attribute("id"));
-        let (origin, replaces) = (id_in("origin-id", ns::STANZA_ID), id_in("replace", CORRECTION));
-        let ids = [usable(message.stanza.id.as_deref()), origin.clone(), id_in("stanza-id", ns::STANZA_ID)];
+        let (origin, replaces) = (
+            id_in("origin-id", ns::STANZA_ID),
+            id_in("replace", CORRECTION),
+        );
+        let ids = [
+            usable(message.stanza.id.as_deref()),
+            origin.clone(),
+            id_in("stanza-id", ns::STANZA_ID),
+        ];
         payload.retain(|child| child.ns == ns::OCCUPANT_ID);
-        for (name, namespace, id) in
-            [("origin-id", ns::STANZA_ID, &origin), ("replace", CORRECTION, &replaces)]
-        {
+        for (name, namespace, id) in [
+            ("origin-id", ns::STANZA_ID, &origin),
+            ("replace", CORRECTION, &replaces),
+        ] {
             if let Some(id) = id {
                 payload.push(&Element::new(name, namespace).attr("id", id));
             }
         }
-        Version { emptied: message, is_retraction, ids: ids.into_iter().flatten().collect(), replaces }
+        Version {
+            emptied: message,
+            is_retraction,
+            ids: ids.into_iter().flatten().collect(),
+            replaces,
+        }
     }
 }
 
 /// Follows the corrections back from a message. Returns the oldest version found, and whether that is the original.
 fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
-    let (mut oldest, mut wanted) = (mark, candidates.get(&mark).and_then(|own| own.replaces.as_ref()));
+    let (mut oldest, mut wanted) = (
+        mark,
+        candidates.get(&mark).and_then(|own| own.replaces.as_ref()),
+    );
     for (earlier, version) in candidates.range(..mark).rev() {
         let Some(id) = wanted else { break };
         if version.ids.contains(id) {
@@ -141,7 +193,10 @@ fn linked_versions(mut candidates: Candidates, mark: Mark) -> Vec<Version> {
     let (oldest, _) = oldest_version(&candidates, mark);
     let (mut versions, mut ids) = (Vec::new(), HashSet::<String>::default());
     for (place, version) in candidates.split_off(&oldest) {
-        if place == oldest || place == mark || version.replaces.as_ref().is_some_and(|id| ids.contains(id)) {
+        if place == oldest
+            || place == mark
+            || version.replaces.as_ref().is_some_and(|id| ids.contains(id))
+        {
             ids.extend(version.ids.iter().chain(&version.replaces).cloned());
             versions.push(version);
         } else {

@@ -37,7 +37,8 @@ const ITEMS: usize = 1_000;
 impl Room {
     pub(super) fn info(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
         let config = &self.record.config;
-        let answer = Element::new("query", ns::DISCO_INFO).attr_opt("node", query.attribute("node"));
+        let answer =
+            Element::new("query", ns::DISCO_INFO).attr_opt("node", query.attribute("node"));
         match query.attribute("node") {
             None => {}
             Some("x-roomuser-item") => {
@@ -49,7 +50,9 @@ impl Room {
                 ));
             }
             // Section 18.1.1: nothing is discarded.
-            Some("http://jabber.org/protocol/muc#traffic") => return Err(StanzaError::service_unavailable()),
+            Some("http://jabber.org/protocol/muc#traffic") => {
+                return Err(StanzaError::service_unavailable());
+            }
             Some(_) => return Err(StanzaError::item_not_found()),
         }
         let kinds = [
@@ -57,20 +60,40 @@ impl Room {
             (config.persistent, "muc_persistent", "muc_temporary"),
             (config.members_only, "muc_membersonly", "muc_open"),
             (config.moderated, "muc_moderated", "muc_unmoderated"),
-            (config.non_anonymous, "muc_nonanonymous", "muc_semianonymous"),
-            (config.password.is_empty(), "muc_unsecured", "muc_passwordprotected"),
+            (
+                config.non_anonymous,
+                "muc_nonanonymous",
+                "muc_semianonymous",
+            ),
+            (
+                config.password.is_empty(),
+                "muc_unsecured",
+                "muc_passwordprotected",
+            ),
         ];
-        let features = FEATURES.into_iter().chain(kinds.map(|(is, yes, no)| if is { yes } else { no }));
-        Ok(self.described(&config.name, features).child(self.info_form(actor)))
+        let features = FEATURES
+            .into_iter()
+            .chain(kinds.map(|(is, yes, no)| if is { yes } else { no }));
+        Ok(self
+            .described(&config.name, features)
+            .child(self.info_form(actor)))
     }
 
     /// The identity and these features, with those of the archive.
-    pub(super) fn described(&self, name: &str, features: impl IntoIterator<Item = &'static str>) -> Element {
+    pub(super) fn described(
+        &self,
+        name: &str,
+        features: impl IntoIterator<Item = &'static str>,
+    ) -> Element {
         let features = features
             .into_iter()
             .chain(archive_features(self.is_archived()).iter().copied())
             .chain(self.is_archived().then_some(ns::RSM));
-        let name = if name.is_empty() { self.jid.local().unwrap_or_default() } else { name };
+        let name = if name.is_empty() {
+            self.jid.local().unwrap_or_default()
+        } else {
+            name
+        };
         Element::new("query", ns::DISCO_INFO)
             .child(identity(name))
             .children(features.map(|var| Element::new("feature", ns::DISCO_INFO).attr("var", var)))
@@ -92,10 +115,26 @@ impl Room {
         });
         forms::form("result", "http://jabber.org/protocol/muc#roominfo")
             .child(text_field(&var("roomname"), "Name", &config.name))
-            .child(text_field("muc#roominfo_description", "Description", &config.description))
-            .child(text_field("muc#roominfo_lang", "Language", &config.language))
-            .child(text_field("muc#roominfo_occupants", "Occupants", self.occupants.len()))
-            .child(text_field("muc#maxhistoryfetch", "Messages shown to whoever joins", config.history))
+            .child(text_field(
+                "muc#roominfo_description",
+                "Description",
+                &config.description,
+            ))
+            .child(text_field(
+                "muc#roominfo_lang",
+                "Language",
+                &config.language,
+            ))
+            .child(text_field(
+                "muc#roominfo_occupants",
+                "Occupants",
+                self.occupants.len(),
+            ))
+            .child(text_field(
+                "muc#maxhistoryfetch",
+                "Messages shown to whoever joins",
+                config.history,
+            ))
             .child(boolean_field(
                 &var("changesubject"),
                 "Participants may change the subject",
@@ -109,27 +148,41 @@ impl Room {
             .children(pubsub.into_iter().flatten())
             .children(subject.map(|subject| text_field("muc#roominfo_subject", "Subject", subject)))
             .children((!hashes.is_empty()).then(|| {
-                field("text-multi", "muc#roominfo_avatarhash", "Avatar").children(hashes.iter().map(value))
+                field("text-multi", "muc#roominfo_avatarhash", "Avatar")
+                    .children(hashes.iter().map(value))
             }))
-            .children(self.hats_hash().map(|hash| text_field("hats#hash", "Hats", hash)))
+            .children(
+                self.hats_hash()
+                    .map(|hash| text_field("hats#hash", "Hats", hash)),
+            )
     }
 
     /// Section 6.5: the nicks of a listed room are no secret to whoever may enter it.
     pub(super) fn items(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
-        let answer = Element::new("query", ns::DISCO_ITEMS).attr_opt("node", query.attribute("node"));
-        let item =
-            |jid: &str, name: &str| Element::new("item", ns::DISCO_ITEMS).attr("jid", jid).attr("name", name);
+        let answer =
+            Element::new("query", ns::DISCO_ITEMS).attr_opt("node", query.attribute("node"));
+        let item = |jid: &str, name: &str| {
+            Element::new("item", ns::DISCO_ITEMS)
+                .attr("jid", jid)
+                .attr("name", name)
+        };
         match query.attribute("node") {
             Some(ns::COMMANDS) => Ok(answer.children(
-                hats::commands(actor).map(|(node, name)| item(self.jid.as_str(), name).attr("node", node)),
+                hats::commands(actor)
+                    .map(|(node, name)| item(self.jid.as_str(), name).attr("node", node)),
             )),
             Some(_) => Err(StanzaError::item_not_found()),
             None => {
-                let is_told =
-                    actor.occupant.is_some() || (self.record.config.public && self.may_look_inside(actor));
-                let shown = self.occupants.values().filter(|occupant| occupant.is_visible && is_told);
+                let is_told = actor.occupant.is_some()
+                    || (self.record.config.public && self.may_look_inside(actor));
+                let shown = self
+                    .occupants
+                    .values()
+                    .filter(|occupant| occupant.is_visible && is_told);
                 Ok(answer.children(
-                    shown.take(ITEMS).map(|occupant| item(occupant.address.as_str(), occupant.nick())),
+                    shown
+                        .take(ITEMS)
+                        .map(|occupant| item(occupant.address.as_str(), occupant.nick())),
                 ))
             }
         }

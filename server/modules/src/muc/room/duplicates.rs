@@ -37,12 +37,16 @@ impl Room {
         request: &Request,
         archived: &mut Archived,
     ) -> Result<bool, StanzaError> {
-        let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else { return Ok(false) };
+        let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
+            return Ok(false);
+        };
         if !request.is_repeated {
             return Ok(false);
         }
-        let (sender, fingerprint) =
-            (request.from.jid.bare(), retry_fingerprint(&self.without_forged(stanza)));
+        let (sender, fingerprint) = (
+            request.from.jid.bare(),
+            retry_fingerprint(&self.without_forged(stanza)),
+        );
         let is_original = |message: &Message| {
             message.request == request.id
                 || (fingerprint.is_some()
@@ -69,18 +73,33 @@ impl Room {
 
     async fn read_latest(&self, sender: &BareJid, time: Millis) -> Result<Latest, StoreError> {
         let read = async |age: Millis, limit: usize| {
-            let (with, start) = (Some(RemoteJidHash::of(sender)), Some(time.saturating_sub(age)));
-            let filter = Filter { with, start, ..Filter::default() };
-            self.router.store.archived(self.number(), &filter, End::Newest, limit).await
+            let (with, start) = (
+                Some(RemoteJidHash::of(sender)),
+                Some(time.saturating_sub(age)),
+            );
+            let filter = Filter {
+                with,
+                start,
+                ..Filter::default()
+            };
+            self.router
+                .store
+                .archived(self.number(), &filter, End::Newest, limit)
+                .await
         };
         let mut saved = read(RETRY_MAX_AGE, RETRIED).await?;
         if saved.len() == RETRIED && saved[0].time + MARGIN >= time {
             saved = read(MARGIN, REPEATED).await?;
         }
         let mut latest = Latest::default();
-        for message in saved.iter().filter_map(|saved| Message::read(saved, self.number(), &self.router)) {
+        for message in saved
+            .iter()
+            .filter_map(|saved| Message::read(saved, self.number(), &self.router))
+        {
             latest.requests.insert(message.request);
-            latest.fingerprints.extend(retry_fingerprint(&message.stanza));
+            latest
+                .fingerprints
+                .extend(retry_fingerprint(&message.stanza));
         }
         Ok(latest)
     }

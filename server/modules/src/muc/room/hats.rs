@@ -14,7 +14,11 @@ use crate::muc::record::Hat;
 const FORM_TYPE: &str = "urn:xmpp:hats:commands";
 const COMMANDS: [(&str, &str, Affiliation); 6] = [
     ("list", "List the hats", Affiliation::None),
-    ("list-assigned", "List who wears which hat", Affiliation::Admin),
+    (
+        "list-assigned",
+        "List who wears which hat",
+        Affiliation::Admin,
+    ),
     ("create", "Make or change a hat", Affiliation::Admin),
     ("destroy", "Destroy a hat", Affiliation::Admin),
     ("assign", "Give a hat", Affiliation::Admin),
@@ -36,7 +40,11 @@ pub fn commands(actor: &Actor) -> impl Iterator<Item = (String, &'static str)> {
 impl Room {
     pub(super) fn hats_of(&self, account: &BareJid) -> Option<Box<Element>> {
         let worn = Some(&self.members.get(account)?.hats).filter(|worn| !worn.is_empty())?;
-        let hats = self.record.hats.iter().filter(|(uri, _)| worn.contains(uri));
+        let hats = self
+            .record
+            .hats
+            .iter()
+            .filter(|(uri, _)| worn.contains(uri));
         let hats = hats.map(|(uri, hat)| {
             Element::new("hat", ns::HATS)
                 .attr("uri", uri)
@@ -60,7 +68,11 @@ impl Room {
             .into_iter()
             .find(|(verb, ..)| node == format!("{FORM_TYPE}:{verb}"))
             .ok_or_else(StanzaError::item_not_found)?;
-        actor.require(if self.may_look_inside(actor) { least } else { Affiliation::Admin })?;
+        actor.require(if self.may_look_inside(actor) {
+            least
+        } else {
+            Affiliation::Admin
+        })?;
         let (status, form) = match (verb, Submitted::within(command)) {
             (_, form)
                 if command.attribute("action") == Some("cancel")
@@ -68,11 +80,18 @@ impl Room {
             {
                 ("canceled", None)
             }
-            ("list" | "list-assigned", _) => ("completed", Some(self.hat_table(verb == "list-assigned"))),
+            ("list" | "list-assigned", _) => {
+                ("completed", Some(self.hat_table(verb == "list-assigned")))
+            }
             (_, None) => ("executing", Some(self.hat_form(verb))),
-            (_, Some(form)) => self.change_hats(verb, form).await.map(|()| ("completed", None))?,
+            (_, Some(form)) => self
+                .change_hats(verb, form)
+                .await
+                .map(|()| ("completed", None))?,
         };
-        let session = command.attribute("sessionid").map_or_else(random_id, str::to_owned);
+        let session = command
+            .attribute("sessionid")
+            .map_or_else(random_id, str::to_owned);
         Ok(Element::new("command", ns::COMMANDS)
             .attr("node", node)
             .attr("sessionid", session)
@@ -83,7 +102,9 @@ impl Room {
     fn hat_form(&self, verb: &str) -> Element {
         let needed = |type_, var, label| field(type_, var, label).child(required());
         let options = self.record.hats.iter().map(|(uri, hat)| {
-            Element::new("option", ns::DATA_FORMS).attr("label", &hat.title).child(value(uri))
+            Element::new("option", ns::DATA_FORMS)
+                .attr("label", &hat.title)
+                .child(value(uri))
         });
         let choice = needed("list-single", "hats#uri", "Hat").children(options);
         forms::form("form", FORM_TYPE).children(match verb {
@@ -98,7 +119,8 @@ impl Room {
     }
 
     fn hat_table(&self, with_wearers: bool) -> Element {
-        let columns = &["hats#uri", "hats#title", "hats#hue", "hats#jid"][..3 + usize::from(with_wearers)];
+        let columns =
+            &["hats#uri", "hats#title", "hats#hue", "hats#jid"][..3 + usize::from(with_wearers)];
         let rows: Vec<(&String, &str)> = match with_wearers {
             true => self
                 .members
@@ -110,7 +132,12 @@ impl Room {
         };
         let row = |(uri, wearer): (&String, &str)| {
             let hat = self.record.hats.get(uri)?;
-            let cells = columns.iter().zip([uri, &hat.title, hat.hue.as_deref().unwrap_or_default(), wearer]);
+            let cells = columns.iter().zip([
+                uri,
+                &hat.title,
+                hat.hue.as_deref().unwrap_or_default(),
+                wearer,
+            ]);
             Some(
                 Element::new("item", ns::DATA_FORMS)
                     .children(cells.map(|(var, text)| text_field(var, "", text))),
@@ -132,10 +159,16 @@ impl Room {
         let mut wearers = Vec::new();
         match verb {
             "create" => {
-                let hue = form.read("hats#hue", |hue| hue.parse::<f64>().ok().and(up_to(32)(hue)))?;
-                record
-                    .hats
-                    .insert(uri.clone(), Hat { title: form.require("hats#title", up_to(TITLE_BYTES))?, hue });
+                let hue = form.read("hats#hue", |hue| {
+                    hue.parse::<f64>().ok().and(up_to(32)(hue))
+                })?;
+                record.hats.insert(
+                    uri.clone(),
+                    Hat {
+                        title: form.require("hats#title", up_to(TITLE_BYTES))?,
+                        hue,
+                    },
+                );
             }
             _ if !record.hats.contains_key(&uri) => {
                 return Err(StanzaError::item_not_found().with_text("the room has no such hat"));
@@ -161,7 +194,9 @@ impl Room {
             }
         }
         if record.hats.len() > HATS {
-            return Err(StanzaError::not_acceptable().with_text(format!("a room has at most {HATS} hats")));
+            return Err(
+                StanzaError::not_acceptable().with_text(format!("a room has at most {HATS} hats"))
+            );
         }
         for (_, member) in &mut wearers {
             member.hats.retain(|worn| *worn != uri);
@@ -172,7 +207,14 @@ impl Room {
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
             let hats = self.hats_of(&occupant.account());
             if hats != occupant.hats {
-                self.put_occupant(Occupant { hats, ..Occupant::clone(&occupant) }, None, None);
+                self.put_occupant(
+                    Occupant {
+                        hats,
+                        ..Occupant::clone(&occupant)
+                    },
+                    None,
+                    None,
+                );
             }
         }
         self.announce_change(before.as_deref(), self.is_logged());

@@ -44,8 +44,10 @@ impl Room {
         stanza: &Stanza,
         x: &Element,
     ) -> Result<(), StanzaError> {
-        let asked: Vec<&Element> =
-            x.elements().filter(|asked| matches!(asked.name(), "invite" | "decline")).collect();
+        let asked: Vec<&Element> = x
+            .elements()
+            .filter(|asked| matches!(asked.name(), "invite" | "decline"))
+            .collect();
         if asked.is_empty() {
             return Err(StanzaError::bad_request().with_text("<invite/> or <decline/> is missing"));
         }
@@ -53,7 +55,8 @@ impl Room {
         for asked in asked {
             self.count_invitation(actor)?;
             let to = parse_jid(asked.attribute("to").unwrap_or_default())?;
-            let reason = reason_in(asked)?.map(|reason| Element::new("reason", ns::MUC_USER).text(&reason));
+            let reason =
+                reason_in(asked)?.map(|reason| Element::new("reason", ns::MUC_USER).text(&reason));
             let passed = Element::new(asked.name(), ns::MUC_USER)
                 .children(reason)
                 .children(asked.find("continue", ns::MUC_USER).cloned());
@@ -71,7 +74,10 @@ impl Room {
             match passed.name() {
                 "invite" => self.invite(actor, to, stanza.id.as_deref(), passed).await?,
                 _ => {
-                    let message = Stanza { id: stanza.id.clone(), ..self.own_message(Type::None) };
+                    let message = Stanza {
+                        id: stanza.id.clone(),
+                        ..self.own_message(Type::None)
+                    };
                     self.decline(actor, &to, message, passed).await
                 }
             }
@@ -90,7 +96,8 @@ impl Room {
         if actor.affiliation < Affiliation::Admin {
             actor.inside()?;
             if self.record.config.members_only && !self.record.config.members_invite {
-                return Err(StanzaError::forbidden().with_text("only admins and owners invite to this room"));
+                return Err(StanzaError::forbidden()
+                    .with_text("only admins and owners invite to this room"));
             }
         }
         Ok(())
@@ -103,10 +110,22 @@ impl Room {
             return Err(StanzaError::bad_request().with_text("only accounts are invited"));
         }
         if !self.router.is_served(to.domain()) {
-            return self.router.find_route(self.jid.domain(), to.domain()).map(drop);
+            return self
+                .router
+                .find_route(self.jid.domain(), to.domain())
+                .map(drop);
         }
-        match self.router.accounts.find(&to.bare()).get().await.map_err(store_away)? {
-            Some(invitee) if !invitee.blocks(&actor.jid) && !invitee.blocks(&self.jid.jid()) => Ok(()),
+        match self
+            .router
+            .accounts
+            .find(&to.bare())
+            .get()
+            .await
+            .map_err(store_away)?
+        {
+            Some(invitee) if !invitee.blocks(&actor.jid) && !invitee.blocks(&self.jid.jid()) => {
+                Ok(())
+            }
             _ => Err(not_invited(to, StanzaError::service_unavailable())),
         }
     }
@@ -114,8 +133,12 @@ impl Room {
     /// The membership that an invitation grants, if the invitee needs one to join.
     fn membership_for(&self, invitee: &Jid) -> MemberChanges {
         let invitee = invitee.bare();
-        match self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None {
-            true => vec![(invitee.clone(), self.member_as(&invitee, Affiliation::Member))],
+        match self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None
+        {
+            true => vec![(
+                invitee.clone(),
+                self.member_as(&invitee, Affiliation::Member),
+            )],
             false => Vec::new(),
         }
     }
@@ -133,7 +156,9 @@ impl Room {
         if membership.is_empty() && self.take_duplicate(actor, &to, &invite) {
             return Ok(());
         }
-        let id = id.filter(|id| id.len() <= ID_BYTES).map_or_else(random_id, str::to_owned);
+        let id = id
+            .filter(|id| id.len() <= ID_BYTES)
+            .map_or_else(random_id, str::to_owned);
         let mut sent = self.send_invitation(actor, to, id, invite).await?;
         if !membership.is_empty() {
             self.change_members(membership, actor.note(None)).await?;
@@ -154,7 +179,9 @@ impl Room {
                 && sent.invitee.bare_str() == to.bare_str()
                 && sent.inviter.bare_str() == actor.jid.bare_str()
         });
-        let Some(automatic) = automatic else { return false };
+        let Some(automatic) = automatic else {
+            return false;
+        };
         automatic.cause = InvitationCause::Request(None);
         invite.elements().next().is_none()
     }
@@ -167,15 +194,28 @@ impl Room {
                 && !self.router.has_rooms_at(jid.domain())
                 && self.count_invitation(actor).is_ok()
         });
-        let all = join_all(newcomers.into_iter().map(|to| self.invite_new_member(actor, to.into()))).await;
+        let all = join_all(
+            newcomers
+                .into_iter()
+                .map(|to| self.invite_new_member(actor, to.into())),
+        )
+        .await;
         for sent in all.into_iter().flatten() {
-            self.remember_invitation(SentInvitation { cause: InvitationCause::NewMember, ..sent });
+            self.remember_invitation(SentInvitation {
+                cause: InvitationCause::NewMember,
+                ..sent
+            });
         }
     }
 
-    async fn invite_new_member(&self, actor: &Actor, to: Jid) -> Result<SentInvitation, StanzaError> {
+    async fn invite_new_member(
+        &self,
+        actor: &Actor,
+        to: Jid,
+    ) -> Result<SentInvitation, StanzaError> {
         self.check_invitee(actor, &to).await?;
-        self.send_invitation(actor, to, random_id(), Element::new("invite", ns::MUC_USER)).await
+        self.send_invitation(actor, to, random_id(), Element::new("invite", ns::MUC_USER))
+            .await
     }
 
     /// The invitation is saved like any message, and queued for an account that is offline.
@@ -189,10 +229,20 @@ impl Room {
         let password = Some(&self.record.config.password).filter(|password| !password.is_empty());
         let x = Element::new("x", ns::MUC_USER)
             .child(invite.attr("from", actor.jid.as_str()))
-            .children(password.map(|password| Element::new("password", ns::MUC_USER).text(password)));
-        let message = self.own_message(Type::None).with_id(&id).with_to(to.clone());
-        let message = message.with_child(&x).with_child(&Element::new("store", ns::HINTS));
-        self.router.send_until_handled(message).await.map_err(|error| not_invited(&to, error))?;
+            .children(
+                password.map(|password| Element::new("password", ns::MUC_USER).text(password)),
+            );
+        let message = self
+            .own_message(Type::None)
+            .with_id(&id)
+            .with_to(to.clone());
+        let message = message
+            .with_child(&x)
+            .with_child(&Element::new("store", ns::HINTS));
+        self.router
+            .send_until_handled(message)
+            .await
+            .map_err(|error| not_invited(&to, error))?;
         Ok(SentInvitation {
             id: id.into(),
             inviter: actor.jid.clone(),
@@ -215,27 +265,44 @@ impl Room {
                 && sent.invitee == actor.jid
                 && bounce.id.as_deref() == Some(&*sent.id)
         });
-        let Some(sent) = place.and_then(|place| self.invitations.remove(place)) else { return };
-        let (InvitationCause::Request(granted), Some(error)) = (sent.cause, bounce.error()) else { return };
+        let Some(sent) = place.and_then(|place| self.invitations.remove(place)) else {
+            return;
+        };
+        let (InvitationCause::Request(granted), Some(error)) = (sent.cause, bounce.error()) else {
+            return;
+        };
         let invitee = sent.invitee.bare();
         // A later change of the affiliation stands.
-        if self.members.get(&invitee).is_some_and(|member| Some(member.changed) == granted) {
+        if self
+            .members
+            .get(&invitee)
+            .is_some_and(|member| Some(member.changed) == granted)
+        {
             let revoked = vec![(invitee.clone(), self.member_as(&invitee, Affiliation::None))];
             let _ = self.change_members(revoked, Note::default()).await;
         }
         let error = not_invited(&sent.invitee, StanzaError { by: None, ..error }).to_element();
-        let reply = self.own_message(Type::Error).with_id(&sent.id).with_to(sent.inviter).with_child(&error);
+        let reply = self
+            .own_message(Type::Error)
+            .with_id(&sent.id)
+            .with_to(sent.inviter)
+            .with_child(&error);
         Box::pin(self.router.send(reply)).await;
     }
 
     /// Only to those who could have invited: else the room would pass on anybody's words to anybody. The sender is not told,
     /// who would learn by that who is in the room.
     async fn decline(&mut self, actor: &Actor, to: &Jid, message: Stanza, decline: Element) {
-        let message = message
-            .with_child(&Element::new("x", ns::MUC_USER).child(decline.attr("from", actor.jid.bare_str())));
-        let is_inside = self.send_to_those(|occupant| occupant.account() == to.bare(), message.clone());
+        let message = message.with_child(
+            &Element::new("x", ns::MUC_USER).child(decline.attr("from", actor.jid.bare_str())),
+        );
+        let is_inside =
+            self.send_to_those(|occupant| occupant.account() == to.bare(), message.clone());
         if !is_inside
-            && self.members.get(&to.bare()).is_some_and(|member| member.affiliation >= Affiliation::Member)
+            && self
+                .members
+                .get(&to.bare())
+                .is_some_and(|member| member.affiliation >= Affiliation::Member)
         {
             Box::pin(self.router.send(message.with_to(to.to_bare()))).await;
         }

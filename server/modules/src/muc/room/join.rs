@@ -40,14 +40,18 @@ impl Room {
         let (account, is_new) = (seat.jid.bare(), !self.exists());
         if seat.session().is_none() {
             if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
-                return Err(StanzaError::not_acceptable().with_text("only a session can enter a room"));
+                return Err(
+                    StanzaError::not_acceptable().with_text("only a session can enter a room")
+                );
             }
             self.call(&[self.router.node()], true).await;
         }
         if is_new {
             self.create_by_joining(&account).await?;
         }
-        let is_rejoin = self.occupant_of(&seat.jid).is_some_and(|own| own.seats().any(|known| known == seat));
+        let is_rejoin = self
+            .occupant_of(&seat.jid)
+            .is_some_and(|own| own.seats().any(|known| known == seat));
         if !is_rejoin {
             self.check_entry(&account, &address)?;
             self.check_newcomer(&account, &address, x)?;
@@ -67,11 +71,25 @@ impl Room {
             (is_new || self.record.locked_until > 0, 201),
         ];
         let mut own = Note::confirming(presence, &occupant.address);
-        own.codes.splice(..0, codes.into_iter().filter_map(|(holds, code)| holds.then_some(code)));
+        own.codes.splice(
+            ..0,
+            codes
+                .into_iter()
+                .filter_map(|(holds, code)| holds.then_some(code)),
+        );
         own.more = Some(self.version_element(None, self.record.version));
         let mut before = self.affiliations_since(x, occupant.affiliation);
         before.extend((!self.record.avatar_hashes.is_empty()).then(|| self.avatar_presence()));
-        self.put_occupant(occupant, None, Some(Joiner { seat: seat.clone(), before, own, history }));
+        self.put_occupant(
+            occupant,
+            None,
+            Some(Joiner {
+                seat: seat.clone(),
+                before,
+                own,
+                history,
+            }),
+        );
         Ok(())
     }
 
@@ -83,15 +101,28 @@ impl Room {
             .filter(|destroyed| !destroyed.owners.contains(owner) && !self.is_abandoned())
         {
             let address = destroyed.alternate.as_ref().map(join_uri);
-            let gone = StanzaError::new(Condition::Gone)
-                .with_text(destroyed.reason.as_deref().unwrap_or("the room was destroyed"));
+            let gone = StanzaError::new(Condition::Gone).with_text(
+                destroyed
+                    .reason
+                    .as_deref()
+                    .unwrap_or("the room was destroyed"),
+            );
             return Err(StanzaError { address, ..gone });
         }
         self.check_may_create(owner)?;
         let settings = &self.config().modules.muc;
-        let locked_until = if settings.lock_new_rooms { self.router.now() + LOCKED } else { 0 };
-        let record = Record { config: RoomConfig::new(settings), locked_until, ..Record::default() };
-        self.create(record, self.sole_owner(owner), Some(owner)).await
+        let locked_until = if settings.lock_new_rooms {
+            self.router.now() + LOCKED
+        } else {
+            0
+        };
+        let record = Record {
+            config: RoomConfig::new(settings),
+            locked_until,
+            ..Record::default()
+        };
+        self.create(record, self.sole_owner(owner), Some(owner))
+            .await
     }
 
     /// Opens a new room with its default configuration. Dino and most bots never submit the form of section 10.1, so the
@@ -104,10 +135,23 @@ impl Room {
 
     pub(super) async fn create_for_operator(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
         if self.exists() {
-            return Err(StanzaError::conflict().with_text(format!("the room {} exists already", self.jid)));
+            return Err(
+                StanzaError::conflict().with_text(format!("the room {} exists already", self.jid))
+            );
         }
-        let config = RoomConfig { persistent: true, ..RoomConfig::new(&self.config().modules.muc) };
-        self.create(Record { config, ..Record::default() }, self.sole_owner(owner), None).await
+        let config = RoomConfig {
+            persistent: true,
+            ..RoomConfig::new(&self.config().modules.muc)
+        };
+        self.create(
+            Record {
+                config,
+                ..Record::default()
+            },
+            self.sole_owner(owner),
+            None,
+        )
+        .await
     }
 
     fn sole_owner(&self, owner: &BareJid) -> MemberChanges {
@@ -119,13 +163,16 @@ impl Room {
         match self.affiliation_of(account) {
             Affiliation::Owner => {}
             _ if self.record.locked_until > 0 => {
-                return Err(StanzaError::item_not_found().with_text("the room's owner has not opened it yet"));
+                return Err(StanzaError::item_not_found()
+                    .with_text("the room's owner has not opened it yet"));
             }
             Affiliation::Outcast => {
                 return Err(StanzaError::forbidden().with_text("you are banned from the room"));
             }
             Affiliation::None if self.record.config.members_only => {
-                return Err(StanzaError::registration_required().with_text("the room is for members only"));
+                return Err(
+                    StanzaError::registration_required().with_text("the room is for members only")
+                );
             }
             _ => {}
         }
@@ -142,31 +189,48 @@ impl Room {
             .or_else(|| self.reserved.get(&key).cloned());
         match holder.is_none_or(|holder| holder == *account) {
             true => Ok(()),
-            false => {
-                Err(StanzaError::conflict()
-                    .with_text("somebody else has this nick, or one that looks like it"))
-            }
+            false => Err(StanzaError::conflict()
+                .with_text("somebody else has this nick, or one that looks like it")),
         }
     }
 
-    fn check_newcomer(&self, account: &BareJid, address: &Jid, x: &Element) -> Result<(), StanzaError> {
+    fn check_newcomer(
+        &self,
+        account: &BareJid,
+        address: &Jid,
+        x: &Element,
+    ) -> Result<(), StanzaError> {
         let config = &self.record.config;
-        let given = child_named(x, "password").map(Element::content).unwrap_or_default();
+        let given = child_named(x, "password")
+            .map(Element::content)
+            .unwrap_or_default();
         if !config.password.is_empty()
             && verify_slices_are_equal(given.as_bytes(), config.password.as_bytes()).is_err()
         {
-            return Err(StanzaError::not_authorized().with_text("the room's password is missing or wrong"));
+            return Err(
+                StanzaError::not_authorized().with_text("the room's password is missing or wrong")
+            );
         }
         self.check_capacity(account, address)
     }
 
     /// Section 7.2.9: is there a place for one more session under this nick?
-    pub(super) fn check_capacity(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
+    pub(super) fn check_capacity(
+        &self,
+        account: &BareJid,
+        address: &Jid,
+    ) -> Result<(), StanzaError> {
         let wanted = self.record.config.max_occupants.unwrap_or(u32::MAX);
         let most = self.config().modules.muc.occupants.min(wanted) as usize;
-        let beyond = if self.affiliation_of(account) >= Affiliation::Admin { ADMINS_BEYOND } else { 0 };
+        let beyond = if self.affiliation_of(account) >= Affiliation::Admin {
+            ADMINS_BEYOND
+        } else {
+            0
+        };
         let own = self.occupants.get(&nick::key_of(address));
-        if own.map_or(self.occupants.len() >= most + beyond, |own| own.sessions.len() >= SESSIONS_OF_A_NICK) {
+        if own.map_or(self.occupants.len() >= most + beyond, |own| {
+            own.sessions.len() >= SESSIONS_OF_A_NICK
+        }) {
             self.router.metrics.refused(Bound::Occupants);
             return Err(StanzaError::service_unavailable()
                 .with_type(ErrorType::Wait)
@@ -184,7 +248,9 @@ impl Room {
         reported: Option<&Occupant>,
         role: Role,
     ) {
-        if self.seats.contains_key(&seat.jid) || self.check_entry(&seat.jid.bare(), address).is_err() {
+        if self.seats.contains_key(&seat.jid)
+            || self.check_entry(&seat.jid.bare(), address).is_err()
+        {
             return;
         }
         let mut occupant = self.with_session(address, seat, presence);
@@ -192,11 +258,15 @@ impl Room {
             && reported.is_none_or(|reported| reported.affiliation == occupant.affiliation)
         {
             occupant.role = role;
-            occupant.is_visible = reported.map_or(self.is_shown(role, false), |reported| reported.is_visible);
+            occupant.is_visible =
+                reported.map_or(self.is_shown(role, false), |reported| reported.is_visible);
         }
         if let Some(reported) = reported {
             occupant.sessions.sort_by_key(|(own, _)| {
-                reported.seats().position(|known| known.jid == own.jid).unwrap_or(usize::MAX)
+                reported
+                    .seats()
+                    .position(|known| known.jid == own.jid)
+                    .unwrap_or(usize::MAX)
             });
         }
         self.put_occupant(occupant, None, None);
@@ -208,13 +278,19 @@ impl Room {
         let count = number("maxstanzas").unwrap_or(u64::MAX);
         let mut characters = number("maxchars").unwrap_or(u64::MAX);
         let since = limits.and_then(|limits| date::parse_utc(limits.attribute("since")?));
-        let since = since.max(
-            number("seconds").map(|seconds| self.router.now().saturating_sub(seconds.saturating_mul(1_000))),
-        );
+        let since = since.max(number("seconds").map(|seconds| {
+            self.router
+                .now()
+                .saturating_sub(seconds.saturating_mul(1_000))
+        }));
         if self.history.is_none() && count > 0 && characters > 0 {
             self.read_history().await;
         }
-        let messages = self.history.iter().flat_map(|history| &history.messages).rev();
+        let messages = self
+            .history
+            .iter()
+            .flat_map(|history| &history.messages)
+            .rev();
         let newest = messages
             .take(count as usize)
             .take_while(|message| Some(message.time) >= since)
@@ -236,8 +312,11 @@ impl Room {
         let mut messages: Vec<_> = self.log.messages.iter().cloned().collect();
         if self.is_archived() {
             let limit = self.record.config.history as usize * HISTORY_READ;
-            let Ok(saved) =
-                self.router.store.archived(self.number(), &Filter::default(), End::Newest, limit).await
+            let Ok(saved) = self
+                .router
+                .store
+                .archived(self.number(), &Filter::default(), End::Newest, limit)
+                .await
             else {
                 return;
             };
@@ -248,13 +327,21 @@ impl Room {
                 .collect();
         }
         self.history = Some(Log::default());
-        messages.iter().for_each(|message| self.add_to_history(message));
+        messages
+            .iter()
+            .for_each(|message| self.add_to_history(message));
     }
 }
 
 /// RFC 5122 section 2.2. Room names such as `#help` or `why?` have characters with a meaning in a URI.
 fn join_uri(room: &Jid) -> String {
-    let local = room.local().map(|local| percent::encode(local) + "@").unwrap_or_default();
-    let nick = room.resource().map(|nick| format!("/{}", percent::encode(nick))).unwrap_or_default();
+    let local = room
+        .local()
+        .map(|local| percent::encode(local) + "@")
+        .unwrap_or_default();
+    let nick = room
+        .resource()
+        .map(|nick| format!("/{}", percent::encode(nick)))
+        .unwrap_or_default();
     format!("xmpp:{local}{}{nick}?join", room.domain())
 }

@@ -25,11 +25,25 @@ const DESTROY: &str = "urn:xmpp:muclight:0#destroy";
 type Changes = BTreeMap<BareJid, Affiliation>;
 
 impl Room {
-    pub(super) async fn light(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
-        let query = stanza.payload.first().filter(|_| stanza.kind == Kind::Iq).map(|child| child.element());
-        if let Some(query) = query.as_ref().filter(|query| query.ns() == CREATE && stanza.type_ == Type::Set)
+    pub(super) async fn light(
+        &mut self,
+        actor: &Actor,
+        stanza: &Stanza,
+        request: &Request,
+    ) -> Outcome {
+        let query = stanza
+            .payload
+            .first()
+            .filter(|_| stanza.kind == Kind::Iq)
+            .map(|child| child.element());
+        if let Some(query) = query
+            .as_ref()
+            .filter(|query| query.ns() == CREATE && stanza.type_ == Type::Set)
         {
-            return self.create_light(actor, query, request).await.map(|()| Reply::Done);
+            return self
+                .create_light(actor, query, request)
+                .await
+                .map(|()| Reply::Done);
         }
         self.light_address(actor)?;
         let query = query.unwrap_or_else(|| Element::new("none", ""));
@@ -43,15 +57,25 @@ impl Room {
                 self.change_light_members(changes, request).await?
             }
             (DESTROY, Type::Set) if actor.affiliation != Affiliation::Owner => {
-                return Err(StanzaError::not_allowed().with_text("only the owner destroys the room"));
+                return Err(
+                    StanzaError::not_allowed().with_text("only the owner destroys the room")
+                );
             }
-            (DESTROY, Type::Set) => self.destroy_light(Some(Element::new("x", DESTROY)), request).await?,
+            (DESTROY, Type::Set) => {
+                self.destroy_light(Some(Element::new("x", DESTROY)), request)
+                    .await?
+            }
             (ns::MAM | meerkat_services::archive::MAM_1, _) => return self.open_archive(actor),
             (ns::DISCO_INFO, Type::Get) => {
-                let name = self.record.fields.get("roomname").map_or("", String::as_str);
-                return Ok(Reply::Element(
-                    self.described(name, [ns::DISCO_INFO, LIGHT, ns::STANZA_ID, ns::RETRACTION]),
-                ));
+                let name = self
+                    .record
+                    .fields
+                    .get("roomname")
+                    .map_or("", String::as_str);
+                return Ok(Reply::Element(self.described(
+                    name,
+                    [ns::DISCO_INFO, LIGHT, ns::STANZA_ID, ns::RETRACTION],
+                )));
             }
             // The operator's commands are the same for both kinds of rooms.
             (ns::MUC_ADMIN, Type::Get) if actor.is_operator => {
@@ -60,9 +84,12 @@ impl Room {
             (ns::MUC_OWNER, Type::Set)
                 if actor.is_operator && query.find("destroy", ns::MUC_OWNER).is_some() =>
             {
-                self.destroy_light(Some(Element::new("x", DESTROY)), request).await?
+                self.destroy_light(Some(Element::new("x", DESTROY)), request)
+                    .await?
             }
-            _ => return Err(StanzaError::bad_request().with_text("this is no request of MUC Light")),
+            _ => {
+                return Err(StanzaError::bad_request().with_text("this is no request of MUC Light"));
+            }
         }
         Ok(Reply::Done)
     }
@@ -74,17 +101,23 @@ impl Room {
             .with_resource(actor.jid.bare_str())
             .ok()
             .filter(|_| self.exists() && actor.affiliation >= Affiliation::Member);
-        address
-            .ok_or_else(|| StanzaError::item_not_found().with_text(format!("there is no room {}", self.jid)))
+        address.ok_or_else(|| {
+            StanzaError::item_not_found().with_text(format!("there is no room {}", self.jid))
+        })
     }
 
     /// A member as replicas know it: an occupant that nobody sees, with the bare address as its session.
     pub(super) fn light_member(&self, account: &BareJid) -> Option<Arc<Occupant>> {
         let mut member = self.new_occupant(
-            self.jid.with_resource(account.as_str()).ok().filter(|_| is_light(&self.jid))?,
+            self.jid
+                .with_resource(account.as_str())
+                .ok()
+                .filter(|_| is_light(&self.jid))?,
             account,
         );
-        member.sessions.push((Seat::new(account.jid(), None), Stanza::presence(Type::None)));
+        member
+            .sessions
+            .push((Seat::new(account.jid(), None), Stanza::presence(Type::None)));
         Some(Arc::new(member))
     }
 
@@ -99,11 +132,21 @@ impl Room {
     fn light_info(&self, query: &Element) -> Reply {
         let of = query.ns();
         let version = self.record.version_text(self.number());
-        let fields = self.record.fields.iter().map(|(name, text)| Element::new(name, of).text(text));
-        let users = self.members.iter().map(|(jid, member)| user(of, jid, member.affiliation));
+        let fields = self
+            .record
+            .fields
+            .iter()
+            .map(|(name, text)| Element::new(name, of).text(text));
+        let users = self
+            .members
+            .iter()
+            .map(|(jid, member)| user(of, jid, member.affiliation));
         let answer = Element::new("query", of).child(self.light_version("version", of));
         Reply::Element(match of {
-            _ if query.find("version", of).is_some_and(|known| known.content() == version) => {
+            _ if query
+                .find("version", of)
+                .is_some_and(|known| known.content() == version) =>
+            {
                 return Reply::Done;
             }
             CONFIGURATION => answer.children(fields),
@@ -122,25 +165,35 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         if self.exists() {
-            return Err(StanzaError::conflict().with_text(format!("the room {} exists already", self.jid)));
+            return Err(
+                StanzaError::conflict().with_text(format!("the room {} exists already", self.jid))
+            );
         }
         let (creator, config) = (actor.jid.bare(), self.config());
         self.check_may_create(&creator)?;
-        let mut fields: BTreeMap<_, _> =
-            config.modules.muc_light.config_fields.iter().map(|name| (name.clone(), String::new())).collect();
-        fields
-            .extend([("roomname".to_owned(), "Untitled".to_owned()), ("subject".to_owned(), String::new())]);
+        let mut fields: BTreeMap<_, _> = config
+            .modules
+            .muc_light
+            .config_fields
+            .iter()
+            .map(|name| (name.clone(), String::new()))
+            .collect();
+        fields.extend([
+            ("roomname".to_owned(), "Untitled".to_owned()),
+            ("subject".to_owned(), String::new()),
+        ]);
         fields.extend(self.read_fields(query.find("configuration", CREATE))?);
-        let mut changes = self.allowed_changes(actor, query.find("occupants", CREATE)).await?;
+        let mut changes = self
+            .allowed_changes(actor, query.find("occupants", CREATE))
+            .await?;
         let own = if changes.values().any(|given| *given == Affiliation::Owner) {
             Affiliation::Member
         } else {
             Affiliation::Owner
         };
         if changes.insert(creator.clone(), own).is_some() {
-            return Err(
-                StanzaError::bad_request().with_text("the creator is not among the occupants that it names")
-            );
+            return Err(StanzaError::bad_request()
+                .with_text("the creator is not among the occupants that it names"));
         }
         let config = RoomConfig {
             persistent: true,
@@ -149,9 +202,16 @@ impl Room {
             archived: config.modules.muc.archive,
             ..RoomConfig::default()
         };
-        let record = Record { config, fields, version: 1, ..Record::default() };
-        self.create(record, self.as_members(&changes), Some(&creator)).await?;
-        self.announce_members(&changes, changes.keys().cloned().collect(), None, request).await;
+        let record = Record {
+            config,
+            fields,
+            version: 1,
+            ..Record::default()
+        };
+        self.create(record, self.as_members(&changes), Some(&creator))
+            .await?;
+        self.announce_members(&changes, changes.keys().cloned().collect(), None, request)
+            .await;
         Ok(())
     }
 
@@ -178,28 +238,52 @@ impl Room {
         let x = Element::new("x", CONFIGURATION)
             .child(previous)
             .child(self.light_version("version", CONFIGURATION));
-        let x = x.children(fields.iter().map(|(name, text)| Element::new(name, CONFIGURATION).text(text)));
+        let x = x.children(
+            fields
+                .iter()
+                .map(|(name, text)| Element::new(name, CONFIGURATION).text(text)),
+        );
         self.append(unplaced(self.notification([x], request), request), None);
         Ok(())
     }
 
-    fn read_fields(&self, parent: Option<&Element>) -> Result<BTreeMap<String, String>, StanzaError> {
+    fn read_fields(
+        &self,
+        parent: Option<&Element>,
+    ) -> Result<BTreeMap<String, String>, StanzaError> {
         let config = self.config();
         let read = |field: &Element| match field.name() {
             name if matches!(name, "roomname" | "subject")
-                || config.modules.muc_light.config_fields.iter().any(|known| known == name) =>
+                || config
+                    .modules
+                    .muc_light
+                    .config_fields
+                    .iter()
+                    .any(|known| known == name) =>
             {
                 Ok((name.to_owned(), within(name, field.content(), TEXT_BYTES)?))
             }
-            name => Err(StanzaError::bad_request().with_text(format!("a room has no field {name}"))),
+            name => {
+                Err(StanzaError::bad_request().with_text(format!("a room has no field {name}")))
+            }
         };
-        parent.into_iter().flat_map(Element::elements).map(read).collect()
+        parent
+            .into_iter()
+            .flat_map(Element::elements)
+            .map(read)
+            .collect()
     }
 
     /// Section 5.4. Those who do not want to be added are passed over (section 4.5).
-    async fn allowed_changes(&self, actor: &Actor, list: Option<&Element>) -> Result<Changes, StanzaError> {
+    async fn allowed_changes(
+        &self,
+        actor: &Actor,
+        list: Option<&Element>,
+    ) -> Result<Changes, StanzaError> {
         let (own, mut changes) = (actor.jid.bare(), Changes::new());
-        let users: Vec<&Element> = list.map(|list| list.elements().collect()).unwrap_or_default();
+        let users: Vec<&Element> = list
+            .map(|list| list.elements().collect())
+            .unwrap_or_default();
         for user in users {
             let jid = BareJid::parse(user.content().trim()).ok().filter(|jid| {
                 user.name() == "user"
@@ -207,30 +291,43 @@ impl Room {
                     && self.jid.with_resource(jid.as_str()).is_ok()
             });
             let is_known = |given: &Affiliation| {
-                matches!(given, Affiliation::None | Affiliation::Member | Affiliation::Owner)
+                matches!(
+                    given,
+                    Affiliation::None | Affiliation::Member | Affiliation::Owner
+                )
             };
-            let change = jid.zip(user.attribute("affiliation").and_then(Affiliation::parse).filter(is_known));
-            let is_second_owner =
-                |given| given == Affiliation::Owner && changes.values().any(|other| *other == given);
-            let Some((jid, given)) =
-                change.filter(|(jid, given)| self.affiliation_of(jid) != *given && !is_second_owner(*given))
-            else {
-                return Err(StanzaError::bad_request()
-                    .with_text("each user is named once and changed, and one at most becomes the owner"));
+            let change = jid.zip(
+                user.attribute("affiliation")
+                    .and_then(Affiliation::parse)
+                    .filter(is_known),
+            );
+            let is_second_owner = |given| {
+                given == Affiliation::Owner && changes.values().any(|other| *other == given)
+            };
+            let Some((jid, given)) = change.filter(|(jid, given)| {
+                self.affiliation_of(jid) != *given && !is_second_owner(*given)
+            }) else {
+                return Err(StanzaError::bad_request().with_text(
+                    "each user is named once and changed, and one at most becomes the owner",
+                ));
             };
             let is_new = !self.members.contains_key(&jid);
-            let invites =
-                is_new && given == Affiliation::Member && self.config().modules.muc_light.all_can_invite;
+            let invites = is_new
+                && given == Affiliation::Member
+                && self.config().modules.muc_light.all_can_invite;
             if self.exists()
                 && actor.affiliation != Affiliation::Owner
                 && !invites
                 && (&jid, given) != (&own, Affiliation::None)
             {
-                return Err(
-                    StanzaError::not_allowed().with_text("only the owner may make this change of members")
-                );
+                return Err(StanzaError::not_allowed()
+                    .with_text("only the owner may make this change of members"));
             }
-            if !is_new || may_be_added(&jid, &self.jid, &own, &self.router).await.map_err(store_away)? {
+            if !is_new
+                || may_be_added(&jid, &self.jid, &own, &self.router)
+                    .await
+                    .map_err(store_away)?
+            {
                 changes.insert(jid, given);
             }
         }
@@ -242,30 +339,50 @@ impl Room {
         mut changes: Changes,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        let owner = self.with_affiliation(Affiliation::Owner).map(|(jid, _)| jid.clone()).next();
+        let owner = self
+            .with_affiliation(Affiliation::Owner)
+            .map(|(jid, _)| jid.clone())
+            .next();
         match owner {
             _ if changes.is_empty() => return Ok(()),
             Some(owner) if changes.values().any(|given| *given == Affiliation::Owner) => {
                 _ = changes.entry(owner).or_insert(Affiliation::Member)
             }
             Some(owner) if changes.contains_key(&owner) => {
-                let stays = |jid: &&BareJid| **jid != owner && changes.get(*jid) != Some(&Affiliation::None);
-                let successor = changes.keys().chain(self.members.keys()).find(stays).cloned();
+                let stays = |jid: &&BareJid| {
+                    **jid != owner && changes.get(*jid) != Some(&Affiliation::None)
+                };
+                let successor = changes
+                    .keys()
+                    .chain(self.members.keys())
+                    .find(stays)
+                    .cloned();
                 match successor {
                     Some(successor) => _ = changes.insert(successor, Affiliation::Owner),
                     None if changes[&owner] == Affiliation::None => {
                         return self.destroy_light(None, request).await;
                     }
-                    None => return Err(StanzaError::bad_request().with_text("a room keeps an owner")),
+                    None => {
+                        return Err(StanzaError::bad_request().with_text("a room keeps an owner"));
+                    }
                 }
             }
             _ => {}
         }
-        let newcomers = changes.keys().filter(|jid| !self.members.contains_key(*jid)).cloned().collect();
+        let newcomers = changes
+            .keys()
+            .filter(|jid| !self.members.contains_key(*jid))
+            .cloned()
+            .collect();
         let previous = self.light_version("prev-version", AFFILIATIONS);
-        let record = Record { version: self.record.version + 1, ..self.record.clone() };
-        self.commit(record, &self.as_members(&changes), None).await?;
-        self.announce_members(&changes, newcomers, Some(previous), request).await;
+        let record = Record {
+            version: self.record.version + 1,
+            ..self.record.clone()
+        };
+        self.commit(record, &self.as_members(&changes), None)
+            .await?;
+        self.announce_members(&changes, newcomers, Some(previous), request)
+            .await;
         Ok(())
     }
 
@@ -283,10 +400,16 @@ impl Room {
             .for_each(|(jid, _)| self.dismiss_member(jid, None, request));
         let version = self.light_version("version", AFFILIATIONS);
         let [archived, live] = [None, previous].map(|previous| {
-            let x = Element::new("x", AFFILIATIONS).children(previous).child(version.clone());
+            let x = Element::new("x", AFFILIATIONS)
+                .children(previous)
+                .child(version.clone());
             unplaced(
                 self.notification(
-                    [x.children(changes.iter().map(|(jid, given)| user(AFFILIATIONS, jid, *given)))],
+                    [x.children(
+                        changes
+                            .iter()
+                            .map(|(jid, given)| user(AFFILIATIONS, jid, *given)),
+                    )],
                     request,
                 ),
                 request,
@@ -294,18 +417,24 @@ impl Room {
         });
         // The change stands, also where its note cannot be archived (section 6.2.2).
         let drafts = self.is_archived().then(|| self.draft(&archived));
-        let id = self.save(drafts.into_iter().collect()).await.ok().and_then(|mut ids| ids.pop());
+        let id = self
+            .save(drafts.into_iter().collect())
+            .await
+            .ok()
+            .and_then(|mut ids| ids.pop());
         self.append(live, id);
         self.notify_added(&newcomers, &request.from.jid.bare());
         for jid in newcomers {
-            self.light_member(&jid)
-                .into_iter()
-                .for_each(|occupant| self.publish(Entry::Present { occupant, note: None, joiner: None }));
-            let x = Element::new("x", AFFILIATIONS).child(version.clone()).child(user(
-                AFFILIATIONS,
-                &jid,
-                changes[&jid],
-            ));
+            self.light_member(&jid).into_iter().for_each(|occupant| {
+                self.publish(Entry::Present {
+                    occupant,
+                    note: None,
+                    joiner: None,
+                })
+            });
+            let x = Element::new("x", AFFILIATIONS)
+                .child(version.clone())
+                .child(user(AFFILIATIONS, &jid, changes[&jid]));
             self.send_to_member(&jid, self.notification([x], request));
         }
     }
@@ -318,16 +447,21 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let members: Vec<BareJid> = self.members.keys().cloned().collect();
         self.remove().await?;
-        members.iter().for_each(|jid| self.dismiss_member(jid, destroy.clone(), request));
+        members
+            .iter()
+            .for_each(|jid| self.dismiss_member(jid, destroy.clone(), request));
         Ok(())
     }
 
     fn dismiss_member(&mut self, jid: &BareJid, more: Option<Element>, request: &Request) {
         let x = Element::new("x", AFFILIATIONS).child(user(AFFILIATIONS, jid, Affiliation::None));
         self.send_to_member(jid, self.notification([x].into_iter().chain(more), request));
-        self.light_member(jid)
-            .into_iter()
-            .for_each(|occupant| self.publish(Entry::Left { occupant, note: Box::default() }));
+        self.light_member(jid).into_iter().for_each(|occupant| {
+            self.publish(Entry::Left {
+                occupant,
+                note: Box::default(),
+            })
+        });
     }
 
     fn send_to_member(&mut self, jid: &BareJid, stanza: Stanza) {
@@ -340,12 +474,26 @@ impl Room {
     }
 
     /// With the id of the request that it comes of.
-    fn notification(&self, children: impl IntoIterator<Item = Element>, request: &Request) -> Stanza {
-        let id = if let Action::Stanza(stanza) = &request.action { stanza.id.clone() } else { None };
-        let children = children.into_iter().chain([Element::new("body", ns::CLIENT)]);
-        children.fold(Stanza { id, ..self.own_message(Type::Groupchat) }, |message, child| {
-            message.with_child(&child)
-        })
+    fn notification(
+        &self,
+        children: impl IntoIterator<Item = Element>,
+        request: &Request,
+    ) -> Stanza {
+        let id = if let Action::Stanza(stanza) = &request.action {
+            stanza.id.clone()
+        } else {
+            None
+        };
+        let children = children
+            .into_iter()
+            .chain([Element::new("body", ns::CLIENT)]);
+        children.fold(
+            Stanza {
+                id,
+                ..self.own_message(Type::Groupchat)
+            },
+            |message, child| message.with_child(&child),
+        )
     }
 
     fn light_version(&self, name: &str, namespace: &str) -> Element {
@@ -353,10 +501,15 @@ impl Room {
     }
 
     fn as_members(&self, changes: &Changes) -> MemberChanges {
-        changes.iter().map(|(jid, given)| (jid.clone(), self.member_as(jid, *given))).collect()
+        changes
+            .iter()
+            .map(|(jid, given)| (jid.clone(), self.member_as(jid, *given)))
+            .collect()
     }
 }
 
 fn user(namespace: &str, jid: &BareJid, affiliation: Affiliation) -> Element {
-    Element::new("user", namespace).attr("affiliation", affiliation.as_str()).text(jid.as_str())
+    Element::new("user", namespace)
+        .attr("affiliation", affiliation.as_str())
+        .text(jid.as_str())
 }

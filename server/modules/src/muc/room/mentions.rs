@@ -28,7 +28,10 @@ impl Room {
         let mentioned = self.mentioned_in(message);
         let wants_mentions = |account: &&BareJid| {
             (self.affiliation_of(account) >= Affiliation::Member || self.has_seat(account))
-                && self.members.get(*account).is_none_or(|member| member.offline != Some(false))
+                && self
+                    .members
+                    .get(*account)
+                    .is_none_or(|member| member.offline != Some(false))
         };
         let concerned: Vec<BareJid> = mentioned.iter().filter(wants_mentions).cloned().collect();
         if !concerned.is_empty()
@@ -60,8 +63,9 @@ impl Room {
             return;
         }
         let invite = Element::new("invite", ns::MUC_USER).attr("from", by);
-        let invitation =
-            self.own_message(Type::None).with_child(&Element::new("x", ns::MUC_USER).child(invite));
+        let invitation = self
+            .own_message(Type::None)
+            .with_child(&Element::new("x", ns::MUC_USER).child(invite));
         for (_, hook) in &self.router.modules().delivered {
             hook.on_unattended(&invitation, None, &added, &self.router);
         }
@@ -70,33 +74,51 @@ impl Room {
     /// True if the member gets a push notification for every message while not in the room.
     fn is_notified(&self, member: &Member) -> bool {
         member.affiliation >= Affiliation::Member
-            && member.offline.unwrap_or_else(|| self.record.config.members_only || is_light(&self.jid))
+            && member
+                .offline
+                .unwrap_or_else(|| self.record.config.members_only || is_light(&self.jid))
     }
 
     fn members_to_notify(&self) -> RoomMembers {
-        let notified =
-            self.members.iter().filter(|(jid, member)| !jid.is_domain() && self.is_notified(member));
+        let notified = self
+            .members
+            .iter()
+            .filter(|(jid, member)| !jid.is_domain() && self.is_notified(member));
         RoomMembers {
-            notified: notified.map(|(jid, member)| (jid.clone(), member.nick.clone())).collect(),
+            notified: notified
+                .map(|(jid, member)| (jid.clone(), member.nick.clone()))
+                .collect(),
             joined: self.seats.keys().cloned().collect(),
         }
     }
 
     fn has_seat(&self, account: &BareJid) -> bool {
-        self.seats.keys().any(|session| session.bare_str() == account.as_str())
+        self.seats
+            .keys()
+            .any(|session| session.bare_str() == account.as_str())
     }
 
     fn forward_mentions(&self, message: &Message, mut absent: BTreeSet<BareJid>) {
         absent.retain(|account| {
-            self.members.get(account).is_some_and(|member| member.affiliation >= Affiliation::Member)
+            self.members
+                .get(account)
+                .is_some_and(|member| member.affiliation >= Affiliation::Member)
         });
         absent.retain(|account| !self.has_seat(account));
-        let Some(permit) = self.rooms.relays.clone().try_acquire_owned().ok().filter(|_| !absent.is_empty())
+        let Some(permit) = self
+            .rooms
+            .relays
+            .clone()
+            .try_acquire_owned()
+            .ok()
+            .filter(|_| !absent.is_empty())
         else {
             return;
         };
-        let mentions = Element::new("mentions", FORWARDED_MENTIONS)
-            .child(forwarded::with_delay(&message.stanza.clone().with_to(self.jid.jid()), message.time));
+        let mentions = Element::new("mentions", FORWARDED_MENTIONS).child(forwarded::with_delay(
+            &message.stanza.clone().with_to(self.jid.jid()),
+            message.time,
+        ));
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();
         tokio::spawn(async move {
@@ -109,16 +131,31 @@ impl Room {
 
     /// Removes the forwarded copies of a retracted message from the offline queues of local accounts.
     pub(super) async fn withdraw_mentions(&self, message: &Message) -> Result<(), StoreError> {
-        for jid in self.mentioned_in(message).iter().filter(|jid| self.router.is_served(jid.domain())) {
-            let Some(account) = self.router.accounts.find(jid).get().await? else { continue };
+        for jid in self
+            .mentioned_in(message)
+            .iter()
+            .filter(|jid| self.router.is_served(jid.domain()))
+        {
+            let Some(account) = self.router.accounts.find(jid).get().await? else {
+                continue;
+            };
             let mut after = message.mark.saved;
             for _ in 0..QUEUE_PAGES {
-                let page = self.router.store.waiting(account.number, after, QUEUE_PAGE).await?;
-                if let Some(copy) = page.iter().find(|saved| self.is_forwarded_copy(saved, message)) {
+                let page = self
+                    .router
+                    .store
+                    .waiting(account.number, after, QUEUE_PAGE)
+                    .await?;
+                if let Some(copy) = page
+                    .iter()
+                    .find(|saved| self.is_forwarded_copy(saved, message))
+                {
                     self.router.store.acknowledged(account.number, copy.id);
                     break;
                 }
-                let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else { break };
+                let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else {
+                    break;
+                };
                 after = last.id;
             }
         }
@@ -126,10 +163,14 @@ impl Room {
     }
 
     fn is_forwarded_copy(&self, saved: &Saved, message: &Message) -> bool {
-        let notice = Stanza::read(&saved.stanza).ok().filter(|notice| notice.from == Some(self.jid.jid()));
-        let copy = notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
+        let notice = Stanza::read(&saved.stanza)
+            .ok()
+            .filter(|notice| notice.from == Some(self.jid.jid()));
+        let copy =
+            notice.and_then(|notice| forwarded::unwrap("mentions", FORWARDED_MENTIONS, &notice));
         let names_it = |id: Element| {
-            id.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+            id.attribute("id")
+                .and_then(|id| self.router.stanza_ids.decode(self.number(), id))
                 == Some(message.mark.id())
         };
         copy.is_some_and(|copy| {
@@ -141,23 +182,41 @@ impl Room {
 
     fn mentioned_in(&self, message: &Message) -> BTreeSet<BareJid> {
         let is_mention = |child: &ChildRef| {
-            child.is("reference", "urn:xmpp:reference:0") || child.is("mention", "urn:xmpp:mentions:0")
+            child.is("reference", "urn:xmpp:reference:0")
+                || child.is("mention", "urn:xmpp:mentions:0")
         };
-        let mentions = message.stanza.payload.children().filter(is_mention).take(MENTIONED);
-        mentions.filter_map(|mention| self.mentioned(&mention.element())).collect()
+        let mentions = message
+            .stanza
+            .payload
+            .children()
+            .filter(is_mention)
+            .take(MENTIONED);
+        mentions
+            .filter_map(|mention| self.mentioned(&mention.element()))
+            .collect()
     }
 
     /// By a reference (XEP-0372) to an account or a nick, or as XEP-0513 names an account.
     fn mentioned(&self, mention: &Element) -> Option<BareJid> {
-        let uri = mention.attribute("uri").filter(|_| mention.attribute("type") == Some("mention"));
-        let named = mention.attribute("jid").and_then(|jid| Jid::parse(jid).ok());
-        uri.into_iter().flat_map(xmpp_uri::readings).chain(named).find_map(|jid| self.account_at(&jid))
+        let uri = mention
+            .attribute("uri")
+            .filter(|_| mention.attribute("type") == Some("mention"));
+        let named = mention
+            .attribute("jid")
+            .and_then(|jid| Jid::parse(jid).ok());
+        uri.into_iter()
+            .flat_map(xmpp_uri::readings)
+            .chain(named)
+            .find_map(|jid| self.account_at(&jid))
     }
 
     fn account_at(&self, jid: &Jid) -> Option<BareJid> {
         if jid.bare() == self.jid {
             let key = nick::key_of(jid);
-            self.reserved.get(&key).cloned().or_else(|| Some(self.occupants.get(&key)?.account()))
+            self.reserved
+                .get(&key)
+                .cloned()
+                .or_else(|| Some(self.occupants.get(&key)?.account()))
         } else {
             Some(jid.bare())
         }

@@ -22,8 +22,14 @@ pub const BATCH: usize = 512;
 
 /// A message that changes nothing but the log.
 pub fn is_plain(request: &Request) -> bool {
-    let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else { return false };
-    let Some(room) = stanza.to.as_ref().filter(|to| to.is_bare() && stanza.type_ == Type::Groupchat) else {
+    let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
+        return false;
+    };
+    let Some(room) = stanza
+        .to
+        .as_ref()
+        .filter(|to| to.is_bare() && stanza.type_ == Type::Groupchat)
+    else {
         return false;
     };
     !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
@@ -55,7 +61,11 @@ impl Room {
         if self.tenure == Tenure::Over {
             return;
         }
-        let to_save = accepted.iter().flatten().flatten().filter(|message| self.is_saved(&message.stanza));
+        let to_save = accepted
+            .iter()
+            .flatten()
+            .flatten()
+            .filter(|message| self.is_saved(&message.stanza));
         let drafts = to_save.map(|message| self.draft(message)).collect();
         let mut ids = self.save(drafts).await.map(Vec::into_iter);
         let mut unlocks = false;
@@ -67,12 +77,15 @@ impl Room {
             };
             // Only owners can write to a locked room. A chat state may be sent while the form is still open.
             unlocks |= self.record.locked_until > 0
-                && (message.stanza.payload.has("body", ns::CLIENT) || is_worth_archiving(&message.stanza));
+                && (message.stanza.payload.has("body", ns::CLIENT)
+                    || is_worth_archiving(&message.stanza));
             self.append(message, id);
             Ok(())
         };
-        let outcomes: Vec<_> =
-            accepted.into_iter().map(|message| message?.map(&mut append).transpose()).collect();
+        let outcomes: Vec<_> = accepted
+            .into_iter()
+            .map(|message| message?.map(&mut append).transpose())
+            .collect();
         for ((origin, _), outcome) in batch.iter().zip(outcomes) {
             self.answer(*origin, outcome.map(|_| Reply::Done));
         }
@@ -105,8 +118,14 @@ impl Room {
     }
 
     pub(super) async fn save(&mut self, drafts: Vec<Draft>) -> Result<Vec<MessageId>, StanzaError> {
-        let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else { return Ok(Vec::new()) };
-        self.router.store.save_for_room(fence, drafts).await.map_err(|error| self.refusal(error))
+        let Some(fence) = self.fence.filter(|_| !drafts.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        self.router
+            .store
+            .save_for_room(fence, drafts)
+            .await
+            .map_err(|error| self.refusal(error))
     }
 
     /// The room's form of a message, if its sender may speak.
@@ -122,16 +141,19 @@ impl Room {
             _ if actor.role == Role::Visitor => {
                 return Err(StanzaError::forbidden().with_text("visitors need to be given voice"));
             }
-            _ => actor
-                .inside()
-                .map(|own| stanza.with_from(own.address.clone()).with_child(&own.id_element()))?,
+            _ => actor.inside().map(|own| {
+                stanza
+                    .with_from(own.address.clone())
+                    .with_child(&own.id_element())
+            })?,
         };
         Ok(unplaced(stanza, request))
     }
 
     /// Without `to`, and without what only the room may say (XEP-0359 section 5, XEP-0421 section 4).
     pub(super) fn without_forged(&self, stanza: &Stanza) -> Stanza {
-        let is_room = |jid: &str| Jid::parse(jid).is_ok_and(|jid| jid.domain() == self.jid.domain());
+        let is_room =
+            |jid: &str| Jid::parse(jid).is_ok_and(|jid| jid.domain() == self.jid.domain());
         let is_forged = |child: &ChildRef| match (child.ns, child.name) {
             (ns::MUC_USER | ns::OCCUPANT_ID | log::STORED | MODERATION_0, _) => true,
             (FASTENING, _) => child.element().find("moderated", MODERATION_0).is_some(),
@@ -139,7 +161,10 @@ impl Room {
             (ns::DELAY, _) => child.element().attribute("from").is_none_or(is_room),
             (other, _) => other.starts_with(crate::muc::light_service::LIGHT),
         };
-        let mut kept = Stanza { to: None, ..stanza.clone() };
+        let mut kept = Stanza {
+            to: None,
+            ..stanza.clone()
+        };
         kept.payload.retain(|child| !is_forged(child));
         kept
     }
@@ -152,19 +177,30 @@ impl Room {
     pub(super) fn append(&mut self, mut message: Message, saved: Option<MessageId>) {
         self.router.metrics.rooms.messages.add(1);
         let is_fleeting = |child: ChildRef| {
-            matches!(child.ns, ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID | ns::STANZA_ID)
-                || child.name == "thread"
+            matches!(
+                child.ns,
+                ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID | ns::STANZA_ID
+            ) || child.name == "thread"
         };
         if saved.is_none() && message.stanza.payload.children().all(is_fleeting) {
             return self.publish(Entry::Notice(Audience::All, Box::new(message.stanza)));
         }
         let last = self.log.newest();
-        message.mark = saved
-            .map_or(Mark { unsaved: (last.unsaved + 1).max(self.router.now() * 1_000), ..last }, Mark::of);
+        message.mark = saved.map_or(
+            Mark {
+                unsaved: (last.unsaved + 1).max(self.router.now() * 1_000),
+                ..last
+            },
+            Mark::of,
+        );
         // Without an archive reactions and retractions still need an id. With one, each id is to be found there.
         if saved.is_some() || !self.is_archived() {
-            message.stanza =
-                self.router.with_stanza_id(&message.stanza, &self.jid, self.number(), message.mark.id());
+            message.stanza = self.router.with_stanza_id(
+                &message.stanza,
+                &self.jid,
+                self.number(),
+                message.mark.id(),
+            );
         }
         let message = Arc::new(message);
         self.add_to_history(&message);
@@ -176,7 +212,10 @@ impl Room {
     pub(super) fn add_to_history(&mut self, message: &Arc<Message>) {
         let payload = &message.stanza.payload;
         let is_shown = payload.has("body", ns::CLIENT) || payload.has_ns(ns::RETRACTION);
-        if let Some(history) = self.history.as_mut().filter(|_| is_shown && !forbids_storing(&message.stanza))
+        if let Some(history) = self
+            .history
+            .as_mut()
+            .filter(|_| is_shown && !forbids_storing(&message.stanza))
         {
             history.push(message.clone());
             history.keep_last(self.record.config.history);
@@ -193,11 +232,23 @@ impl Room {
         if !actor.is_moderator() && !self.record.config.participants_change_subject {
             return Err(StanzaError::forbidden().with_text("only moderators change the subject"));
         }
-        within("a subject", stanza.payload.text_of("subject", ns::CLIENT).unwrap_or_default(), TEXT_BYTES)?;
-        let mut kept = Stanza { id: None, ..live.clone() };
-        kept.payload.retain(|child| matches!(child.name, "subject" | "occupant-id"));
+        within(
+            "a subject",
+            stanza
+                .payload
+                .text_of("subject", ns::CLIENT)
+                .unwrap_or_default(),
+            TEXT_BYTES,
+        )?;
+        let mut kept = Stanza {
+            id: None,
+            ..live.clone()
+        };
+        kept.payload
+            .retain(|child| matches!(child.name, "subject" | "occupant-id"));
         let kept = kept.with_child(&log::delay(&self.jid, request.time));
-        self.change_record(|record| record.subject = Some(kept)).await?;
+        self.change_record(|record| record.subject = Some(kept))
+            .await?;
         self.publish(Entry::Notice(Audience::All, Box::new(live)));
         self.publish_state();
         self.unlock().await;

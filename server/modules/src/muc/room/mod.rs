@@ -131,7 +131,9 @@ impl Room {
             Action::Resume => return self.resume(from),
             Action::Create => self.create_for_operator(&from.jid.bare()).await?,
             Action::Forget => self.forget(from.jid.bare(), request).await?,
-            Action::Drop if actor.occupant.is_some() => self.unseat(&from.jid, None, Note::with_code(333)),
+            Action::Drop if actor.occupant.is_some() => {
+                self.unseat(&from.jid, None, Note::with_code(333))
+            }
             Action::Shutdown => self.evacuate(Note::with_code(332)),
             Action::Drop | Action::Wake => {}
         }
@@ -145,10 +147,14 @@ impl Room {
                 self.undo_bounced_invitation(actor, stanza).await;
                 self.bounced(actor, stanza);
             }
-            (Kind::Presence, Type::None) if actor.is_operator => self.change_occupant_avatar(actor, stanza),
+            (Kind::Presence, Type::None) if actor.is_operator => {
+                self.change_occupant_avatar(actor, stanza)
+            }
             (Kind::Presence, Type::Unavailable) => self.leave(actor, stanza).await,
             (Kind::Presence, _)
-                if to.is_bare() && !stanza.payload.has("x", ns::MUC) && actor.occupant.is_some() => {}
+                if to.is_bare()
+                    && !stanza.payload.has("x", ns::MUC)
+                    && actor.occupant.is_some() => {}
             (Kind::Presence, _) => {
                 let address = nick::address(&self.jid, to.resource().unwrap_or_default())?;
                 self.cleared_avatars.remove(&actor.jid);
@@ -183,23 +189,33 @@ impl Room {
         stanza: &Stanza,
         request: &Request,
     ) -> Result<(), StanzaError> {
-        let (x, form) = (stanza.payload.get("x", ns::MUC_USER), stanza.payload.get("x", ns::DATA_FORMS));
+        let (x, form) = (
+            stanza.payload.get("x", ns::MUC_USER),
+            stanza.payload.get("x", ns::DATA_FORMS),
+        );
         let form = form.as_ref().map(forms::Submitted);
-        match (x, form, form.and_then(|form| form.text("FORM_TYPE")).as_deref()) {
+        match (
+            x,
+            form,
+            form.and_then(|form| form.text("FORM_TYPE")).as_deref(),
+        ) {
             _ if message::is_subject(stanza) => self.change_subject(actor, stanza, request).await,
             _ if stanza.type_ == Type::Groupchat => self.retract(actor, stanza, request).await,
             (Some(x), ..) if x.elements().next().is_some() => self.mediate(actor, stanza, &x).await,
             (_, Some(form), Some(voice::FORM_TYPE)) => self.voice(actor, form),
             (_, Some(form), Some(register::FORM_TYPE)) => self.approve(actor, form).await,
-            _ => {
-                Err(StanzaError::bad_request().with_text("a message to all occupants has the type groupchat"))
-            }
+            _ => Err(StanzaError::bad_request()
+                .with_text("a message to all occupants has the type groupchat")),
         }
     }
 
     async fn iq(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
         self.check_exists(actor)?;
-        let query = stanza.payload.first().ok_or_else(StanzaError::bad_request)?.element();
+        let query = stanza
+            .payload
+            .first()
+            .ok_or_else(StanzaError::bad_request)?
+            .element();
         let done = |()| Reply::Done;
         match (query.ns(), stanza.type_ == Type::Set) {
             (ns::DISCO_INFO, false) => self.info(actor, &query).map(Reply::Element),
@@ -212,7 +228,9 @@ impl Room {
             (ns::REGISTER, true) => self.register(actor, &query).await.map(done),
             (ns::VCARD, false) => self.vcard().await.map(Reply::Element),
             (ns::VCARD, true) => self.set_vcard(actor, &query).await.map(done),
-            (ns::MODERATION | FASTENING, true) => self.moderate(actor, &query, request).await.map(done),
+            (ns::MODERATION | FASTENING, true) => {
+                self.moderate(actor, &query, request).await.map(done)
+            }
             (ns::COMMANDS, true) => self.hat_command(actor, &query).await.map(Reply::Element),
             (ns::MAM | meerkat_services::archive::MAM_1, _) => self.open_archive(actor),
             (ns::PING, false) => Ok(Reply::Done),
@@ -226,7 +244,8 @@ impl Room {
             return Err(StanzaError::service_unavailable());
         }
         if !self.may_look_inside(actor) {
-            return Err(StanzaError::forbidden().with_text("the archive is for those who may enter the room"));
+            return Err(StanzaError::forbidden()
+                .with_text("the archive is for those who may enter the room"));
         }
         Ok(Reply::Archive {
             room: self.number(),
@@ -237,7 +256,12 @@ impl Room {
     fn may_look_inside(&self, actor: &Actor) -> bool {
         let is_open = !self.record.config.members_only && self.record.config.password.is_empty();
         actor.occupant.is_some()
-            || actor.affiliation >= if is_open { Affiliation::None } else { Affiliation::Member }
+            || actor.affiliation
+                >= if is_open {
+                    Affiliation::None
+                } else {
+                    Affiliation::Member
+                }
     }
 
     fn actor(&self, request: &Request) -> Actor {
@@ -252,13 +276,22 @@ impl Room {
             Some(occupant) => (occupant.affiliation, occupant.role),
             None => (self.affiliation_of(&jid.bare()), Role::None),
         };
-        Actor { jid, affiliation, role, occupant, is_operator }
+        Actor {
+            jid,
+            affiliation,
+            role,
+            occupant,
+            is_operator,
+        }
     }
 
     /// Section 9.2: a ban may be a whole domain's, and so may a membership.
     fn affiliation_of(&self, account: &BareJid) -> Affiliation {
         let of = |jid: &BareJid| {
-            self.members.get(jid).map(|member| member.affiliation).filter(|found| *found != Affiliation::None)
+            self.members
+                .get(jid)
+                .map(|member| member.affiliation)
+                .filter(|found| *found != Affiliation::None)
         };
         let of_domain = || {
             of(&BareJid::new(None, account.domain()).ok()?)
@@ -267,7 +300,9 @@ impl Room {
         // A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
         let is_banned = || {
             !account.as_str().is_ascii()
-                && self.with_affiliation(Affiliation::Outcast).any(|(banned, _)| banned.is_alike(account))
+                && self
+                    .with_affiliation(Affiliation::Outcast)
+                    .any(|(banned, _)| banned.is_alike(account))
         };
         of(account)
             .or_else(|| is_banned().then_some(Affiliation::Outcast))
@@ -275,8 +310,13 @@ impl Room {
             .unwrap_or(Affiliation::None)
     }
 
-    fn with_affiliation(&self, affiliation: Affiliation) -> impl Iterator<Item = (&BareJid, &Member)> {
-        self.members.iter().filter(move |(_, member)| member.affiliation == affiliation)
+    fn with_affiliation(
+        &self,
+        affiliation: Affiliation,
+    ) -> impl Iterator<Item = (&BareJid, &Member)> {
+        self.members
+            .iter()
+            .filter(move |(_, member)| member.affiliation == affiliation)
     }
 
     fn occupant_of(&self, session: &Jid) -> Option<&Arc<Occupant>> {
@@ -284,9 +324,9 @@ impl Room {
     }
 
     fn occupant_named(&self, nick: &str) -> Result<&Arc<Occupant>, StanzaError> {
-        self.occupants
-            .get(&nick::key(nick))
-            .ok_or_else(|| StanzaError::item_not_found().with_text("nobody in the room has that nick"))
+        self.occupants.get(&nick::key(nick)).ok_or_else(|| {
+            StanzaError::item_not_found().with_text("nobody in the room has that nick")
+        })
     }
 
     fn exists(&self) -> bool {
@@ -295,26 +335,41 @@ impl Room {
 
     /// Section 7.2.10: a locked room is there for its owners alone.
     fn check_exists(&self, actor: &Actor) -> Result<(), StanzaError> {
-        match self.exists() && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner) {
+        match self.exists()
+            && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner)
+        {
             true => Ok(()),
-            false => Err(StanzaError::item_not_found().with_text(format!("there is no room {}", self.jid))),
+            false => {
+                Err(StanzaError::item_not_found()
+                    .with_text(format!("there is no room {}", self.jid)))
+            }
         }
     }
 
     /// The store's fence does not cover what is not saved.
     fn check_majority(&self) -> Result<(), StanzaError> {
-        if self.rooms.is_cut_off() { Err(busy("this node is cut off from the others")) } else { Ok(()) }
+        if self.rooms.is_cut_off() {
+            Err(busy("this node is cut off from the others"))
+        } else {
+            Ok(())
+        }
     }
 
     /// Counts a stanza that the room sends to others for the actor.
     fn count_invitation(&mut self, actor: &Actor) -> Result<(), StanzaError> {
         let most = self.config().modules.muc.invitations_per_minute
-            * if actor.affiliation >= Affiliation::Admin { 10 } else { 1 };
+            * if actor.affiliation >= Affiliation::Admin {
+                10
+            } else {
+                1
+            };
         if actor.is_operator || self.invitation_rate.take(actor.jid.bare_str(), most) {
             return Ok(());
         }
         self.router.metrics.refused(Bound::InvitationsPerMinute);
-        Err(busy(&format!("at most {most} invitations and requests in a minute")))
+        Err(busy(&format!(
+            "at most {most} invitations and requests in a minute"
+        )))
     }
 
     fn number(&self) -> AccountNumber {
@@ -331,7 +386,10 @@ impl Room {
 
     /// Whether occupants are warned with status 170 (section 14.3).
     fn is_logged(&self) -> bool {
-        self.record.config.logged.unwrap_or_else(|| self.is_archived())
+        self.record
+            .config
+            .logged
+            .unwrap_or_else(|| self.is_archived())
     }
 
     fn own_message(&self, type_: Type) -> Stanza {
@@ -345,9 +403,9 @@ impl Actor {
     }
 
     fn inside(&self) -> Result<&Arc<Occupant>, StanzaError> {
-        self.occupant
-            .as_ref()
-            .ok_or_else(|| StanzaError::not_acceptable().with_text("this session is not in the room"))
+        self.occupant.as_ref().ok_or_else(|| {
+            StanzaError::not_acceptable().with_text("this session is not in the room")
+        })
     }
 
     fn require(&self, least: Affiliation) -> Result<(), StanzaError> {
@@ -355,23 +413,37 @@ impl Actor {
             StanzaError::new(Condition::Forbidden)
                 .with_text(format!("this takes the affiliation {}", least.as_str()))
         };
-        if self.affiliation >= least { Ok(()) } else { Err(refusal()) }
+        if self.affiliation >= least {
+            Ok(())
+        } else {
+            Err(refusal())
+        }
     }
 
     fn note(&self, reason: Option<String>) -> Note {
-        Note { actor: self.occupant.as_ref().map(|own| own.nick().to_owned()), reason, ..Note::default() }
+        Note {
+            actor: self.occupant.as_ref().map(|own| own.nick().to_owned()),
+            reason,
+            ..Note::default()
+        }
     }
 }
 
 /// Matches the local name only, because XML libraries write `xmlns=''` on children that were created without a namespace.
 fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
-    parent.find(name, parent.ns()).or_else(|| parent.elements().find(|child| child.name() == name))
+    parent
+        .find(name, parent.ns())
+        .or_else(|| parent.elements().find(|child| child.name() == name))
 }
 
 /// The `<reason/>` in an element.
 fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
-    let reason = child_named(parent, "reason").map(Element::content).filter(|reason| !reason.is_empty());
-    reason.map(|reason| within("a reason", reason, TEXT_BYTES)).transpose()
+    let reason = child_named(parent, "reason")
+        .map(Element::content)
+        .filter(|reason| !reason.is_empty());
+    reason
+        .map(|reason| within("a reason", reason, TEXT_BYTES))
+        .transpose()
 }
 
 fn parse_jid(text: &str) -> Result<Jid, StanzaError> {

@@ -20,23 +20,36 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         if !actor.is_moderator() {
-            return Err(StanzaError::forbidden().with_text("only moderators retract the messages of others"));
+            return Err(StanzaError::forbidden()
+                .with_text("only moderators retract the messages of others"));
         }
         let asked = query.find("moderate", MODERATION_0).unwrap_or(query);
-        if asked.find("retract", ns::RETRACTION).or(asked.find("retract", RETRACTION_0)).is_none() {
+        if asked
+            .find("retract", ns::RETRACTION)
+            .or(asked.find("retract", RETRACTION_0))
+            .is_none()
+        {
             return Err(StanzaError::bad_request().with_text("<retract/> is missing"));
         }
         if self.was_said(request, &mut Default::default()).await? {
             return Ok(());
         }
-        let missing = || StanzaError::item_not_found().with_text("the room has no message with that id");
+        let missing =
+            || StanzaError::item_not_found().with_text("the room has no message with that id");
         let original = self.find_message(query).await?.ok_or_else(missing)?;
         let text = reason_in(asked)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
-        let occupant_id =
-            Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", self.occupant_id(&actor.jid.bare()));
-        let moderated = |of| Element::new("moderated", of).attr_opt("by", by).child(occupant_id.clone());
-        let reason = |of| text.as_ref().map(|text| Element::new("reason", of).text(text));
+        let occupant_id = Element::new("occupant-id", ns::OCCUPANT_ID)
+            .attr("id", self.occupant_id(&actor.jid.bare()));
+        let moderated = |of| {
+            Element::new("moderated", of)
+                .attr_opt("by", by)
+                .child(occupant_id.clone())
+        };
+        let reason = |of| {
+            text.as_ref()
+                .map(|text| Element::new("reason", of).text(text))
+        };
         let told = |name| {
             Element::new(name, ns::RETRACTION)
                 .child(moderated(ns::MODERATION))
@@ -46,13 +59,16 @@ impl Room {
             .child(Element::new("retract", RETRACTION_0))
             .children(reason(MODERATION_0));
         let id = random_id();
-        self.bury(original, told("retracted").attr("id", &id)).await?;
+        self.bury(original, told("retracted").attr("id", &id))
+            .await?;
         let announcement = self
             .own_message(Type::Groupchat)
             .with_id(&id)
             .with_child(&told("retract").attr_opt("id", query.attribute("id")))
             .with_child(
-                &Element::new("apply-to", FASTENING).attr_opt("id", query.attribute("id")).child(former),
+                &Element::new("apply-to", FASTENING)
+                    .attr_opt("id", query.attribute("id"))
+                    .child(former),
             );
         self.say(unplaced(announcement, request)).await
     }

@@ -27,7 +27,9 @@ impl Room {
             None => self.new_occupant(address.clone(), &seat.jid.bare()),
         };
         occupant.sessions.retain(|(other, _)| other.jid != seat.jid);
-        occupant.sessions.push((seat.clone(), without_forged(presence)));
+        occupant
+            .sessions
+            .push((seat.clone(), without_forged(presence)));
         occupant
     }
 
@@ -54,7 +56,10 @@ impl Room {
 
     /// XEP-0421: the same for as long as the room exists, and in no other room.
     pub(super) fn occupant_id(&self, account: &BareJid) -> String {
-        let tag = hmac::sign(&self.rooms.key, format!("{} {account}", self.number().0).as_bytes());
+        let tag = hmac::sign(
+            &self.rooms.key,
+            format!("{} {account}", self.number().0).as_bytes(),
+        );
         URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
     }
 
@@ -77,34 +82,48 @@ impl Room {
         let note = note.map(Box::new);
         for seat in occupant.seats() {
             self.seats.insert(seat.jid.clone(), key.clone());
-            self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
+            self.changed_guests
+                .extend(seat.session().is_none().then(|| seat.jid.clone()));
         }
-        self.router
-            .metrics
-            .rooms
-            .occupants
-            .add(self.occupants.insert(key, occupant.clone()).is_none().into());
+        self.router.metrics.rooms.occupants.add(
+            self.occupants
+                .insert(key, occupant.clone())
+                .is_none()
+                .into(),
+        );
         let home = joiner.as_ref().map(|joiner| self.home_of(&joiner.seat));
         self.publish_each(|node| {
             let joiner = joiner.take_if(|_| home == Some(node)).map(Box::new);
-            Some(Entry::Present { occupant: occupant.clone(), note: note.clone(), joiner })
+            Some(Entry::Present {
+                occupant: occupant.clone(),
+                note: note.clone(),
+                joiner,
+            })
         });
     }
 
     /// Takes the sessions out that `leaving` names, and the occupant with the last of them.
     pub(super) fn remove_sessions(&mut self, mut leaving: Occupant, note: Note) {
-        let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else { return };
+        let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else {
+            return;
+        };
         self.router.metrics.rooms.occupants.add(-1);
         for seat in leaving.seats() {
             self.seats.remove(&seat.jid);
             self.postponed.remove(&seat.jid);
             self.cleared_avatars.remove(&seat.jid);
-            self.changed_guests.extend(seat.session().is_none().then(|| seat.jid.clone()));
+            self.changed_guests
+                .extend(seat.session().is_none().then(|| seat.jid.clone()));
         }
         let mut staying = Occupant::clone(&before);
-        staying.sessions.retain(|(seat, _)| self.seats.contains_key(&seat.jid));
+        staying
+            .sessions
+            .retain(|(seat, _)| self.seats.contains_key(&seat.jid));
         leaving.is_visible &= staying.sessions.is_empty();
-        self.publish(Entry::Left { occupant: Arc::new(leaving), note: Box::new(note) });
+        self.publish(Entry::Left {
+            occupant: Arc::new(leaving),
+            note: Box::new(note),
+        });
         self.emptied = Instant::now();
         if !staying.sessions.is_empty() {
             self.put_occupant(staying, None, None);
@@ -113,11 +132,16 @@ impl Room {
 
     /// One session, with its unavailable presence if it sent one.
     pub(super) fn unseat(&mut self, session: &Jid, presence: Option<&Stanza>, note: Note) {
-        let Some(mut leaving) = self.occupant_of(session).map(|occupant| Occupant::clone(occupant)) else {
+        let Some(mut leaving) = self
+            .occupant_of(session)
+            .map(|occupant| Occupant::clone(occupant))
+        else {
             return;
         };
         leaving.sessions.retain(|(seat, _)| seat.jid == *session);
-        if let Some(presence) = presence.filter(|presence| presence.payload.len_bytes() <= FAREWELL_BYTES) {
+        if let Some(presence) =
+            presence.filter(|presence| presence.payload.len_bytes() <= FAREWELL_BYTES)
+        {
             leaving.sessions[0].1 = without_forged(presence);
         }
         self.remove_sessions(leaving, note);
@@ -129,14 +153,23 @@ impl Room {
         for occupant in &all {
             let affiliation = self.affiliation_of(&occupant.account());
             self.remove_sessions(
-                Occupant { is_visible: false, affiliation, ..Occupant::clone(occupant) },
+                Occupant {
+                    is_visible: false,
+                    affiliation,
+                    ..Occupant::clone(occupant)
+                },
                 note.clone(),
             );
         }
         // For the replicas' views; no follower is left to get it.
         all.into_iter()
             .filter(|occupant| occupant.is_visible)
-            .for_each(|occupant| self.publish(Entry::Left { occupant, note: Box::default() }));
+            .for_each(|occupant| {
+                self.publish(Entry::Left {
+                    occupant,
+                    note: Box::default(),
+                })
+            });
     }
 
     pub(super) async fn leave(&mut self, actor: &Actor, presence: &Stanza) {
@@ -168,22 +201,29 @@ impl Room {
         };
         // The guest's server rejects one stanza, usually for the nick of its sender. The guest is still there.
         let is_rejected = |error: StanzaError| matches!(error.condition, BadRequest | JidMalformed);
-        let is_presence_lost = stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
+        let is_presence_lost =
+            stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
         if actor.occupant.is_some() && (is_presence_lost || stanza.error().is_some_and(is_gone)) {
             self.unseat(&actor.jid, None, Note::with_code(333));
         }
     }
 
     pub(super) fn update_presence(&mut self, session: &Jid, presence: &Stanza) {
-        match !self.postponed.contains_key(session) && self.presence_rate.take(session, PRESENCE_BURST) {
+        match !self.postponed.contains_key(session)
+            && self.presence_rate.take(session, PRESENCE_BURST)
+        {
             true => self.show_presence(session, presence),
             false => _ = self.postponed.insert(session.clone(), presence.clone()),
         }
     }
 
     pub(super) fn show_presence(&mut self, session: &Jid, presence: &Stanza) {
-        let Some(own) = self.occupant_of(session) else { return };
-        let Some(seat) = own.seats().find(|seat| seat.jid == *session) else { return };
+        let Some(own) = self.occupant_of(session) else {
+            return;
+        };
+        let Some(seat) = own.seats().find(|seat| seat.jid == *session) else {
+            return;
+        };
         let note = Some(Note::confirming(presence, &own.address))
             .filter(|note| note.id.is_some() || !note.codes.is_empty());
         self.put_occupant(self.with_session(&own.address, seat, presence), note, None);
@@ -201,7 +241,8 @@ impl Room {
         self.check_nick(&own.account(), &address)?;
         // Only a session that is alone in both nicks takes its place along.
         let key = nick::key_of(&address);
-        if key != nick::key_of(&own.address) && (own.sessions.len() > 1 || self.occupants.contains_key(&key))
+        if key != nick::key_of(&own.address)
+            && (own.sessions.len() > 1 || self.occupants.contains_key(&key))
         {
             self.check_capacity(&own.account(), &address)?;
         }
@@ -217,7 +258,10 @@ impl Room {
         }
         self.remove_sessions(
             leaving,
-            Note { new_nick: Some(renamed.nick().to_owned()), ..Note::with_code(303) },
+            Note {
+                new_nick: Some(renamed.nick().to_owned()),
+                ..Note::with_code(303)
+            },
         );
         let note = Note::confirming(presence, &renamed.address);
         self.put_occupant(renamed, Some(note), None);
@@ -227,12 +271,23 @@ impl Room {
     /// The session of an address goes on on another node. Nobody is told.
     pub(super) fn resume(&mut self, seat: &Seat) -> Outcome {
         let account = seat.jid.bare();
-        let Some(occupant) = self.seats.get(&seat.jid).and_then(|key| self.occupants.get_mut(key)) else {
-            let member = self.light_member(&account).filter(|_| self.members.contains_key(&account));
-            return member.map(Reply::Resumed).ok_or_else(StanzaError::not_acceptable);
+        let Some(occupant) = self
+            .seats
+            .get(&seat.jid)
+            .and_then(|key| self.occupants.get_mut(key))
+        else {
+            let member = self
+                .light_member(&account)
+                .filter(|_| self.members.contains_key(&account));
+            return member
+                .map(Reply::Resumed)
+                .ok_or_else(StanzaError::not_acceptable);
         };
         let sessions = &mut Arc::make_mut(occupant).sessions;
-        sessions.iter_mut().filter(|(old, _)| old.jid == seat.jid).for_each(|(old, _)| old.clone_from(seat));
+        sessions
+            .iter_mut()
+            .filter(|(old, _)| old.jid == seat.jid)
+            .for_each(|(old, _)| old.clone_from(seat));
         Ok(Reply::Resumed(occupant.clone()))
     }
 }

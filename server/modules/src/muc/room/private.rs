@@ -17,38 +17,68 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         if stanza.type_ == Type::Groupchat {
-            return Err(
-                StanzaError::bad_request().with_text("a private message does not have the type groupchat")
-            );
+            return Err(StanzaError::bad_request()
+                .with_text("a private message does not have the type groupchat"));
         }
         let sender = actor.inside()?;
-        if self.record.config.private_messages.is_none_or(|least| sender.role < least) {
-            return Err(StanzaError::forbidden().with_text("the room does not let you send private messages"));
+        if self
+            .record
+            .config
+            .private_messages
+            .is_none_or(|least| sender.role < least)
+        {
+            return Err(StanzaError::forbidden()
+                .with_text("the room does not let you send private messages"));
         }
-        let recipient = self.occupant_named(to.resource().unwrap_or_default())?.clone();
-        let stanza = self.without_forged(stanza).with_from(sender.address.clone());
-        let stanza = stanza.with_child(&Element::new("x", ns::MUC_USER)).with_child(&sender.id_element());
+        let recipient = self
+            .occupant_named(to.resource().unwrap_or_default())?
+            .clone();
+        let stanza = self
+            .without_forged(stanza)
+            .with_from(sender.address.clone());
+        let stanza = stanza
+            .with_child(&Element::new("x", ns::MUC_USER))
+            .with_child(&sender.id_element());
         let (stanza, saved) = match &recipient.newest().0 {
             guest if guest.session().is_none() => (stanza, None),
             seat => self
                 .router
                 .save_for_recipient(stanza, &seat.jid)
                 .await
-                .map_err(|error| if error == wait() { store_away(error) } else { error })?,
+                .map_err(|error| {
+                    if error == wait() {
+                        store_away(error)
+                    } else {
+                        error
+                    }
+                })?,
         };
         for (_, hook) in &self.router.modules().delivered {
             hook.on_unattended(&stanza, saved, &[recipient.account()], &self.router);
         }
-        self.send_direct(&recipient, &Direct { to: Vec::new(), stanza, saved, request: Some(request.id) });
+        self.send_direct(
+            &recipient,
+            &Direct {
+                to: Vec::new(),
+                stanza,
+                saved,
+                request: Some(request.id),
+            },
+        );
         Ok(())
     }
 
     pub(super) fn iq_to_occupant(&self, actor: &Actor, stanza: &Stanza, to: &Jid) -> Outcome {
         let asks = |namespace| stanza.payload.has_ns(namespace);
-        let sender = actor.inside().map_err(|error| match asks(ns::DISCO_INFO) || asks(ns::DISCO_ITEMS) {
-            true => StanzaError { text: error.text, ..StanzaError::bad_request() },
-            // Also where the room is gone: to a client `item-not-found` means that it is still in (XEP-0410 section 3.2).
-            false => error.with_type(ErrorType::Cancel),
+        let sender = actor.inside().map_err(|error| {
+            match asks(ns::DISCO_INFO) || asks(ns::DISCO_ITEMS) {
+                true => StanzaError {
+                    text: error.text,
+                    ..StanzaError::bad_request()
+                },
+                // Also where the room is gone: to a client `item-not-found` means that it is still in (XEP-0410 section 3.2).
+                false => error.with_type(ErrorType::Cancel),
+            }
         })?;
         let asked = self.occupant_named(to.resource().unwrap_or_default())?;
         if asks(ns::PING) && asked.address == sender.address {
@@ -57,7 +87,11 @@ impl Room {
         let session = &asked.newest().0.jid;
         Ok(Reply::Relay {
             from: sender.address.clone(),
-            to: if asks(ns::VCARD) { session.to_bare() } else { session.clone() },
+            to: if asks(ns::VCARD) {
+                session.to_bare()
+            } else {
+                session.clone()
+            },
         })
     }
 }

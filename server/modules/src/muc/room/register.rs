@@ -30,27 +30,39 @@ impl Room {
             .registers_without_approval(actor)
             .then(|| boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
         let form = forms::form("form", FORM_TYPE)
-            .child(field("text-single", NICK, "Nick").child(required()).children(nick.map(value)))
+            .child(
+                field("text-single", NICK, "Nick")
+                    .child(required())
+                    .children(nick.map(value)),
+            )
             .children(switch);
-        let registered =
-            nick.into_iter().flat_map(|nick| [element("registered"), element("username").text(nick)]);
+        let registered = nick
+            .into_iter()
+            .flat_map(|nick| [element("registered"), element("username").text(nick)]);
         Ok(element("query").children(registered).child(form))
     }
 
     /// Membership brings entry, voice and the lists; a domain's brings them to all its accounts.
     fn registers_without_approval(&self, actor: &Actor) -> bool {
         let account = actor.jid.bare();
-        let is_silenced = self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
+        let is_silenced =
+            self.record.config.moderated || self.voices.get(&account) == Some(&Role::Visitor);
         actor.affiliation >= Affiliation::Member
             || (self.may_look_inside(actor) && !is_silenced && !account.is_domain())
     }
 
-    pub(super) async fn register(&mut self, actor: &Actor, query: &Element) -> Result<(), StanzaError> {
+    pub(super) async fn register(
+        &mut self,
+        actor: &Actor,
+        query: &Element,
+    ) -> Result<(), StanzaError> {
         check_not_banned(actor)?;
         let account = actor.jid.bare();
         if query.find("remove", ns::REGISTER).is_some() {
             let member = self.unregistered(&account);
-            return self.change_members(vec![(account, member)], actor.note(None)).await;
+            return self
+                .change_members(vec![(account, member)], actor.note(None))
+                .await;
         }
         let form = Submitted::within(query)
             .ok_or_else(|| StanzaError::bad_request().with_text("the form is missing"))?;
@@ -64,14 +76,25 @@ impl Room {
         let application = forms::form("form", FORM_TYPE)
             .child(field("jid-single", "muc#jid", "Address").child(value(&account)))
             .child(text_field(NICK, "Nick", &nick))
-            .child(boolean_field("muc#register_allow", "Make this person a member", false));
+            .child(boolean_field(
+                "muc#register_allow",
+                "Make this person a member",
+                false,
+            ));
         let message = self.own_message(Type::None).with_child(&application);
         self.applicants.truncate(APPLICANTS);
         self.applicants.push_front((nick, account));
-        if !self.send_to_those(|occupant| occupant.affiliation >= Affiliation::Admin, message.clone()) {
-            let admins =
-                self.with_affiliation(Affiliation::Owner).chain(self.with_affiliation(Affiliation::Admin));
-            let admins: Vec<_> = admins.take(ASKED_ADMINS).map(|(jid, _)| jid.jid()).collect();
+        if !self.send_to_those(
+            |occupant| occupant.affiliation >= Affiliation::Admin,
+            message.clone(),
+        ) {
+            let admins = self
+                .with_affiliation(Affiliation::Owner)
+                .chain(self.with_affiliation(Affiliation::Admin));
+            let admins: Vec<_> = admins
+                .take(ASKED_ADMINS)
+                .map(|(jid, _)| jid.jid())
+                .collect();
             for admin in admins {
                 Box::pin(self.router.send(message.clone().with_to(admin))).await;
             }
@@ -79,18 +102,28 @@ impl Room {
         Ok(())
     }
 
-    pub(super) async fn approve(&mut self, actor: &Actor, form: Submitted<'_>) -> Result<(), StanzaError> {
+    pub(super) async fn approve(
+        &mut self,
+        actor: &Actor,
+        form: Submitted<'_>,
+    ) -> Result<(), StanzaError> {
         actor.require(Affiliation::Admin)?;
         if form.is_cancelled() || form.boolean("muc#register_allow")? != Some(true) {
             return Ok(());
         }
         let nick = form.require(NICK, |nick| Some(nick.to_owned()))?;
         // The first who asked for the nick.
-        let remembered =
-            self.applicants.iter().rfind(|(wanted, _)| *wanted == nick).map(|(_, account)| account.clone());
-        let account = form.read("muc#jid", |jid| BareJid::parse(jid).ok())?.or(remembered);
-        let account = account
-            .ok_or_else(|| StanzaError::item_not_found().with_text("nobody has asked for that nick"))?;
+        let remembered = self
+            .applicants
+            .iter()
+            .rfind(|(wanted, _)| *wanted == nick)
+            .map(|(_, account)| account.clone());
+        let account = form
+            .read("muc#jid", |jid| BareJid::parse(jid).ok())?
+            .or(remembered);
+        let account = account.ok_or_else(|| {
+            StanzaError::item_not_found().with_text("nobody has asked for that nick")
+        })?;
         self.reserve(actor, account, nick.clone(), None).await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);
         Ok(())
@@ -98,9 +131,19 @@ impl Room {
 
     /// Siskin unregisters to turn its switch off, which must not cost the user a private group or a rank.
     fn unregistered(&self, account: &BareJid) -> Member {
-        match self.members.get(account).filter(|member| member.offline == Some(true)) {
-            Some(member) if self.record.config.members_only || member.affiliation > Affiliation::Member => {
-                Member { offline: Some(false), nick: None, ..member.clone() }
+        match self
+            .members
+            .get(account)
+            .filter(|member| member.offline == Some(true))
+        {
+            Some(member)
+                if self.record.config.members_only || member.affiliation > Affiliation::Member =>
+            {
+                Member {
+                    offline: Some(false),
+                    nick: None,
+                    ..member.clone()
+                }
             }
             _ => self.member_as(account, Affiliation::None),
         }
@@ -113,11 +156,21 @@ impl Room {
         nick: String,
         offline: Option<bool>,
     ) -> Result<(), StanzaError> {
-        let known = self.member_as(&account, self.affiliation_of(&account).max(Affiliation::Member));
+        let known = self.member_as(
+            &account,
+            self.affiliation_of(&account).max(Affiliation::Member),
+        );
         // A form that comes back with the switch as it was shown changes nothing.
-        let offline = offline.filter(|is_on| *is_on || known.offline.is_some()).or(known.offline);
-        let member = Member { nick: Some(nick), offline, ..known };
-        self.change_members(vec![(account, member)], actor.note(None)).await
+        let offline = offline
+            .filter(|is_on| *is_on || known.offline.is_some())
+            .or(known.offline);
+        let member = Member {
+            nick: Some(nick),
+            offline,
+            ..known
+        };
+        self.change_members(vec![(account, member)], actor.note(None))
+            .await
     }
 }
 

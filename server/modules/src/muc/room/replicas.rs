@@ -13,7 +13,9 @@ use crate::muc::is_light;
 use crate::muc::link::{Link, Slice, boot_of};
 use crate::muc::log::{Log, Mark, Message};
 use crate::muc::occupant::{Note, Occupant, Seat};
-use crate::muc::wire::{Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica};
+use crate::muc::wire::{
+    Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica,
+};
 
 /// Nodes that were called are awaited for so long. The occupants of a later one are seen to go and to come back.
 const REPORTS: Duration = Duration::from_millis(500);
@@ -95,14 +97,17 @@ impl Room {
     fn follow_cluster(&mut self) {
         let router = self.router.clone();
         self.remove_homes(|home| !home.link.is_unbroken(&router));
-        self.called.iter().for_each(|(node, _)| self.send_call(*node, is_light(&self.jid)));
+        self.called
+            .iter()
+            .for_each(|(node, _)| self.send_call(*node, is_light(&self.jid)));
     }
 
     fn receive_slice(&mut self, node: NodeId, slice: Slice<Item>) {
         let (origin, router) = ((node, slice.token), self.router.clone());
         if slice.number == 0 {
-            let is_known =
-                self.home(node).is_some_and(|home| home.is_known && home.link.is_unbroken(&router));
+            let is_known = self
+                .home(node)
+                .is_some_and(|home| home.is_known && home.link.is_unbroken(&router));
             self.homes.retain(|home| home.link.node != node);
             self.requests.retain(|((from, _), _)| *from != node);
             self.homes.reserve_exact(1);
@@ -114,7 +119,10 @@ impl Room {
                 snapshot_bytes: 0,
             });
         }
-        let Some(home) = self.homes.iter_mut().find(|home| (home.link.node, home.link.token) == origin)
+        let Some(home) = self
+            .homes
+            .iter_mut()
+            .find(|home| (home.link.node, home.link.token) == origin)
         else {
             self.rooms.send(
                 node,
@@ -132,7 +140,8 @@ impl Room {
                 Item::Seated(seat, occupant) => home.report.seats.push((seat, occupant)),
                 Item::Message(message) => home.report.messages.push(message),
                 Item::Reported(position, floor) => {
-                    (home.report.position, home.report.floor, home.stage) = (position, floor, Stage::Reported)
+                    (home.report.position, home.report.floor, home.stage) =
+                        (position, floor, Stage::Reported)
                 }
                 Item::Request(request) => self.requests.push_back((origin, request)),
                 Item::Ping => home.link.push(Entry::Pong),
@@ -158,55 +167,85 @@ impl Room {
     }
 
     fn unseat_all(&mut self, which: impl Fn(&Seat) -> bool) {
-        let seats = self.occupants.values().flat_map(|occupant| occupant.seats());
-        let sessions: Vec<Jid> = seats.filter(|seat| which(seat)).map(|seat| seat.jid.clone()).collect();
-        sessions.iter().for_each(|session| self.unseat(session, None, Note::with_code(333)));
+        let seats = self
+            .occupants
+            .values()
+            .flat_map(|occupant| occupant.seats());
+        let sessions: Vec<Jid> = seats
+            .filter(|seat| which(seat))
+            .map(|seat| seat.jid.clone())
+            .collect();
+        sessions
+            .iter()
+            .for_each(|session| self.unseat(session, None, Note::with_code(333)));
     }
 
     /// Has those of these nodes attach that have not, and waits for them. With `is_needed` also those without a replica.
     pub(super) async fn call(&mut self, nodes: &[NodeId], is_needed: bool) {
         self.receive();
-        let is_called = |room: &Room, node: &NodeId| room.called.iter().any(|(called, _)| called == node);
+        let is_called =
+            |room: &Room, node: &NodeId| room.called.iter().any(|(called, _)| called == node);
         let missing: Vec<NodeId> = nodes
             .iter()
             .copied()
-            .filter(|node| self.homes.iter().all(|home| home.link.node != *node) && !is_called(self, node))
+            .filter(|node| {
+                self.homes.iter().all(|home| home.link.node != *node) && !is_called(self, node)
+            })
             .collect();
         for node in &missing {
             self.called.push((*node, self.start()));
             self.send_call(*node, is_needed);
         }
         let has_reported = |room: &Room, node: &NodeId| {
-            room.homes.iter().any(|home| home.link.node == *node && home.stage != Stage::Reporting)
+            room.homes
+                .iter()
+                .any(|home| home.link.node == *node && home.stage != Stage::Reporting)
         };
         let deadline = Instant::now() + REPORTS;
-        while (missing.iter().any(|node| is_called(self, node) && !has_reported(self, node))
+        while (missing
+            .iter()
+            .any(|node| is_called(self, node) && !has_reported(self, node))
             || self.homes.iter().any(|home| home.stage == Stage::Reporting))
-            && timeout_at(deadline, self.inbox.wake.notified()).await.is_ok()
+            && timeout_at(deadline, self.inbox.wake.notified())
+                .await
+                .is_ok()
         {
             self.receive();
         }
     }
 
     fn send_call(&self, node: NodeId, is_needed: bool) {
-        self.rooms.send(node, &self.jid, PeerMessage::ToReplica(ToReplica::Call { is_needed }), &self.router);
+        self.rooms.send(
+            node,
+            &self.jid,
+            PeerMessage::ToReplica(ToReplica::Call { is_needed }),
+            &self.router,
+        );
     }
 
     /// The position of a follower that has all messages, and knows no occupant.
     fn start(&self) -> Option<Position> {
-        Some(Position { mark: self.log.newest(), occupants: Arc::default(), state: self.state()? })
+        Some(Position {
+            mark: self.log.newest(),
+            occupants: Arc::default(),
+            state: self.state()?,
+        })
     }
 
     /// The claim is made: the room goes on from its replica that came furthest, and its guests from the one that is last.
     pub(super) fn take_over(&mut self) {
         let (router, number) = (self.router.clone(), self.number());
-        let reports =
-            self.homes.iter().filter_map(|home| Some((&home.report, home.report.position.as_ref()?)));
+        let reports = self
+            .homes
+            .iter()
+            .filter_map(|home| Some((&home.report, home.report.position.as_ref()?)));
         let reports = reports.filter(|(_, position)| position.state.fence.room == number);
         if let Some((furthest, _)) = reports
             .clone()
             .max_by_key(|(_, position)| position.mark)
-            .filter(|(_, position)| !self.is_archived() && position.mark.saved == self.log.floor.saved)
+            .filter(|(_, position)| {
+                !self.is_archived() && position.mark.saved == self.log.floor.saved
+            })
         {
             self.log = Log::behind(furthest.floor.max(self.log.floor));
             let floor = self.log.floor;
@@ -226,16 +265,29 @@ impl Room {
         if has_guests && self.home(router.node()).is_none() {
             self.send_call(router.node(), true);
         }
-        self.called.extend((has_guests || is_light(&self.jid)).then_some((router.node(), None)));
-        self.called.iter_mut().for_each(|(_, begins_at)| begins_at.clone_from(&start));
+        self.called
+            .extend((has_guests || is_light(&self.jid)).then_some((router.node(), None)));
+        self.called
+            .iter_mut()
+            .for_each(|(_, begins_at)| begins_at.clone_from(&start));
         self.admit();
     }
 
     /// Takes the reports in, all of them before the first snapshot.
     fn admit(&mut self) {
-        let reported = self.homes.iter_mut().filter(|home| home.stage == Stage::Reported);
-        let reports: Vec<_> =
-            reported.map(|home| (home.link.node, home.is_known, std::mem::take(&mut home.report))).collect();
+        let reported = self
+            .homes
+            .iter_mut()
+            .filter(|home| home.stage == Stage::Reported);
+        let reports: Vec<_> = reported
+            .map(|home| {
+                (
+                    home.link.node,
+                    home.is_known,
+                    std::mem::take(&mut home.report),
+                )
+            })
+            .collect();
         for (node, is_known, report) in &reports {
             let fences = report
                 .position
@@ -247,36 +299,73 @@ impl Room {
                 self.tenure = Tenure::Over;
                 return;
             }
-            let sessions: HashSet<_> = report.seats.iter().map(|(seat, _)| seat.session()).collect();
-            self.unseat_all(|seat| seat.node() == Some(*node) && !sessions.contains(&seat.session()));
-            for (seat, occupant) in report.seats.iter().filter(|_| !is_known && fences.is_some()) {
+            let sessions: HashSet<_> = report
+                .seats
+                .iter()
+                .map(|(seat, _)| seat.session())
+                .collect();
+            self.unseat_all(|seat| {
+                seat.node() == Some(*node) && !sessions.contains(&seat.session())
+            });
+            for (seat, occupant) in report
+                .seats
+                .iter()
+                .filter(|_| !is_known && fences.is_some())
+            {
                 let (_, presence) = occupant
                     .sessions
                     .iter()
                     .find(|(own, _)| own.jid == seat.jid)
                     .unwrap_or(occupant.newest());
-                self.restore(seat, presence, &occupant.address, Some(occupant), occupant.role);
+                self.restore(
+                    seat,
+                    presence,
+                    &occupant.address,
+                    Some(occupant),
+                    occupant.role,
+                );
             }
         }
-        reports.iter().for_each(|(node, ..)| self.send_snapshot(*node));
+        reports
+            .iter()
+            .for_each(|(node, ..)| self.send_snapshot(*node));
     }
 
     fn send_snapshot(&mut self, node: NodeId) {
-        let start =
-            self.called.extract_if(.., |(called, _)| *called == node).last().and_then(|(_, start)| start);
-        let present = |occupant| Entry::Present { occupant, note: None, joiner: None };
+        let start = self
+            .called
+            .extract_if(.., |(called, _)| *called == node)
+            .last()
+            .and_then(|(_, start)| start);
+        let present = |occupant| Entry::Present {
+            occupant,
+            note: None,
+            joiner: None,
+        };
         let mut entries: Vec<Entry> = self.state().map(Entry::State).into_iter().collect();
-        entries.extend(self.occupants.values().cloned().chain(self.light_members()).map(present));
+        entries.extend(
+            self.occupants
+                .values()
+                .cloned()
+                .chain(self.light_members())
+                .map(present),
+        );
         entries.extend(self.log.messages.iter().cloned().map(Entry::Message));
-        entries.push(Entry::Synced { floor: self.log.floor, start: start.map(Box::new) });
+        entries.push(Entry::Synced {
+            floor: self.log.floor,
+            start: start.map(Box::new),
+        });
         let Some(home) = self.home(node) else { return };
         entries.into_iter().for_each(|entry| home.link.push(entry));
-        (home.stage, home.is_known, home.snapshot_bytes) = (Stage::Synced, true, home.link.unsent_bytes);
+        (home.stage, home.is_known, home.snapshot_bytes) =
+            (Stage::Synced, true, home.link.unsent_bytes);
     }
 
     pub(super) fn state(&self) -> Option<Arc<RoomState>> {
-        let no_subject =
-            || self.own_message(Type::Groupchat).with_child(&Element::new("subject", ns::CLIENT));
+        let no_subject = || {
+            self.own_message(Type::Groupchat)
+                .with_child(&Element::new("subject", ns::CLIENT))
+        };
         Some(Arc::new(RoomState {
             fence: self.fence.filter(|_| self.exists())?,
             is_non_anonymous: self.record.config.non_anonymous,
@@ -301,52 +390,101 @@ impl Room {
     }
 
     pub(super) fn publish_state(&mut self) {
-        self.state().into_iter().for_each(|state| self.publish(Entry::State(state)));
+        self.state()
+            .into_iter()
+            .for_each(|state| self.publish(Entry::State(state)));
     }
 
     pub(super) fn publish_each(&mut self, mut entry_for: impl FnMut(NodeId) -> Option<Entry>) {
-        for home in self.homes.iter_mut().filter(|home| home.stage == Stage::Synced) {
-            entry_for(home.link.node).into_iter().for_each(|entry| home.link.push(entry));
+        for home in self
+            .homes
+            .iter_mut()
+            .filter(|home| home.stage == Stage::Synced)
+        {
+            entry_for(home.link.node)
+                .into_iter()
+                .for_each(|entry| home.link.push(entry));
         }
     }
 
     /// To all sessions of an occupant.
     pub(super) fn send_direct(&mut self, occupant: &Occupant, direct: &Direct) {
-        let seats: Vec<_> = occupant.seats().map(|seat| (self.home_of(seat), &seat.jid)).collect();
+        let seats: Vec<_> = occupant
+            .seats()
+            .map(|seat| (self.home_of(seat), &seat.jid))
+            .collect();
         self.publish_each(|node| {
-            let to: Vec<Jid> =
-                seats.iter().filter(|(home, _)| *home == node).map(|(_, jid)| (*jid).clone()).collect();
-            (!to.is_empty()).then(|| Entry::Direct(Box::new(Direct { to, ..direct.clone() })))
+            let to: Vec<Jid> = seats
+                .iter()
+                .filter(|(home, _)| *home == node)
+                .map(|(_, jid)| (*jid).clone())
+                .collect();
+            (!to.is_empty()).then(|| {
+                Entry::Direct(Box::new(Direct {
+                    to,
+                    ..direct.clone()
+                }))
+            })
         });
     }
 
     /// Unlike a notice, this also reaches a follower that is catching up, such as a phone that has hibernated for long.
     pub(super) fn send_to_all(&mut self, stanza: &Stanza) {
-        let seats = self.occupants.values().flat_map(|occupant| occupant.seats());
-        let seats: Vec<_> = seats.map(|seat| (self.home_of(seat), seat.jid.clone())).collect();
+        let seats = self
+            .occupants
+            .values()
+            .flat_map(|occupant| occupant.seats());
+        let seats: Vec<_> = seats
+            .map(|seat| (self.home_of(seat), seat.jid.clone()))
+            .collect();
         for seats in seats.chunks(RECIPIENTS_PER_ENTRY) {
             self.publish_each(|node| {
-                let to: Vec<Jid> =
-                    seats.iter().filter(|(home, _)| *home == node).map(|(_, jid)| jid.clone()).collect();
-                let direct = Direct { to, stanza: stanza.clone(), saved: None, request: None };
+                let to: Vec<Jid> = seats
+                    .iter()
+                    .filter(|(home, _)| *home == node)
+                    .map(|(_, jid)| jid.clone())
+                    .collect();
+                let direct = Direct {
+                    to,
+                    stanza: stanza.clone(),
+                    saved: None,
+                    request: None,
+                };
                 (!direct.to.is_empty()).then(|| Entry::Direct(Box::new(direct)))
             });
         }
     }
 
     /// False: there is no such occupant.
-    pub(super) fn send_to_those(&mut self, which: impl Fn(&Occupant) -> bool, stanza: Stanza) -> bool {
-        let chosen: Vec<_> = self.occupants.values().filter(|occupant| which(occupant)).cloned().collect();
-        let direct = Direct { to: Vec::new(), stanza, saved: None, request: None };
-        chosen.iter().for_each(|occupant| self.send_direct(occupant, &direct));
+    pub(super) fn send_to_those(
+        &mut self,
+        which: impl Fn(&Occupant) -> bool,
+        stanza: Stanza,
+    ) -> bool {
+        let chosen: Vec<_> = self
+            .occupants
+            .values()
+            .filter(|occupant| which(occupant))
+            .cloned()
+            .collect();
+        let direct = Direct {
+            to: Vec::new(),
+            stanza,
+            saved: None,
+            request: None,
+        };
+        chosen
+            .iter()
+            .for_each(|occupant| self.send_direct(occupant, &direct));
         !chosen.is_empty()
     }
 
     /// A request that has no answer when the tenure ends goes to the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
         if self.tenure != Tenure::Over
-            && let Some(home) =
-                self.home(node).filter(|home| home.link.token == token && home.stage != Stage::Detached)
+            && let Some(home) = self
+                .home(node)
+                .filter(|home| home.link.token == token && home.stage != Stage::Detached)
         {
             home.link.push(Entry::Decided(Box::new(outcome)));
         }

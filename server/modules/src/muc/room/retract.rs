@@ -23,7 +23,8 @@ impl Room {
             return Ok(());
         }
         let message = self.accept(actor, request)?;
-        let retracted = Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
+        let retracted =
+            Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
         // Siskin sends the form of XEP-0424 version 0.3, which names the origin id.
         if !stanza.payload.has_ns(ns::RETRACTION)
             && let Some(Reference::Retraction(id)) = Reference::of(stanza)
@@ -40,7 +41,10 @@ impl Room {
             .map(|child| child.element())
             .collect();
         let retract = match &asked[..] {
-            [one] if one.name() == "retract" && one.elements().all(|inner| inner.ns() != ns::MODERATION) => {
+            [one]
+                if one.name() == "retract"
+                    && one.elements().all(|inner| inner.ns() != ns::MODERATION) =>
+            {
                 one
             }
             _ => {
@@ -55,7 +59,9 @@ impl Room {
         };
         if let Some(original) = original {
             if original.sender.bare() != actor.jid.bare() {
-                return Err(StanzaError::forbidden().with_text("only its author retracts a message"));
+                return Err(
+                    StanzaError::forbidden().with_text("only its author retracts a message")
+                );
             }
             self.bury(original, retracted).await?;
         }
@@ -63,8 +69,14 @@ impl Room {
     }
 
     /// The message whose stanza id is the element's `id`.
-    pub(super) async fn find_message(&self, naming: &Element) -> Result<Option<Message>, StanzaError> {
-        match naming.attribute("id").and_then(|id| self.router.stanza_ids.decode(self.number(), id)) {
+    pub(super) async fn find_message(
+        &self,
+        naming: &Element,
+    ) -> Result<Option<Message>, StanzaError> {
+        match naming
+            .attribute("id")
+            .and_then(|id| self.router.stanza_ids.decode(self.number(), id))
+        {
             Some(id) => self.message_with_id(id).await,
             None => Ok(None),
         }
@@ -81,14 +93,27 @@ impl Room {
         if known.is_some() || id > self.log.newest().saved {
             return Ok(known.map(Arc::unwrap_or_clone));
         }
-        let filter = Filter { ids: Some(vec![id]), ..Filter::default() };
-        let saved =
-            self.router.store.archived(self.number(), &filter, End::Oldest, 1).await.map_err(store_away)?;
-        Ok(saved.first().and_then(|saved| Message::read(saved, self.number(), &self.router)))
+        let filter = Filter {
+            ids: Some(vec![id]),
+            ..Filter::default()
+        };
+        let saved = self
+            .router
+            .store
+            .archived(self.number(), &filter, End::Oldest, 1)
+            .await
+            .map_err(store_away)?;
+        Ok(saved
+            .first()
+            .and_then(|saved| Message::read(saved, self.number(), &self.router)))
     }
 
     /// Replaces a message with a tombstone, together with its original and all corrections.
-    pub(super) async fn bury(&mut self, message: Message, retracted: Element) -> Result<(), StanzaError> {
+    pub(super) async fn bury(
+        &mut self,
+        message: Message,
+        retracted: Element,
+    ) -> Result<(), StanzaError> {
         let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
         for version in self.versions_of(message).await? {
             // An author does not cover a moderator's tombstone, nor anybody a retraction.
@@ -114,11 +139,21 @@ impl Room {
         let id = message.mark.id();
         let tombstone = self.draft(&message).stanza;
         if message.mark.unsaved == 0 {
-            self.write(|fence| RoomWrite::Retract { fence, id, tombstone }).await?;
+            self.write(|fence| RoomWrite::Retract {
+                fence,
+                id,
+                tombstone,
+            })
+            .await?;
         }
-        message.stanza = self.router.with_stanza_id(&message.stanza, &self.jid, self.number(), id);
+        message.stanza = self
+            .router
+            .with_stanza_id(&message.stanza, &self.jid, self.number(), id);
         let message = Arc::new(message);
-        self.history.iter_mut().chain([&mut self.log]).for_each(|log| log.replace(&message));
+        self.history
+            .iter_mut()
+            .chain([&mut self.log])
+            .for_each(|log| log.replace(&message));
         self.publish(Entry::Retracted(message));
         Ok(())
     }

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use ahash::HashMap;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
-use meerkat_storage::{ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, Written};
+use meerkat_storage::{
+    ClaimedRoom, Fence, ItemChange, RoomWrite, Store, StoreError, Write, Written,
+};
 use meerkat_telemetry::limit::Bound;
 use tokio::sync::{mpsc, oneshot};
 use xmpp_core::{BareJid, Jid, StanzaError};
@@ -30,17 +32,26 @@ pub struct Claims(mpsc::Sender<(BareJid, oneshot::Sender<Claimed>)>);
 
 impl Claims {
     pub fn start(store: Arc<dyn Store>) -> Claims {
-        let (sender, mut asked) = mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIMED_AT_ONCE);
+        let (sender, mut asked) =
+            mpsc::channel::<(BareJid, oneshot::Sender<Claimed>)>(16 * CLAIMED_AT_ONCE);
         tokio::spawn(async move {
             let mut batch = Vec::new();
             while asked.recv_many(&mut batch, CLAIMED_AT_ONCE).await > 0 {
                 let rooms: Vec<BareJid> = batch.iter().map(|(room, _)| room.clone()).collect();
-                let by_room =
-                    |all: Vec<ClaimedRoom>| all.into_iter().map(|room| (room.jid.clone(), room)).collect();
-                let mut claimed: Result<HashMap<_, _>, _> = store.claim_rooms(&rooms).await.map(by_room);
+                let by_room = |all: Vec<ClaimedRoom>| {
+                    all.into_iter()
+                        .map(|room| (room.jid.clone(), room))
+                        .collect()
+                };
+                let mut claimed: Result<HashMap<_, _>, _> =
+                    store.claim_rooms(&rooms).await.map(by_room);
                 for (room, answer) in batch.drain(..) {
-                    let _ = answer
-                        .send(claimed.as_mut().map(|all| all.remove(&room)).map_err(|error| error.clone()));
+                    let _ = answer.send(
+                        claimed
+                            .as_mut()
+                            .map(|all| all.remove(&room))
+                            .map_err(|error| error.clone()),
+                    );
                 }
             }
         });
@@ -58,15 +69,20 @@ impl Room {
     pub(super) async fn claim(&mut self) -> Result<(), StoreError> {
         let claimed = self.rooms.claims.claim(&self.jid).await?;
         // An account without a record is a user's, of a time when this domain was a served one.
-        if let Some(claimed) =
-            claimed.filter(|claimed| claimed.items.iter().any(|(collection, ..)| collection == ROOM))
-        {
+        if let Some(claimed) = claimed.filter(|claimed| {
+            claimed
+                .items
+                .iter()
+                .any(|(collection, ..)| collection == ROOM)
+        }) {
             let mut guests = Vec::new();
             for (collection, key, value) in &claimed.items {
                 match (collection.as_str(), Jid::parse(key)) {
                     (ROOM, _) => self.record = decode(value)?,
                     (AFFILIATION, Ok(jid)) => self.set_member(jid.bare(), decode(value)?),
-                    (GUEST, Ok(jid)) => guests.push((Seat::new(jid, None), decode::<Guest>(value)?)),
+                    (GUEST, Ok(jid)) => {
+                        guests.push((Seat::new(jid, None), decode::<Guest>(value)?))
+                    }
                     _ => {}
                 }
             }
@@ -90,9 +106,8 @@ impl Room {
 
     pub(super) fn check_may_create(&self, creator: &BareJid) -> Result<(), StanzaError> {
         if self.config().modules.muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
-            return Err(
-                StanzaError::not_allowed().with_text("there is no such room, and you may not make one here")
-            );
+            return Err(StanzaError::not_allowed()
+                .with_text("there is no such room, and you may not make one here"));
         }
         Ok(())
     }
@@ -101,7 +116,9 @@ impl Room {
         let most = self.config().modules.muc.rooms_per_day;
         if !self.rooms.creations.lock().take(creator, most) {
             self.router.metrics.refused(Bound::RoomsPerDay);
-            return Err(busy(&format!("an account makes at most {most} rooms in a day")));
+            return Err(busy(&format!(
+                "an account makes at most {most} rooms in a day"
+            )));
         }
         Ok(())
     }
@@ -116,18 +133,19 @@ impl Room {
         self.check_majority()?;
         self.check_count(&members)?;
         if !self.jid.is_strict() {
-            return Err(
-                StanzaError::jid_malformed().with_text("the room's name has a character that is not allowed")
-            );
+            return Err(StanzaError::jid_malformed()
+                .with_text("the room's name has a character that is not allowed"));
         }
         let store = self.router.store.clone();
-        let alike = BareJid::new(self.jid.local().map(nick::key).as_deref(), self.jid.domain());
+        let alike = BareJid::new(
+            self.jid.local().map(nick::key).as_deref(),
+            self.jid.domain(),
+        );
         if let Some(alike) = alike.ok().filter(|alike| *alike != self.jid)
             && store.account(&alike).await.map_err(store_away)?.is_some()
         {
-            return Err(
-                StanzaError::not_allowed().with_text(format!("the name looks like that of the room {alike}"))
-            );
+            return Err(StanzaError::not_allowed()
+                .with_text(format!("the name looks like that of the room {alike}")));
         }
         creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
         self.remove().await?;
@@ -140,17 +158,21 @@ impl Room {
             Ok(Written::Account(room)) => room,
             Err(conflict @ StoreError::Conflict(_)) => {
                 let secrets = store.secrets(&self.jid).await.map_err(store_away)?;
-                return Err(match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
-                    true => StanzaError::not_allowed().with_text("an account has this address"),
-                    false => self.refusal(conflict),
-                });
+                return Err(
+                    match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
+                        true => StanzaError::not_allowed().with_text("an account has this address"),
+                        false => self.refusal(conflict),
+                    },
+                );
             }
             Err(error) => return Err(self.refusal(error)),
             other => return Err(store_away(other)),
         };
         (self.fence, self.record, self.history) =
             (Some(Fence { room, epoch: 0 }), record, Some(Log::default()));
-        members.into_iter().for_each(|(jid, member)| self.set_member(jid, member));
+        members
+            .into_iter()
+            .for_each(|(jid, member)| self.set_member(jid, member));
         self.publish_state();
         Ok(())
     }
@@ -161,7 +183,13 @@ impl Room {
             let jid = self.jid.clone();
             self.write(|fence| RoomWrite::Remove { fence, jid }).await?;
             (self.fence, self.record, self.members, self.reserved) = Default::default();
-            (self.log, self.history, self.voices, self.applicants, self.invitations) = Default::default();
+            (
+                self.log,
+                self.history,
+                self.voices,
+                self.applicants,
+                self.invitations,
+            ) = Default::default();
         }
         Ok(())
     }
@@ -183,9 +211,12 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_count(members)?;
         let items = items(&record, members).into_iter().chain(more).collect();
-        self.write(|fence| RoomWrite::Change { fence, items }).await?;
+        self.write(|fence| RoomWrite::Change { fence, items })
+            .await?;
         self.record = record;
-        members.iter().for_each(|(jid, member)| self.set_member(jid.clone(), member.clone()));
+        members
+            .iter()
+            .for_each(|(jid, member)| self.set_member(jid.clone(), member.clone()));
         Ok(())
     }
 
@@ -194,12 +225,16 @@ impl Room {
         let known = self.members.get(jid);
         Member {
             affiliation,
-            nick: known.and_then(|known| known.nick.clone()).filter(|_| affiliation >= Affiliation::Member),
+            nick: known
+                .and_then(|known| known.nick.clone())
+                .filter(|_| affiliation >= Affiliation::Member),
             reason: known
                 .filter(|known| known.affiliation == affiliation)
                 .and_then(|known| known.reason.clone()),
             hats: known.map(|known| known.hats.clone()).unwrap_or_default(),
-            offline: known.and_then(|known| known.offline).filter(|_| affiliation >= Affiliation::Member),
+            offline: known
+                .and_then(|known| known.offline)
+                .filter(|_| affiliation >= Affiliation::Member),
             changed: known.map_or(0, |known| known.changed),
             since: known
                 .filter(|known| known.affiliation >= Affiliation::Member)
@@ -211,7 +246,10 @@ impl Room {
     pub(super) async fn store_guests(&mut self) {
         let item = |jid: &Jid| {
             let guest = self.occupant_of(jid).and_then(|occupant| {
-                let (_, presence) = occupant.sessions.iter().find(|(seat, _)| seat.jid == *jid)?;
+                let (_, presence) = occupant
+                    .sessions
+                    .iter()
+                    .find(|(seat, _)| seat.jid == *jid)?;
                 Some(Guest {
                     address: occupant.address.clone(),
                     role: occupant.role,
@@ -223,15 +261,26 @@ impl Room {
         let items: Vec<_> = self.changed_guests.iter().map(item).collect();
         if items.is_empty()
             || !self.exists()
-            || self.write(|fence| RoomWrite::Change { fence, items }).await.is_ok()
+            || self
+                .write(|fence| RoomWrite::Change { fence, items })
+                .await
+                .is_ok()
         {
             self.changed_guests.clear();
         }
     }
 
-    pub(super) async fn write(&mut self, write: impl FnOnce(Fence) -> RoomWrite) -> Result<(), StanzaError> {
+    pub(super) async fn write(
+        &mut self,
+        write: impl FnOnce(Fence) -> RoomWrite,
+    ) -> Result<(), StanzaError> {
         let write = Write::Room(write(self.fence.ok_or_else(StanzaError::item_not_found)?));
-        self.router.store.write(write).await.map(drop).map_err(|error| self.refusal(error))
+        self.router
+            .store
+            .write(write)
+            .await
+            .map(drop)
+            .map_err(|error| self.refusal(error))
     }
 
     /// After a conflict or an in-doubt commit the store may know more of the room than this task does. The task ends
@@ -245,14 +294,15 @@ impl Room {
     }
 
     pub(super) fn check_count(&self, changes: &[(BareJid, Member)]) -> Result<(), StanzaError> {
-        let added =
-            changes.iter().filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid)).count();
+        let added = changes
+            .iter()
+            .filter(|(jid, member)| is_kept(member) && !self.members.contains_key(jid))
+            .count();
         let most = self.config().modules.muc.affiliations;
         if added > 0 && self.members.len() + added > most as usize {
             self.router.metrics.refused(Bound::Affiliations);
-            return Err(
-                StanzaError::not_acceptable().with_text(format!("a room has at most {most} affiliations"))
-            );
+            return Err(StanzaError::not_acceptable()
+                .with_text(format!("a room has at most {most} affiliations")));
         }
         Ok(())
     }
@@ -262,7 +312,12 @@ impl Room {
             self.reserved.remove(&nick::key(&nick));
         }
         if is_kept(&member) {
-            self.reserved.extend(member.nick.as_ref().map(|nick| (nick::key(nick), jid.clone())));
+            self.reserved.extend(
+                member
+                    .nick
+                    .as_ref()
+                    .map(|nick| (nick::key(nick), jid.clone())),
+            );
             self.members.insert(jid, member);
         }
     }
@@ -274,7 +329,11 @@ fn is_kept(member: &Member) -> bool {
 
 fn items(record: &Record, members: &[(BareJid, Member)]) -> Vec<ItemChange> {
     let members = members.iter().map(|(jid, member)| {
-        ItemChange::new(AFFILIATION, jid.as_str(), is_kept(member).then(|| encode(member)))
+        ItemChange::new(
+            AFFILIATION,
+            jid.as_str(),
+            is_kept(member).then(|| encode(member)),
+        )
     });
     record.items().into_iter().chain(members).collect()
 }

@@ -29,7 +29,8 @@ const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
 pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomInbox> {
     let inbox = Arc::new(Inbox::new());
     let (record, members, reserved, occupants, seats, log) = Default::default();
-    let (homes, called, requests, changed_guests, postponed, voices, applicants) = Default::default();
+    let (homes, called, requests, changed_guests, postponed, voices, applicants) =
+        Default::default();
     let room = Room {
         boot: boot_of(router.node(), &router),
         reloads: rooms.reloads(),
@@ -93,7 +94,14 @@ impl Room {
             }
             let due = match self.tenure {
                 _ if !is_sent => Instant::now() + RETRY,
-                Tenure::Unclaimed => Instant::now() + if self.requests.is_empty() { SOON } else { RETRY },
+                Tenure::Unclaimed => {
+                    Instant::now()
+                        + if self.requests.is_empty() {
+                            SOON
+                        } else {
+                            RETRY
+                        }
+                }
                 _ => tidy_due,
             };
             if timer.is_elapsed() || due < timer.deadline() {
@@ -113,7 +121,8 @@ impl Room {
             return;
         }
         self.called.clear();
-        self.call(&self.router.cluster.nodes(), is_light(&self.jid)).await;
+        self.call(&self.router.cluster.nodes(), is_light(&self.jid))
+            .await;
         if self.check_tenure()
             && let Err(error) = self.claim().await
         {
@@ -165,15 +174,27 @@ impl Room {
     /// A client's retry must not share a commit with its original, which it could not find in the archive.
     fn may_repeat_earlier(&self, place: usize, request: &Request) -> bool {
         let is_of_other_session = |earlier: &Request| {
-            earlier.from != request.from && earlier.from.jid.bare_str() == request.from.jid.bare_str()
+            earlier.from != request.from
+                && earlier.from.jid.bare_str() == request.from.jid.bare_str()
         };
         request.is_repeated
-            && self.requests.iter().take(place).any(|(_, earlier)| is_of_other_session(earlier))
+            && self
+                .requests
+                .iter()
+                .take(place)
+                .any(|(_, earlier)| is_of_other_session(earlier))
     }
 
     async fn tidy(&mut self) {
         let now = self.router.now();
-        self.log.trim(if self.is_archived() { 0 } else { self.record.config.history }, now);
+        self.log.trim(
+            if self.is_archived() {
+                0
+            } else {
+                self.record.config.history
+            },
+            now,
+        );
         self.requests.shrink_to_fit();
         for (session, presence) in std::mem::take(&mut self.postponed) {
             self.show_presence(&session, &presence);
@@ -202,11 +223,18 @@ impl Room {
     fn end(&mut self) {
         self.rooms.owned.lock().remove(&self.jid);
         self.router.metrics.rooms.rooms.add(-1);
-        self.router.metrics.rooms.occupants.add(-(self.occupants.len() as i64));
-        self.homes.iter_mut().for_each(|home| home.link.push(Entry::Detached));
+        self.router
+            .metrics
+            .rooms
+            .occupants
+            .add(-(self.occupants.len() as i64));
+        self.homes
+            .iter_mut()
+            .for_each(|home| home.link.push(Entry::Detached));
         self.flush();
         for (from, message) in self.inbox.take() {
-            self.rooms.receive(from, &self.jid, PeerMessage::ToOwner(message), &self.router);
+            self.rooms
+                .receive(from, &self.jid, PeerMessage::ToOwner(message), &self.router);
         }
     }
 }

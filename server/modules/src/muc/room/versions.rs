@@ -12,22 +12,31 @@ const ITEMS: usize = 500;
 impl Room {
     pub(super) fn version_element(&self, since: Option<u64>, until: u64) -> Element {
         let text = |version| version_text(self.number(), version);
-        Element::new("mav", ns::MUC_VERSIONS).attr_opt("since", since.map(text)).attr("until", text(until))
+        Element::new("mav", ns::MUC_VERSIONS)
+            .attr_opt("since", since.map(text))
+            .attr("until", text(until))
     }
 
     /// The messages for a joiner whose `<x/>` asks for them. After a removal they have the whole list, so that nobody learns
     /// who was on it before.
     pub(super) fn affiliations_since(&self, x: &Element, reader: Affiliation) -> Vec<Stanza> {
-        let Some(asked) = x.find("mav", ns::MUC_VERSIONS) else { return Vec::new() };
+        let Some(asked) = x.find("mav", ns::MUC_VERSIONS) else {
+            return Vec::new();
+        };
         if !reader.may_read_lists(self.record.config.non_anonymous) {
             return vec![
-                self.own_message(Type::Error)
-                    .with_child(&StanzaError::forbidden().with_by(self.jid.jid()).to_element()),
+                self.own_message(Type::Error).with_child(
+                    &StanzaError::forbidden()
+                        .with_by(self.jid.jid())
+                        .to_element(),
+                ),
             ];
         }
-        let known = asked
-            .attribute("since")
-            .and_then(|text| text.strip_prefix(&format!("{}-", self.number().0))?.parse().ok());
+        let known = asked.attribute("since").and_then(|text| {
+            text.strip_prefix(&format!("{}-", self.number().0))?
+                .parse()
+                .ok()
+        });
         let mut since =
             known.filter(|version| (self.record.forgotten..=self.record.version).contains(version));
         let is_shown = |member: &Member| {
@@ -41,9 +50,11 @@ impl Room {
             .collect();
         changed.sort_by_key(|(_, member)| member.changed);
         let message = |(number, part): (usize, &[(&BareJid, &Member)])| {
-            let until =
-                changed.get((number + 1) * ITEMS).map_or(self.record.version, |(_, next)| next.changed - 1);
-            let x = Element::new("x", ns::MUC_USER).child(self.version_element(since.replace(until), until));
+            let until = changed
+                .get((number + 1) * ITEMS)
+                .map_or(self.record.version, |(_, next)| next.changed - 1);
+            let x = Element::new("x", ns::MUC_USER)
+                .child(self.version_element(since.replace(until), until));
             self.own_message(Type::None)
                 .with_child(&x.children(part.iter().map(|(jid, member)| item(jid, member))))
         };

@@ -20,8 +20,10 @@ impl Room {
                 // The nick may be another's by now.
                 let visitor = match form.parse::<String>("muc#jid")? {
                     Some(jid) => {
-                        let missing =
-                            || StanzaError::item_not_found().with_text(format!("{jid} is not in the room"));
+                        let missing = || {
+                            StanzaError::item_not_found()
+                                .with_text(format!("{jid} is not in the room"))
+                        };
                         self.occupant_of(&parse_jid(&jid)?).ok_or_else(missing)?
                     }
                     None => self.occupant_named(&form.text("muc#roomnick").unwrap_or_default())?,
@@ -45,7 +47,8 @@ impl Room {
                     |occupant| occupant.role == Role::Moderator,
                     self.own_message(Type::None).with_child(&request),
                 ) {
-                    return Err(StanzaError::recipient_unavailable().with_text("no moderator is in the room"));
+                    return Err(StanzaError::recipient_unavailable()
+                        .with_text("no moderator is in the room"));
                 }
             }
             _ => {}

@@ -51,7 +51,8 @@ type Done = Result<(), StoreError>;
 
 /// The nodes that a client asks for.
 pub fn notified(info: &ClientFeatures) -> impl Iterator<Item = &str> {
-    info.features().filter_map(|feature| feature.strip_suffix("+notify"))
+    info.features()
+        .filter_map(|feature| feature.strip_suffix("+notify"))
 }
 
 impl<'a> Reading<'a> {
@@ -61,8 +62,19 @@ impl<'a> Reading<'a> {
         pubsub: &'a Arc<Pubsub>,
         router: &'a Arc<Router>,
     ) -> Reading<'a> {
-        let names = info.into_iter().flat_map(notified).map(str::to_owned).collect();
-        Reading { listener, names, pubsub, router, notices: Vec::new(), bytes: 0 }
+        let names = info
+            .into_iter()
+            .flat_map(notified)
+            .map(str::to_owned)
+            .collect();
+        Reading {
+            listener,
+            names,
+            pubsub,
+            router,
+            notices: Vec::new(),
+            bytes: 0,
+        }
     }
 
     pub async fn all(mut self, owed: &[Owed]) -> Result<Vec<Notice>, StoreError> {
@@ -73,22 +85,33 @@ impl<'a> Reading<'a> {
                     self.last_items(&self.accounts().await?, names).await?
                 }
                 Owed::LastItemsOf(account) => {
-                    self.last_items(std::slice::from_ref(account), &self.names.clone()).await?
+                    self.last_items(std::slice::from_ref(account), &self.names.clone())
+                        .await?
                 }
                 Owed::LastItem(at) => {
-                    if let Some(node) = Node::find(&*self.router.store, &at.service, &at.name).await?
+                    if let Some(node) =
+                        Node::find(&*self.router.store, &at.service, &at.name).await?
                         && node.config.text(Field::SendLast) != NEVER
                     {
                         self.items(&node, 0, 1).await?;
                     }
                 }
                 Owed::Since(time) => {
-                    self.since(*time, &self.accounts().await?, self.listener.session().is_some()).await?
+                    self.since(
+                        *time,
+                        &self.accounts().await?,
+                        self.listener.session().is_some(),
+                    )
+                    .await?
                 }
                 Owed::OwnSince(time)
-                    if self.pubsub.order.has_event_since(&self.listener.jid.bare(), *time) =>
+                    if self
+                        .pubsub
+                        .order
+                        .has_event_since(&self.listener.jid.bare(), *time) =>
                 {
-                    self.since(*time, &[self.listener.jid.bare()], false).await?
+                    self.since(*time, &[self.listener.jid.bare()], false)
+                        .await?
                 }
                 Owed::OwnSince(_) => {}
             }
@@ -109,15 +132,22 @@ impl<'a> Reading<'a> {
         if let Recipient::ContactOf(account) = &self.listener.recipient {
             return Ok(vec![account.clone()]);
         }
-        let Some(own) = self.account(&self.listener.jid.bare()).await? else { return Ok(Vec::new()) };
-        let seen =
-            own.contacts().iter().filter(|contact| contact.subscription.to()).map(|contact| &contact.jid);
+        let Some(own) = self.account(&self.listener.jid.bare()).await? else {
+            return Ok(Vec::new());
+        };
+        let seen = own
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.to())
+            .map(|contact| &contact.jid);
         let seen = seen.filter(|jid| **jid != own.jid && self.router.is_served(jid.domain()));
         Ok([&own.jid].into_iter().chain(seen).cloned().collect())
     }
 
     async fn own_views(&mut self, names: &BTreeSet<String>) -> Done {
-        let Some(own) = self.account(&self.listener.jid.bare()).await? else { return Ok(()) };
+        let Some(own) = self.account(&self.listener.jid.bare()).await? else {
+            return Ok(());
+        };
         let request = Request::new(self.pubsub, own.jid.clone(), Some(own), self.router);
         for name in [ns::AVATAR_METADATA, ns::BOOKMARKS_LEGACY] {
             if names.contains(name) {
@@ -126,7 +156,8 @@ impl<'a> Reading<'a> {
             }
         }
         if names.contains(ns::BOOKMARKS_LEGACY)
-            && let Some(node) = Node::find(&*self.router.store, &request.service, ns::BOOKMARKS).await?
+            && let Some(node) =
+                Node::find(&*self.router.store, &request.service, ns::BOOKMARKS).await?
         {
             let (view, item) = request.bookmarks_item(&node).await?;
             self.push(Notice::of_stored(&view, &item));
@@ -180,11 +211,19 @@ impl<'a> Reading<'a> {
             .collect();
         hidden.dedup();
         if !hidden.is_empty() {
-            hidden = self.router.store.pubsub().hidden_from(&hidden, &self.listener.jid).await?;
+            hidden = self
+                .router
+                .store
+                .pubsub()
+                .hidden_from(&hidden, &self.listener.jid)
+                .await?;
         }
         for LastItem { node, notice, .. } in wanted {
-            let rights =
-                Rights { affiliation: node.affiliation_of(&viewer), sees_presence: true, ..node.stranger() };
+            let rights = Rights {
+                affiliation: node.affiliation_of(&viewer),
+                sees_presence: true,
+                ..node.stranger()
+            };
             match notice {
                 _ if hidden.contains(&node.at.service) => {}
                 Some(notice) if rights.may_read() => self.push(notice.clone()),
@@ -197,9 +236,17 @@ impl<'a> Reading<'a> {
         Ok(())
     }
 
-    async fn since(&mut self, time: Millis, accounts: &[BareJid], with_subscriptions: bool) -> Done {
+    async fn since(
+        &mut self,
+        time: Millis,
+        accounts: &[BareJid],
+        with_subscriptions: bool,
+    ) -> Done {
         let viewer = self.listener.jid.bare();
-        let mut nodes = Nodes::of(&*self.router.store, NodeFilter::PublishedFor(time, accounts, &viewer));
+        let mut nodes = Nodes::of(
+            &*self.router.store,
+            NodeFilter::PublishedFor(time, accounts, &viewer),
+        );
         while let Some(node) = nodes.next().await? {
             if with_subscriptions || accounts.contains(&node.at.service) {
                 self.items(&node, time, ItemFilter::END).await?;
@@ -208,7 +255,8 @@ impl<'a> Reading<'a> {
                 && node.at.name == ns::BOOKMARKS
                 && self.names.contains(ns::BOOKMARKS_LEGACY)
             {
-                self.own_views(&[ns::BOOKMARKS_LEGACY.to_owned()].into()).await?;
+                self.own_views(&[ns::BOOKMARKS_LEGACY.to_owned()].into())
+                    .await?;
             }
         }
         Ok(())
@@ -222,16 +270,31 @@ impl<'a> Reading<'a> {
         let jid = &self.listener.jid;
         let store = &*self.router.store;
         let owner = self.account(&node.at.service).await?;
-        let own = store.pubsub().subscriptions(node.at.number, Some(&jid.bare())).await?;
-        let is_available = self.listener.session().is_none_or(|session| session.is_available());
+        let own = store
+            .pubsub()
+            .subscriptions(node.at.number, Some(&jid.bare()))
+            .await?;
+        let is_available = self
+            .listener
+            .session()
+            .is_none_or(|session| session.is_available());
         let is_subscribed = own.iter().any(|(subscriber, state)| {
             state == SUBSCRIBED && (subscriber == jid || subscriber.is_bare() && is_available)
         });
-        let rights = node.gate(owner.as_deref(), store).await?.rights_of(jid, is_subscribed);
-        if rights.may_read() && (is_subscribed || rights.sees_presence && self.names.contains(&node.at.name))
+        let rights = node
+            .gate(owner.as_deref(), store)
+            .await?
+            .rights_of(jid, is_subscribed);
+        if rights.may_read()
+            && (is_subscribed || rights.sees_presence && self.names.contains(&node.at.name))
         {
             let living = node.items(self.router.now());
-            let filter = ItemFilter { since: since.max(living.since), newest: true, limit, ..living };
+            let filter = ItemFilter {
+                since: since.max(living.since),
+                newest: true,
+                limit,
+                ..living
+            };
             node.read_items(filter, NODE_BYTES, store)
                 .await?
                 .0

@@ -48,7 +48,12 @@ pub struct Notice {
 
 impl Event {
     pub fn new(node: &Node, time: Millis) -> Event {
-        Event { service: node.at.service.clone(), name: node.at.name.clone(), time, changes: Vec::new() }
+        Event {
+            service: node.at.service.clone(),
+            name: node.at.name.clone(),
+            time,
+            changes: Vec::new(),
+        }
     }
 
     pub fn of_change(
@@ -64,9 +69,11 @@ impl Event {
             event.add(node, subject, sequence, is_told.then_some(child))
         };
         match change.removal {
-            Removal::Items => {
-                add(Subject::AllItems, config.is_set(Field::NotifyRetract), named("purge", node))
-            }
+            Removal::Items => add(
+                Subject::AllItems,
+                config.is_set(Field::NotifyRetract),
+                named("purge", node),
+            ),
             Removal::Contents | Removal::Node => {
                 let redirect = config
                     .moved
@@ -80,35 +87,60 @@ impl Event {
                 )
             }
             Removal::Nothing
-                if change.config.is_some() && change.at.number > 0 && config.is_set(Field::NotifyConfig) =>
+                if change.config.is_some()
+                    && change.at.number > 0
+                    && config.is_set(Field::NotifyConfig) =>
             {
-                let form = config.is_set(Field::DeliverPayloads).then(|| config.public_form());
-                add(Subject::Configuration, true, named("configuration", node).children(form))
+                let form = config
+                    .is_set(Field::DeliverPayloads)
+                    .then(|| config.public_form());
+                add(
+                    Subject::Configuration,
+                    true,
+                    named("configuration", node).children(form),
+                )
             }
             Removal::Nothing => {}
         }
         let tells_retractions = notify || config.is_set(Field::NotifyRetract);
-        for id in
-            change.retract.iter().chain(evicted.iter().filter(|_| tells_retractions || node.max_items() > 1))
-        {
-            let subject = if evicted.is_empty() { subject_of(node, id) } else { Subject::Item(id.clone()) };
+        for id in change.retract.iter().chain(
+            evicted
+                .iter()
+                .filter(|_| tells_retractions || node.max_items() > 1),
+        ) {
+            let subject = if evicted.is_empty() {
+                subject_of(node, id)
+            } else {
+                Subject::Item(id.clone())
+            };
             add(
                 subject,
                 tells_retractions,
-                named("items", node).child(Element::new("retract", ns::PUBSUB_EVENT).attr("id", id)),
+                named("items", node)
+                    .child(Element::new("retract", ns::PUBSUB_EVENT).attr("id", id)),
             );
         }
-        change.numbered(node.counters).for_each(|item| event.add_item(node, &item));
+        change
+            .numbered(node.counters)
+            .for_each(|item| event.add_item(node, &item));
         event
     }
 
     pub fn add_item(&mut self, node: &Node, item: &PubsubItem) {
-        self.add(node, subject_of(node, &item.id), item.sequence, Some(items(node, item)));
+        self.add(
+            node,
+            subject_of(node, &item.id),
+            item.sequence,
+            Some(items(node, item)),
+        );
     }
 
     /// One that was read, and may be old.
     pub fn add_stored(&mut self, node: &Node, item: &PubsubItem) {
-        let message = node.config.is_set(Field::DeliverNotifications).then(|| delayed(node, item));
+        let message = node
+            .config
+            .is_set(Field::DeliverNotifications)
+            .then(|| delayed(node, item));
         self.changes.push(Change {
             subject: subject_of(node, &item.id),
             stamp: (node.at.number, item.sequence),
@@ -120,14 +152,18 @@ impl Event {
         let message = child
             .filter(|_| node.config.is_set(Field::DeliverNotifications))
             .map(|child| message(node, child));
-        self.changes.push(Change { subject, stamp: (node.at.number, sequence), message });
+        self.changes.push(Change {
+            subject,
+            stamp: (node.at.number, sequence),
+            message,
+        });
     }
 }
 
 impl Notice {
     pub fn new(key: Key, stamp: Stamp, name: &str, message: Stanza, time: Millis) -> Notice {
-        let is_bookmark_list =
-            name == ns::BOOKMARKS_LEGACY && message.from.as_ref().is_some_and(|from| !from.is_domain());
+        let is_bookmark_list = name == ns::BOOKMARKS_LEGACY
+            && message.from.as_ref().is_some_and(|from| !from.is_domain());
         Notice {
             key,
             stamp,
@@ -152,7 +188,11 @@ pub fn key_of(node: &Node, item: &PubsubItem) -> Key {
 }
 
 fn subject_of(node: &Node, id: &str) -> Subject {
-    if node.max_items() == 1 { Subject::AllItems } else { Subject::Item(id.to_owned()) }
+    if node.max_items() == 1 {
+        Subject::AllItems
+    } else {
+        Subject::Item(id.to_owned())
+    }
 }
 
 fn named(name: &str, node: &Node) -> Element {
@@ -161,13 +201,17 @@ fn named(name: &str, node: &Node) -> Element {
 
 /// Section 4.3: a node without items and payloads only says that something has happened.
 fn items(node: &Node, item: &PubsubItem) -> Element {
-    let has_item = node.config.is_set(Field::PersistItems) || node.config.is_set(Field::DeliverPayloads);
+    let has_item =
+        node.config.is_set(Field::PersistItems) || node.config.is_set(Field::DeliverPayloads);
     named("items", node).children(has_item.then(|| node.item_element(item, ns::PUBSUB_EVENT)))
 }
 
 fn message(node: &Node, child: Element) -> Stanza {
-    let type_ =
-        if node.config.text(Field::NotificationType) == "normal" { Type::Normal } else { Type::Headline };
+    let type_ = if node.config.text(Field::NotificationType) == "normal" {
+        Type::Normal
+    } else {
+        Type::Headline
+    };
     Stanza::message(type_)
         .with_from(node.at.service.jid())
         .with_id(&random_id())
@@ -175,6 +219,7 @@ fn message(node: &Node, child: Element) -> Stanza {
 }
 
 fn delayed(node: &Node, item: &PubsubItem) -> Stanza {
-    message(node, items(node, item))
-        .with_child(&Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(item.published)))
+    message(node, items(node, item)).with_child(
+        &Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(item.published)),
+    )
 }

@@ -43,18 +43,27 @@ pub struct Gaps {
 
 impl Gaps {
     pub fn open(&self, server: NodeId, since: Millis) {
-        self.open.lock().entry(server).and_modify(|known| *known = since.min(*known)).or_insert(since);
+        self.open
+            .lock()
+            .entry(server)
+            .and_modify(|known| *known = since.min(*known))
+            .or_insert(since);
         self.opened.notify_one();
     }
 
     pub fn open_everywhere(&self, since: Millis, router: &Router) {
-        router.cluster.nodes().iter().for_each(|server| self.open(*server, since));
+        router
+            .cluster
+            .nodes()
+            .iter()
+            .for_each(|server| self.open(*server, since));
     }
 }
 
 pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
-    let Some((started, mut boot)) =
-        router.upgrade().map(|router| (router.now(), router.cluster.this_node().1))
+    let Some((started, mut boot)) = router
+        .upgrade()
+        .map(|router| (router.now(), router.cluster.this_node().1))
     else {
         return;
     };
@@ -63,8 +72,8 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
         let (now, own, gaps) = (router.now(), router.node(), &pubsub.gaps);
         if router.cluster.hears_leader() && router.cluster.nodes().contains(&own) {
             // It was cut off, or stood still. Others may have missed its events, too.
-            let was_away =
-                now > in_touch + pause.as_millis() as Millis + MARGIN || boot != router.cluster.this_node().1;
+            let was_away = now > in_touch + pause.as_millis() as Millis + MARGIN
+                || boot != router.cluster.this_node().1;
             if was_away && !router.is_alone() {
                 gaps.open_everywhere(in_touch, &router);
             }
@@ -77,16 +86,25 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
                 || router.cluster.nodes().contains(server)
                     && !send(*server, &Wire::Other(PeerMessage::CatchUp(*since)), &router)
         });
-        let second = again.take_if(|(_, due)| *due <= now || first.is_some()).map(|(since, _)| since);
+        let second = again
+            .take_if(|(_, due)| *due <= now || first.is_some())
+            .map(|(since, _)| since);
         if let Some(since) = first.into_iter().chain(second).min() {
-            match pubsub.catch_up(since.saturating_sub(BEFORE).max(started), &router).await {
+            match pubsub
+                .catch_up(since.saturating_sub(BEFORE).max(started), &router)
+                .await
+            {
                 Ok(()) => again = first.map(|since| (since, now + AGAIN)),
                 Err(_) => gaps.open(own, since),
             }
             // A long read is no absence.
             in_touch += router.now().saturating_sub(now);
         }
-        pause = if router.is_alone() && again.is_none() { WATCH_ALONE_EVERY } else { WATCH_EVERY };
+        pause = if router.is_alone() && again.is_none() {
+            WATCH_ALONE_EVERY
+        } else {
+            WATCH_EVERY
+        };
         let opened = gaps.opened.clone();
         drop((pubsub, router));
         sleep(WATCH_EVERY).await;
@@ -98,32 +116,55 @@ impl Pubsub {
     /// The others read for its items when they declare it down, and no more until it is back, which it may never be.
     pub(in crate::pubsub) fn is_cut_off(&self, router: &Router) -> bool {
         let patience = Millis::from(self.config.load().cluster.node_timeout_ms);
-        !router.cluster.hears_leader() && router.now() > self.gaps.in_touch.load(Ordering::Relaxed) + patience
+        !router.cluster.hears_leader()
+            && router.now() > self.gaps.in_touch.load(Ordering::Relaxed) + patience
     }
 
     /// A server has gone, perhaps between a commit and its event, and with the remote resources that it served.
     pub fn recover(&self, router: &Arc<Router>) {
         self.gaps.open(
             router.node(),
-            router.now().saturating_sub(self.config.load().cluster.node_timeout_ms.into()),
+            router
+                .now()
+                .saturating_sub(self.config.load().cluster.node_timeout_ms.into()),
         );
         tokio::spawn(probe_remote_contacts(router.clone()));
     }
 
-    async fn catch_up(self: &Arc<Self>, since: Millis, router: &Arc<Router>) -> Result<(), StoreError> {
+    async fn catch_up(
+        self: &Arc<Self>,
+        since: Millis,
+        router: &Arc<Router>,
+    ) -> Result<(), StoreError> {
         self.cache.forget_all_last_items();
         let store = router.store.pubsub();
         let mut nodes = Nodes::of(&*router.store, NodeFilter::PublishedSince(since));
         while let Some(node) = nodes.next().await? {
             // A later item may be under a stricter access model.
-            let living = ItemFilter { before: node.counters.sequence + 1, ..node.items(router.now()) };
+            let living = ItemFilter {
+                before: node.counters.sequence + 1,
+                ..node.items(router.now())
+            };
             let mut recent = store
-                .find_items(ItemFilter { since: since.max(living.since), with_payloads: false, ..living })
+                .find_items(ItemFilter {
+                    since: since.max(living.since),
+                    with_payloads: false,
+                    ..living
+                })
                 .await?;
-            recent.retain(|item| !self.order.has_heard(key_of(&node, item), (node.at.number, item.sequence)));
+            recent.retain(|item| {
+                !self
+                    .order
+                    .has_heard(key_of(&node, item), (node.at.number, item.sequence))
+            });
             let missed: Vec<String> = recent.into_iter().map(|item| item.id).collect();
             for ids in missed.chunks(ITEMS_AT_ONCE) {
-                let items = store.find_items(ItemFilter { ids: Some(ids), ..living }).await?;
+                let items = store
+                    .find_items(ItemFilter {
+                        ids: Some(ids),
+                        ..living
+                    })
+                    .await?;
                 let mut event = Event::new(&node, since);
                 items.iter().for_each(|item| event.add_stored(&node, item));
                 self.deliver_late(&node, &event, router).await?;
@@ -140,10 +181,16 @@ impl Pubsub {
     ) -> Result<(), StoreError> {
         let owner = router.accounts.find(&node.at.service).get().await?;
         let audience = self.audience(node, owner.as_deref(), router).await?;
-        self.deliver(event, &audience, router.cluster.owner_node(&node.at.service) == router.node(), router);
+        self.deliver(
+            event,
+            &audience,
+            router.cluster.owner_node(&node.at.service) == router.node(),
+            router,
+        );
         if owner.is_some() && node.at.name == ns::BOOKMARKS {
-            let (event, audience) =
-                Request::new(self, node.at.service.clone(), owner, router).bookmarks_event(node).await?;
+            let (event, audience) = Request::new(self, node.at.service.clone(), owner, router)
+                .bookmarks_event(node)
+                .await?;
             self.deliver(&event, &audience, false, router);
         }
         Ok(())
@@ -154,8 +201,10 @@ impl Pubsub {
 async fn probe_remote_contacts(router: Arc<Router>) {
     let (mut accounts, mut probes) = (HashSet::default(), 0);
     for session in router.sessions.all() {
-        let Some(own) =
-            session.info.load_full().filter(|own| session.is_available() && accounts.insert(own.number))
+        let Some(own) = session
+            .info
+            .load_full()
+            .filter(|own| session.is_available() && accounts.insert(own.number))
         else {
             continue;
         };

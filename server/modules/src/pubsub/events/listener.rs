@@ -81,11 +81,19 @@ enum Step {
 
 impl Listener {
     pub fn new(jid: Jid, recipient: Recipient) -> Arc<Listener> {
-        Arc::new(Listener { jid, recipient, state: Mutex::default() })
+        Arc::new(Listener {
+            jid,
+            recipient,
+            state: Mutex::default(),
+        })
     }
 
     pub fn session(&self) -> Option<&Arc<Session>> {
-        if let Recipient::Session(session) = &self.recipient { Some(session) } else { None }
+        if let Recipient::Session(session) = &self.recipient {
+            Some(session)
+        } else {
+            None
+        }
     }
 
     /// Only if its client has the feature. Gives the number of notices that are for it.
@@ -97,7 +105,8 @@ impl Listener {
         router: &Arc<Router>,
     ) -> usize {
         let state = &mut *self.state.lock();
-        if feature.is_some_and(|feature| !state.info.as_ref().is_some_and(|info| info.has(feature))) {
+        if feature.is_some_and(|feature| !state.info.as_ref().is_some_and(|info| info.has(feature)))
+        {
             return 0;
         }
         for notice in notices {
@@ -108,7 +117,11 @@ impl Listener {
             }
             let backlog = self.backlog(state, pubsub, router);
             let has_room = backlog.growth <= QUEUE_BYTES && backlog.missed_since.is_none();
-            let since = if has_room { &mut backlog.queued_since } else { &mut backlog.missed_since };
+            let since = if has_room {
+                &mut backlog.queued_since
+            } else {
+                &mut backlog.missed_since
+            };
             *since = Some(since.unwrap_or(Millis::MAX).min(notice.delivery.time));
             if has_room {
                 backlog.growth += notice.delivery.bytes as usize;
@@ -119,7 +132,8 @@ impl Listener {
     }
 
     pub fn owe(self: &Arc<Self>, owed: Owed, pubsub: &Arc<Pubsub>, router: &Arc<Router>) {
-        self.backlog(&mut self.state.lock(), pubsub, router).owe(owed);
+        self.backlog(&mut self.state.lock(), pubsub, router)
+            .owe(owed);
     }
 
     pub fn backlog<'a>(
@@ -141,7 +155,11 @@ impl Listener {
                 Step::End => return,
                 Step::Read(owed, info) => self.pay(&owed, info, &pubsub, &router).await,
                 Step::Wait { has_moved } => {
-                    pause = if has_moved { SHORTEST_PAUSE } else { LONGEST_PAUSE.min(pause * 2) };
+                    pause = if has_moved {
+                        SHORTEST_PAUSE
+                    } else {
+                        LONGEST_PAUSE.min(pause * 2)
+                    };
                     tokio::time::sleep(pause).await;
                 }
             }
@@ -150,7 +168,9 @@ impl Listener {
 
     fn next_step(self: &Arc<Self>, router: &Router) -> Step {
         let state = &mut *self.state.lock();
-        let Some(backlog) = state.backlog.as_mut().filter(|_| !self.is_gone()) else { return Step::End };
+        let Some(backlog) = state.backlog.as_mut().filter(|_| !self.is_gone()) else {
+            return Step::End;
+        };
         // The first read comes before any event: it finds those out that are older than what another server gave.
         if backlog.owed.is_empty() || !backlog.paying.is_empty() {
             let taken = backlog
@@ -159,13 +179,21 @@ impl Listener {
                 .take_while(|notice| self.offer(notice, &mut state.shown, router))
                 .count();
             backlog.growth = backlog.growth.saturating_sub(
-                backlog.queue.drain(..taken).map(|notice| notice.delivery.bytes as usize).sum(),
+                backlog
+                    .queue
+                    .drain(..taken)
+                    .map(|notice| notice.delivery.bytes as usize)
+                    .sum(),
             );
             if !backlog.queue.is_empty() {
-                return Step::Wait { has_moved: taken > 0 };
+                return Step::Wait {
+                    has_moved: taken > 0,
+                };
             }
             backlog.growth = 0;
-            backlog.owed.extend(backlog.missed_since.take().map(Owed::Since));
+            backlog
+                .owed
+                .extend(backlog.missed_since.take().map(Owed::Since));
         }
         backlog.paying = std::mem::take(&mut backlog.owed);
         if backlog.paying.is_empty() {
@@ -177,7 +205,10 @@ impl Listener {
 
     /// A remote one is gone when only its task has it.
     fn is_gone(self: &Arc<Self>) -> bool {
-        self.session().map_or(Arc::strong_count(self) == 1, |session| session.ended().is_some())
+        self.session()
+            .map_or(Arc::strong_count(self) == 1, |session| {
+                session.ended().is_some()
+            })
     }
 
     /// Waits for a store that is away.
@@ -204,21 +235,33 @@ impl Listener {
     /// Of an item that was read and also came as an event meanwhile, the newer stays.
     fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, now: Millis) {
         let is_ahead = |notice: &Notice| {
-            notice.delivery.time + UNDER_WAY > now && !pubsub.order.has_heard(notice.key, notice.stamp)
+            notice.delivery.time + UNDER_WAY > now
+                && !pubsub.order.has_heard(notice.key, notice.stamp)
         };
-        let read: Vec<_> = read.into_iter().map(|notice| (is_ahead(&notice), notice)).collect();
+        let read: Vec<_> = read
+            .into_iter()
+            .map(|notice| (is_ahead(&notice), notice))
+            .collect();
         let state = &mut *self.state.lock();
-        let Some(backlog) = &mut state.backlog else { return };
-        let mut known: HashMap<u64, Stamp> =
-            backlog.queue.iter().map(|notice| (notice.key.subject, notice.stamp)).collect();
+        let Some(backlog) = &mut state.backlog else {
+            return;
+        };
+        let mut known: HashMap<u64, Stamp> = backlog
+            .queue
+            .iter()
+            .map(|notice| (notice.key.subject, notice.stamp))
+            .collect();
         let (mut fresh, mut stamps) = (Vec::new(), HashMap::default());
         for (is_ahead, notice) in read {
             // The same item may be owed once more, and an older one never.
-            if covers(&known, &notice) || state.ahead.get(&notice.key.subject) > Some(&notice.stamp) {
+            if covers(&known, &notice) || state.ahead.get(&notice.key.subject) > Some(&notice.stamp)
+            {
                 continue;
             }
             let entry = (notice.key.subject, notice.stamp);
-            state.ahead.extend((is_ahead && state.ahead.len() < ENTRIES).then_some(entry));
+            state
+                .ahead
+                .extend((is_ahead && state.ahead.len() < ENTRIES).then_some(entry));
             known.extend([entry]);
             stamps.extend([entry]);
             fresh.push(notice);
@@ -226,7 +269,10 @@ impl Listener {
         backlog.queue.retain(|notice| !covers(&stamps, notice));
         backlog.queue.extend(fresh);
         // Each node's items come in their order.
-        backlog.queue.make_contiguous().sort_by_key(|notice| notice.stamp);
+        backlog
+            .queue
+            .make_contiguous()
+            .sort_by_key(|notice| notice.stamp);
     }
 
     /// False: it has no room now.
@@ -234,7 +280,9 @@ impl Listener {
         let message = &notice.delivery.stanza;
         let session = match &self.recipient {
             Recipient::Session(session) => session,
-            Recipient::ContactOf(account) if router.is_route_stalled(account.domain(), self.jid.domain()) => {
+            Recipient::ContactOf(account)
+                if router.is_route_stalled(account.domain(), self.jid.domain()) =>
+            {
                 return false;
             }
             Recipient::ContactOf(_) => {
@@ -263,5 +311,8 @@ impl Backlog {
 
 fn covers(stamps: &HashMap<u64, Stamp>, notice: &Notice) -> bool {
     !stamps.is_empty()
-        && stamps.get(&notice.key.subject).max(stamps.get(&notice.key.node)) >= Some(&notice.stamp)
+        && stamps
+            .get(&notice.key.subject)
+            .max(stamps.get(&notice.key.node))
+            >= Some(&notice.stamp)
 }

@@ -69,22 +69,50 @@ impl Pubsub {
     ) -> Result<Audience, StoreError> {
         let gate = node.gate(owner, &*router.store).await?;
         let subscribers = self.cache.subscribers(node, router).await?;
-        let subscribers =
-            subscribers.iter().filter(|jid| gate.rights_of(jid, true).may_read()).cloned().collect();
-        let Some(owner) = owner else { return Ok(Audience { subscribers, ..Audience::default() }) };
-        let contacts =
-            owner.contacts().iter().filter(|contact| contact.subscription.from()).map(|contact| &contact.jid);
-        let contacts =
-            contacts.filter(|jid| **jid != owner.jid && gate.rights(&jid.jid(), true, false).may_read());
-        let except = owner.blocked.iter().filter(|jid| jid.is_full() && owner.blocks(jid)).cloned().collect();
-        Ok(Audience { contacts: contacts.chain([&owner.jid]).cloned().collect(), subscribers, except })
+        let subscribers = subscribers
+            .iter()
+            .filter(|jid| gate.rights_of(jid, true).may_read())
+            .cloned()
+            .collect();
+        let Some(owner) = owner else {
+            return Ok(Audience {
+                subscribers,
+                ..Audience::default()
+            });
+        };
+        let contacts = owner
+            .contacts()
+            .iter()
+            .filter(|contact| contact.subscription.from())
+            .map(|contact| &contact.jid);
+        let contacts = contacts
+            .filter(|jid| **jid != owner.jid && gate.rights(&jid.jid(), true, false).may_read());
+        let except = owner
+            .blocked
+            .iter()
+            .filter(|jid| jid.is_full() && owner.blocks(jid))
+            .cloned()
+            .collect();
+        Ok(Audience {
+            contacts: contacts.chain([&owner.jid]).cloned().collect(),
+            subscribers,
+            except,
+        })
     }
 
-    pub(super) fn announce(self: &Arc<Self>, event: &Event, audience: &Audience, router: &Arc<Router>) {
+    pub(super) fn announce(
+        self: &Arc<Self>,
+        event: &Event,
+        audience: &Audience,
+        router: &Arc<Router>,
+    ) {
         for server in other_servers(router) {
             let mut audience = Cow::Borrowed(audience);
             if audience.subscribers.len() > NAMED_SUBSCRIBERS {
-                audience.to_mut().subscribers.retain(|jid| router.nodes_of(&jid.bare()).contains(&server));
+                audience
+                    .to_mut()
+                    .subscribers
+                    .retain(|jid| router.nodes_of(&jid.bare()).contains(&server));
             }
             if !send(server, &Wire::Event(Cow::Borrowed(event), audience), router) {
                 self.gaps.open(server, event.time);
@@ -96,7 +124,10 @@ impl Pubsub {
     /// To all servers, this one too.
     pub(super) fn broadcast(self: &Arc<Self>, message: PeerMessage, router: &Arc<Router>) {
         let message = Wire::Other(message);
-        for server in other_servers(router).into_iter().filter(|server| !send(*server, &message, router)) {
+        for server in other_servers(router)
+            .into_iter()
+            .filter(|server| !send(*server, &message, router))
+        {
             self.gaps.open(server, router.now());
         }
         self.handle(message, router);
@@ -114,24 +145,34 @@ impl Pubsub {
             Wire::Event(event, audience) => self.deliver(&event, &audience, false, router),
             Wire::Other(PeerMessage::Forget(account)) => self.cache.forget_last_items(&account),
             Wire::Other(PeerMessage::CatchUp(since)) => self.gaps.open(router.node(), since),
-            Wire::Other(PeerMessage::Unlisten(jid, account)) => self.listeners.remove_remote(&jid, &account),
+            Wire::Other(PeerMessage::Unlisten(jid, account)) => {
+                self.listeners.remove_remote(&jid, &account)
+            }
             Wire::Other(PeerMessage::Owe(jid, service, owed)) => {
                 let mut listeners = Vec::new();
                 match owed {
                     Owed::LastItem(_) if router.is_served(jid.domain()) => {
                         listeners = self.listeners.of_subscriber(&jid, router)
                     }
-                    _ => self
-                        .listeners
-                        .each_of(&[jid.bare()], &service, |listener| listeners.push(listener.clone())),
+                    _ => self.listeners.each_of(&[jid.bare()], &service, |listener| {
+                        listeners.push(listener.clone())
+                    }),
                 }
-                listeners.iter().for_each(|listener| listener.owe(owed.clone(), self, router));
+                listeners
+                    .iter()
+                    .for_each(|listener| listener.owe(owed.clone(), self, router));
             }
         }
     }
 
     /// One server, the origin, tells subscribers on other servers and components.
-    fn deliver(self: &Arc<Self>, event: &Event, audience: &Audience, is_origin: bool, router: &Arc<Router>) {
+    fn deliver(
+        self: &Arc<Self>,
+        event: &Event,
+        audience: &Audience,
+        is_origin: bool,
+        router: &Arc<Router>,
+    ) {
         self.cache.forget_last_items(&event.service);
         // Order is decided under the lock under which mailboxes are filled (delivery: item-order).
         let mut order = self.order.lock(&event.service);
@@ -140,7 +181,8 @@ impl Pubsub {
         for jid in &audience.subscribers {
             if router.is_served(jid.domain()) {
                 for listener in self.listeners.of_subscriber(jid, router) {
-                    if !audience.except.contains(&listener.jid) && told.insert(listener.jid.clone()) {
+                    if !audience.except.contains(&listener.jid) && told.insert(listener.jid.clone())
+                    {
                         count += listener.give(&notices, None, self, router);
                     }
                 }
@@ -152,23 +194,33 @@ impl Pubsub {
             }
         }
         let feature = format!("{}+notify", event.name);
-        self.listeners.each_of(&audience.contacts, &event.service, |listener| {
-            let is_told =
-                !told.is_empty() && (told.contains(&listener.jid) || told.contains(&listener.jid.to_bare()));
-            if !is_told && !audience.except.contains(&listener.jid) {
-                count += listener.give(&notices, Some(&feature), self, router);
-            }
-        });
+        self.listeners
+            .each_of(&audience.contacts, &event.service, |listener| {
+                let is_told = !told.is_empty()
+                    && (told.contains(&listener.jid) || told.contains(&listener.jid.to_bare()));
+                if !is_told && !audience.except.contains(&listener.jid) {
+                    count += listener.give(&notices, Some(&feature), self, router);
+                }
+            });
         drop(order);
         router.metrics.pubsub.events.add(count as u64);
         if event.name == ns::AVATAR_METADATA && !router.sessions_of(&event.service).is_empty() {
-            tokio::spawn(self.clone().show_new_avatar(event.service.clone(), router.clone()));
+            tokio::spawn(
+                self.clone()
+                    .show_new_avatar(event.service.clone(), router.clone()),
+            );
         }
     }
 }
 
 fn other_servers(router: &Router) -> Vec<NodeId> {
-    router.cluster.nodes().iter().copied().filter(|server| *server != router.node()).collect()
+    router
+        .cluster
+        .nodes()
+        .iter()
+        .copied()
+        .filter(|server| *server != router.node())
+        .collect()
 }
 
 fn send(server: NodeId, message: &Wire, router: &Router) -> bool {

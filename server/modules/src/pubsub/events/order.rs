@@ -58,7 +58,9 @@ impl Order {
     }
 
     pub fn clear(&self) {
-        self.0.iter().for_each(|shard| *shard.lock() = Heard::default());
+        self.0
+            .iter()
+            .for_each(|shard| *shard.lock() = Heard::default());
     }
 
     pub fn has_heard(&self, key: Key, stamp: Stamp) -> bool {
@@ -84,16 +86,16 @@ impl Heard {
             if self.young.len() >= ENTRIES {
                 self.old = std::mem::take(&mut self.young);
             }
-            self.young.extend([(key.subject, change.stamp), (key.service, (0, now))]);
+            self.young
+                .extend([(key.subject, change.stamp), (key.service, (0, now))]);
             self.young.extend(
                 (!is_overtaken && change.subject != Subject::Configuration)
                     .then_some((key.newest(), change.stamp)),
             );
             notices.extend(
-                change
-                    .message
-                    .clone()
-                    .map(|message| Notice::new(key, change.stamp, &event.name, message, event.time)),
+                change.message.clone().map(|message| {
+                    Notice::new(key, change.stamp, &event.name, message, event.time)
+                }),
             );
         }
         notices
@@ -129,12 +131,21 @@ mod tests {
             (item("a"), (1, 4), false, "twice"),
             (item("a"), (1, 2), false, "older"),
             (item("b"), (1, 3), true, "another item"),
-            (Subject::AllItems, (1, 1), false, "a purge behind a newer item"),
+            (
+                Subject::AllItems,
+                (1, 1),
+                false,
+                "a purge behind a newer item",
+            ),
             (Subject::AllItems, (1, 9), true, "a purge"),
             (item("c"), (1, 8), false, "purged"),
             (item("a"), (2, 2), true, "the node was made again"),
         ] {
-            let changes = vec![Change { subject, stamp, message: Some(Stanza::message(Type::Headline)) }];
+            let changes = vec![Change {
+                subject,
+                stamp,
+                message: Some(Stanza::message(Type::Headline)),
+            }];
             let event = Event {
                 service: BareJid::parse("juliet@localhost").expect("an address"),
                 name: "node".into(),

@@ -47,12 +47,21 @@ struct Carried {
 impl Default for Listeners {
     fn default() -> Listeners {
         let remote = RwLock::new(LruCache::unbounded_with_hasher(RandomState::new()));
-        Listeners { by_account: RwLock::default(), remote, readers: Semaphore::new(READERS) }
+        Listeners {
+            by_account: RwLock::default(),
+            remote,
+            readers: Semaphore::new(READERS),
+        }
     }
 }
 
 impl Listeners {
-    pub fn each_of(&self, contacts: &[BareJid], account: &BareJid, mut act: impl FnMut(&Arc<Listener>)) {
+    pub fn each_of(
+        &self,
+        contacts: &[BareJid],
+        account: &BareJid,
+        mut act: impl FnMut(&Arc<Listener>),
+    ) {
         let (local, remote) = (self.by_account.read(), self.remote.read());
         for contact in contacts {
             local
@@ -78,9 +87,12 @@ impl Listeners {
         self.find(session).unwrap_or_else(|| {
             let mut all = self.by_account.write();
             find_in(&all, session).unwrap_or_else(|| {
-                let listener = Listener::new(session.jid.clone(), Recipient::Session(session.clone()));
+                let listener =
+                    Listener::new(session.jid.clone(), Recipient::Session(session.clone()));
                 if session.ended().is_none() {
-                    all.entry(session.jid.bare()).or_default().push(listener.clone());
+                    all.entry(session.jid.bare())
+                        .or_default()
+                        .push(listener.clone());
                 }
                 listener
             })
@@ -121,7 +133,10 @@ fn find_in(all: &HashMap<BareJid, Resources>, session: &Session) -> Option<Arc<L
 impl Pubsub {
     /// The session has become available, or its capabilities are known.
     pub fn listen(self: &Arc<Self>, session: &Arc<Session>, router: &Arc<Router>) {
-        if let Some(info) = self.capabilities.of(session.id).filter(|_| session.is_available())
+        if let Some(info) = self
+            .capabilities
+            .of(session.id)
+            .filter(|_| session.is_available())
             && (notified(&info).next().is_some() || self.listeners.find(session).is_some())
         {
             self.set_capabilities(&self.listeners.of(session), info, router);
@@ -148,15 +163,23 @@ impl Pubsub {
         router: &Arc<Router>,
     ) {
         let state = &mut *listener.state.lock();
-        if state.info.as_ref().is_some_and(|before| Arc::ptr_eq(before, &info)) {
+        if state
+            .info
+            .as_ref()
+            .is_some_and(|before| Arc::ptr_eq(before, &info))
+        {
             return;
         }
         let before = state.info.replace(info.clone());
         let known: BTreeSet<&str> = before.as_deref().into_iter().flat_map(notified).collect();
-        let new: BTreeSet<String> =
-            notified(&info).filter(|name| !known.contains(name)).map(str::to_owned).collect();
+        let new: BTreeSet<String> = notified(&info)
+            .filter(|name| !known.contains(name))
+            .map(str::to_owned)
+            .collect();
         if let Some(since) = state.resumed_since.take() {
-            listener.backlog(state, self, router).owe(Owed::Since(since));
+            listener
+                .backlog(state, self, router)
+                .owe(Owed::Since(since));
         } else if !new.is_empty() {
             let backlog = listener.backlog(state, self, router);
             backlog.owe(Owed::LastItems(new));
@@ -178,12 +201,22 @@ impl Pubsub {
         let mut all = self.listeners.by_account.write();
         let account = session.jid.bare();
         let mut resources = all.remove(&account).unwrap_or_default();
-        resources.retain(|listener| listener.session().is_some_and(|other| other.id != session.id));
+        resources.retain(|listener| {
+            listener
+                .session()
+                .is_some_and(|other| other.id != session.id)
+        });
         all.extend((!resources.is_empty()).then_some((account, resources)));
     }
 
     /// A contact on another server shows an account its presence. The capabilities in it are told later.
-    pub fn hear_remote(self: &Arc<Self>, jid: &Jid, account: &BareJid, type_: Type, router: &Arc<Router>) {
+    pub fn hear_remote(
+        self: &Arc<Self>,
+        jid: &Jid,
+        account: &BareJid,
+        type_: Type,
+        router: &Arc<Router>,
+    ) {
         let comes = type_ == Type::None && self.listeners.find_remote(jid, account).is_none();
         if comes || matches!(type_, Type::Unavailable | Type::Error) {
             self.broadcast(PeerMessage::Unlisten(jid.clone(), account.clone()), router);
@@ -192,7 +225,10 @@ impl Pubsub {
             let mut all = self.listeners.remote.write();
             let resources = all.get_or_insert_mut((account.clone(), jid.bare()), Resources::new);
             resources.truncate(REMOTE_RESOURCES - 1);
-            resources.insert(0, Listener::new(jid.clone(), Recipient::ContactOf(account.clone())));
+            resources.insert(
+                0,
+                Listener::new(jid.clone(), Recipient::ContactOf(account.clone())),
+            );
             if all.len() > REMOTE_CONTACTS {
                 all.pop_lru();
             }
@@ -203,7 +239,11 @@ impl Pubsub {
         let listener = self.listeners.find(session)?;
         let state = listener.state.lock();
         let had_last_items = state.info.is_some() || state.resumed_since.is_some();
-        let mut carried = Carried { had_last_items, shown: state.shown.clone(), missed_since: None };
+        let mut carried = Carried {
+            had_last_items,
+            shown: state.shown.clone(),
+            missed_since: None,
+        };
         let mut times = vec![state.resumed_since];
         if let Some(backlog) = &state.backlog {
             times.extend([backlog.queued_since, backlog.missed_since]);
@@ -219,12 +259,25 @@ impl Pubsub {
     }
 
     /// Events of the seconds of its move may have found it on neither server.
-    pub fn resume(self: &Arc<Self>, session: &Arc<Session>, carried: Option<&str>, router: &Arc<Router>) {
-        let carried: Carried = carried.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
-        let since = carried.missed_since.unwrap_or(Millis::MAX).min(router.now().saturating_sub(MARGIN));
+    pub fn resume(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        carried: Option<&str>,
+        router: &Arc<Router>,
+    ) {
+        let carried: Carried = carried
+            .and_then(|json| serde_json::from_str(json).ok())
+            .unwrap_or_default();
+        let since = carried
+            .missed_since
+            .unwrap_or(Millis::MAX)
+            .min(router.now().saturating_sub(MARGIN));
         let listener = self.listeners.of(session);
         let state = &mut *listener.state.lock();
-        (state.shown, state.resumed_since) = (carried.shown, carried.had_last_items.then_some(since));
-        listener.backlog(state, self, router).owe(Owed::Since(since));
+        (state.shown, state.resumed_since) =
+            (carried.shown, carried.had_last_items.then_some(since));
+        listener
+            .backlog(state, self, router)
+            .owe(Owed::Since(since));
     }
 }

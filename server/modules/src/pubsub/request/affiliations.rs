@@ -46,19 +46,34 @@ impl Request {
                     entries.push(affiliation(ns::PUBSUB, None, own).attr("node", &node.at.name))
                 }
                 _ => {
-                    let own =
-                        store.pubsub().subscriptions(node.at.number, Some(&sender)).await.map_err(away)?;
+                    let own = store
+                        .pubsub()
+                        .subscriptions(node.at.number, Some(&sender))
+                        .await
+                        .map_err(away)?;
                     entries.extend(own.iter().map(|(jid, state)| {
                         subscription(ns::PUBSUB, jid, Some(state)).attr("node", &node.at.name)
                     }));
                 }
             }
-            bytes += entries[before..].iter().map(|entry| entry.to_xml().len() as u64).sum::<u64>();
+            bytes += entries[before..]
+                .iter()
+                .map(|entry| entry.to_xml().len() as u64)
+                .sum::<u64>();
         }
-        if entries.is_empty() && self.owner.as_ref().is_some_and(|owner| !owner.shows_presence_to(&sender)) {
+        if entries.is_empty()
+            && self
+                .owner
+                .as_ref()
+                .is_some_and(|owner| !owner.shows_presence_to(&sender))
+        {
             return Err(StanzaError::service_unavailable());
         }
-        Ok(Some(Element::new(action.name(), ns::PUBSUB).attr_opt("node", name).children(entries)))
+        Ok(Some(
+            Element::new(action.name(), ns::PUBSUB)
+                .attr_opt("node", name)
+                .children(entries),
+        ))
     }
 
     /// A node's, for its owners.
@@ -71,20 +86,39 @@ impl Request {
         let page = Page::within(query, ENTRIES)?;
         let mut all: Vec<(String, Element)> = if action.name() == "affiliations" {
             node.all_affiliations()
-                .map(|(jid, its)| (jid.to_string(), affiliation(ns::PUBSUB_OWNER, Some(jid), its)))
+                .map(|(jid, its)| {
+                    (
+                        jid.to_string(),
+                        affiliation(ns::PUBSUB_OWNER, Some(jid), its),
+                    )
+                })
                 .collect()
         } else {
-            let all = self.router.store.pubsub().subscriptions(node.at.number, None).await.map_err(away)?;
+            let all = self
+                .router
+                .store
+                .pubsub()
+                .subscriptions(node.at.number, None)
+                .await
+                .map_err(away)?;
             all.iter()
-                .map(|(jid, state)| (jid.to_string(), subscription(ns::PUBSUB_OWNER, jid, Some(state))))
+                .map(|(jid, state)| {
+                    (
+                        jid.to_string(),
+                        subscription(ns::PUBSUB_OWNER, jid, Some(state)),
+                    )
+                })
                 .collect()
         };
         all.sort_by(|one, other| one.0.cmp(&other.0));
         let has_set = page.is_asked_for || all.len() > page.max;
         let (entries, set) = page.cut(all);
-        let list =
-            Element::new(action.name(), ns::PUBSUB_OWNER).attr("node", &node.at.name).children(entries);
-        Ok(Element::new("pubsub", ns::PUBSUB_OWNER).child(list).children(has_set.then_some(set)))
+        let list = Element::new(action.name(), ns::PUBSUB_OWNER)
+            .attr("node", &node.at.name)
+            .children(entries);
+        Ok(Element::new("pubsub", ns::PUBSUB_OWNER)
+            .child(list)
+            .children(has_set.then_some(set)))
     }
 
     /// All or none.
@@ -94,7 +128,8 @@ impl Request {
             if let Some(word) = entry.attribute("affiliation") {
                 wanted.insert(
                     jid_in(entry)?.bare(),
-                    word.parse::<Affiliation>().map_err(|()| forms::unreadable("affiliation"))?,
+                    word.parse::<Affiliation>()
+                        .map_err(|()| forms::unreadable("affiliation"))?,
                 );
             }
         }
@@ -113,15 +148,24 @@ impl Request {
                 .with_text("a node keeps its last owner, and an account its nodes"));
         }
         let (store, mut admitted) = (&*self.router.store, Vec::new());
-        let gate = before.gate(self.owner.as_deref(), store).await.map_err(away)?;
+        let gate = before
+            .gate(self.owner.as_deref(), store)
+            .await
+            .map_err(away)?;
         for (jid, new) in &wanted {
             let mut rights = gate.rights_of(&jid.jid(), false);
             let could_read = rights.may_read();
             rights.affiliation = *new;
             change.entities.push(affiliate(jid, *new));
             if rights.check_subscribe().is_err() {
-                let ended = store.pubsub().subscriptions(node.at.number, Some(jid)).await.map_err(away)?;
-                change.entities.extend(ended.iter().map(|(jid, _)| subscriber(jid, None)));
+                let ended = store
+                    .pubsub()
+                    .subscriptions(node.at.number, Some(jid))
+                    .await
+                    .map_err(away)?;
+                change
+                    .entities
+                    .extend(ended.iter().map(|(jid, _)| subscriber(jid, None)));
             } else if !could_read && rights.may_read() && rights.sees_presence {
                 admitted.push(Effect::Broadcast(PeerMessage::Owe(
                     jid.jid(),
@@ -135,28 +179,37 @@ impl Request {
             let list = Element::new("affiliations", ns::PUBSUB)
                 .attr("node", &node.at.name)
                 .child(affiliation(ns::PUBSUB, Some(jid), *new));
-            self.notify(jid.jid(), Type::Headline, &[Element::new("pubsub", ns::PUBSUB).child(list)]);
+            self.notify(
+                jid.jid(),
+                Type::Headline,
+                &[Element::new("pubsub", ns::PUBSUB).child(list)],
+            );
         }
         self.effects.extend(admitted);
         Ok(None)
     }
 
     pub(super) fn notify(&mut self, to: Jid, type_: Type, children: &[Element]) {
-        let message = Stanza::message(type_).with_from(self.service.jid()).with_to(to).with_id(&random_id());
-        self.effects.push(Effect::Message(children.iter().fold(message, Stanza::with_child)));
+        let message = Stanza::message(type_)
+            .with_from(self.service.jid())
+            .with_to(to)
+            .with_id(&random_id());
+        self.effects.push(Effect::Message(
+            children.iter().fold(message, Stanza::with_child),
+        ));
     }
 }
 
 pub(super) fn entries_of(list: &Element) -> Result<impl Iterator<Item = &Element>, StanzaError> {
     match list.elements().count() <= ENTRIES {
         true => Ok(list.elements()),
-        false => {
-            Err(StanzaError::not_acceptable()
-                .with_text(format!("a request changes at most {ENTRIES} entries")))
-        }
+        false => Err(StanzaError::not_acceptable()
+            .with_text(format!("a request changes at most {ENTRIES} entries"))),
     }
 }
 
 fn affiliation(namespace: &str, jid: Option<&BareJid>, affiliation: Affiliation) -> Element {
-    Element::new("affiliation", namespace).attr_opt("jid", jid).attr("affiliation", affiliation.as_str())
+    Element::new("affiliation", namespace)
+        .attr_opt("jid", jid)
+        .attr("affiliation", affiliation.as_str())
 }

@@ -43,37 +43,59 @@ impl Request {
         let mut audience = None;
         if changes[0].removal >= Removal::Contents {
             audience = Some(
-                self.pubsub.audience(&nodes[0], self.owner.as_deref(), &self.router).await.map_err(away)?,
+                self.pubsub
+                    .audience(&nodes[0], self.owner.as_deref(), &self.router)
+                    .await
+                    .map_err(away)?,
             );
         }
         let quota = self.quota(&nodes[0], &self.from.bare());
         self.untold += 1;
-        let written =
-            self.router.store.write(Write::Pubsub(PubsubWrite { changes: changes.clone(), quota })).await;
+        let written = self
+            .router
+            .store
+            .write(Write::Pubsub(PubsubWrite {
+                changes: changes.clone(),
+                quota,
+            }))
+            .await;
         self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
         // Only a commit without an answer may have come about all the same.
-        self.untold -=
-            u32::from(!matches!(written, Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))));
+        self.untold -= u32::from(!matches!(
+            written,
+            Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
+        ));
         let Written::Nodes(changed) = written.map_err(|error| self.refusal(error, quota))? else {
             return Ok(());
         };
         self.pubsub.cache.forget_last_items(&self.service);
         for ((node, change), changed) in nodes.into_iter().zip(&changes).zip(changed) {
-            let node = Node { at: changed.at, counters: changed.counters, ..node };
+            let node = Node {
+                at: changed.at,
+                counters: changed.counters,
+                ..node
+            };
             if !change.publish.is_empty() {
                 self.pubsub.cache.put_node(&node);
-                self.router.metrics.pubsub.items.add(change.publish.len() as u64);
+                self.router
+                    .metrics
+                    .pubsub
+                    .items
+                    .add(change.publish.len() as u64);
             }
             let event = Event::of_change(&node, change, &changed.evicted, notify, self.time);
             self.untold += 1;
-            self.effects.push(Effect::Event(Box::new(node), event, audience.take()));
+            self.effects
+                .push(Effect::Event(Box::new(node), event, audience.take()));
         }
         let changes_access = |change: &NodeChange| {
-            change.at.number > 0 && (change.config.is_some() || change.changes(Relation::Affiliation))
+            change.at.number > 0
+                && (change.config.is_some() || change.changes(Relation::Affiliation))
         };
         if self.owner.is_some() && changes.iter().any(changes_access) {
             // No server gives a last item by the old rules once this is answered.
-            self.pubsub.broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
+            self.pubsub
+                .broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
             self.router.until_peers_have_read().await;
         }
         Ok(())
@@ -81,7 +103,10 @@ impl Request {
 
     /// Comments of strangers leave room for the owner's keys.
     fn quota(&self, node: &Node, sender: &BareJid) -> PubsubUsage {
-        let is_trusted = matches!(node.affiliation_of(sender), Affiliation::Owner | Affiliation::Publisher);
+        let is_trusted = matches!(
+            node.affiliation_of(sender),
+            Affiliation::Owner | Affiliation::Publisher
+        );
         PubsubUsage {
             nodes: self.limits.nodes_per_account.into(),
             bytes: u64::from(self.limits.bytes_per_account) / if is_trusted { 1 } else { 2 },
@@ -90,9 +115,11 @@ impl Request {
 
     fn refusal(&self, refused: StoreError, quota: PubsubUsage) -> StanzaError {
         let (bound, refusal, why) = match &refused {
-            StoreError::Full(why) if refused == quota.too_many_nodes() => {
-                (Bound::NodesPerAccount, error(Condition::PolicyViolation, "max-nodes-exceeded"), why)
-            }
+            StoreError::Full(why) if refused == quota.too_many_nodes() => (
+                Bound::NodesPerAccount,
+                error(Condition::PolicyViolation, "max-nodes-exceeded"),
+                why,
+            ),
             StoreError::Full(why) if refused == quota.too_many_bytes() => {
                 (Bound::BytesPerAccount, StanzaError::policy_violation(), why)
             }
@@ -125,7 +152,11 @@ impl Request {
         }
         let audience = match audience {
             Some(audience) => audience,
-            None => self.pubsub.audience(node, self.owner.as_deref(), &self.router).await?,
+            None => {
+                self.pubsub
+                    .audience(node, self.owner.as_deref(), &self.router)
+                    .await?
+            }
         };
         self.pubsub.announce(&event, &audience, &self.router);
         if node.is_personal() && node.at.name == ns::BOOKMARKS {

@@ -29,7 +29,13 @@ pub const FEATURES: &[&str] = features! {
 
 impl Request {
     pub(super) async fn discover(&mut self, query: &Element) -> Result<Element, StanzaError> {
-        let identity = |type_, name| [Identity { category: "pubsub", type_, name }];
+        let identity = |type_, name| {
+            [Identity {
+                category: "pubsub",
+                type_,
+                name,
+            }]
+        };
         let Ok(name) = name_in(query) else {
             return match query.ns() {
                 ns::DISCO_INFO => Ok(info(
@@ -51,10 +57,22 @@ impl Request {
         }
         rights.check_read()?;
         let (items, set) = self
-            .page_of_items(&node, ItemFilter { with_payloads: false, ..node.items(self.time) }, query)
+            .page_of_items(
+                &node,
+                ItemFilter {
+                    with_payloads: false,
+                    ..node.items(self.time)
+                },
+                query,
+            )
             .await?;
-        let items = items.iter().map(|item| self.disco_item().attr("name", &item.id));
-        Ok(Element::new("query", ns::DISCO_ITEMS).attr("node", name).children(items).children(set))
+        let items = items
+            .iter()
+            .map(|item| self.disco_item().attr("name", &item.id));
+        Ok(Element::new("query", ns::DISCO_ITEMS)
+            .attr("node", name)
+            .children(items)
+            .children(set))
     }
 
     /// Those that the sender may read or ask for, by their names. The count is known only where all were looked at.
@@ -64,16 +82,28 @@ impl Request {
         let mut nodes = Nodes::of(&*store, NodeFilter::OfService(&service));
         let mut found = Vec::new();
         let mut is_whole = false;
-        nodes.after = page.after.as_ref().map(|after| NodeRef::new(&service, after, None));
-        let enough = if page.before.is_some() { SCANNED } else { page.index.saturating_add(ENTRIES) };
+        nodes.after = page
+            .after
+            .as_ref()
+            .map(|after| NodeRef::new(&service, after, None));
+        let enough = if page.before.is_some() {
+            SCANNED
+        } else {
+            page.index.saturating_add(ENTRIES)
+        };
         for _ in 0..SCANNED {
             let next = nodes.next().await.map_err(away)?;
             is_whole = next.is_none();
-            let Some(node) = next.filter(|_| found.len() <= enough) else { break };
+            let Some(node) = next.filter(|_| found.len() <= enough) else {
+                break;
+            };
             if node.exists() && self.rights(&node).await?.check_subscribe().is_ok() {
                 found.push((
                     node.at.name.clone(),
-                    (node.at.name, format!("{:.100}", node.config.text(Field::Title))),
+                    (
+                        node.at.name,
+                        format!("{:.100}", node.config.text(Field::Title)),
+                    ),
                 ));
             }
         }
@@ -83,18 +113,29 @@ impl Request {
             .map(|(name, title)| (64 + service.as_str().len() + name.len() + title.len()) as u64);
         listed.truncate(
             weights
-                .scan(self.answer_bytes(), |left, bytes| left.checked_sub(bytes).map(|rest| *left = rest))
+                .scan(self.answer_bytes(), |left, bytes| {
+                    left.checked_sub(bytes).map(|rest| *left = rest)
+                })
                 .count(),
         );
-        let edges = listed.first().zip(listed.last()).map(|(first, last)| (first.0.clone(), last.0.clone()));
-        let set = rsm::set(edges, (is_whole && page.after.is_none()).then_some(count as u64));
-        let has_set = listed.len() < count || page.is_asked_for && (count > 0 || self.owner.is_none());
+        let edges = listed
+            .first()
+            .zip(listed.last())
+            .map(|(first, last)| (first.0.clone(), last.0.clone()));
+        let set = rsm::set(
+            edges,
+            (is_whole && page.after.is_none()).then_some(count as u64),
+        );
+        let has_set =
+            listed.len() < count || page.is_asked_for && (count > 0 || self.owner.is_none());
         let items = listed.iter().map(|(name, title)| {
             self.disco_item()
                 .attr("node", name)
                 .attr_opt("name", Some(title).filter(|title| !title.is_empty()))
         });
-        Ok(Element::new("query", ns::DISCO_ITEMS).children(items).children(has_set.then_some(set)))
+        Ok(Element::new("query", ns::DISCO_ITEMS)
+            .children(items)
+            .children(has_set.then_some(set)))
     }
 
     fn disco_item(&self) -> Element {
@@ -107,14 +148,34 @@ fn metadata(node: &Node) -> Element {
     use Field::*;
     forms::form("result", "http://jabber.org/protocol/pubsub#meta-data")
         .children(
-            [Title, Description, Type, Language, Contact, AccessModel, PublishModel, MaxItems]
-                .map(|field| node.config.field(field)),
+            [
+                Title,
+                Description,
+                Type,
+                Language,
+                Contact,
+                AccessModel,
+                PublishModel,
+                MaxItems,
+            ]
+            .map(|field| node.config.field(field)),
         )
-        .child(forms::field("jid-multi", "pubsub#owner", "Owners").children(node.owners().map(forms::value)))
+        .child(
+            forms::field("jid-multi", "pubsub#owner", "Owners")
+                .children(node.owners().map(forms::value)),
+        )
         .child(
             forms::field("jid-single", "pubsub#creator", "Creator")
                 .children(node.config.creator.iter().map(forms::value)),
         )
-        .child(forms::text_field("pubsub#creation_date", "Created", date::format_utc(node.config.created)))
-        .child(forms::text_field("pubsub#num_subscribers", "Subscribers", node.counters.subscribers))
+        .child(forms::text_field(
+            "pubsub#creation_date",
+            "Created",
+            date::format_utc(node.config.created),
+        ))
+        .child(forms::text_field(
+            "pubsub#num_subscribers",
+            "Subscribers",
+            node.counters.subscribers,
+        ))
 }

@@ -15,23 +15,38 @@ use crate::pubsub::unsupported;
 const PAGE_ITEMS: usize = 10_000;
 
 impl Request {
-    pub(super) async fn items(&mut self, items: &Element, query: &Element) -> Result<Element, StanzaError> {
+    pub(super) async fn items(
+        &mut self,
+        items: &Element,
+        query: &Element,
+    ) -> Result<Element, StanzaError> {
         let (node, rights) = self.existing(items).await?;
         rights.check_read()?;
         if node.max_items() == 0 {
             return Err(unsupported("persistent-items"));
         }
-        let ids: Vec<String> =
-            items.elements().filter_map(|item| item.attribute("id")).map(str::to_owned).collect();
-        let mut filter = ItemFilter { ids: (!ids.is_empty()).then_some(&ids), ..node.items(self.time) };
+        let ids: Vec<String> = items
+            .elements()
+            .filter_map(|item| item.attribute("id"))
+            .map(str::to_owned)
+            .collect();
+        let mut filter = ItemFilter {
+            ids: (!ids.is_empty()).then_some(&ids),
+            ..node.items(self.time)
+        };
         if let Some(most) = items.attribute("max_items") {
-            filter.limit = most.trim().parse().map_err(|_| forms::unreadable("max_items"))?;
+            filter.limit = most
+                .trim()
+                .parse()
+                .map_err(|_| forms::unreadable("max_items"))?;
         }
         let (found, set) = self.page_of_items(&node, filter, query).await?;
         let items = Element::new("items", ns::PUBSUB)
             .attr("node", &node.at.name)
             .children(found.iter().map(|item| node.item_element(item, ns::PUBSUB)));
-        Ok(Element::new("pubsub", ns::PUBSUB).child(items).children(set))
+        Ok(Element::new("pubsub", ns::PUBSUB)
+            .child(items)
+            .children(set))
     }
 
     /// Whoever asks for no page gets the newest that fit, and a `<set/>` if those are not all (section 6.5.4).
@@ -48,34 +63,58 @@ impl Request {
         } else if page.index > 0 {
             let skipped = store
                 .pubsub()
-                .find_items(ItemFilter { limit: page.index as u64, with_payloads: false, ..filter })
+                .find_items(ItemFilter {
+                    limit: page.index as u64,
+                    with_payloads: false,
+                    ..filter
+                })
                 .await;
-            filter.after = skipped.map_err(away)?.last().map_or(0, |item| item.sequence);
+            filter.after = skipped
+                .map_err(away)?
+                .last()
+                .map_or(0, |item| item.sequence);
         }
         if let Some(before) = page.before.as_ref().filter(|before| !before.is_empty()) {
             filter.before = self.sequence_of(node, before).await?;
         }
-        (filter.newest, filter.limit) =
-            (page.before.is_some() || !page.is_asked_for, filter.limit.min(page.max as u64));
-        let (items, is_cut) = node.read_items(filter, self.answer_bytes(), store).await.map_err(away)?;
+        (filter.newest, filter.limit) = (
+            page.before.is_some() || !page.is_asked_for,
+            filter.limit.min(page.max as u64),
+        );
+        let (items, is_cut) = node
+            .read_items(filter, self.answer_bytes(), store)
+            .await
+            .map_err(away)?;
         if !page.is_asked_for && !is_cut && items.len() < PAGE_ITEMS {
             return Ok((items, None));
         }
-        let count_before = |sequence| store.pubsub().count_items(node.at.number, filter.since, sequence);
-        let index = count_before(items.first().map_or(0, |first| first.sequence)).await.map_err(away)?;
+        let count_before = |sequence| {
+            store
+                .pubsub()
+                .count_items(node.at.number, filter.since, sequence)
+        };
+        let index = count_before(items.first().map_or(0, |first| first.sequence))
+            .await
+            .map_err(away)?;
         let count = if filter.since == 0 {
             node.counters.items
         } else {
             count_before(ItemFilter::END).await.map_err(away)?
         };
         let edge = |item: &PubsubItem| format!("@{}", item.sequence);
-        let set =
-            rsm::indexed_set(items.first().map(edge).zip(items.last().map(edge)), Some(index), Some(count));
+        let set = rsm::indexed_set(
+            items.first().map(edge).zip(items.last().map(edge)),
+            Some(index),
+            Some(count),
+        );
         Ok((items, Some(set)))
     }
 
     async fn sequence_of(&self, node: &Node, edge: &String) -> Result<u64, StanzaError> {
-        if let Some(sequence) = edge.strip_prefix('@').and_then(|digits| digits.parse().ok()) {
+        if let Some(sequence) = edge
+            .strip_prefix('@')
+            .and_then(|digits| digits.parse().ok())
+        {
             return Ok(sequence);
         }
         let item = self.stored(node, std::slice::from_ref(edge)).await?.pop();

@@ -60,7 +60,11 @@ pub struct Request {
 /// The store's failure, for the sender.
 pub(super) fn away(error: StoreError) -> StanzaError {
     tracing::debug!(%error, "a request of PubSub has to wait");
-    if matches!(error, StoreError::InDoubt(_)) { in_doubt() } else { wait() }
+    if matches!(error, StoreError::InDoubt(_)) {
+        in_doubt()
+    } else {
+        wait()
+    }
 }
 
 impl Request {
@@ -88,7 +92,11 @@ impl Request {
         }
     }
 
-    pub fn of_iq(pubsub: &Arc<Pubsub>, iq: &Iq, router: &Arc<Router>) -> Result<Request, StanzaError> {
+    pub fn of_iq(
+        pubsub: &Arc<Pubsub>,
+        iq: &Iq,
+        router: &Arc<Router>,
+    ) -> Result<Request, StanzaError> {
         let mut request = match (&iq.target, &iq.stanza.to) {
             (Target::Own(account) | Target::Other { account, .. }, _) => {
                 Request::new(pubsub, account.jid.clone(), Some(account.clone()), router)
@@ -120,7 +128,10 @@ impl Request {
         };
         // No account, no node and a closed node are one to a stranger (delivery: no-account-probing).
         let is_stranger = !self.knows_node
-            && self.owner.as_ref().is_some_and(|owner| !owner.shows_presence_to(&self.from.bare()));
+            && self
+                .owner
+                .as_ref()
+                .is_some_and(|owner| !owner.shows_presence_to(&self.from.bare()));
         result.map_err(|error| {
             if is_stranger && error.type_ != ErrorType::Wait {
                 StanzaError::service_unavailable()
@@ -141,7 +152,10 @@ impl Request {
         }
         let is_addition =
             |child: &&Element| matches!(child.name(), "options" | "configure" | "publish-options");
-        let action = query.elements().filter(|child| child.ns() == query.ns()).min_by_key(is_addition);
+        let action = query
+            .elements()
+            .filter(|child| child.ns() == query.ns())
+            .min_by_key(is_addition);
         let action = action
             .filter(|_| query.name() == "pubsub")
             .ok_or_else(|| StanzaError::bad_request().with_text("<pubsub/> has no request"))?;
@@ -153,20 +167,27 @@ impl Request {
         let child = match (query.ns(), action.name(), is_set) {
             (ns::PUBSUB, "items", false) => return self.items(action, query).await.map(Some),
             (ns::PUBSUB, "publish", true) => {
-                self.publish(action, query.find("publish-options", ns::PUBSUB)).await
+                self.publish(action, query.find("publish-options", ns::PUBSUB))
+                    .await
             }
             (ns::PUBSUB, "retract", true) => self.retract(action).await,
-            (ns::PUBSUB, "create", true) => self.create(action, query.find("configure", ns::PUBSUB)).await,
+            (ns::PUBSUB, "create", true) => {
+                self.create(action, query.find("configure", ns::PUBSUB))
+                    .await
+            }
             (ns::PUBSUB, "subscribe", true) => {
-                self.subscribe(action, query.find("options", ns::PUBSUB)).await
+                self.subscribe(action, query.find("options", ns::PUBSUB))
+                    .await
             }
             (ns::PUBSUB, "unsubscribe", true) => self.unsubscribe(action).await,
             (ns::PUBSUB, "options", _) => self.options(action, is_set).await,
-            (ns::PUBSUB, "default", false) if self.owner.is_none() => {
-                Ok(Some(action.clone().child(subscriptions::options_form(true))))
-            }
+            (ns::PUBSUB, "default", false) if self.owner.is_none() => Ok(Some(
+                action.clone().child(subscriptions::options_form(true)),
+            )),
             (ns::PUBSUB, "default", false) => Err(unsupported("retrieve-default-sub")),
-            (ns::PUBSUB, "subscriptions" | "affiliations", false) => self.own_relations(action).await,
+            (ns::PUBSUB, "subscriptions" | "affiliations", false) => {
+                self.own_relations(action).await
+            }
             (ns::PUBSUB_OWNER, "configure" | "default", false) => self.configuration(action).await,
             (ns::PUBSUB_OWNER, "configure", true) => self.configure(action).await,
             (ns::PUBSUB_OWNER, "delete", true) => self.delete(action).await,
@@ -176,14 +197,17 @@ impl Request {
             }
             (ns::PUBSUB_OWNER, "subscriptions", true) => self.set_subscriptions(action).await,
             (ns::PUBSUB_OWNER, "affiliations", true) => self.set_affiliations(action).await,
-            (_, name, _) => Err(StanzaError::bad_request()
-                .with_text(format!("<{name:.100}/> is no request of this type and namespace"))),
+            (_, name, _) => Err(StanzaError::bad_request().with_text(format!(
+                "<{name:.100}/> is no request of this type and namespace"
+            ))),
         };
         Ok(child?.map(|child| Element::new("pubsub", query.ns()).child(child)))
     }
 
     pub(super) async fn find(&self, name: &str) -> Result<Option<Node>, StanzaError> {
-        Node::find(&*self.router.store, &self.service, name).await.map_err(away)
+        Node::find(&*self.router.store, &self.service, name)
+            .await
+            .map_err(away)
     }
 
     /// The node that an element names.
@@ -191,23 +215,31 @@ impl Request {
         let node = self.find(name_in(action)?).await?.ok_or_else(no_node)?;
         let rights = self.rights(&node).await?;
         match &node.config.moved {
-            Some(uri) => {
-                Err(StanzaError::new(Condition::Gone).with_type(ErrorType::Modify).with_address(uri))
-            }
+            Some(uri) => Err(StanzaError::new(Condition::Gone)
+                .with_type(ErrorType::Modify)
+                .with_address(uri)),
             None => Ok((node, rights)),
         }
     }
 
     async fn owned(&mut self, action: &Element) -> Result<Node, StanzaError> {
         match self.existing(action).await? {
-            (node, Rights { affiliation: Affiliation::Owner, .. }) => Ok(node),
+            (
+                node,
+                Rights {
+                    affiliation: Affiliation::Owner,
+                    ..
+                },
+            ) => Ok(node),
             _ => Err(StanzaError::forbidden().with_text("only an owner of the node may do this")),
         }
     }
 
     pub(super) async fn rights(&mut self, node: &Node) -> Result<Rights, StanzaError> {
-        let mut rights =
-            node.rights_of(&self.from, self.owner.as_deref(), &*self.router.store).await.map_err(away)?;
+        let mut rights = node
+            .rights_of(&self.from, self.owner.as_deref(), &*self.router.store)
+            .await
+            .map_err(away)?;
         // A room relays the requests of all its occupants, so a roster entry or an affiliation of the room grants nothing.
         if self.owner.is_some()
             && rights.access != AccessModel::Open
@@ -231,23 +263,42 @@ impl Request {
         }
         let account = match &self.owner {
             Some(owner) => Some(owner.clone()).filter(|owner| owner.jid == creator),
-            None if self.router.is_served(creator.domain()) => {
-                self.router.accounts.find(&creator).get().await.map_err(away)?
-            }
+            None if self.router.is_served(creator.domain()) => self
+                .router
+                .accounts
+                .find(&creator)
+                .get()
+                .await
+                .map_err(away)?,
             None => None,
         };
-        let at = NodeRef::new(&self.service, name, Some(account.ok_or_else(refusal)?.number));
+        let at = NodeRef::new(
+            &self.service,
+            name,
+            Some(account.ok_or_else(refusal)?.number),
+        );
         if name.len() > NAME_BYTES || name.len() + self.service.as_str().len() > KEY_BYTES {
             return Err(StanzaError::not_acceptable()
                 .with_text(format!("the name of a node has at most {NAME_BYTES} bytes")));
         }
         if let Some(moved) = found {
-            self.commit(&moved, NodeChange { removal: Removal::Node, ..moved.change(&self.limits) }).await?;
+            self.commit(
+                &moved,
+                NodeChange {
+                    removal: Removal::Node,
+                    ..moved.change(&self.limits)
+                },
+            )
+            .await?;
         }
         let mut config = NodeConfig::default_for(name, self.owner.is_some());
         (config.creator, config.created) = (Some(creator.to_string()), self.time);
-        let affiliations =
-            self.owner.is_none().then_some((creator, Affiliation::Owner)).into_iter().collect();
+        let affiliations = self
+            .owner
+            .is_none()
+            .then_some((creator, Affiliation::Owner))
+            .into_iter()
+            .collect();
         Ok(Node {
             at,
             counters: Default::default(),
@@ -274,7 +325,9 @@ fn name_in(action: &Element) -> Result<&str, StanzaError> {
 }
 
 fn jid_in(element: &Element) -> Result<Jid, StanzaError> {
-    let text = element.attribute("jid").ok_or_else(|| error(Condition::BadRequest, "jid-required"))?;
+    let text = element
+        .attribute("jid")
+        .ok_or_else(|| error(Condition::BadRequest, "jid-required"))?;
     Jid::parse(text)
         .ok()
         .filter(|jid| jid.as_str().len() <= KEY_BYTES)
@@ -283,5 +336,8 @@ fn jid_in(element: &Element) -> Result<Jid, StanzaError> {
 
 /// Profanity 0.13 publishes its first list of OMEMO devices only behind the number.
 pub(super) fn no_node() -> StanzaError {
-    StanzaError { legacy_code: Some(404), ..StanzaError::item_not_found().with_text("there is no such node") }
+    StanzaError {
+        legacy_code: Some(404),
+        ..StanzaError::item_not_found().with_text("there is no such node")
+    }
 }

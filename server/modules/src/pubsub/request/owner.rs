@@ -15,16 +15,25 @@ use crate::pubsub::unsupported;
 const URI_BYTES: usize = 4_096;
 
 impl Request {
-    pub(super) async fn create(&mut self, create: &Element, configure: Option<&Element>) -> IqResult {
+    pub(super) async fn create(
+        &mut self,
+        create: &Element,
+        configure: Option<&Element>,
+    ) -> IqResult {
         let name = name_in(create).map_or_else(|_| random_id(), str::to_owned);
         let mut node = self
-            .found_or_new(&name, || StanzaError::forbidden().with_text("you may not make nodes here"))
+            .found_or_new(&name, || {
+                StanzaError::forbidden().with_text("you may not make nodes here")
+            })
             .await?;
         if node.exists() {
             return Err(StanzaError::conflict().with_text("the node exists already"));
         }
-        let config =
-            NodeConfig::clone(&node.config).with_form(configure, node.is_personal(), &self.limits)?;
+        let config = NodeConfig::clone(&node.config).with_form(
+            configure,
+            node.is_personal(),
+            &self.limits,
+        )?;
         let change = node.configure(config, &self.limits);
         self.commit(&node, change).await?;
         Ok(Some(Element::new("create", ns::PUBSUB).attr("node", name)))
@@ -39,8 +48,11 @@ impl Request {
             _ if self.owner.is_some() && !is_own => return Err(StanzaError::forbidden()),
             _ => NodeConfig::default_for(name.unwrap_or_default(), is_own),
         };
-        let mut groups: BTreeSet<String> =
-            config.text(Field::RosterGroups).lines().map(str::to_owned).collect();
+        let mut groups: BTreeSet<String> = config
+            .text(Field::RosterGroups)
+            .lines()
+            .map(str::to_owned)
+            .collect();
         if let Some(owner) = self.owner.as_ref().filter(|_| is_own) {
             groups.extend(
                 self.router
@@ -53,8 +65,15 @@ impl Request {
                     .flat_map(|item| item.groups),
             );
         }
-        let form = config.form(self.owner.is_some().then_some(&Vec::from_iter(groups)), &self.limits);
-        Ok(Some(Element::new(action.name(), ns::PUBSUB_OWNER).attr_opt("node", name).child(form)))
+        let form = config.form(
+            self.owner.is_some().then_some(&Vec::from_iter(groups)),
+            &self.limits,
+        );
+        Ok(Some(
+            Element::new(action.name(), ns::PUBSUB_OWNER)
+                .attr_opt("node", name)
+                .child(form),
+        ))
     }
 
     pub(super) async fn configure(&mut self, configure: &Element) -> IqResult {
@@ -79,23 +98,37 @@ impl Request {
         if node.max_items() == 0 {
             return Err(unsupported("persistent-items"));
         }
-        self.commit(&node, NodeChange { removal: Removal::Items, ..node.change(&self.limits) })
-            .await
-            .map(|()| None)
+        self.commit(
+            &node,
+            NodeChange {
+                removal: Removal::Items,
+                ..node.change(&self.limits)
+            },
+        )
+        .await
+        .map(|()| None)
     }
 
     pub(super) async fn delete(&mut self, delete: &Element) -> IqResult {
         let mut node = self.owned(delete).await?;
-        let change =
-            match delete.find("redirect", ns::PUBSUB_OWNER).and_then(|redirect| redirect.attribute("uri")) {
-                None => NodeChange { removal: Removal::Node, ..node.change(&self.limits) },
-                Some(uri) if uri.len() > URI_BYTES => return Err(forms::unreadable("uri")),
-                Some(uri) => {
-                    let mut config = NodeConfig::clone(&node.config);
-                    config.moved = Some(uri.to_owned());
-                    NodeChange { removal: Removal::Contents, ..node.configure(config, &self.limits) }
+        let change = match delete
+            .find("redirect", ns::PUBSUB_OWNER)
+            .and_then(|redirect| redirect.attribute("uri"))
+        {
+            None => NodeChange {
+                removal: Removal::Node,
+                ..node.change(&self.limits)
+            },
+            Some(uri) if uri.len() > URI_BYTES => return Err(forms::unreadable("uri")),
+            Some(uri) => {
+                let mut config = NodeConfig::clone(&node.config);
+                config.moved = Some(uri.to_owned());
+                NodeChange {
+                    removal: Removal::Contents,
+                    ..node.configure(config, &self.limits)
                 }
-            };
+            }
+        };
         self.commit(&node, change).await.map(|()| None)
     }
 }

@@ -17,12 +17,24 @@ use crate::pubsub::{RATE_WINDOW, error, unsupported};
 
 impl Request {
     /// A publish to a known node reads nothing: the write is refused if the node has changed.
-    pub(super) async fn publish(&mut self, publish: &Element, options: Option<&Element>) -> IqResult {
+    pub(super) async fn publish(
+        &mut self,
+        publish: &Element,
+        options: Option<&Element>,
+    ) -> IqResult {
         let name = name_in(publish)?;
         self.count_publish()?;
-        let known = self.pubsub.cache.node(&self.service, name).filter(|_| self.attempt == 1);
+        let known = self
+            .pubsub
+            .cache
+            .node(&self.service, name)
+            .filter(|_| self.attempt == 1);
         self.may_be_stale = known.is_some();
-        let refusal = if self.owner.is_some() { StanzaError::forbidden } else { no_node };
+        let refusal = if self.owner.is_some() {
+            StanzaError::forbidden
+        } else {
+            no_node
+        };
         let mut node = match known {
             Some(node) => node,
             None => self.found_or_new(name, refusal).await?,
@@ -47,18 +59,39 @@ impl Request {
             None
         };
         self.commit(&node, change).await?;
-        if let (Some(item), Some(super::Effect::Event(node, event, _))) = (transient, self.effects.last_mut())
+        if let (Some(item), Some(super::Effect::Event(node, event, _))) =
+            (transient, self.effects.last_mut())
         {
-            event.add_item(node, &PubsubItem { sequence: node.counters.sequence, ..item });
+            event.add_item(
+                node,
+                &PubsubItem {
+                    sequence: node.counters.sequence,
+                    ..item
+                },
+            );
         }
-        Ok(Some(Element::new("publish", ns::PUBSUB).attr("node", name).child(answer)))
+        Ok(Some(
+            Element::new("publish", ns::PUBSUB)
+                .attr("node", name)
+                .child(answer),
+        ))
     }
 
     pub(in crate::pubsub) fn count_publish(&self) -> Result<(), StanzaError> {
-        let Some(rate) = self.limits.publishes_per_second.at_most().filter(|_| self.attempt == 1) else {
+        let Some(rate) = self
+            .limits
+            .publishes_per_second
+            .at_most()
+            .filter(|_| self.attempt == 1)
+        else {
             return Ok(());
         };
-        if self.pubsub.publishes.lock().take(self.from.bare_str(), (rate * RATE_WINDOW.as_secs()) as u32) {
+        if self
+            .pubsub
+            .publishes
+            .lock()
+            .take(self.from.bare_str(), (rate * RATE_WINDOW.as_secs()) as u32)
+        {
             return Ok(());
         }
         self.router.metrics.refused(Bound::PublishesPerSecond);
@@ -67,12 +100,20 @@ impl Request {
 
     /// Section 7.1.5: they configure a new node, and are preconditions for one that exists.
     fn apply_options(&self, node: &mut Node, options: Option<&Element>) -> Result<(), StanzaError> {
-        let not_met = |text| StanzaError { text, ..error(Condition::Conflict, "precondition-not-met") };
+        let not_met = |text| StanzaError {
+            text,
+            ..error(Condition::Conflict, "precondition-not-met")
+        };
         let wanted = NodeConfig::clone(&node.config)
             .with_form(options, node.is_personal(), &self.limits)
             .map_err(|error| not_met(error.text))?;
-        if let Some(field) = wanted.first_difference(&node.config).filter(|_| node.exists()) {
-            return Err(not_met(Some(format!("the node has another pubsub#{field}"))));
+        if let Some(field) = wanted
+            .first_difference(&node.config)
+            .filter(|_| node.exists())
+        {
+            return Err(not_met(Some(format!(
+                "the node has another pubsub#{field}"
+            ))));
         }
         node.config = Arc::new(wanted);
         Ok(())
@@ -86,7 +127,9 @@ impl Request {
         let item = items.next();
         let mut payloads = item.into_iter().flat_map(Element::elements);
         let payload = payloads.next();
-        let id = item.and_then(|item| item.attribute("id")).filter(|id| !id.is_empty());
+        let id = item
+            .and_then(|item| item.attribute("id"))
+            .filter(|id| !id.is_empty());
         match (item, node.config.is_set(Field::PersistItems)) {
             _ if items.next().is_some() => {
                 return Err(error(Condition::NotAllowed, "max-items-exceeded")
@@ -105,7 +148,10 @@ impl Request {
                 .with_text(format!("the id of an item has at most {NAME_BYTES} bytes")));
         }
         let item = self.new_item(id.map_or_else(random_id, str::to_owned), payload);
-        let most = node.config.number(Field::MaxPayloadSize).min(self.limits.item_bytes.into());
+        let most = node
+            .config
+            .number(Field::MaxPayloadSize)
+            .min(self.limits.item_bytes.into());
         if item.payload.len() as u64 > most {
             self.router.metrics.refused(Bound::ItemBytes);
             return Err(error(Condition::NotAcceptable, "payload-too-big")
@@ -125,10 +171,13 @@ impl Request {
 
     pub(super) async fn retract(&mut self, retract: &Element) -> IqResult {
         let (node, rights) = self.existing(retract).await?;
-        let ids: Option<BTreeSet<&str>> =
-            retract.elements().map(|item| item.attribute("id").filter(|id| !id.is_empty())).collect();
-        let ids =
-            ids.filter(|ids| !ids.is_empty()).ok_or_else(|| error(Condition::BadRequest, "item-required"))?;
+        let ids: Option<BTreeSet<&str>> = retract
+            .elements()
+            .map(|item| item.attribute("id").filter(|id| !id.is_empty()))
+            .collect();
+        let ids = ids
+            .filter(|ids| !ids.is_empty())
+            .ok_or_else(|| error(Condition::BadRequest, "item-required"))?;
         let ids: Vec<String> = ids.into_iter().map(str::to_owned).collect();
         if !rights.may_publish() {
             return Err(StanzaError::forbidden());
@@ -143,7 +192,10 @@ impl Request {
         if !rights.may_moderate() {
             self.check_all_own(&stored)?;
         }
-        let change = NodeChange { retract: ids, ..node.change(&self.limits) };
+        let change = NodeChange {
+            retract: ids,
+            ..node.change(&self.limits)
+        };
         self.commit_all(
             vec![(node, change)],
             retract.attribute("notify").and_then(forms::parse_boolean) == Some(true),
@@ -153,17 +205,28 @@ impl Request {
     }
 
     /// Without their payloads.
-    pub(super) async fn stored(&self, node: &Node, ids: &[String]) -> Result<Vec<PubsubItem>, StanzaError> {
+    pub(super) async fn stored(
+        &self,
+        node: &Node,
+        ids: &[String],
+    ) -> Result<Vec<PubsubItem>, StanzaError> {
         self.router
             .store
             .pubsub()
-            .find_items(ItemFilter { ids: Some(ids), with_payloads: false, ..node.items(self.time) })
+            .find_items(ItemFilter {
+                ids: Some(ids),
+                with_payloads: false,
+                ..node.items(self.time)
+            })
             .await
             .map_err(away)
     }
 
     fn check_all_own(&self, items: &[PubsubItem]) -> Result<(), StanzaError> {
-        match items.iter().all(|item| item.publisher == self.from.bare_str()) {
+        match items
+            .iter()
+            .all(|item| item.publisher == self.from.bare_str())
+        {
             true => Ok(()),
             false => Err(StanzaError::forbidden().with_text("the item is somebody else's")),
         }

@@ -23,7 +23,11 @@ const OPTIONS: &str = "http://jabber.org/protocol/pubsub#subscribe_options";
 const RESOURCES: usize = 64;
 
 impl Request {
-    pub(super) async fn subscribe(&mut self, subscribe: &Element, options: Option<&Element>) -> IqResult {
+    pub(super) async fn subscribe(
+        &mut self,
+        subscribe: &Element,
+        options: Option<&Element>,
+    ) -> IqResult {
         let jid = jid_in(subscribe)?;
         if jid.bare() != self.from.bare() {
             return Err(error(Condition::BadRequest, "invalid-jid"));
@@ -33,7 +37,11 @@ impl Request {
         if !node.config.is_set(Field::Subscribe) {
             return Err(unsupported("subscribe"));
         }
-        let state = if rights.may_read() { state_by(options)? } else { PENDING };
+        let state = if rights.may_read() {
+            state_by(options)?
+        } else {
+            PENDING
+        };
         match self.state_of(&node, &jid).await? {
             (Some(_), _) if state == PENDING => {
                 return Err(error(Condition::NotAuthorized, "pending-subscription"));
@@ -42,7 +50,10 @@ impl Request {
             (None, others) if others >= RESOURCES => {
                 return Err(error(Condition::PolicyViolation, "too-many-subscriptions"));
             }
-            (before, _) => self.change_subscriptions(&node, vec![(jid.clone(), before, Some(state))]).await?,
+            (before, _) => {
+                self.change_subscriptions(&node, vec![(jid.clone(), before, Some(state))])
+                    .await?
+            }
         }
         if state == PENDING {
             let form = forms::form("form", AUTHORIZATION)
@@ -51,18 +62,28 @@ impl Request {
                     forms::field("jid-single", "pubsub#subscriber_jid", "Subscriber")
                         .child(forms::value(&jid)),
                 )
-                .child(forms::boolean_field("pubsub#allow", "Allow the subscription", false));
+                .child(forms::boolean_field(
+                    "pubsub#allow",
+                    "Allow the subscription",
+                    false,
+                ));
             // It waits for an owner who is away.
             let children = [form, Element::new("store", ns::HINTS)];
-            node.owners().for_each(|owner| self.notify(owner.jid(), Type::None, &children));
+            node.owners()
+                .for_each(|owner| self.notify(owner.jid(), Type::None, &children));
         }
-        Ok(Some(subscription(ns::PUBSUB, &jid, Some(state)).attr("node", &node.at.name)))
+        Ok(Some(
+            subscription(ns::PUBSUB, &jid, Some(state)).attr("node", &node.at.name),
+        ))
     }
 
     pub(super) async fn unsubscribe(&mut self, unsubscribe: &Element) -> IqResult {
         let (node, jid, before) = self.own_subscription(unsubscribe).await?;
-        self.change_subscriptions(&node, vec![(jid.clone(), Some(before), None)]).await?;
-        Ok(Some(subscription(ns::PUBSUB, &jid, None).attr("node", &node.at.name)))
+        self.change_subscriptions(&node, vec![(jid.clone(), Some(before), None)])
+            .await?;
+        Ok(Some(
+            subscription(ns::PUBSUB, &jid, None).attr("node", &node.at.name),
+        ))
     }
 
     pub(super) async fn options(&mut self, options: &Element, is_set: bool) -> IqResult {
@@ -71,7 +92,9 @@ impl Request {
             return Err(error(Condition::NotAuthorized, "pending-subscription"));
         }
         if !is_set {
-            return Ok(Some(options.clone().child(options_form(before == SUBSCRIBED))));
+            return Ok(Some(
+                options.clone().child(options_form(before == SUBSCRIBED)),
+            ));
         }
         if Submitted::within(options).is_some_and(|form| !form.is_cancelled()) {
             self.commit(
@@ -86,7 +109,10 @@ impl Request {
         Ok(None)
     }
 
-    async fn own_subscription(&mut self, action: &Element) -> Result<(Node, Jid, String), StanzaError> {
+    async fn own_subscription(
+        &mut self,
+        action: &Element,
+    ) -> Result<(Node, Jid, String), StanzaError> {
         let (jid, (node, _)) = (jid_in(action)?, self.existing(action).await?);
         if jid.bare() != self.from.bare() {
             return Err(StanzaError::forbidden());
@@ -103,7 +129,11 @@ impl Request {
     }
 
     /// And how many its bare address has.
-    async fn state_of(&self, node: &Node, jid: &Jid) -> Result<(Option<String>, usize), StanzaError> {
+    async fn state_of(
+        &self,
+        node: &Node,
+        jid: &Jid,
+    ) -> Result<(Option<String>, usize), StanzaError> {
         let all = self
             .router
             .store
@@ -111,7 +141,12 @@ impl Request {
             .subscriptions(node.at.number, Some(&jid.bare()))
             .await
             .map_err(away)?;
-        Ok((all.iter().find(|(own, _)| own == jid).map(|(_, state)| state.clone()), all.len()))
+        Ok((
+            all.iter()
+                .find(|(own, _)| own == jid)
+                .map(|(_, state)| state.clone()),
+            all.len(),
+        ))
     }
 
     pub(super) async fn set_subscriptions(&mut self, action: &Element) -> IqResult {
@@ -126,16 +161,23 @@ impl Request {
                 Some(_) => return Err(forms::unreadable("subscription")),
             };
         }
-        let gate = node.gate(self.owner.as_deref(), &*self.router.store).await.map_err(away)?;
+        let gate = node
+            .gate(self.owner.as_deref(), &*self.router.store)
+            .await
+            .map_err(away)?;
         for (jid, state) in wanted {
             if state.is_some() && !gate.rights_of(&jid, true).may_read() {
-                return Err(StanzaError::not_acceptable()
-                    .with_text(format!("{jid} may not read the node: make it a member first")));
+                return Err(StanzaError::not_acceptable().with_text(format!(
+                    "{jid} may not read the node: make it a member first"
+                )));
             }
             let before = self.state_of(&node, &jid).await?.0;
-            changes.extend((shown(before.as_deref()) != shown(state)).then_some((jid, before, state)));
+            changes
+                .extend((shown(before.as_deref()) != shown(state)).then_some((jid, before, state)));
         }
-        self.change_subscriptions(&node, changes).await.map(|()| None)
+        self.change_subscriptions(&node, changes)
+            .await
+            .map(|()| None)
     }
 
     /// Each address with its old state and its new one. Whom it concerns is told, and a new subscriber gets the last item.
@@ -144,22 +186,36 @@ impl Request {
         node: &Node,
         changes: Vec<(Jid, Option<String>, Option<&str>)>,
     ) -> Result<(), StanzaError> {
-        let new = changes.iter().filter(|(_, before, _)| before.is_none()).count() as u64;
+        let new = changes
+            .iter()
+            .filter(|(_, before, _)| before.is_none())
+            .count() as u64;
         let most = self.limits.subscribers;
         if new > 0 && node.counters.subscribers + new > most.into() {
             self.router.metrics.refused(Bound::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")
                 .with_text(format!("a node has at most {most} subscribers")));
         }
-        let entities = changes.iter().map(|(jid, _, state)| subscriber(jid, *state)).collect();
-        self.commit(node, NodeChange { entities, ..node.change(&self.limits) }).await?;
+        let entities = changes
+            .iter()
+            .map(|(jid, _, state)| subscriber(jid, *state))
+            .collect();
+        self.commit(
+            node,
+            NodeChange {
+                entities,
+                ..node.change(&self.limits)
+            },
+        )
+        .await?;
         for (jid, _, state) in changes {
             let event = [Element::new("event", ns::PUBSUB_EVENT)
                 .child(subscription(ns::PUBSUB_EVENT, &jid, state).attr("node", &node.at.name))];
             if jid.bare() != self.from.bare() {
                 self.notify(jid.clone(), Type::Headline, &event);
             } else if node.config.is_set(Field::NotifySub) && state != Some(PENDING) {
-                node.owners().for_each(|owner| self.notify(owner.jid(), Type::Headline, &event));
+                node.owners()
+                    .for_each(|owner| self.notify(owner.jid(), Type::Headline, &event));
             }
             if state != Some(SUBSCRIBED)
                 || node.config.text(Field::SendLast) == NEVER
@@ -175,7 +231,11 @@ impl Request {
                 )));
             } else if let Ok(Some(item)) = node.last_item(self.time, &*self.router.store).await {
                 self.effects.push(Effect::Message(
-                    Notice::of_stored(node, &item).delivery.stanza.clone().with_to(jid),
+                    Notice::of_stored(node, &item)
+                        .delivery
+                        .stanza
+                        .clone()
+                        .with_to(jid),
                 ));
             }
         }
@@ -193,7 +253,9 @@ impl Request {
             .payload
             .get("x", ns::DATA_FORMS)
             .filter(|form| form.attribute("type") != Some("form") && !routed.stanza.is_error())?;
-        Submitted(&form).text("FORM_TYPE").filter(|form_type| form_type == AUTHORIZATION)?;
+        Submitted(&form)
+            .text("FORM_TYPE")
+            .filter(|form_type| form_type == AUTHORIZATION)?;
         let from = routed.stanza.from.clone()?;
         let mut request = Request::new(
             pubsub,
@@ -215,37 +277,61 @@ impl Request {
             return Ok(());
         }
         let jid = form.require("pubsub#subscriber_jid", |text| Jid::parse(text).ok())?;
-        let state = form.require("pubsub#allow", forms::parse_boolean)?.then_some(SUBSCRIBED);
+        let state = form
+            .require("pubsub#allow", forms::parse_boolean)?
+            .then_some(SUBSCRIBED);
         let node = self
             .owned(
-                &Element::new("subscriptions", ns::PUBSUB_OWNER).attr_opt("node", form.text("pubsub#node")),
+                &Element::new("subscriptions", ns::PUBSUB_OWNER)
+                    .attr_opt("node", form.text("pubsub#node")),
             )
             .await?;
-        match self.state_of(&node, &jid).await?.0.filter(|before| before == PENDING) {
+        match self
+            .state_of(&node, &jid)
+            .await?
+            .0
+            .filter(|before| before == PENDING)
+        {
             None => Ok(()),
-            pending => self.change_subscriptions(&node, vec![(jid, pending, state)]).await,
+            pending => {
+                self.change_subscriptions(&node, vec![(jid, pending, state)])
+                    .await
+            }
         }
     }
 }
 
 fn state_by(options: Option<&Element>) -> Result<&'static str, StanzaError> {
-    match options.and_then(Submitted::within).map(|form| form.boolean("pubsub#deliver")) {
-        Some(Err(unreadable)) => {
-            Err(StanzaError { text: unreadable.text, ..error(Condition::BadRequest, "invalid-options") })
-        }
+    match options
+        .and_then(Submitted::within)
+        .map(|form| form.boolean("pubsub#deliver"))
+    {
+        Some(Err(unreadable)) => Err(StanzaError {
+            text: unreadable.text,
+            ..error(Condition::BadRequest, "invalid-options")
+        }),
         Some(Ok(Some(false))) => Ok(PAUSED),
         _ => Ok(SUBSCRIBED),
     }
 }
 
 fn shown(state: Option<&str>) -> &str {
-    state.map_or("none", |state| if state == PAUSED { SUBSCRIBED } else { state })
+    state.map_or(
+        "none",
+        |state| if state == PAUSED { SUBSCRIBED } else { state },
+    )
 }
 
 pub(super) fn subscription(namespace: &str, jid: &Jid, state: Option<&str>) -> Element {
-    Element::new("subscription", namespace).attr("jid", jid.as_str()).attr("subscription", shown(state))
+    Element::new("subscription", namespace)
+        .attr("jid", jid.as_str())
+        .attr("subscription", shown(state))
 }
 
 pub(super) fn options_form(delivers: bool) -> Element {
-    forms::form("form", OPTIONS).child(forms::boolean_field("pubsub#deliver", "Send events", delivers))
+    forms::form("form", OPTIONS).child(forms::boolean_field(
+        "pubsub#deliver",
+        "Send events",
+        delivers,
+    ))
 }

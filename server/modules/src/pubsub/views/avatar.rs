@@ -43,18 +43,27 @@ impl Request {
             }
             card = Some(stored);
         }
-        let Some(info) = self.readable(ns::AVATAR_METADATA, None).await?.as_ref().and_then(info_in) else {
+        let Some(info) = self
+            .readable(ns::AVATAR_METADATA, None)
+            .await?
+            .as_ref()
+            .and_then(info_in)
+        else {
             return Ok(card);
         };
-        let Some(data) =
-            self.readable(ns::AVATAR_DATA, info.attribute("id")).await?.as_ref().and_then(payload_of)
+        let Some(data) = self
+            .readable(ns::AVATAR_DATA, info.attribute("id"))
+            .await?
+            .as_ref()
+            .and_then(payload_of)
         else {
             return Ok(card);
         };
         self.with_shown(|shown| shown.photo = info.attribute("id").map(Box::from));
-        let (mut card, part) = (card.unwrap_or(Element::new("vCard", ns::VCARD)), |name, text: &str| {
-            Element::new(name, ns::VCARD).text(text)
-        });
+        let (mut card, part) = (
+            card.unwrap_or(Element::new("vCard", ns::VCARD)),
+            |name, text: &str| Element::new(name, ns::VCARD).text(text),
+        );
         card.remove("PHOTO", ns::VCARD);
         Ok(Some(
             card.child(
@@ -87,8 +96,15 @@ impl Request {
     }
 
     /// Data and metadata are one commit. A card without a photo removes only the one that its session was shown.
-    async fn publish_photo(&mut self, photo: Option<&(String, Vec<u8>)>) -> Result<(), StanzaError> {
-        let current = self.readable(ns::AVATAR_METADATA, None).await?.as_ref().and_then(info_in);
+    async fn publish_photo(
+        &mut self,
+        photo: Option<&(String, Vec<u8>)>,
+    ) -> Result<(), StanzaError> {
+        let current = self
+            .readable(ns::AVATAR_METADATA, None)
+            .await?
+            .as_ref()
+            .and_then(info_in);
         let current = current.as_ref().and_then(|info| info.attribute("id"));
         let hash = photo.map(|(_, image)| hash_of(image));
         if current == hash.as_deref()
@@ -97,8 +113,8 @@ impl Request {
             return Ok(());
         }
         let id = hash.unwrap_or_else(random_id);
-        let data =
-            photo.map(|(_, image)| Element::new("data", ns::AVATAR_DATA).text(&STANDARD.encode(image)));
+        let data = photo
+            .map(|(_, image)| Element::new("data", ns::AVATAR_DATA).text(&STANDARD.encode(image)));
         let info = photo.map(|(type_, image)| {
             Element::new("info", ns::AVATAR_METADATA)
                 .attr("id", &id)
@@ -108,37 +124,68 @@ impl Request {
         let mut changes = Vec::new();
         for (name, payload) in [
             (ns::AVATAR_DATA, data),
-            (ns::AVATAR_METADATA, Some(Element::new("metadata", ns::AVATAR_METADATA).children(info))),
+            (
+                ns::AVATAR_METADATA,
+                Some(Element::new("metadata", ns::AVATAR_METADATA).children(info)),
+            ),
         ] {
             let mut node = self.own_node(name).await?;
             let config = NodeConfig::clone(&node.config);
             let change = match node.max_items() {
                 // Everybody may read a vCard.
-                _ if !node.exists() => node.configure(config.with(Field::AccessModel, "open"), &self.limits),
+                _ if !node.exists() => {
+                    node.configure(config.with(Field::AccessModel, "open"), &self.limits)
+                }
                 0 => node.configure(config.with(Field::PersistItems, "1"), &self.limits),
                 _ => node.change(&self.limits),
             };
             changes.push(match payload {
-                Some(payload) => {
-                    (node, NodeChange { publish: vec![self.new_item(id.clone(), Some(&payload))], ..change })
-                }
-                None => {
-                    (node, NodeChange { retract: current.map(str::to_owned).into_iter().collect(), ..change })
-                }
+                Some(payload) => (
+                    node,
+                    NodeChange {
+                        publish: vec![self.new_item(id.clone(), Some(&payload))],
+                        ..change
+                    },
+                ),
+                None => (
+                    node,
+                    NodeChange {
+                        retract: current.map(str::to_owned).into_iter().collect(),
+                        ..change
+                    },
+                ),
             });
         }
         self.commit_all(changes, false).await
     }
 
     /// The item of this id, or the last one.
-    async fn readable(&mut self, name: &str, id: Option<&str>) -> Result<Option<PubsubItem>, StanzaError> {
-        let Some(node) = self.find(name).await? else { return Ok(None) };
+    async fn readable(
+        &mut self,
+        name: &str,
+        id: Option<&str>,
+    ) -> Result<Option<PubsubItem>, StanzaError> {
+        let Some(node) = self.find(name).await? else {
+            return Ok(None);
+        };
         if !self.rights(&node).await?.may_read() {
             return Ok(None);
         }
         let ids = id.map(|id| vec![id.to_owned()]);
-        let filter = ItemFilter { ids: ids.as_deref(), newest: true, limit: 1, ..node.items(self.time) };
-        Ok(self.router.store.pubsub().find_items(filter).await.map_err(away)?.pop())
+        let filter = ItemFilter {
+            ids: ids.as_deref(),
+            newest: true,
+            limit: 1,
+            ..node.items(self.time)
+        };
+        Ok(self
+            .router
+            .store
+            .pubsub()
+            .find_items(filter)
+            .await
+            .map_err(away)?
+            .pop())
     }
 }
 
@@ -159,7 +206,10 @@ impl Pubsub {
         router: &'a Router,
     ) -> Answer<'a, Verdict> {
         let mut stamp = move |items: Option<LastItems>| {
-            let sees_presence = presence.to.as_ref().is_none_or(|to| account.shows_presence_to(&to.bare()));
+            let sees_presence = presence
+                .to
+                .as_ref()
+                .is_none_or(|to| account.shows_presence_to(&to.bare()));
             items
                 .and_then(|items| shown_hash(&items, sees_presence))
                 .inspect(|hash| set_hash(presence, hash));
@@ -167,15 +217,23 @@ impl Pubsub {
         };
         match self.cache.last_items(&account.jid, router) {
             Some((items, _)) => Answer::Now(stamp(Some(items))),
-            None => Answer::later(async move { stamp(self.own_last_items(&account.jid, router).await) }),
+            None => {
+                Answer::later(async move { stamp(self.own_last_items(&account.jid, router).await) })
+            }
         }
     }
 
     /// The account's sessions on this server send their presence anew.
-    pub(in crate::pubsub) async fn show_new_avatar(self: Arc<Self>, account: BareJid, router: Arc<Router>) {
+    pub(in crate::pubsub) async fn show_new_avatar(
+        self: Arc<Self>,
+        account: BareJid,
+        router: Arc<Router>,
+    ) {
         // Of two at once the later one reads later.
         let _turn = router.lock_accounts(std::slice::from_ref(&account)).await;
-        let Some(items) = self.own_last_items(&account, &router).await else { return };
+        let Some(items) = self.own_last_items(&account, &router).await else {
+            return;
+        };
         let (hash, public_hash) = (shown_hash(&items, true), shown_hash(&items, false));
         for session in router.sessions_of(&account) {
             // Before the presence lock, which must not be held while a room's replica is locked.
@@ -185,26 +243,40 @@ impl Pubsub {
                 .iter()
                 .for_each(|hook| hook.on_avatar_change(&session, public_hash.as_deref()));
             let _turn = session.presence_lock.lock();
-            let Some(own) = session.presence().filter(|_| session.ended().is_none()) else { continue };
+            let Some(own) = session.presence().filter(|_| session.ended().is_none()) else {
+                continue;
+            };
             let before = hash_in(&own.stanza);
             if before == hash || before.as_deref() == Some("") {
                 continue;
             }
-            let mut presence = Stanza { id: None, ..Stanza::clone(&own.stanza) };
+            let mut presence = Stanza {
+                id: None,
+                ..Stanza::clone(&own.stanza)
+            };
             set_hash(&mut presence, hash.as_deref().unwrap_or_default());
             router.broadcast(&presence, &session, session.info.load().as_deref());
             // An empty photo that is kept would pass for the client's wish.
-            presence.payload.retain(|child| hash.is_some() || child.ns != ns::VCARD_UPDATE);
-            session.set_presence(Some(OwnPresence { stanza: Arc::new(presence), ..own }));
+            presence
+                .payload
+                .retain(|child| hash.is_some() || child.ns != ns::VCARD_UPDATE);
+            session.set_presence(Some(OwnPresence {
+                stanza: Arc::new(presence),
+                ..own
+            }));
         }
     }
 
     async fn own_last_items(&self, account: &BareJid, router: &Router) -> Option<LastItems> {
-        tokio::time::timeout(PATIENCE, self.cache.read_last_items(std::slice::from_ref(account), router))
-            .await
-            .ok()?
-            .ok()?
-            .pop()
+        tokio::time::timeout(
+            PATIENCE,
+            self.cache
+                .read_last_items(std::slice::from_ref(account), router),
+        )
+        .await
+        .ok()?
+        .ok()?
+        .pop()
     }
 }
 
@@ -215,11 +287,23 @@ pub fn has_photo(card: &Element) -> bool {
 /// Its media type and its bytes. A link, or one that cannot be decoded, stays in the card.
 fn photo_in(card: &Element) -> Option<(String, Vec<u8>)> {
     let photo = card.find("PHOTO", ns::VCARD)?;
-    let encoded: String = photo.find("BINVAL", ns::VCARD)?.content().split_ascii_whitespace().collect();
+    let encoded: String = photo
+        .find("BINVAL", ns::VCARD)?
+        .content()
+        .split_ascii_whitespace()
+        .collect();
     let type_ = photo
         .find("TYPE", ns::VCARD)
-        .map_or("application/octet-stream".into(), |type_| type_.content().trim().to_owned());
-    Some((type_, STANDARD.decode(encoded).ok().filter(|image| !image.is_empty())?))
+        .map_or("application/octet-stream".into(), |type_| {
+            type_.content().trim().to_owned()
+        });
+    Some((
+        type_,
+        STANDARD
+            .decode(encoded)
+            .ok()
+            .filter(|image| !image.is_empty())?,
+    ))
 }
 
 fn hash_of(image: &[u8]) -> String {
@@ -231,28 +315,43 @@ fn info_in(metadata: &PubsubItem) -> Option<Element> {
     payload_of(metadata)?
         .elements()
         .find(|info| {
-            info.name() == "info" && info.attribute("id").is_some() && info.attribute("url").is_none()
+            info.name() == "info"
+                && info.attribute("id").is_some()
+                && info.attribute("url").is_none()
         })
         .cloned()
 }
 
 fn shown_hash(items: &LastItems, sees_presence: bool) -> Option<String> {
-    let last = items
-        .get(ns::AVATAR_METADATA)
-        .filter(|last| Rights { sees_presence, ..last.node.stranger() }.may_read())?;
+    let last = items.get(ns::AVATAR_METADATA).filter(|last| {
+        Rights {
+            sees_presence,
+            ..last.node.stranger()
+        }
+        .may_read()
+    })?;
     info_in(&last.item)?.attribute("id").map(str::to_owned)
 }
 
 fn hash_in(presence: &Stanza) -> Option<String> {
-    Some(presence.payload.get("x", ns::VCARD_UPDATE)?.find("photo", ns::VCARD_UPDATE)?.content())
+    Some(
+        presence
+            .payload
+            .get("x", ns::VCARD_UPDATE)?
+            .find("photo", ns::VCARD_UPDATE)?
+            .content(),
+    )
 }
 
 /// XEP-0398 section 4: a client's empty photo stays.
 fn set_hash(presence: &mut Stanza, hash: &str) {
     if hash_in(presence).is_none_or(|own| !own.is_empty()) {
-        presence.payload.retain(|child| child.ns != ns::VCARD_UPDATE);
+        presence
+            .payload
+            .retain(|child| child.ns != ns::VCARD_UPDATE);
         presence.payload.push(
-            &Element::new("x", ns::VCARD_UPDATE).child(Element::new("photo", ns::VCARD_UPDATE).text(hash)),
+            &Element::new("x", ns::VCARD_UPDATE)
+                .child(Element::new("photo", ns::VCARD_UPDATE).text(hash)),
         );
     }
 }

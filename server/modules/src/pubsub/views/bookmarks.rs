@@ -23,7 +23,10 @@ const LIST_BYTES: u64 = 512 << 10;
 impl Request {
     pub async fn bookmarks(&mut self) -> Result<Element, StanzaError> {
         self.convert(ns::BOOKMARKS).await?;
-        let list = self.compose(self.find(ns::BOOKMARKS).await?.as_ref()).await.map_err(away)?;
+        let list = self
+            .compose(self.find(ns::BOOKMARKS).await?.as_ref())
+            .await
+            .map_err(away)?;
         self.with_shown(|shown| shown.note_bookmarks(&list));
         Ok(list)
     }
@@ -35,7 +38,11 @@ impl Request {
     }
 
     /// The view has no configuration of its own, so that no precondition fails.
-    pub(super) async fn answer_for_bookmarks(&mut self, action: &Element, is_set: bool) -> IqResult {
+    pub(super) async fn answer_for_bookmarks(
+        &mut self,
+        action: &Element,
+        is_set: bool,
+    ) -> IqResult {
         let item = Element::new("item", ns::PUBSUB).attr("id", ITEM_ID);
         let child = match (action.name(), is_set) {
             ("items", false) => item.child(self.bookmarks().await?),
@@ -43,8 +50,10 @@ impl Request {
                 let list = action
                     .find("item", ns::PUBSUB)
                     .and_then(|item| item.find("storage", ns::BOOKMARKS_LEGACY));
-                self.set_bookmarks(list.ok_or_else(|| error(Condition::BadRequest, "invalid-payload"))?)
-                    .await?;
+                self.set_bookmarks(
+                    list.ok_or_else(|| error(Condition::BadRequest, "invalid-payload"))?,
+                )
+                .await?;
                 item
             }
             ("configure", false) => {
@@ -52,10 +61,13 @@ impl Request {
             }
             ("create" | "configure", true) => return Ok(None),
             _ => {
-                return Err(StanzaError::not_allowed().with_text("this node only shows urn:xmpp:bookmarks:1"));
+                return Err(StanzaError::not_allowed()
+                    .with_text("this node only shows urn:xmpp:bookmarks:1"));
             }
         };
-        let answer = Element::new(action.name(), action.ns()).attr("node", ns::BOOKMARKS_LEGACY).child(child);
+        let answer = Element::new(action.name(), action.ns())
+            .attr("node", ns::BOOKMARKS_LEGACY)
+            .child(child);
         Ok(Some(Element::new("pubsub", action.ns()).child(answer)))
     }
 
@@ -68,8 +80,18 @@ impl Request {
             sequence: node.counters.sequence,
             ..self.new_item(ITEM_ID.into(), Some(&self.compose(Some(node)).await?))
         };
-        let at = NodeRef { name: ns::BOOKMARKS_LEGACY.into(), ..node.at.clone() };
-        Ok((Node { config: Arc::new(NodeConfig::default_for(&at.name, true)), at, ..node.clone() }, item))
+        let at = NodeRef {
+            name: ns::BOOKMARKS_LEGACY.into(),
+            ..node.at.clone()
+        };
+        Ok((
+            Node {
+                config: Arc::new(NodeConfig::default_for(&at.name, true)),
+                at,
+                ..node.clone()
+            },
+            item,
+        ))
     }
 
     pub(in crate::pubsub) async fn bookmarks_event(
@@ -79,7 +101,13 @@ impl Request {
         let (view, item) = self.bookmarks_item(node).await?;
         let mut event = Event::new(&view, self.time);
         event.add_item(&view, &item);
-        Ok((event, Audience { contacts: vec![self.service.clone()], ..Audience::default() }))
+        Ok((
+            event,
+            Audience {
+                contacts: vec![self.service.clone()],
+                ..Audience::default()
+            },
+        ))
     }
 
     async fn compose(&self, node: Option<&Node>) -> Result<Element, StoreError> {
@@ -87,19 +115,27 @@ impl Request {
         if let Some(node) = node {
             let (items, _) = node
                 .read_items(
-                    ItemFilter { newest: true, ..node.items(self.time) },
+                    ItemFilter {
+                        newest: true,
+                        ..node.items(self.time)
+                    },
                     LIST_BYTES,
                     &*self.router.store,
                 )
                 .await?;
             list = list.children(items.iter().filter_map(as_listed));
         }
-        let Some((old, is_converted)) = self.read_old(OLD_PLACE).await? else { return Ok(list) };
+        let Some((old, is_converted)) = self.read_old(OLD_PLACE).await? else {
+            return Ok(list);
+        };
         // A node has a room once. Its further entries, as with another nick, stay for as long as the first does.
-        let (rooms, mut met): (BTreeSet<_>, _) =
-            (list.elements().filter_map(room_of).collect(), BTreeSet::new());
+        let (rooms, mut met): (BTreeSet<_>, _) = (
+            list.elements().filter_map(room_of).collect(),
+            BTreeSet::new(),
+        );
         let is_only_there = |entry: &&Element| {
-            !is_converted || room_of(entry).is_none_or(|room| rooms.contains(&room) && !met.insert(room))
+            !is_converted
+                || room_of(entry).is_none_or(|room| rooms.contains(&room) && !met.insert(room))
         };
         Ok(list.children(old.elements().filter(is_only_there).cloned()))
     }
@@ -112,9 +148,15 @@ impl Request {
             }
         }
         self.with_shown(|shown| shown.note_bookmarks(list));
-        let rest = list.elements().filter(|entry| room_of(entry).is_none()).cloned();
+        let rest = list
+            .elements()
+            .filter(|entry| room_of(entry).is_none())
+            .cloned();
         let mut met = BTreeSet::new();
-        let has_each_once = list.elements().filter_map(room_of).all(|room| met.insert(room));
+        let has_each_once = list
+            .elements()
+            .filter_map(room_of)
+            .all(|room| met.insert(room));
         self.write_old(
             OLD_PLACE,
             list,
@@ -127,20 +169,35 @@ impl Request {
     async fn merge_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         let mut node = self.own_node(ns::BOOKMARKS).await?;
         let mut known = self.with_shown(|shown| shown.bookmarks.clone());
-        let items = self.router.store.pubsub().find_items(node.items(self.time)).await.map_err(away)?;
-        let stored: BTreeMap<BareJid, &PubsubItem> =
-            items.iter().filter_map(|item| Some((BareJid::parse(&item.id).ok()?, item))).collect();
+        let items = self
+            .router
+            .store
+            .pubsub()
+            .find_items(node.items(self.time))
+            .await
+            .map_err(away)?;
+        let stored: BTreeMap<BareJid, &PubsubItem> = items
+            .iter()
+            .filter_map(|item| Some((BareJid::parse(&item.id).ok()?, item)))
+            .collect();
         let (mut publish, mut listed) = (Vec::new(), BTreeSet::new());
-        for (room, entry) in list.elements().filter_map(|entry| Some((room_of(entry)?, entry))) {
+        for (room, entry) in list
+            .elements()
+            .filter_map(|entry| Some((room_of(entry)?, entry)))
+        {
             let (wanted, before) = (Some(digest(entry)), stored.get(&room));
             if listed.insert(room.clone())
                 && known.remove(&key(&room)) != wanted
-                && before.and_then(|item| as_listed(item)).map(|entry| digest(&entry)) != wanted
+                && before
+                    .and_then(|item| as_listed(item))
+                    .map(|entry| digest(&entry))
+                    != wanted
             {
                 let id = before.map_or_else(|| room.to_string(), |item| item.id.clone());
-                publish.push(
-                    self.new_item(id, Some(&as_native(entry, before.and_then(|item| payload_of(item))))),
-                );
+                publish.push(self.new_item(
+                    id,
+                    Some(&as_native(entry, before.and_then(|item| payload_of(item)))),
+                ));
             }
         }
         let retract: Vec<_> = stored
@@ -151,7 +208,11 @@ impl Request {
         if publish.is_empty() && retract.is_empty() {
             return Ok(());
         }
-        let count = (items.len() + listed.iter().filter(|room| !stored.contains_key(*room)).count()
+        let count = (items.len()
+            + listed
+                .iter()
+                .filter(|room| !stored.contains_key(*room))
+                .count()
             - retract.len()) as u64;
         let most = self.limits.items_per_node;
         let mut change = match count {
@@ -161,7 +222,9 @@ impl Request {
             }
             // No bookmark evicts another.
             _ if count > node.max_items() => node.configure(
-                NodeConfig::clone(&node.config).with(Field::MaxItems, "max").with(Field::PersistItems, "1"),
+                NodeConfig::clone(&node.config)
+                    .with(Field::MaxItems, "max")
+                    .with(Field::PersistItems, "1"),
                 &self.limits,
             ),
             _ => node.change(&self.limits),
@@ -174,8 +237,10 @@ impl Request {
 
 impl Shown {
     fn note_bookmarks(&mut self, list: &Element) {
-        self.bookmarks =
-            list.elements().filter_map(|entry| Some((key(&room_of(entry)?), digest(entry)))).collect();
+        self.bookmarks = list
+            .elements()
+            .filter_map(|entry| Some((key(&room_of(entry)?), digest(entry))))
+            .collect();
     }
 
     pub fn note_bookmark_event(&mut self, message: &Stanza) {
@@ -191,9 +256,9 @@ pub fn has_rooms(list: &Element) -> bool {
 }
 
 fn room_of(entry: &Element) -> Option<BareJid> {
-    BareJid::parse(entry.attribute("jid")?)
-        .ok()
-        .filter(|room| entry.is("conference", ns::BOOKMARKS_LEGACY) && room.as_str().len() <= NAME_BYTES)
+    BareJid::parse(entry.attribute("jid")?).ok().filter(|room| {
+        entry.is("conference", ns::BOOKMARKS_LEGACY) && room.as_str().len() <= NAME_BYTES
+    })
 }
 
 fn key(room: &BareJid) -> u64 {
@@ -202,11 +267,18 @@ fn key(room: &BareJid) -> u64 {
 
 /// The same on every server, however a client spells the entry.
 fn digest(entry: &Element) -> u64 {
-    let autojoin = entry.attribute("autojoin").and_then(forms::parse_boolean).unwrap_or_default();
+    let autojoin = entry
+        .attribute("autojoin")
+        .and_then(forms::parse_boolean)
+        .unwrap_or_default();
     let mut parts: Vec<String> = entry.elements().map(Element::to_xml).collect();
     parts.sort();
     cluster::rendezvous(
-        &format!("{}<{}", entry.attribute("name").unwrap_or_default(), parts.concat()),
+        &format!(
+            "{}<{}",
+            entry.attribute("name").unwrap_or_default(),
+            parts.concat()
+        ),
         autojoin.into(),
     )
 }
@@ -223,20 +295,31 @@ fn common(conference: &Element, namespace: &str) -> Element {
 }
 
 fn extensions(native: &Element) -> impl Iterator<Item = &Element> {
-    native.find("extensions", ns::BOOKMARKS).into_iter().flat_map(Element::elements)
+    native
+        .find("extensions", ns::BOOKMARKS)
+        .into_iter()
+        .flat_map(Element::elements)
 }
 
 fn as_listed(item: &PubsubItem) -> Option<Element> {
     let native = payload_of(item).filter(|native| native.is("conference", ns::BOOKMARKS))?;
-    Some(common(&native, ns::BOOKMARKS_LEGACY).attr("jid", &item.id).children(extensions(&native).cloned()))
-        .filter(|entry| room_of(entry).is_some())
+    Some(
+        common(&native, ns::BOOKMARKS_LEGACY)
+            .attr("jid", &item.id)
+            .children(extensions(&native).cloned()),
+    )
+    .filter(|entry| room_of(entry).is_some())
 }
 
 /// An entry's other children are extensions. Those that it lacks stay: its client may not know them.
 fn as_native(entry: &Element, before: Option<Element>) -> Element {
-    let own =
-        entry.elements().filter(|child| !child.is("nick", entry.ns()) && !child.is("password", entry.ns()));
-    let kept = before.iter().flat_map(extensions).filter(|old| entry.find(old.name(), old.ns()).is_none());
+    let own = entry
+        .elements()
+        .filter(|child| !child.is("nick", entry.ns()) && !child.is("password", entry.ns()));
+    let kept = before
+        .iter()
+        .flat_map(extensions)
+        .filter(|old| entry.find(old.name(), old.ns()).is_none());
     let all = Element::new("extensions", ns::BOOKMARKS).children(kept.chain(own).cloned());
     common(entry, ns::BOOKMARKS).children(Some(all).filter(|all| !all.nodes().is_empty()))
 }

@@ -36,8 +36,13 @@ impl Request {
         action: &Element,
         is_set: bool,
     ) -> Result<Option<Option<Element>>, StanzaError> {
-        match (action.attribute("node").unwrap_or_default(), self.from.bare() == self.service) {
-            (ns::BOOKMARKS_LEGACY, true) => self.answer_for_bookmarks(action, is_set).await.map(Some),
+        match (
+            action.attribute("node").unwrap_or_default(),
+            self.from.bare() == self.service,
+        ) {
+            (ns::BOOKMARKS_LEGACY, true) => {
+                self.answer_for_bookmarks(action, is_set).await.map(Some)
+            }
             (ns::BOOKMARKS_LEGACY, false) => Err(StanzaError::forbidden()),
             (name, _) => self.convert(name).await.map(|()| None),
         }
@@ -50,25 +55,47 @@ impl Request {
             ns::AVATAR_DATA | ns::AVATAR_METADATA => avatar::OLD_PLACE,
             _ => return Ok(()),
         };
-        let Some((old, false)) = self.read_old(place).await.map_err(away)? else { return Ok(()) };
-        let mut own = Request::new(&self.pubsub, self.service.clone(), self.owner.clone(), &self.router);
+        let Some((old, false)) = self.read_old(place).await.map_err(away)? else {
+            return Ok(());
+        };
+        let mut own = Request::new(
+            &self.pubsub,
+            self.service.clone(),
+            self.owner.clone(),
+            &self.router,
+        );
         let converted = match place {
             bookmarks::OLD_PLACE if bookmarks::has_rooms(&old) => own.write_bookmarks(&old).await,
             avatar::OLD_PLACE if avatar::has_photo(&old) => own.write_card(&old).await,
             _ => Ok(()),
         };
         own.tell().await;
-        converted.or_else(|error| if error.type_ == ErrorType::Wait { Err(error) } else { Ok(()) })
+        converted.or_else(|error| {
+            if error.type_ == ErrorType::Wait {
+                Err(error)
+            } else {
+                Ok(())
+            }
+        })
     }
 
     /// True: it has been converted. Private XML may have several lists under one key, which become one.
-    async fn read_old(&self, (collection, key): OldPlace) -> Result<Option<(Element, bool)>, StoreError> {
-        let Some(value) = self.router.store.item(self.account(), collection, key).await? else {
+    async fn read_old(
+        &self,
+        (collection, key): OldPlace,
+    ) -> Result<Option<(Element, bool)>, StoreError> {
+        let Some(value) = self
+            .router
+            .store
+            .item(self.account(), collection, key)
+            .await?
+        else {
             return Ok(None);
         };
         let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat());
-        let all =
-            all.map_err(|_| StoreError::Damaged(format!("{key} of {} cannot be read", self.service)))?;
+        let all = all.map_err(|_| {
+            StoreError::Damaged(format!("{key} of {} cannot be read", self.service))
+        })?;
         Ok(all
             .elements()
             .cloned()
@@ -105,12 +132,18 @@ impl Request {
     }
 
     fn account(&self) -> AccountNumber {
-        self.owner.as_ref().map_or(AccountNumber(0), |owner| owner.number)
+        self.owner
+            .as_ref()
+            .map_or(AccountNumber(0), |owner| owner.number)
     }
 
     /// Of the account's own session.
     fn with_shown<T>(&self, act: impl FnOnce(&mut Shown) -> T) -> T {
-        match self.session.as_ref().filter(|session| session.jid.bare() == self.service) {
+        match self
+            .session
+            .as_ref()
+            .filter(|session| session.jid.bare() == self.service)
+        {
             Some(session) => act(&mut self.pubsub.listeners.of(session).state.lock().shown),
             None => act(&mut Shown::default()),
         }

@@ -8,7 +8,10 @@ use crate::testing::TestServer;
 async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
     let server = TestServer::new().await;
     server.account("juliet@example.com").await;
-    let account = server.store.account(&BareJid::parse("juliet@example.com").expect("an address")).await;
+    let account = server
+        .store
+        .account(&BareJid::parse("juliet@example.com").expect("an address"))
+        .await;
     let owner = account.expect("a store").expect("an account").number;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     for ((collection, key), old, node, moved, rest) in [
@@ -38,7 +41,14 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
             };
             server.store.write(write).await.expect("writes");
             let items = juliet
-                .ask("get", None, &format!("<pubsub xmlns='{}'><items node='{node}'/></pubsub>", ns::PUBSUB))
+                .ask(
+                    "get",
+                    None,
+                    &format!(
+                        "<pubsub xmlns='{}'><items node='{node}'/></pubsub>",
+                        ns::PUBSUB
+                    ),
+                )
                 .await;
             assert_eq!(items.contains(moved), is_converted, "{items}");
         }

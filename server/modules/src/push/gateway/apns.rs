@@ -35,7 +35,10 @@ impl Apns {
         now: u64,
     ) -> Result<(), Outcome> {
         let mut alert = json!({ "body": summary.body });
-        summary.sender.iter().for_each(|sender| alert["title"] = json!(sender));
+        summary
+            .sender
+            .iter()
+            .for_each(|sender| alert["title"] = json!(sender));
         let (kind, priority, aps) = match summary.priority {
             Priority::Silent => ("background", 5, json!({ "content-available": 1 })),
             _ => (
@@ -44,16 +47,28 @@ impl Apns {
                 json!({ "alert": alert, "badge": summary.count, "sound": "default", "mutable-content": 1 }),
             ),
         };
-        let base = self.settings.url.as_ref().map_or("https://api.push.apple.com", |url| url.base());
+        let base = self
+            .settings
+            .url
+            .as_ref()
+            .map_or("https://api.push.apple.com", |url| url.base());
         let head = Request::post(format!("{base}/3/device/{}", percent::encode(device)))
-            .header("authorization", format!("bearer {}", self.token(now).map_err(failed)?))
-            .header("apns-topic", self.settings.topic.as_deref().unwrap_or_default())
+            .header(
+                "authorization",
+                format!("bearer {}", self.token(now).map_err(failed)?),
+            )
+            .header(
+                "apns-topic",
+                self.settings.topic.as_deref().unwrap_or_default(),
+            )
             .header("apns-push-type", kind)
             .header("apns-priority", priority)
             .header("apns-expiration", now + summary.lifetime());
         let body = json!({ "aps": aps, "account": node }).to_string();
         sender
-            .post(head, body.into(), |status, answer| status == 410 || answer.contains("BadDeviceToken"))
+            .post(head, body.into(), |status, answer| {
+                status == 410 || answer.contains("BadDeviceToken")
+            })
             .await
             .map(drop)
     }
@@ -61,7 +76,10 @@ impl Apns {
     fn token(&self, now: u64) -> jsonwebtoken::errors::Result<String> {
         let mut token = self.token.lock();
         if token.1 <= now {
-            let header = Header { kid: self.settings.key_id.clone(), ..Header::new(Algorithm::ES256) };
+            let header = Header {
+                kid: self.settings.key_id.clone(),
+                ..Header::new(Algorithm::ES256)
+            };
             *token = (
                 jsonwebtoken::encode(
                     &header,

@@ -37,11 +37,14 @@ struct ServiceAccount {
 
 impl Fcm {
     pub(super) fn new(settings: &meerkat_config::Fcm, json: &str) -> Result<Fcm, String> {
-        let account: ServiceAccount =
-            serde_json::from_str(json).map_err(|error| format!("it is no service account: {error}"))?;
+        let account: ServiceAccount = serde_json::from_str(json)
+            .map_err(|error| format!("it is no service account: {error}"))?;
         let key = RsaKeyPair::from_pkcs8(pkcs8(&account.private_key)?.secret_pkcs8_der())
             .map_err(|_| "private_key is no key of RSA")?;
-        let base = settings.url.as_ref().map_or("https://fcm.googleapis.com", |url| url.base());
+        let base = settings
+            .url
+            .as_ref()
+            .map_or("https://fcm.googleapis.com", |url| url.base());
         Ok(Fcm {
             url: format!("{base}/v1/projects/{}/messages:send", account.project_id),
             account,
@@ -62,16 +65,28 @@ impl Fcm {
         // All values of `data` are texts.
         let mut data = json!(summary);
         (data["count"], data["account"]) = (summary.count.to_string().into(), node.into());
-        let priority = if summary.priority == Priority::Silent { "normal" } else { "high" };
+        let priority = if summary.priority == Priority::Silent {
+            "normal"
+        } else {
+            "high"
+        };
         let android = json!({ "priority": priority, "ttl": format!("{}s", summary.lifetime()) });
-        let body = json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
+        let body =
+            json!({ "message": { "token": device, "data": data, "android": android } }).to_string();
         let mut sent = self.post(sender, &body, now).await;
         // Google can revoke a token before it expires. The notification is sent again with a new one.
-        if sent.as_ref().is_err_and(|outcome| outcome.status == Some(401)) {
+        if sent
+            .as_ref()
+            .is_err_and(|outcome| outcome.status == Some(401))
+        {
             self.discard_token(now).await;
             sent = self.post(sender, &body, now).await;
         }
-        if let Err(Outcome { result: WakeUp::Refused, .. }) = sent {
+        if let Err(Outcome {
+            result: WakeUp::Refused,
+            ..
+        }) = sent
+        {
             let until = &mut self.token.lock().await.1;
             *until = (now + AGAIN_SECONDS).min(*until);
         }
@@ -80,17 +95,26 @@ impl Fcm {
 
     async fn post(&self, sender: &Sender, body: &str, now: u64) -> Result<(), Outcome> {
         let head = Request::post(&self.url)
-            .header("authorization", format!("Bearer {}", self.token(sender, now).await?))
+            .header(
+                "authorization",
+                format!("Bearer {}", self.token(sender, now).await?),
+            )
             .header("content-type", "application/json");
         // A wrong project is a 404 too, and is not to cost everybody's registration.
-        sender.post(head, body.into(), |_, answer| answer.contains("UNREGISTERED")).await.map(drop)
+        sender
+            .post(head, body.into(), |_, answer| {
+                answer.contains("UNREGISTERED")
+            })
+            .await
+            .map(drop)
     }
 
     /// A burst of rejected requests causes one request for a token.
     async fn discard_token(&self, now: u64) {
         let mut token = self.token.lock().await;
         if self.next_renewal.load(Ordering::Relaxed) <= now {
-            self.next_renewal.store(now + AGAIN_SECONDS, Ordering::Relaxed);
+            self.next_renewal
+                .store(now + AGAIN_SECONDS, Ordering::Relaxed);
             token.1 = 0;
         }
     }
@@ -99,14 +123,23 @@ impl Fcm {
         let mut token = self.token.lock().await;
         if token.1 <= now {
             token.0 = self.fetch_token(sender, now).await;
-            token.1 = now + if token.0.is_ok() { TOKEN_SECONDS } else { AGAIN_SECONDS };
+            token.1 = now
+                + if token.0.is_ok() {
+                    TOKEN_SECONDS
+                } else {
+                    AGAIN_SECONDS
+                };
         }
         token.0.clone()
     }
 
     async fn fetch_token(&self, sender: &Sender, now: u64) -> Result<String, Outcome> {
         let scope = "https://www.googleapis.com/auth/firebase.messaging";
-        let ServiceAccount { client_email, token_uri, .. } = &self.account;
+        let ServiceAccount {
+            client_email,
+            token_uri,
+            ..
+        } = &self.account;
         let claims = json!({ "iss": client_email, "scope": scope, "aud": token_uri, "iat": now, "exp": now + TOKEN_SECONDS });
         // Signed here: without a parser of its own the library of the other tokens takes no RSA key in PKCS #8.
         let signed = [json!({ "alg": "RS256", "typ": "JWT" }), claims]
@@ -114,13 +147,24 @@ impl Fcm {
             .join(".");
         let mut signature = vec![0; self.key.public_modulus_len()];
         self.key
-            .sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), signed.as_bytes(), &mut signature)
+            .sign(
+                &RSA_PKCS1_SHA256,
+                &SystemRandom::new(),
+                signed.as_bytes(),
+                &mut signature,
+            )
             .map_err(failed)?;
         let assertion = format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature));
-        let body =
-            form(&[("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"), ("assertion", &assertion)]);
+        let body = form(&[
+            ("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"),
+            ("assertion", &assertion),
+        ]);
         let answer = sender
-            .post(Request::post(token_uri).header("content-type", FORM), body.into(), |_, _| false)
+            .post(
+                Request::post(token_uri).header("content-type", FORM),
+                body.into(),
+                |_, _| false,
+            )
             .await?;
         let answer: Value = serde_json::from_str(&answer).map_err(failed)?;
         answer["access_token"]

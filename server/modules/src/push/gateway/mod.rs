@@ -53,24 +53,38 @@ struct Sender {
 
 impl Gateway {
     /// The error names the key of the configuration.
-    pub fn new(settings: &meerkat_config::Push, vapid_key: &[u8], clock: Clock) -> Result<Gateway, String> {
-        let reach = if settings.private_addresses { Reach::Any } else { Reach::Public };
-        let apns = settings
-            .apns
-            .key
-            .as_ref()
-            .map(|file| from_file("apns.key", file, |text| apns::Apns::new(&settings.apns, text)));
-        let fcm =
-            settings.fcm.service_account.as_ref().map(|file| {
-                from_file("fcm.service_account", file, |text| fcm::Fcm::new(&settings.fcm, text))
-            });
+    pub fn new(
+        settings: &meerkat_config::Push,
+        vapid_key: &[u8],
+        clock: Clock,
+    ) -> Result<Gateway, String> {
+        let reach = if settings.private_addresses {
+            Reach::Any
+        } else {
+            Reach::Public
+        };
+        let apns = settings.apns.key.as_ref().map(|file| {
+            from_file("apns.key", file, |text| {
+                apns::Apns::new(&settings.apns, text)
+            })
+        });
+        let fcm = settings.fcm.service_account.as_ref().map(|file| {
+            from_file("fcm.service_account", file, |text| {
+                fcm::Fcm::new(&settings.fcm, text)
+            })
+        });
         Ok(Gateway {
             web: webpush::WebPush::new(vapid_key, reach)?,
             apns: apns.transpose()?,
             fcm: fcm.transpose()?,
             to_anybody: Sender::new(HttpClient::reaching, reach, settings.ca.as_deref(), clock)?,
             // Apple treats a burst of new connections as an attack.
-            to_vendors: Sender::new(HttpClient::http2_only, Reach::Any, settings.ca.as_deref(), clock)?,
+            to_vendors: Sender::new(
+                HttpClient::http2_only,
+                Reach::Any,
+                settings.ca.as_deref(),
+                clock,
+            )?,
             clock,
         })
     }
@@ -86,7 +100,9 @@ impl Gateway {
             // A browser must show something for each push.
             (Endpoint::Web { .. }, ..) if summary.priority == Priority::Silent => Ok(()),
             (Endpoint::Web { url, p256dh, auth }, ..) => {
-                self.web.send(&self.to_anybody, [url, p256dh, auth], summary, domain, now).await
+                self.web
+                    .send(&self.to_anybody, [url, p256dh, auth], summary, domain, now)
+                    .await
             }
             (Endpoint::Apns { token }, Some(apns), _) => {
                 apns.send(&self.to_vendors, token, node, summary, now).await
@@ -94,7 +110,10 @@ impl Gateway {
             (Endpoint::Fcm { token }, _, Some(fcm)) => {
                 fcm.send(&self.to_vendors, token, node, summary, now).await
             }
-            _ => Err(Outcome::new(WakeUp::Refused, "this node has no key for the device's service")),
+            _ => Err(Outcome::new(
+                WakeUp::Refused,
+                "this node has no key for the device's service",
+            )),
         };
         sent.err().unwrap_or_else(|| Outcome::new(WakeUp::Sent, ""))
     }
@@ -115,7 +134,13 @@ impl Sender {
             .into(),
             None => OnceLock::new(),
         };
-        Ok(Sender { new_client, reach, clock, client, turns: Semaphore::new(REQUESTS) })
+        Ok(Sender {
+            new_client,
+            reach,
+            clock,
+            client,
+            turns: Semaphore::new(REQUESTS),
+        })
     }
 
     /// `is_gone` reads the status and the body of a failure. No client learns of either.
@@ -126,7 +151,10 @@ impl Sender {
         is_gone: fn(u16, &str) -> bool,
     ) -> Result<String, Outcome> {
         let _turn = self.turns.acquire().await;
-        let client = self.client.get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok()).as_ref();
+        let client = self
+            .client
+            .get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok())
+            .as_ref();
         let (response, answer) = client
             .ok_or_else(|| failed("there is no TLS"))?
             .exchange_with_headers(head, body.into(), ANSWER_BYTES)
@@ -141,7 +169,11 @@ impl Sender {
             _ => WakeUp::Failed,
         };
         let asked = retry_after::read(&response.headers, self.clock.now());
-        let default = if status == StatusCode::TOO_MANY_REQUESTS { THROTTLED_RETRY } else { SHORTEST_RETRY };
+        let default = if status == StatusCode::TOO_MANY_REQUESTS {
+            THROTTLED_RETRY
+        } else {
+            SHORTEST_RETRY
+        };
         Err(Outcome {
             status: Some(status.as_u16()),
             retry_after: asked.unwrap_or(default).max(SHORTEST_RETRY),
@@ -153,25 +185,42 @@ impl Sender {
 impl Summary {
     /// A push service keeps it for so many seconds.
     fn lifetime(&self) -> u64 {
-        if self.priority == Priority::Call { 30 } else { 86_400 }
+        if self.priority == Priority::Call {
+            30
+        } else {
+            86_400
+        }
     }
 }
 
 fn failed(why: impl ToString) -> Outcome {
-    Outcome { retry_after: SHORTEST_RETRY, ..Outcome::new(WakeUp::Failed, why) }
+    Outcome {
+        retry_after: SHORTEST_RETRY,
+        ..Outcome::new(WakeUp::Failed, why)
+    }
 }
 
-fn from_file<T>(key: &str, file: &Path, read: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
+fn from_file<T>(
+    key: &str,
+    file: &Path,
+    read: impl FnOnce(&str) -> Result<T, String>,
+) -> Result<T, String> {
     let bytes = std::fs::read(file).map_err(|error| error.to_string());
     let text = bytes.and_then(|bytes| {
-        meerkat_base::text_encoding::decoded(&bytes).map_err(|line| format!("line {line} is not UTF-8"))
+        meerkat_base::text_encoding::decoded(&bytes)
+            .map_err(|line| format!("line {line} is not UTF-8"))
     });
-    text.and_then(|text| read(&text)).map_err(|why| format!("modules.push.{key}: {}: {why}", file.display()))
+    text.and_then(|text| read(&text))
+        .map_err(|why| format!("modules.push.{key}: {}: {why}", file.display()))
 }
 
 fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
-    match meerkat_net::tls::pem::private_key(pem.as_bytes()).map_err(|fault| format!("it {fault}"))? {
+    match meerkat_net::tls::pem::private_key(pem.as_bytes())
+        .map_err(|fault| format!("it {fault}"))?
+    {
         rustls_pki_types::PrivateKeyDer::Pkcs8(key) => Ok(key),
-        _ => Err("its key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned()),
+        _ => Err(
+            "its key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned(),
+        ),
     }
 }

@@ -7,8 +7,9 @@ use hyper::header::RETRY_AFTER;
 use meerkat_base::time::{DAY, Millis};
 use xmpp_core::date::parse_utc;
 
-const MONTHS: [&str; 12] =
-    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+const MONTHS: [&str; 12] = [
+    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
+];
 
 /// The pause that the service asks for, in seconds or as a date. After a day the notification has expired anyway.
 pub fn read(headers: &HeaderMap, now: Millis) -> Option<Duration> {
@@ -22,7 +23,9 @@ pub fn read(headers: &HeaderMap, now: Millis) -> Option<Duration> {
 
 /// `Sun, 06 Nov 1994 08:49:37 GMT` (section 5.6.7).
 fn parse_date(text: &str) -> Option<Millis> {
-    let [_, day, month, year, time, "GMT"] = text.split(' ').collect::<Vec<_>>()[..] else { return None };
+    let [_, day, month, year, time, "GMT"] = text.split(' ').collect::<Vec<_>>()[..] else {
+        return None;
+    };
     let month = MONTHS.iter().position(|name| *name == month)? + 1;
     parse_utc(&format!("{year}-{month:02}-{day}T{time}Z"))
 }

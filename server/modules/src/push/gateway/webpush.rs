@@ -50,7 +50,12 @@ impl WebPush {
         let url = self.endpoint(url)?;
         encrypt(b"", p256dh, auth)
             .ok_or("p256dh is a point of P-256 and auth has 16 bytes, both in base64url")?;
-        match tokio::time::timeout(PATIENCE, self.reach.addresses(url.host().unwrap_or_default())).await {
+        match tokio::time::timeout(
+            PATIENCE,
+            self.reach.addresses(url.host().unwrap_or_default()),
+        )
+        .await
+        {
             Ok(Err(error)) if error.kind() == ErrorKind::PermissionDenied => Err(PRIVATE),
             _ => Ok(()),
         }
@@ -59,14 +64,27 @@ impl WebPush {
     fn endpoint(&self, url: &str) -> Result<Uri, &'static str> {
         let is_https = |url: &Uri| {
             url.scheme_str() == Some("https")
-                && url.authority().is_some_and(|place| !place.as_str().contains(['@', '%']))
+                && url
+                    .authority()
+                    .is_some_and(|place| !place.as_str().contains(['@', '%']))
         };
-        let url =
-            url.parse().ok().filter(is_https).ok_or("the endpoint is a URL that begins with https://")?;
-        match url.host().unwrap_or_default().trim_matches(['[', ']']).parse() {
+        let url = url
+            .parse()
+            .ok()
+            .filter(is_https)
+            .ok_or("the endpoint is a URL that begins with https://")?;
+        match url
+            .host()
+            .unwrap_or_default()
+            .trim_matches(['[', ']'])
+            .parse()
+        {
             _ if self.reach == Reach::Any => Ok(url),
             Ok(address) if !is_public(address) => Err(PRIVATE),
-            _ if url.port_u16().is_some_and(|port| port < 1024 && port != 443) => {
+            _ if url
+                .port_u16()
+                .is_some_and(|port| port < 1024 && port != 443) =>
+            {
                 Err("the endpoint's port is that of another protocol")
             }
             _ => Ok(url),
@@ -84,49 +102,102 @@ impl WebPush {
         let url = self.endpoint(url).map_err(failed)?;
         let origin = format!(
             "https://{}",
-            url.authority().map_or("", |place| place.as_str().trim_end_matches(":443"))
+            url.authority()
+                .map_or("", |place| place.as_str().trim_end_matches(":443"))
         );
         let claims = json!({ "aud": origin, "exp": now + SIGNED_SECONDS, "sub": format!("https://{}", meerkat_net::tls::ascii(domain)) });
-        let token =
-            jsonwebtoken::encode(&Header::new(Algorithm::ES256), &claims, &self.key).map_err(failed)?;
+        let token = jsonwebtoken::encode(&Header::new(Algorithm::ES256), &claims, &self.key)
+            .map_err(failed)?;
         let body = encrypt(json!(summary).to_string().as_bytes(), p256dh, auth)
             .ok_or_else(|| failed("the keys are none"))?;
         let head = Request::post(url)
-            .header("authorization", format!("vapid t={token}, k={}", self.public_key))
+            .header(
+                "authorization",
+                format!("vapid t={token}, k={}", self.public_key),
+            )
             .header("content-encoding", "aes128gcm")
             .header("content-type", "application/octet-stream")
             .header("ttl", summary.lifetime())
             .header("urgency", "high");
-        sender.post(head, body, |status, _| matches!(status, 404 | 410)).await.map(drop)
+        sender
+            .post(head, body, |status, _| matches!(status, 404 | 410))
+            .await
+            .map(drop)
     }
 }
 
 fn encrypt(text: &[u8], p256dh: &str, auth: &str) -> Option<Vec<u8>> {
     let auth = decode(auth).filter(|auth| auth.len() == 16)?;
-    seal(text, &decode(p256dh)?, &auth, &PrivateKey::generate(&ECDH_P256).ok()?, rand::random())
+    seal(
+        text,
+        &decode(p256dh)?,
+        &auth,
+        &PrivateKey::generate(&ECDH_P256).ok()?,
+        rand::random(),
+    )
 }
 
 /// Line by line RFC 8291 section 3.4, and one record of RFC 8188.
-fn seal(text: &[u8], theirs: &[u8], auth: &[u8], own: &PrivateKey, salt: [u8; 16]) -> Option<Vec<u8>> {
-    let mac =
-        |key: &[u8], data: &[u8]| hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), data).as_ref().to_vec();
+fn seal(
+    text: &[u8],
+    theirs: &[u8],
+    auth: &[u8],
+    own: &PrivateKey,
+    salt: [u8; 16],
+) -> Option<Vec<u8>> {
+    let mac = |key: &[u8], data: &[u8]| {
+        hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), data)
+            .as_ref()
+            .to_vec()
+    };
     let public = own.compute_public_key().ok()?;
-    let prk_key =
-        agree(own, UnparsedPublicKey::new(&ECDH_P256, theirs), (), |secret| Ok(mac(auth, secret))).ok()?;
-    let prk = mac(&salt, &mac(&prk_key, &[b"WebPush: info\0", theirs, public.as_ref(), &[1]].concat()));
-    let key = UnboundKey::new(&AES_128_GCM, &mac(&prk, b"Content-Encoding: aes128gcm\0\x01")[..16]).ok()?;
-    let nonce = Nonce::try_assume_unique_for_key(&mac(&prk, b"Content-Encoding: nonce\0\x01")[..12]).ok()?;
+    let prk_key = agree(
+        own,
+        UnparsedPublicKey::new(&ECDH_P256, theirs),
+        (),
+        |secret| Ok(mac(auth, secret)),
+    )
+    .ok()?;
+    let prk = mac(
+        &salt,
+        &mac(
+            &prk_key,
+            &[b"WebPush: info\0", theirs, public.as_ref(), &[1]].concat(),
+        ),
+    );
+    let key = UnboundKey::new(
+        &AES_128_GCM,
+        &mac(&prk, b"Content-Encoding: aes128gcm\0\x01")[..16],
+    )
+    .ok()?;
+    let nonce =
+        Nonce::try_assume_unique_for_key(&mac(&prk, b"Content-Encoding: nonce\0\x01")[..12])
+            .ok()?;
     let mut record = [text, &[2]].concat();
-    LessSafeKey::new(key).seal_in_place_append_tag(nonce, Aad::empty(), &mut record).ok()?;
+    LessSafeKey::new(key)
+        .seal_in_place_append_tag(nonce, Aad::empty(), &mut record)
+        .ok()?;
     Some(
-        [&salt[..], &RECORD_BYTES.to_be_bytes(), &[public.as_ref().len() as u8], public.as_ref(), &record]
-            .concat(),
+        [
+            &salt[..],
+            &RECORD_BYTES.to_be_bytes(),
+            &[public.as_ref().len() as u8],
+            public.as_ref(),
+            &record,
+        ]
+        .concat(),
     )
 }
 
 /// Pages often write the other alphabet.
 fn decode(text: &str) -> Option<Vec<u8>> {
-    URL_SAFE_NO_PAD.decode(text.trim_end_matches('=').replace('+', "-").replace('/', "_")).ok()
+    URL_SAFE_NO_PAD
+        .decode(
+            text.trim_end_matches('=')
+                .replace('+', "-")
+                .replace('/', "_"),
+        )
+        .ok()
 }
 
 #[cfg(test)]
@@ -146,7 +217,10 @@ mod tests {
             "a@push.example",
             "[fe80::1%25lo]",
         ] {
-            assert!(web.endpoint(&format!("https://{place}/a")).is_err(), "{place}");
+            assert!(
+                web.endpoint(&format!("https://{place}/a")).is_err(),
+                "{place}"
+            );
         }
         assert!(web.endpoint("http://push.example/a").is_err());
     }

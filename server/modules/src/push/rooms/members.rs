@@ -19,11 +19,14 @@ impl Push {
     /// Called on the room's task.
     pub fn handle_room_message(self: &Arc<Self>, message: &RoomMessage<'_>, router: &Arc<Router>) {
         self.retractions.record(message.stanza, router.now());
-        let Some(read) = Read::of(message.stanza) else { return };
+        let Some(read) = Read::of(message.stanza) else {
+            return;
+        };
         let sender = message.sender.bare();
         self.due.mark_read(&sender, message.room, true, read);
         // An absent member would not find a `<no-store/>` message in the archive.
-        let news = News::of(message.stanza, None, router.now()).filter(|_| !forbids_storing(message.stanza));
+        let news = News::of(message.stanza, None, router.now())
+            .filter(|_| !forbids_storing(message.stanza));
         let mut rounds = self.rooms.members.lock();
         let Some(mut news) = news else {
             if let Some(round) = rounds.get_mut(message.room) {
@@ -33,19 +36,30 @@ impl Push {
         };
         news.author = Some(message.sender.clone());
         let round = self.round(&mut rounds, Side::Members, message.room, router);
-        match round.members.as_mut().filter(|snapshot| snapshot.version == message.version) {
+        match round
+            .members
+            .as_mut()
+            .filter(|snapshot| snapshot.version == message.version)
+        {
             Some(snapshot) => snapshot.is_stale = true,
             None => {
-                round.members =
-                    Some(Snapshot { version: message.version, members: (message.members)(), is_stale: false })
+                round.members = Some(Snapshot {
+                    version: message.version,
+                    members: (message.members)(),
+                    is_stale: false,
+                })
             }
         }
         for account in message.mentioned {
             let earlier = round.mentioned.remove(account);
-            let mention = News { topic: Topic::Mention, ..news.clone() };
-            round
-                .mentioned
-                .insert(account.clone(), earlier.into_iter().fold(mention, |new, old| old.join(new)));
+            let mention = News {
+                topic: Topic::Mention,
+                ..news.clone()
+            };
+            round.mentioned.insert(
+                account.clone(),
+                earlier.into_iter().fold(mention, |new, old| old.join(new)),
+            );
         }
         round.push(news);
         round.mark_read(sender, read);
@@ -57,28 +71,46 @@ impl Push {
         pace: &mut Pace,
         router: &Arc<Router>,
     ) {
-        let Some(Snapshot { members, is_stale, .. }) = &round.members else { return };
+        let Some(Snapshot {
+            members, is_stale, ..
+        }) = &round.members
+        else {
+            return;
+        };
         let mut joined: HashMap<&str, Vec<&Jid>> = HashMap::default();
-        members.joined.iter().for_each(|session| joined.entry(session.bare_str()).or_default().push(session));
+        members
+            .joined
+            .iter()
+            .for_each(|session| joined.entry(session.bare_str()).or_default().push(session));
         let all: HashSet<&BareJid> = members.notified.iter().map(|(jid, _)| jid).collect();
-        let of_all = members.notified.iter().map(|(jid, nick)| (jid, nick.as_ref(), None));
+        let of_all = members
+            .notified
+            .iter()
+            .map(|(jid, nick)| (jid, nick.as_ref(), None));
         let of_mentions = round
             .mentioned
             .iter()
             .filter(|(jid, _)| !all.contains(jid))
             .map(|(jid, news)| (jid, None, Some(news)));
-        let recipients: Vec<(&BareJid, Option<&String>, Option<&News>)> = of_all.chain(of_mentions).collect();
+        let recipients: Vec<(&BareJid, Option<&String>, Option<&News>)> =
+            of_all.chain(of_mentions).collect();
         for (jid, nick, mention) in recipients {
-            let Some(account) = pace.find(jid, router).await else { continue };
+            let Some(account) = pace.find(jid, router).await else {
+                continue;
+            };
             let unread = round.read.get(jid).copied().unwrap_or(0)..round.count;
-            let Some(mut news) = mention.cloned().or_else(|| round.news(&unread, &account)) else { continue };
+            let Some(mut news) = mention.cloned().or_else(|| round.news(&unread, &account)) else {
+                continue;
+            };
             news.nick = nick.cloned();
             let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
             for device in &account.push {
                 let is_occupant = in_room.iter().any(|session| device.has_session(session))
                     && (!is_stale || session_of(device, &router.cluster.find(jid)).is_some());
                 if !is_occupant
-                    && pace.wait_for_capacity(self, jid, device.registration, router).await
+                    && pace
+                        .wait_for_capacity(self, jid, device.registration, router)
+                        .await
                     && self.add_unless_connected(&account, device, &news, router)
                 {
                     pace.notified().await;

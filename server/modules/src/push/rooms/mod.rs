@@ -40,7 +40,11 @@ enum Side {
 
 impl Default for RoomQueues {
     fn default() -> RoomQueues {
-        RoomQueues { members: Mutex::default(), occupants: Mutex::default(), turns: Semaphore::new(ROUNDS) }
+        RoomQueues {
+            members: Mutex::default(),
+            occupants: Mutex::default(),
+            turns: Semaphore::new(ROUNDS),
+        }
     }
 }
 
@@ -71,7 +75,9 @@ impl Push {
     async fn run_rounds(self: Arc<Self>, side: Side, room: BareJid, router: Arc<Router>) {
         loop {
             let turn = self.rooms.turns.acquire().await;
-            let Some(round) = self.take_round(side, &room) else { return };
+            let Some(round) = self.take_round(side, &room) else {
+                return;
+            };
             let mut pace = Pace::new();
             match side {
                 Side::Members => self.notify_members(&round, &mut pace, &router).await,

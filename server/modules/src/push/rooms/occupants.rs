@@ -52,11 +52,15 @@ impl Push {
         router: &Arc<Router>,
     ) {
         let RoomBatch { room, deliveries } = *batch;
-        deliveries.iter().for_each(|delivery| self.retractions.record(&delivery.stanza, router.now()));
+        deliveries
+            .iter()
+            .for_each(|delivery| self.retractions.record(&delivery.stanza, router.now()));
         let relevant = LazyCell::new(|| classify(deliveries));
         let reading = |reader: RoomReader<'a>| {
             let account = reader.session.info.load();
-            let account = account.as_deref().filter(|account| has_push(account, reader.session))?;
+            let account = account
+                .as_deref()
+                .filter(|account| has_push(account, reader.session))?;
             Some(Reading::of(reader, account, &relevant))
         };
         let readings: Vec<_> = readers.filter_map(reading).collect();
@@ -68,19 +72,35 @@ impl Push {
         let round = self.round(&mut rounds, Side::Occupants, room, router);
         let first = round.count;
         for delivery in deliveries {
-            News::of(&delivery.stanza, None, delivery.time).into_iter().for_each(|news| round.push(news));
+            News::of(&delivery.stanza, None, delivery.time)
+                .into_iter()
+                .for_each(|news| round.push(news));
         }
-        for Reading { reader, skipped, newest, is_connected, .. } in &readings {
+        for Reading {
+            reader,
+            skipped,
+            newest,
+            is_connected,
+            ..
+        } in &readings
+        {
             let Some(newest) = *newest else { continue };
             let (session, start) = (reader.session, first + skipped);
-            let occupant = round.occupants.entry(session.id).or_insert_with(|| Occupant {
-                session: session.clone(),
-                address: reader.address.clone(),
-                id: reader.occupant_id.to_owned(),
-                unread: start..start,
-                given: None,
-            });
-            if occupant.given.take().is_some_and(|given| given.is_acknowledged()) {
+            let occupant = round
+                .occupants
+                .entry(session.id)
+                .or_insert_with(|| Occupant {
+                    session: session.clone(),
+                    address: reader.address.clone(),
+                    id: reader.occupant_id.to_owned(),
+                    unread: start..start,
+                    given: None,
+                });
+            if occupant
+                .given
+                .take()
+                .is_some_and(|given| given.is_acknowledged())
+            {
                 occupant.unread.start = start;
             }
             occupant.unread.end = round.count;
@@ -96,7 +116,8 @@ impl Push {
     fn mark_read(&self, room: &BareJid, readings: &[Reading<'_>]) {
         for Reading { reader, read, .. } in readings {
             let Some(read) = *read else { continue };
-            self.due.mark_read(&reader.session.jid.bare(), room, true, read);
+            self.due
+                .mark_read(&reader.session.jid.bare(), room, true, read);
             if let Some(round) = self.rooms.occupants.lock().get_mut(room)
                 && round.first_unread(read) == Some(round.count)
             {
@@ -112,7 +133,10 @@ impl Push {
         delivery: &Delivery,
         router: &Arc<Router>,
     ) -> Option<Arc<Delivery>> {
-        let account = session.info.load_full().filter(|account| has_push(account, session))?;
+        let account = session
+            .info
+            .load_full()
+            .filter(|account| has_push(account, session))?;
         self.retractions.record(&delivery.stanza, router.now());
         let news = News::of(&delivery.stanza, delivery.saved, delivery.time)
             .filter(|news| news.priority() > Priority::Silent && session.is_connected())?;
@@ -127,17 +151,40 @@ impl Push {
         pace: &mut Pace,
         router: &Arc<Router>,
     ) {
-        for Occupant { session, address, id, unread, given } in round.occupants.values() {
-            if given.as_ref().map_or(session.is_connected(), |given| given.is_acknowledged()) {
+        for Occupant {
+            session,
+            address,
+            id,
+            unread,
+            given,
+        } in round.occupants.values()
+        {
+            if given
+                .as_ref()
+                .map_or(session.is_connected(), |given| given.is_acknowledged())
+            {
                 continue;
             }
             let jid = session.jid.bare();
-            let Some(account) = pace.find(&jid, router).await else { continue };
-            let Some(mut news) = round.news(unread, &account) else { continue };
-            (news.nick, news.occupant_id) = (address.resource().map(str::to_owned), Some(id.clone()));
-            let device = account.push.iter().find(|device| device.has_session(&session.jid));
-            let Some(registration) = device.map(|device| device.registration) else { continue };
-            if pace.wait_for_capacity(self, &jid, registration, router).await {
+            let Some(account) = pace.find(&jid, router).await else {
+                continue;
+            };
+            let Some(mut news) = round.news(unread, &account) else {
+                continue;
+            };
+            (news.nick, news.occupant_id) =
+                (address.resource().map(str::to_owned), Some(id.clone()));
+            let device = account
+                .push
+                .iter()
+                .find(|device| device.has_session(&session.jid));
+            let Some(registration) = device.map(|device| device.registration) else {
+                continue;
+            };
+            if pace
+                .wait_for_capacity(self, &jid, registration, router)
+                .await
+            {
                 self.add_for_session(&account, session, &news, given.as_ref(), router);
                 if !session.is_connected() {
                     pace.notified().await;
@@ -155,13 +202,36 @@ impl Push {
         given: Option<&Arc<Delivery>>,
         router: &Arc<Router>,
     ) {
-        let grace = self.grace(news, &router.cluster.find(&account.jid), Some(session.id), router);
-        let news = News { grace, ..news.clone() };
-        for device in account.push.iter().filter(|device| device.has_session(&session.jid)) {
-            let given =
-                given.map(|given| Unacknowledged { session: session.clone(), delivery: given.clone() });
-            if given.as_ref().map_or(!session.is_connected(), Unacknowledged::is_open) {
-                self.add(account, device, &news, given.filter(|_| session.is_connected()), router);
+        let grace = self.grace(
+            news,
+            &router.cluster.find(&account.jid),
+            Some(session.id),
+            router,
+        );
+        let news = News {
+            grace,
+            ..news.clone()
+        };
+        for device in account
+            .push
+            .iter()
+            .filter(|device| device.has_session(&session.jid))
+        {
+            let given = given.map(|given| Unacknowledged {
+                session: session.clone(),
+                delivery: given.clone(),
+            });
+            if given
+                .as_ref()
+                .map_or(!session.is_connected(), Unacknowledged::is_open)
+            {
+                self.add(
+                    account,
+                    device,
+                    &news,
+                    given.filter(|_| session.is_connected()),
+                    router,
+                );
             }
         }
     }
@@ -170,13 +240,23 @@ impl Push {
 impl<'a> Reading<'a> {
     fn of(reader: RoomReader<'a>, account: &AccountInfo, relevant: &[Relevant<'_>]) -> Reading<'a> {
         let is_connected = reader.session.is_connected();
-        let mut reading = Reading { reader, read: None, skipped: 0, newest: None, is_connected };
+        let mut reading = Reading {
+            reader,
+            read: None,
+            skipped: 0,
+            newest: None,
+            is_connected,
+        };
         for message in relevant.iter().rev() {
             let is_own = message.from == reading.reader.address
                 || message.occupant_id.as_deref() == Some(reading.reader.occupant_id);
             match (is_own, message.read) {
                 (true, Read::All) => {
-                    return Reading { read: Some(Read::All), skipped: message.notable_so_far, ..reading };
+                    return Reading {
+                        read: Some(Read::All),
+                        skipped: message.notable_so_far,
+                        ..reading
+                    };
                 }
                 (true, marker) => reading.read = reading.read.or(Some(marker)),
                 (false, Read::All) if !account.denies(None, Traffic::Message, message.from) => {
@@ -193,17 +273,28 @@ fn classify(deliveries: &[Arc<Delivery>]) -> Vec<Relevant<'_>> {
     let (mut relevant, mut notable_so_far) = (Vec::new(), 0);
     for (index, delivery) in deliveries.iter().enumerate() {
         let stanza = &delivery.stanza;
-        let Some((from, read)) = stanza.from.as_ref().zip(Read::of(stanza)) else { continue };
+        let Some((from, read)) = stanza.from.as_ref().zip(Read::of(stanza)) else {
+            continue;
+        };
         notable_so_far += u64::from(matches!(read, Read::All));
         let occupant_id = stanza.payload.get("occupant-id", ns::OCCUPANT_ID);
         let occupant_id = occupant_id.and_then(|id| id.attribute("id").map(str::to_owned));
-        relevant.push(Relevant { index, from, occupant_id, read, notable_so_far });
+        relevant.push(Relevant {
+            index,
+            from,
+            occupant_id,
+            read,
+            notable_so_far,
+        });
     }
     relevant
 }
 
 fn has_push(account: &AccountInfo, session: &Session) -> bool {
-    account.push.iter().any(|device| device.has_session(&session.jid))
+    account
+        .push
+        .iter()
+        .any(|device| device.has_session(&session.jid))
 }
 
 /// All sessions share a room's delivery, which therefore cannot tell who has acknowledged it.

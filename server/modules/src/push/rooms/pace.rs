@@ -33,7 +33,12 @@ pub struct Pace {
 
 impl Pace {
     pub fn new() -> Pace {
-        Pace { spent: Duration::ZERO, owed: Duration::ZERO, deadline: Instant::now() + TIMEOUT, dropped: 0 }
+        Pace {
+            spent: Duration::ZERO,
+            owed: Duration::ZERO,
+            deadline: Instant::now() + TIMEOUT,
+            dropped: 0,
+        }
     }
 
     pub async fn notified(&mut self) {
@@ -43,8 +48,11 @@ impl Pace {
     /// Pauses before the next round. `is_busy`: messages arrive faster than rounds end. The devices know by now that
     /// the room is active, and waking them without a break would only drain their batteries.
     pub async fn finish(self, is_busy: bool) {
-        let busy =
-            if is_busy { LONGEST_BUSY_PAUSE.min(self.spent * BUSY_PAUSE_FACTOR) } else { Duration::ZERO };
+        let busy = if is_busy {
+            LONGEST_BUSY_PAUSE.min(self.spent * BUSY_PAUSE_FACTOR)
+        } else {
+            Duration::ZERO
+        };
         if self.owed + busy >= PER_NOTIFICATION {
             sleep(self.owed + busy).await;
         }

@@ -49,12 +49,17 @@ impl Round {
         if self.messages.len() > EXCERPTS {
             let has_mention =
                 |(_, news): &(u64, News)| news.excerpts.iter().any(|one| !one.mentioned.is_empty());
-            self.messages.remove(least_important(self.messages.iter().map(has_mention)));
+            self.messages
+                .remove(least_important(self.messages.iter().map(has_mention)));
         }
     }
 
     pub fn mark_read(&mut self, account: BareJid, read: Read) {
-        if self.mentioned.get(&account).is_some_and(|mention| read.covers(mention)) {
+        if self
+            .mentioned
+            .get(&account)
+            .is_some_and(|mention| read.covers(mention))
+        {
             self.mentioned.remove(&account);
         }
         if let Some(first_unread) = self.first_unread(read) {
@@ -65,16 +70,27 @@ impl Round {
 
     /// `None` if all messages of the round are unread.
     pub fn first_unread(&self, read: Read) -> Option<u64> {
-        self.messages.iter().rfind(|(_, news)| read.covers(news)).map(|(number, _)| number + 1)
+        self.messages
+            .iter()
+            .rfind(|(_, news)| read.covers(news))
+            .map(|(number, _)| number + 1)
     }
 
     /// These messages as one, without those of blocked senders.
     pub fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
-        let kept = self.messages.iter().filter(|(number, _)| unread.contains(number)).map(|(_, news)| news);
-        let (blocked, allowed): (Vec<&News>, Vec<&News>) = kept.partition(|news| news.is_denied_by(account));
+        let kept = self
+            .messages
+            .iter()
+            .filter(|(number, _)| unread.contains(number))
+            .map(|(_, news)| news);
+        let (blocked, allowed): (Vec<&News>, Vec<&News>) =
+            kept.partition(|news| news.is_denied_by(account));
         let (oldest, newest) = (*allowed.first()?, *allowed.last()?);
         Some(News {
-            excerpts: allowed.iter().flat_map(|news| news.excerpts.iter().cloned()).collect(),
+            excerpts: allowed
+                .iter()
+                .flat_map(|news| news.excerpts.iter().cloned())
+                .collect(),
             messages: unread.end - unread.start - blocked.len() as u64,
             time: oldest.time,
             ..newest.clone()

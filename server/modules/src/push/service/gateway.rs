@@ -28,7 +28,11 @@ pub fn service(module: PushModule) -> Service {
     let iq = [ns::DISCO_INFO, ns::DISCO_ITEMS, ns::COMMANDS, ns::PUBSUB]
         .map(|namespace| (namespace, service.clone()))
         .into();
-    Service { name: NAME, iq, ..Service::default() }
+    Service {
+        name: NAME,
+        iq,
+        ..Service::default()
+    }
 }
 
 impl AnswerIq for GatewayService {
@@ -39,22 +43,33 @@ impl AnswerIq for GatewayService {
             }
             // The nodes that there are are not published to: nobody but this server wakes its devices.
             (ns::PUBSUB, _) => Err(StanzaError::item_not_found()),
-            (_, Some(_)) => ad_hoc::disco(&[self], iq).map(Some).ok_or_else(StanzaError::item_not_found),
+            (_, Some(_)) => ad_hoc::disco(&[self], iq)
+                .map(Some)
+                .ok_or_else(StanzaError::item_not_found),
             (ns::DISCO_INFO, None) => {
                 let key = forms::form("result", FORM_TYPE).child(forms::text_field(
                     "vapid",
                     "",
                     &self.0.push.gateway.web.public_key,
                 ));
-                let identity = Identity { category: "pubsub", type_: "push", name: Some(NAME) };
+                let identity = Identity {
+                    category: "pubsub",
+                    type_: "push",
+                    name: Some(NAME),
+                };
                 iq.is_get().map(|()| {
                     Some(
-                        info(&[identity], &[ns::COMMANDS, ns::DISCO_INFO, ns::DISCO_ITEMS, ns::PUSH])
-                            .child(key),
+                        info(
+                            &[identity],
+                            &[ns::COMMANDS, ns::DISCO_INFO, ns::DISCO_ITEMS, ns::PUSH],
+                        )
+                        .child(key),
                     )
                 })
             }
-            _ => iq.is_get().map(|()| Some(Element::new("query", ns::DISCO_ITEMS))),
+            _ => iq
+                .is_get()
+                .map(|()| Some(Element::new("query", ns::DISCO_ITEMS))),
         })
     }
 }
@@ -69,16 +84,24 @@ impl Commands for GatewayService {
         ];
         all.into_iter()
             .flatten()
-            .map(|(node, name)| Offered { node, name, is_allowed: iq.account().is_some() })
+            .map(|(node, name)| Offered {
+                node,
+                name,
+                is_allowed: iq.account().is_some(),
+            })
             .collect()
     }
 
     fn form(&self, node: &str) -> Option<Element> {
-        let vars: &[&str] =
-            if node == WEB { &["endpoint", "p256dh", "auth"] } else { &["token", "device-id"] };
+        let vars: &[&str] = if node == WEB {
+            &["endpoint", "p256dh", "auth"]
+        } else {
+            &["token", "device-id"]
+        };
         Some(
             forms::form("form", FORM_TYPE).children(
-                vars.iter().map(|var| forms::field("text-single", var, "").child(forms::required())),
+                vars.iter()
+                    .map(|var| forms::field("text-single", var, "").child(forms::required())),
             ),
         )
     }
@@ -100,8 +123,12 @@ impl Commands for GatewayService {
                 text("android-id").or_else(|_| text("device-id"))?
             };
             let endpoint = match command {
-                APNS => Endpoint::Apns { token: text("token")? },
-                FCM => Endpoint::Fcm { token: text("token")? },
+                APNS => Endpoint::Apns {
+                    token: text("token")?,
+                },
+                FCM => Endpoint::Fcm {
+                    token: text("token")?,
+                },
                 _ => {
                     let (p256dh, auth) = (text("p256dh")?, text("auth")?);
                     self.0
@@ -111,7 +138,11 @@ impl Commands for GatewayService {
                         .check(&device, &p256dh, &auth)
                         .await
                         .map_err(|why| StanzaError::not_acceptable().with_text(why))?;
-                    Endpoint::Web { url: device.clone(), p256dh, auth }
+                    Endpoint::Web {
+                        url: device.clone(),
+                        p256dh,
+                        auth,
+                    }
                 }
             };
             // An app with several accounts works the same hash out, to know whose wake-up it is.
@@ -120,18 +151,24 @@ impl Commands for GatewayService {
                 self.0.replace(
                     &mut record.endpoints,
                     |known| known.node == node,
-                    GatewayNode { node: node.clone(), endpoint: endpoint.clone() },
+                    GatewayNode {
+                        node: node.clone(),
+                        endpoint: endpoint.clone(),
+                    },
                 )
             };
             PushRecord::update(&*router.store, account.number, &register)
                 .await
                 .map_err(|error| stanza_error(&error))?;
             // Apps expect a secret. None is checked, since a node is found only among its own account's.
-            let fields = [("jid", iq.to().to_owned()), ("node", node), ("secret", random_id())];
-            Ok(vec![
-                forms::form("result", FORM_TYPE)
-                    .children(fields.map(|(var, value)| forms::text_field(var, "", value))),
-            ])
+            let fields = [
+                ("jid", iq.to().to_owned()),
+                ("node", node),
+                ("secret", random_id()),
+            ];
+            Ok(vec![forms::form("result", FORM_TYPE).children(
+                fields.map(|(var, value)| forms::text_field(var, "", value)),
+            )])
         })
     }
 }

@@ -9,8 +9,8 @@ use cluster::LostSession;
 use meerkat_config::{Config, PUSH_LABEL};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
-    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch, RoomMessage,
-    RoomReader,
+    Answer, AnswerIq, Delivered, Iq, IqResult, OnDelivered, OnSession, OwnCopies, RoomBatch,
+    RoomMessage, RoomReader,
 };
 use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Router, stanza_error};
@@ -63,7 +63,8 @@ impl OnDelivered for PushModule {
         accounts: &[BareJid],
         router: &Arc<Router>,
     ) {
-        self.push.handle_unattended(message, saved, accounts.to_vec(), router);
+        self.push
+            .handle_unattended(message, saved, accounts.to_vec(), router);
     }
 
     fn on_room_message(&self, message: &RoomMessage<'_>, router: &Arc<Router>) {
@@ -77,7 +78,8 @@ impl OnDelivered for PushModule {
         copies: &mut OwnCopies,
         router: &Arc<Router>,
     ) {
-        self.push.handle_room_delivery(batch, readers, copies, router);
+        self.push
+            .handle_room_delivery(batch, readers, copies, router);
     }
 
     fn on_private_delivery(
@@ -97,7 +99,11 @@ impl OnSession for PushModule {
 
     fn hibernation_seconds(&self, session: &Session) -> Option<u32> {
         let account = session.info.load();
-        let has_push = account.as_ref()?.push.iter().any(|device| device.has_session(&session.jid));
+        let has_push = account
+            .as_ref()?
+            .push
+            .iter()
+            .any(|device| device.has_session(&session.jid));
         has_push.then(|| self.live.load().modules.push.hibernation_seconds)
     }
 
@@ -137,8 +143,9 @@ impl AnswerIq for PushModule {
             match (iq.is_set, iq.query.name()) {
                 (true, "enable") => self.enable(iq, service, router).await,
                 (true, "disable") => {
-                    let disable =
-                        |record: &mut PushRecord| record.registrations.retain(|known| !is_named(known));
+                    let disable = |record: &mut PushRecord| {
+                        record.registrations.retain(|known| !is_named(known))
+                    };
                     change(router, &account.jid, account.number, &disable)
                         .await
                         .map(|()| None)
@@ -157,11 +164,15 @@ impl PushModule {
         let mut extensions = tigase::read_extensions(&iq.query)?;
         // The publish comes in the domain's name, which is not for every account to use here.
         if service.is_bare() && router.is_served(service.domain()) {
-            return Err(StanzaError::not_acceptable().with_text(format!("{service} is no push service")));
+            return Err(
+                StanzaError::not_acceptable().with_text(format!("{service} is no push service"))
+            );
         }
         let account = iq.own(StanzaError::forbidden())?;
         if let Some(rules) = &mut extensions.rooms {
-            mute_unlisted(rules, &account.jid, router).await.map_err(|error| stanza_error(&error))?;
+            mute_unlisted(rules, &account.jid, router)
+                .await
+                .map_err(|error| stanza_error(&error))?;
         }
         let device = PushDevice {
             registration: rand::random(),
@@ -169,14 +180,21 @@ impl PushModule {
         };
         let node = iq.query.attribute("node").map(str::to_owned);
         let options = publish_options(&iq.query)?;
-        let kept =
-            node.as_ref().map_or(0, String::len) + options.as_ref().map_or(0, |form| form.to_xml().len());
+        let kept = node.as_ref().map_or(0, String::len)
+            + options.as_ref().map_or(0, |form| form.to_xml().len());
         check_bytes(kept, REQUEST_BYTES)?;
-        let new =
-            Registration { device, service, node, options, woken: Default::default(), rejected_since: None };
+        let new = Registration {
+            device,
+            service,
+            node,
+            options,
+            woken: Default::default(),
+            rejected_since: None,
+        };
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;
-        let stored =
-            PushRecord::read(&*router.store, account.number).await.map_err(|error| stanza_error(&error))?;
+        let stored = PushRecord::read(&*router.store, account.number)
+            .await
+            .map_err(|error| stanza_error(&error))?;
         let unchanged = stored.registrations.iter().find(|known| {
             is_same(known)
                 && known.options == new.options
@@ -194,7 +212,8 @@ impl PushModule {
         if unchanged.is_some() {
             return Ok(None);
         }
-        let enable = |record: &mut PushRecord| self.replace(&mut record.registrations, is_same, new.clone());
+        let enable =
+            |record: &mut PushRecord| self.replace(&mut record.registrations, is_same, new.clone());
         change(router, &account.jid, account.number, &enable)
             .await
             .map(|()| None)
@@ -205,7 +224,11 @@ impl PushModule {
     fn replace<T>(&self, list: &mut Vec<T>, is_same: impl Fn(&T) -> bool, new: T) {
         list.retain(|known| !is_same(known));
         list.push(new);
-        list.drain(..list.len().saturating_sub(self.live.load().modules.push.per_account as usize));
+        list.drain(
+            ..list
+                .len()
+                .saturating_sub(self.live.load().modules.push.per_account as usize),
+        );
     }
 }
 
@@ -216,7 +239,13 @@ fn publish_options(enable: &Element) -> Result<Option<Element>, StanzaError> {
             matches!(element.name(), "x" | "field" | "value") && element.ns() != ns::DATA_FORMS;
         !is_misplaced && element.elements().all(is_well_formed)
     }
-    let read = |form: Submitted| if is_well_formed(form.0) { Ok(form.0.clone()) } else { form.normalized() };
+    let read = |form: Submitted| {
+        if is_well_formed(form.0) {
+            Ok(form.0.clone())
+        } else {
+            form.normalized()
+        }
+    };
     Submitted::within(enable).map(read).transpose()
 }
 
@@ -234,7 +263,9 @@ async fn mute_unlisted(
     /// Further unlisted rooms notify.
     const MUTED_ROOMS: usize = 200;
     let rooms = rooms_of(&*router.store, account).await?.into_iter();
-    let unlisted = rooms.filter(|(_, room, _)| rules.iter().all(|rule| rule.room != *room)).take(MUTED_ROOMS);
+    let unlisted = rooms
+        .filter(|(_, room, _)| rules.iter().all(|rule| rule.room != *room))
+        .take(MUTED_ROOMS);
     let muted: Vec<_> = unlisted
         .map(|(_, room, member)| RoomRule {
             room,
@@ -250,8 +281,7 @@ async fn mute_unlisted(
 fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
     match bytes <= limit {
         true => Ok(()),
-        false => {
-            Err(StanzaError::not_acceptable().with_text(format!("a registration has at most {limit} bytes")))
-        }
+        false => Err(StanzaError::not_acceptable()
+            .with_text(format!("a registration has at most {limit} bytes"))),
     }
 }

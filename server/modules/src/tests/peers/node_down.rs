@@ -9,7 +9,8 @@ use crate::testing::{Client, TestCluster, TestServer};
 
 const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
-const GONE: &str = "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
+const GONE: &str =
+    "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
 async fn told(client: &mut Client) -> String {
     client.received().await.concat()
@@ -31,23 +32,43 @@ async fn a_dead_nodes_sessions_are_gone_once_for_contacts_and_for_whom_presence_
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     cluster.nodes[0].bind("romeo@example.com/silent").await;
     romeo.send("<presence to='nurse@example.com/hall'/>").await;
-    romeo.send("<presence to='juliet@example.com/balcony'/>").await;
+    romeo
+        .send("<presence to='juliet@example.com/balcony'/>")
+        .await;
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
-        assert!(told(client).await.contains("orchard"), "{}", client.session.jid);
+        assert!(
+            told(client).await.contains("orchard"),
+            "{}",
+            client.session.jid
+        );
     }
     told(&mut paris).await;
     cluster.kill(0).await;
     cluster.until_missed().await;
     for client in [&mut juliet, &mut tablet, &mut nurse, &mut own] {
         let got = told(client).await;
-        assert_eq!(got.matches("type='unavailable'").count(), 1, "{}: {got}", client.session.jid);
-        assert!(got.contains("romeo@example.com/orchard") && !got.contains("silent"), "{got}");
+        assert_eq!(
+            got.matches("type='unavailable'").count(),
+            1,
+            "{}: {got}",
+            client.session.jid
+        );
+        assert!(
+            got.contains("romeo@example.com/orchard") && !got.contains("silent"),
+            "{got}"
+        );
     }
     assert_eq!(told(&mut paris).await, "");
     for node in [1, 2] {
-        let entries = cluster.nodes[node].router.cluster.find(&crate::testing::bare(ROMEO));
-        assert!(entries.iter().all(|entry| entry.session.node.0 != 1), "{entries:?}");
+        let entries = cluster.nodes[node]
+            .router
+            .cluster
+            .find(&crate::testing::bare(ROMEO));
+        assert!(
+            entries.iter().all(|entry| entry.session.node.0 != 1),
+            "{entries:?}"
+        );
     }
 }
 
@@ -99,13 +120,19 @@ async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_i
     let mut balcony = cluster.login(1, "juliet@example.com/balcony").await;
     let romeo = cluster.login(2, "romeo@example.com/orchard").await;
     let paris = cluster.login(0, "paris@example.com/street").await;
-    romeo.send(&message("juliet@example.com/phone", "one")).await;
+    romeo
+        .send(&message("juliet@example.com/phone", "one"))
+        .await;
     cluster.settle().await;
     assert_eq!(told(&mut balcony).await, "");
     // Saved, but its peer message does not leave any more.
     cluster.network.cut_one_way(NodeId(1), NodeId(2));
-    romeo.send(&message("juliet@example.com/phone", "two")).await;
-    paris.send(&message("juliet@example.com/balcony", "three")).await;
+    romeo
+        .send(&message("juliet@example.com/phone", "two"))
+        .await;
+    paris
+        .send(&message("juliet@example.com/balcony", "three"))
+        .await;
     cluster.settle().await;
     cluster.kill(0).await;
     cluster.network.heal();
@@ -115,7 +142,9 @@ async fn what_a_dead_nodes_session_had_not_taken_goes_to_the_next_one_and_what_i
     let bodies = ["one", "two", "three"];
     assert_eq!(got.len(), 3, "{got:?}");
     assert!(
-        got.iter().zip(bodies).all(|(stanza, body)| stanza.contains(&format!("<body>{body}"))),
+        got.iter()
+            .zip(bodies)
+            .all(|(stanza, body)| stanza.contains(&format!("<body>{body}"))),
         "{got:?}"
     );
 }
@@ -135,7 +164,10 @@ async fn a_restarted_node_has_none_of_its_sessions_and_its_users_come_back() {
     assert_eq!(told(&mut juliet).await, GONE);
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let got = told(&mut juliet).await;
-    assert!(got.contains("orchard") && !got.contains("unavailable"), "{got}");
+    assert!(
+        got.contains("orchard") && !got.contains("unavailable"),
+        "{got}"
+    );
     juliet.send(&message("romeo@example.com", "welcome")).await;
     cluster.settle().await;
     assert!(told(&mut romeo).await.contains("welcome"));
@@ -149,7 +181,9 @@ async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
     let nurse = cluster.login(1, "nurse@example.com/hall").await;
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
-    romeo.send("<presence to='juliet@example.com/balcony'/>").await;
+    romeo
+        .send("<presence to='juliet@example.com/balcony'/>")
+        .await;
     cluster.settle().await;
     told(&mut juliet).await;
     told(&mut romeo).await;
@@ -158,8 +192,12 @@ async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see
     assert_eq!(told(&mut juliet).await.matches("unavailable").count(), 1);
     // Each side goes on. What the cut-off one says is of the past.
     romeo.send("<presence><show>away</show></presence>").await;
-    romeo.send(&message("juliet@example.com", "from behind")).await;
-    juliet.send(&message("romeo@example.com", "are you there")).await;
+    romeo
+        .send(&message("juliet@example.com", "from behind"))
+        .await;
+    juliet
+        .send(&message("romeo@example.com", "are you there"))
+        .await;
     juliet.send("<presence><show>dnd</show></presence>").await;
     nurse.end().await;
     tokio::time::sleep(std::time::Duration::from_secs(2)).await;
@@ -168,12 +206,20 @@ async fn a_node_that_was_cut_off_comes_back_with_its_sessions_and_both_sides_see
     tokio::time::sleep(std::time::Duration::from_secs(10)).await;
     let got = told(&mut juliet).await;
     assert_eq!(got.matches("<presence").count(), 1, "{got}");
-    assert!(got.contains("away") && got.contains("from behind") && !got.contains("unavailable"), "{got}");
+    assert!(
+        got.contains("away") && got.contains("from behind") && !got.contains("unavailable"),
+        "{got}"
+    );
     let got = told(&mut romeo).await;
-    assert!(got.contains("are you there") && got.contains("dnd"), "{got}");
+    assert!(
+        got.contains("are you there") && got.contains("dnd"),
+        "{got}"
+    );
     assert_eq!(
-        got.matches("<presence from='nurse@example.com/hall' to='romeo@example.com' type='unavailable'/>")
-            .count(),
+        got.matches(
+            "<presence from='nurse@example.com/hall' to='romeo@example.com' type='unavailable'/>"
+        )
+        .count(),
         1,
         "{got}"
     );
@@ -201,7 +247,9 @@ async fn who_bound_elsewhere_during_a_cut_replaces_the_session_behind_it() {
     behind.end().await;
     cluster.settle().await;
     assert_eq!(told(&mut juliet).await, "", "the one that is there stays");
-    juliet.send(&message("romeo@example.com/orchard", "you")).await;
+    juliet
+        .send(&message("romeo@example.com/orchard", "you"))
+        .await;
     cluster.settle().await;
     assert!(told(&mut romeo).await.contains("you"));
 }
@@ -219,8 +267,18 @@ async fn who_logs_in_at_the_same_instant_sees_each_other() {
             juliet.send("<presence/>").await
         });
         cluster.settle().await;
-        assert!(told(&mut romeo).await.contains("juliet@example.com/balcony"), "{seed}");
-        assert!(told(&mut juliet).await.contains("romeo@example.com/orchard"), "{seed}");
+        assert!(
+            told(&mut romeo)
+                .await
+                .contains("juliet@example.com/balcony"),
+            "{seed}"
+        );
+        assert!(
+            told(&mut juliet)
+                .await
+                .contains("romeo@example.com/orchard"),
+            "{seed}"
+        );
     }
 }
 
@@ -232,29 +290,58 @@ async fn twenty_thousand_sessions_of_a_dead_node_are_told_of_in_slices() {
     let server = TestServer::new().await;
     let mut viewers = Vec::new();
     for viewer in 0..VIEWERS {
-        viewers.push(server.login(&format!("viewer{viewer}@example.com/hall")).await);
+        viewers.push(
+            server
+                .login(&format!("viewer{viewer}@example.com/hall"))
+                .await,
+        );
     }
     let mut gone = Vec::with_capacity(SESSIONS);
     for number in 0..SESSIONS {
         let account = format!("dead{number}@example.com");
         server
-            .put_item(&account, &format!("viewer{}@example.com", number % VIEWERS), Subscription::From)
+            .put_item(
+                &account,
+                &format!("viewer{}@example.com", number % VIEWERS),
+                Subscription::From,
+            )
             .await;
-        let session = SessionId { node: NodeId(2), number: number as u64 };
+        let session = SessionId {
+            node: NodeId(2),
+            number: number as u64,
+        };
         let jid = Jid::parse(&format!("{account}/r")).expect("an address");
-        let entry =
-            Entry { jid, session, presence: Presence::Willing, willing_since: cluster::Since::new(1) };
+        let entry = Entry {
+            jid,
+            session,
+            presence: Presence::Willing,
+            willing_since: cluster::Since::new(1),
+        };
         server.router.peers.presence.set_node(&entry.jid, NodeId(2));
-        gone.push(LostSession { entry, next_willing: None });
+        gone.push(LostSession {
+            entry,
+            next_willing: None,
+        });
     }
     let begun = std::time::Instant::now();
     let ends = server.router.begin_node_down(NodeId(2), &gone);
     let at_once = begun.elapsed();
-    server.router.clone().handle_node_down(NodeId(2), gone.clone(), ends).await;
-    eprintln!("{SESSIONS} sessions: {at_once:?} where the log is applied, {:?} in all", begun.elapsed());
+    server
+        .router
+        .clone()
+        .handle_node_down(NodeId(2), gone.clone(), ends)
+        .await;
+    eprintln!(
+        "{SESSIONS} sessions: {at_once:?} where the log is applied, {:?} in all",
+        begun.elapsed()
+    );
     // Said again, by whomever: nobody hears it twice.
     let ends = server.router.begin_node_down(NodeId(2), &gone);
-    server.router.clone().handle_node_down(NodeId(2), gone, ends).await;
+    server
+        .router
+        .clone()
+        .handle_node_down(NodeId(2), gone, ends)
+        .await;
     for viewer in &mut viewers {
         assert_eq!(viewer.received().await.len(), SESSIONS / VIEWERS);
     }
@@ -296,14 +383,20 @@ async fn what_a_full_link_does_not_take_is_brought_when_it_has_room_or_its_node_
         cluster.network.fill(NodeId(1), NodeId(2), false);
         cluster.settle().await;
         let got = told(&mut juliet).await;
-        assert!(got.contains("dnd") && !got.contains("away"), "the newest: {got}");
+        assert!(
+            got.contains("dnd") && !got.contains("away"),
+            "the newest: {got}"
+        );
         let bodies = got.find("<body>one").zip(got.find("<body>two"));
         assert!(bodies.is_some_and(|(one, two)| one < two), "{got}");
         assert_eq!(got.matches("<body>").count(), 2, "{got}");
         assert!(told(&mut tablet).await.contains("nurse@example.com"));
         romeo.send(&message("juliet@example.com", "three")).await;
         cluster.settle().await;
-        assert!(told(&mut juliet).await.contains("three"), "nothing is owed any more");
+        assert!(
+            told(&mut juliet).await.contains("three"),
+            "nothing is owed any more"
+        );
     }
 }
 
@@ -313,8 +406,9 @@ async fn what_was_long_under_way_is_not_given_twice() {
     let cluster = TestCluster::new(2).await;
     let romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut juliet = cluster.login(1, "juliet@example.com/balcony").await;
-    let message =
-        |n: usize| format!("<message to='juliet@example.com' type='chat'><body>{n}</body></message>");
+    let message = |n: usize| {
+        format!("<message to='juliet@example.com' type='chat'><body>{n}</body></message>")
+    };
     let nurse = cluster.login(1, "nurse@example.com/kitchen").await;
     let (from, to) = (NodeId(1), NodeId(2));
     cluster.network.cut_one_way(from, to);
@@ -332,5 +426,8 @@ async fn what_was_long_under_way_is_not_given_twice() {
     }
     cluster.network.heal();
     cluster.settle().await;
-    assert!(!juliet.received().await.concat().contains("<body>0</body>"), "it came twice into one session");
+    assert!(
+        !juliet.received().await.concat().contains("<body>0</body>"),
+        "it came twice into one session"
+    );
 }

@@ -8,14 +8,17 @@ use crate::testing::{Client, TestCluster};
 
 const ROMEO: &str = "romeo@example.com";
 const JULIET: &str = "juliet@example.com";
-const GONE: &str = "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
+const GONE: &str =
+    "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
 
 async fn told(client: &mut Client) -> String {
     client.received().await.concat()
 }
 
 fn ends(got: &[String]) -> usize {
-    got.iter().filter(|stanza| stanza.contains("type='unavailable'")).count()
+    got.iter()
+        .filter(|stanza| stanza.contains("type='unavailable'"))
+        .count()
 }
 
 /// Its client is quicker on another node than the cluster in missing the node, and says nothing there: the
@@ -31,14 +34,23 @@ async fn who_was_replaced_elsewhere_before_its_dead_node_was_missed_is_seen_to_g
     romeo.send("<presence to='nurse@example.com/hall'/>").await;
     cluster.settle().await;
     for client in [&mut juliet, &mut tablet, &mut nurse] {
-        assert!(told(client).await.contains("orchard"), "{}", client.session.jid);
+        assert!(
+            told(client).await.contains("orchard"),
+            "{}",
+            client.session.jid
+        );
     }
     cluster.kill(1).await;
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
     cluster.until_missed().await;
     for client in [&mut juliet, &mut tablet, &mut nurse] {
         let got = client.received().await;
-        assert_eq!((got.len(), ends(&got)), (1, 1), "{}: {got:?}", client.session.jid);
+        assert_eq!(
+            (got.len(), ends(&got)),
+            (1, 1),
+            "{}: {got:?}",
+            client.session.jid
+        );
     }
     // And once more as any other.
     again.send("<presence/>").await;
@@ -48,9 +60,15 @@ async fn who_was_replaced_elsewhere_before_its_dead_node_was_missed_is_seen_to_g
     }
     again.end().await;
     cluster.settle().await;
-    assert_eq!((told(&mut juliet).await, told(&mut tablet).await), (GONE.into(), GONE.into()));
+    assert_eq!(
+        (told(&mut juliet).await, told(&mut tablet).await),
+        (GONE.into(), GONE.into())
+    );
     cluster.until_missed().await;
-    assert_eq!(told(&mut juliet).await + &told(&mut tablet).await + &told(&mut nurse).await, "");
+    assert_eq!(
+        told(&mut juliet).await + &told(&mut tablet).await + &told(&mut nurse).await,
+        ""
+    );
 }
 
 /// The log says that it went, and the peer message that tells it is lost or comes much later.
@@ -95,7 +113,10 @@ async fn a_session_that_moved_goes_with_the_node_that_has_it() {
     told(&mut nurse).await;
     let taker = &cluster.nodes[2].router.cluster;
     let to = taker.next_session();
-    taker.take_over(&romeo.session.jid, to, romeo.session.id).await.expect("it is there");
+    taker
+        .take_over(&romeo.session.jid, to, romeo.session.id)
+        .await
+        .expect("it is there");
     cluster.kill(1).await;
     cluster.until_missed().await;
     assert_eq!(told(&mut juliet).await + &told(&mut nurse).await, "");
@@ -115,34 +136,58 @@ async fn what_was_pushed_during_a_cut_is_pushed_on_the_return() {
     let mut romeo = cluster.login(0, "romeo@example.com/orchard").await;
     let mut idle = cluster.nodes[0].bind("romeo@example.com/idle").await;
     let phone = cluster.login(1, "romeo@example.com/phone").await;
-    romeo.send("<iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>").await;
+    romeo
+        .send("<iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>")
+        .await;
     cluster.settle().await;
     told(&mut romeo).await;
     told(&mut idle).await;
     cluster.cut_off(&[0]);
     cluster.until_missed().await;
     told(&mut romeo).await;
-    let set =
-        |item: &str| format!("<iq type='set' id='r'><query xmlns='jabber:iq:roster'>{item}</query></iq>");
-    phone.send(&set("<item jid='nurse@example.com' name='Angelica'/>")).await;
-    phone.send(&set("<item jid='tybalt@example.com' subscription='remove'/>")).await;
+    let set = |item: &str| {
+        format!("<iq type='set' id='r'><query xmlns='jabber:iq:roster'>{item}</query></iq>")
+    };
+    phone
+        .send(&set("<item jid='nurse@example.com' name='Angelica'/>"))
+        .await;
+    phone
+        .send(&set(
+            "<item jid='tybalt@example.com' subscription='remove'/>",
+        ))
+        .await;
     let block = "<block xmlns='urn:xmpp:blocking'><item jid='paris@example.com'/></block>";
-    phone.send(&format!("<iq type='set' id='p'>{block}</iq>")).await;
+    phone
+        .send(&format!("<iq type='set' id='p'>{block}</iq>"))
+        .await;
     cluster.settle().await;
     assert_eq!(told(&mut romeo).await, "");
     cluster.network.heal();
     tokio::time::sleep(Duration::from_secs(10)).await;
     let got = romeo.received().await;
-    for push in
-        ["name='Angelica'", "jid='tybalt@example.com' subscription='remove'", "jid='paris@example.com'"]
-    {
-        let pushed = got.iter().filter(|iq| iq.starts_with("<iq") && iq.contains(push)).count();
+    for push in [
+        "name='Angelica'",
+        "jid='tybalt@example.com' subscription='remove'",
+        "jid='paris@example.com'",
+    ] {
+        let pushed = got
+            .iter()
+            .filter(|iq| iq.starts_with("<iq") && iq.contains(push))
+            .count();
         assert_eq!(pushed, 1, "{push}: {got:?}");
     }
-    assert_eq!(got.iter().filter(|stanza| stanza.starts_with("<iq")).count(), 3, "{got:?}");
+    assert_eq!(
+        got.iter()
+            .filter(|stanza| stanza.starts_with("<iq"))
+            .count(),
+        3,
+        "{got:?}"
+    );
     assert!(!told(&mut idle).await.contains("<iq"), "it never asked");
     // And from now on as always.
-    phone.send(&set("<item jid='nurse@example.com' name='Nurse'/>")).await;
+    phone
+        .send(&set("<item jid='nurse@example.com' name='Nurse'/>"))
+        .await;
     cluster.settle().await;
     let got = told(&mut romeo).await;
     assert_eq!(got.matches("name='Nurse'").count(), 1, "{got}");
@@ -161,7 +206,9 @@ async fn who_went_to_another_node_is_not_seen_to_go_where_the_table_is_behind() 
     let only_hears = |others: &[u32]| {
         cluster.network.heal();
         (1..=3).for_each(|node| cluster.network.cut_one_way(NodeId(4), NodeId(node)));
-        others.iter().for_each(|node| cluster.network.cut_one_way(NodeId(*node), NodeId(4)));
+        others
+            .iter()
+            .for_each(|node| cluster.network.cut_one_way(NodeId(*node), NodeId(4)));
     };
     only_hears(&[1, 2]);
     let again = cluster.nodes[2].bind("romeo@example.com/orchard").await;
@@ -175,7 +222,10 @@ async fn who_went_to_another_node_is_not_seen_to_go_where_the_table_is_behind() 
     assert!(told(&mut juliet).await.contains("<show>chat"));
     only_hears(&[1]);
     tokio::time::sleep(Duration::from_millis(200)).await;
-    let known = cluster.nodes[3].router.cluster.find(&crate::testing::bare(ROMEO));
+    let known = cluster.nodes[3]
+        .router
+        .cluster
+        .find(&crate::testing::bare(ROMEO));
     assert_eq!(known[0].session.node, NodeId(2), "the table is behind");
     cluster.network.heal();
     cluster.until_missed().await;

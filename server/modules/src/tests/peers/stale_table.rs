@@ -22,13 +22,19 @@ fn goes(client: Client) {
 
 /// More is under way for other nodes than is taken at one time.
 pub(crate) fn keep_busy(cluster: &TestCluster) {
-    cluster.arrivals.iter().for_each(|arrivals| while arrivals.spawn_bounded(std::future::pending()) {});
+    cluster
+        .arrivals
+        .iter()
+        .for_each(|arrivals| while arrivals.spawn_bounded(std::future::pending()) {});
 }
 
 #[tokio::test(start_paused = true)]
 async fn who_has_gone_to_another_node_during_a_cut_is_given_what_was_said_behind_it() {
     // So short that nobody misses the node; until it is missed; longer than anybody remembers who was looked for.
-    for (seconds, is_busy) in [0, 7, 90].into_iter().flat_map(|seconds| [(seconds, false), (seconds, true)]) {
+    for (seconds, is_busy) in [0, 7, 90]
+        .into_iter()
+        .flat_map(|seconds| [(seconds, false), (seconds, true)])
+    {
         let cluster = TestCluster::new(3).await;
         if is_busy {
             keep_busy(&cluster);
@@ -44,13 +50,25 @@ async fn who_has_gone_to_another_node_during_a_cut_is_given_what_was_said_behind
         let mut juliet = cluster.login(1, BALCONY).await;
         cluster.settle().await;
         assert_eq!(told(&mut juliet).await.matches("<body>").count(), 0);
-        romeo.send(&format!("<message to='{BALCONY}' type='chat'><body>o speak</body></message>")).await;
+        romeo
+            .send(&format!(
+                "<message to='{BALCONY}' type='chat'><body>o speak</body></message>"
+            ))
+            .await;
         tokio::time::sleep(Duration::from_secs(seconds)).await;
-        assert_eq!(told(&mut juliet).await.matches("<body>").count(), 0, "not before the heal");
+        assert_eq!(
+            told(&mut juliet).await.matches("<body>").count(),
+            0,
+            "not before the heal"
+        );
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
         let got = told(&mut juliet).await;
-        assert_eq!(got.matches("<body>o speak").count(), 1, "{seconds} s, busy: {is_busy}: {got}");
+        assert_eq!(
+            got.matches("<body>o speak").count(),
+            1,
+            "{seconds} s, busy: {is_busy}: {got}"
+        );
     }
 }
 
@@ -69,12 +87,18 @@ async fn what_a_node_sent_to_another_one_behind_the_cut_is_given_too() {
         }
         let mut juliet = cluster.login(2, BALCONY).await;
         cluster.settle().await;
-        romeo.send("<message to='juliet@example.com' type='chat'><body>o speak</body></message>").await;
+        romeo
+            .send("<message to='juliet@example.com' type='chat'><body>o speak</body></message>")
+            .await;
         tokio::time::sleep(Duration::from_secs(seconds)).await;
         cluster.network.heal();
         tokio::time::sleep(Duration::from_secs(10)).await;
         let got = told(&mut juliet).await;
-        assert_eq!(got.matches("<body>o speak").count(), 1, "{seconds} s: {got}");
+        assert_eq!(
+            got.matches("<body>o speak").count(),
+            1,
+            "{seconds} s: {got}"
+        );
     }
 }
 
@@ -88,14 +112,21 @@ async fn what_waited_behind_a_cut_comes_before_what_is_said_after_it() {
     cluster.until_missed().await;
     let say = async |what: &str| {
         romeo
-            .send(&format!("<message to='juliet@example.com' type='chat'><body>{what}</body></message>"))
+            .send(&format!(
+                "<message to='juliet@example.com' type='chat'><body>{what}</body></message>"
+            ))
             .await
     };
     say("o speak").await;
     tokio::time::sleep(Duration::from_secs(150)).await;
     let router = &cluster.nodes[0].router;
     for account in ["romeo@example.com", "juliet@example.com"] {
-        router.accounts.find(&bare(account)).get().await.expect("a store");
+        router
+            .accounts
+            .find(&bare(account))
+            .get()
+            .await
+            .expect("a store");
     }
     cluster.store.delay_reads(Duration::from_millis(20));
     cluster.network.heal();
@@ -105,9 +136,15 @@ async fn what_waited_behind_a_cut_comes_before_what_is_said_after_it() {
     say("again").await;
     tokio::time::sleep(Duration::from_secs(10)).await;
     let got = told(&mut juliet).await;
-    let at =
-        |what: &str| got.match_indices(&format!("<body>{what}</body>")).map(|(at, _)| at).collect::<Vec<_>>();
-    assert!(at("o speak").len() == 1 && at("again").len() == 1 && at("o speak") < at("again"), "{got}");
+    let at = |what: &str| {
+        got.match_indices(&format!("<body>{what}</body>"))
+            .map(|(at, _)| at)
+            .collect::<Vec<_>>()
+    };
+    assert!(
+        at("o speak").len() == 1 && at("again").len() == 1 && at("o speak") < at("again"),
+        "{got}"
+    );
 }
 
 /// The first of two sessions ends behind a cut, with what it did not take: what the second is given 15 s after the heal.
@@ -118,7 +155,11 @@ async fn left_to_the_phone(cluster: &TestCluster, alone: &[usize], cut: Duration
     cluster.settle().await;
     told(&mut phone).await;
     alone.iter().for_each(|node| cluster.cut_off(&[*node]));
-    romeo.send(&format!("<message to='{BALCONY}' type='chat'><body>o speak</body></message>")).await;
+    romeo
+        .send(&format!(
+            "<message to='{BALCONY}' type='chat'><body>o speak</body></message>"
+        ))
+        .await;
     goes(behind);
     tokio::time::sleep(cut).await;
     cluster.network.heal();
@@ -138,7 +179,13 @@ async fn what_the_first_session_left_behind_a_cut_goes_to_the_next_one() {
 #[tokio::test(start_paused = true)]
 async fn what_the_first_session_left_where_nobody_had_a_majority_goes_to_the_next_one() {
     let cluster = TestCluster::new(3).await;
-    let boots = || cluster.members.iter().map(|member| member.this_node()).collect::<Vec<_>>();
+    let boots = || {
+        cluster
+            .members
+            .iter()
+            .map(|member| member.this_node())
+            .collect::<Vec<_>>()
+    };
     let before = boots();
     let got = left_to_the_phone(&cluster, &[0, 1], Duration::from_secs(150)).await;
     assert_eq!(boots(), before, "nobody was declared down");
@@ -156,7 +203,9 @@ async fn presence_reaches_a_session_that_a_stale_table_shows_as_unavailable() {
     cluster.cut_off(&[2]);
     juliet.send("<presence/>").await;
     assert!(juliet.session.is_available());
-    romeo.send("<presence to='juliet@example.com'><status>below</status></presence>").await;
+    romeo
+        .send("<presence to='juliet@example.com'><status>below</status></presence>")
+        .await;
     cluster.network.heal();
     cluster.settle().await;
     assert_eq!(told(&mut juliet).await.matches("<status>below").count(), 1);

@@ -15,11 +15,20 @@ async fn cluster(save: Save) -> TestCluster {
 }
 
 async fn say(romeo: &Client, to: &str, more: &str) {
-    romeo.send(&format!("<message to='{to}' type='chat' id='1'><body>o speak</body>{more}</message>")).await;
+    romeo
+        .send(&format!(
+            "<message to='{to}' type='chat' id='1'><body>o speak</body>{more}</message>"
+        ))
+        .await;
 }
 
 async fn times(client: &mut Client) -> usize {
-    client.received().await.concat().matches("<body>o speak").count()
+    client
+        .received()
+        .await
+        .concat()
+        .matches("<body>o speak")
+        .count()
 }
 
 /// Its node knows that it has ended, and the table does not yet.
@@ -29,7 +38,11 @@ async fn what_comes_for_a_session_that_is_just_ending_waits() {
         let cluster = cluster(Save::UnlessDelivered).await;
         let romeo = cluster.login(0, "romeo@example.com/orchard").await;
         let juliet = cluster.login(1, BALCONY).await;
-        juliet.send(&format!("<presence><priority>{priority}</priority></presence>")).await;
+        juliet
+            .send(&format!(
+                "<presence><priority>{priority}</priority></presence>"
+            ))
+            .await;
         cluster.settle().await;
         juliet.session.end(End::Lost);
         say(&romeo, to, "").await;
@@ -50,7 +63,13 @@ async fn a_sender_is_told_of_what_may_not_wait_and_came_for_a_session_that_is_ju
     juliet.session.end(End::Lost);
     say(&romeo, BALCONY, NO_STORE).await;
     cluster.settle().await;
-    assert!(romeo.received().await.concat().contains("<service-unavailable"));
+    assert!(
+        romeo
+            .received()
+            .await
+            .concat()
+            .contains("<service-unavailable")
+    );
 }
 
 /// The one that is left is given what waits when the other one ends. What it had before it knows by its id.
@@ -62,10 +81,16 @@ async fn what_a_session_of_another_node_has_taken_does_not_come_again() {
         let phone = cluster.login(first, "juliet@example.com/phone").await;
         let mut laptop = cluster.login(1 - first, BALCONY).await;
         if carbons {
-            laptop.send("<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>").await;
+            laptop
+                .send("<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>")
+                .await;
             laptop.received().await;
         }
-        let to = if carbons { "juliet@example.com/phone" } else { "juliet@example.com" };
+        let to = if carbons {
+            "juliet@example.com/phone"
+        } else {
+            "juliet@example.com"
+        };
         say(&romeo, to, "").await;
         cluster.settle().await;
         assert_eq!(times(&mut laptop).await, 1);

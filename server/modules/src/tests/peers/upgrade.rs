@@ -15,23 +15,40 @@ async fn all_are_heard(cluster: &TestCluster, version: u8, what: &str) {
     let count = cluster.nodes.len();
     let mut clients: Vec<Client> = Vec::new();
     for node in 0..count {
-        clients.push(cluster.login(node, &format!("user{node}@example.com/{what}")).await);
+        clients.push(
+            cluster
+                .login(node, &format!("user{node}@example.com/{what}"))
+                .await,
+        );
     }
     for (node, client) in clients.iter().enumerate() {
         let to = (node + 1) % count;
-        let message =
-            format!("<message to='user{to}@example.com/{what}' type='chat'><body>{what}</body></message>");
+        let message = format!(
+            "<message to='user{to}@example.com/{what}' type='chat'><body>{what}</body></message>"
+        );
         client.send(&message).await;
     }
     cluster.settle().await;
     for client in &mut clients {
         let got = client.received().await;
-        assert_eq!(got.iter().filter(|stanza| stanza.contains("<body>")).count(), 1, "{what}: {got:?}");
+        assert_eq!(
+            got.iter()
+                .filter(|stanza| stanza.contains("<body>"))
+                .count(),
+            1,
+            "{what}: {got:?}"
+        );
     }
     for client in clients {
         client.end().await;
     }
-    assert!(cluster.members.iter().all(|member| member.version() == version), "{what}");
+    assert!(
+        cluster
+            .members
+            .iter()
+            .all(|member| member.version() == version),
+        "{what}"
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -33,7 +33,12 @@ fn logged<T>(check: impl FnOnce() -> T) -> (T, Vec<String>) {
 
 fn is_shown(tls: &Tls, file: &Path) -> bool {
     let choice = tls.choice.load();
-    choice.choose(Some("montague.example"), None, |_| true).certificate.certified.cert[0] == der_of(file)
+    choice
+        .choose(Some("montague.example"), None, |_| true)
+        .certificate
+        .certified
+        .cert[0]
+        == der_of(file)
 }
 
 #[tokio::test]
@@ -49,7 +54,10 @@ async fn a_new_pair_is_taken_up_and_a_connection_keeps_the_old_one() {
     let (seen, lines) = logged(|| tls.look(Patience::LookAgain));
     assert!(seen);
     assert_eq!(lines.len(), 1, "{lines:?}");
-    assert!(lines[0].contains("a new certificate is in use"), "{lines:?}");
+    assert!(
+        lines[0].contains("a new certificate is in use"),
+        "{lines:?}"
+    );
 
     let mut client = client;
     client.resumption = rustls::client::Resumption::disabled();
@@ -77,7 +85,10 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
     fs::copy(&pair.certificate, bench.path("old.crt")).unwrap();
     let (other, _) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     for (wrong, reason) in [
-        (other.as_str(), "holds a key that does not belong to the certificate in"),
+        (
+            other.as_str(),
+            "holds a key that does not belong to the certificate in",
+        ),
         ("rubbish", "holds no certificate in PEM"),
     ] {
         fs::write(&pair.certificate, wrong).unwrap();
@@ -86,7 +97,10 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
         assert!(!seen && lines.is_empty(), "{lines:?}");
         let (_, lines) = logged(|| tls.look(Patience::Refuse));
         assert_eq!(lines.len(), 1, "{lines:?}");
-        assert!(lines[0].contains(&*pair.certificate.to_string_lossy()), "{lines:?}");
+        assert!(
+            lines[0].contains(&*pair.certificate.to_string_lossy()),
+            "{lines:?}"
+        );
         assert!(lines[0].contains(reason), "{lines:?}");
         assert!(is_shown(&tls, &bench.path("old.crt")));
         // It is not said again until the file changes again.
@@ -96,7 +110,10 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
 
     fs::remove_file(&pair.certificate).unwrap();
     let (_, lines) = logged(|| tls.look(Patience::Refuse));
-    assert!(lines.len() == 1 && lines[0].contains("cannot be read"), "{lines:?}");
+    assert!(
+        lines.len() == 1 && lines[0].contains("cannot be read"),
+        "{lines:?}"
+    );
     assert!(is_shown(&tls, &bench.path("old.crt")));
 
     bench.pair("a", &["montague.example"]);
@@ -135,8 +152,13 @@ async fn the_watch_sees_a_change_within_its_interval() {
     let tls = Arc::new(bench.start(vec![pair.clone()]));
     let watch = tokio::spawn(tls.clone().watch());
     tokio::time::sleep(Duration::from_secs(15)).await;
-    fs::write(&pair.certificate, bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256).0)
-        .unwrap();
+    fs::write(
+        &pair.certificate,
+        bench
+            .sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256)
+            .0,
+    )
+    .unwrap();
     // The key comes a moment later; nothing is refused meanwhile.
     tokio::time::sleep(Duration::from_millis(5_500)).await;
     bench.pair("a", &["montague.example"]);
@@ -150,11 +172,18 @@ async fn the_watch_sees_a_change_within_its_interval() {
 async fn a_reload_changes_the_interval_at_once() {
     let bench = Bench::new();
     let pair = bench.pair("a", &["montague.example"]);
-    let rare = meerkat_config::Tls { watch_seconds: 86_400, ..settings(vec![pair.clone()]) };
+    let rare = meerkat_config::Tls {
+        watch_seconds: 86_400,
+        ..settings(vec![pair.clone()])
+    };
     let tls = Arc::new(bench.start_with(&rare));
     let watch = tokio::spawn(tls.clone().watch());
     tokio::time::sleep(Duration::from_secs(1)).await;
-    assert_eq!(tls.reload(&settings(vec![pair.clone()]), &hosts(&["montague.example"])).len(), 0);
+    assert_eq!(
+        tls.reload(&settings(vec![pair.clone()]), &hosts(&["montague.example"]))
+            .len(),
+        0
+    );
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_secs(15)).await;
     assert!(is_shown(&tls, &pair.certificate));
@@ -172,21 +201,36 @@ fn a_reload_takes_up_pairs_and_hosts_and_names_what_it_refuses() {
     let b = bench.pair("b", &["capulet.example"]);
     fs::write(&a.key, "rubbish").unwrap();
     let wanted = settings(vec![b.clone(), a.clone()]);
-    let (errors, lines) = logged(|| tls.reload(&wanted, &hosts(&["montague.example", "capulet.example"])));
+    let (errors, lines) =
+        logged(|| tls.reload(&wanted, &hosts(&["montague.example", "capulet.example"])));
     assert_eq!(errors.len(), 1);
     assert_eq!(errors[0].key, "tls.certificates[1].key");
-    assert_eq!(lines.iter().filter(|line| line.contains("ERROR")).count(), 1, "{lines:?}");
+    assert_eq!(
+        lines.iter().filter(|line| line.contains("ERROR")).count(),
+        1,
+        "{lines:?}"
+    );
     assert!(is_shown(&tls, &bench.path("old.crt")));
     let files = tls.certificates().into_iter().map(|status| status.file);
-    assert_eq!(files.collect::<Vec<_>>(), [b.certificate.clone(), a.certificate]);
+    assert_eq!(
+        files.collect::<Vec<_>>(),
+        [b.certificate.clone(), a.certificate]
+    );
 
     // Nothing good at all: everything stays.
     let c = bench.write("c", "", "");
-    assert_eq!(tls.reload(&settings(vec![c]), &hosts(&["montague.example"])).len(), 1);
+    assert_eq!(
+        tls.reload(&settings(vec![c]), &hosts(&["montague.example"]))
+            .len(),
+        1
+    );
     assert!(is_shown(&tls, &bench.path("old.crt")));
 
     // A pair that is configured no more goes.
-    assert!(tls.reload(&settings(vec![b.clone()]), &hosts(&["capulet.example"])).is_empty());
+    assert!(
+        tls.reload(&settings(vec![b.clone()]), &hosts(&["capulet.example"]))
+            .is_empty()
+    );
     assert_eq!(tls.certificates().len(), 1);
     assert!(is_shown(&tls, &b.certificate));
 }
@@ -201,7 +245,10 @@ fn an_expired_certificate_is_taken_with_a_warning() {
     let certificate = parameters.signed_by(&key, &bench.authority).unwrap();
     let pair = bench.write("a", &certificate.pem(), &key.serialize_pem());
     let (tls, lines) = logged(|| bench.start(vec![pair.clone()]));
-    assert!(lines[0].contains("WARN") && lines[0].contains("a.crt has expired"), "{lines:?}");
+    assert!(
+        lines[0].contains("WARN") && lines[0].contains("a.crt has expired"),
+        "{lines:?}"
+    );
     // The other served domain has none.
     assert!(lines[1].contains("capulet.example"), "{lines:?}");
     assert_eq!(lines.len(), 2);
@@ -213,17 +260,31 @@ fn an_expired_certificate_is_taken_with_a_warning() {
 #[test]
 fn a_pair_that_drops_a_served_domain_is_refused_until_another_covers_it() {
     let bench = Bench::new();
-    let (first, second) = (bench.pair("a", &["montague.example"]), bench.pair("b", &["capulet.example"]));
+    let (first, second) = (
+        bench.pair("a", &["montague.example"]),
+        bench.pair("b", &["capulet.example"]),
+    );
     let old = der_of(&first.certificate);
     let tls = bench.start(vec![first.clone(), second.clone()]);
 
     bench.pair("a", &["www.example"]);
     assert!(!tls.look(Patience::LookAgain));
     let (_, lines) = logged(|| tls.look(Patience::Refuse));
-    assert!(lines[0].contains("is for www.example, and would leave montague.example without"), "{lines:?}");
+    assert!(
+        lines[0].contains("is for www.example, and would leave montague.example without"),
+        "{lines:?}"
+    );
     let served = hosts(&["montague.example", "capulet.example"]);
-    assert_eq!(tls.reload(&settings(vec![first, second.clone()]), &served).len(), 1);
-    let shown = tls.choice.load().choose(Some("montague.example"), None, |_| true).clone();
+    assert_eq!(
+        tls.reload(&settings(vec![first, second.clone()]), &served)
+            .len(),
+        1
+    );
+    let shown = tls
+        .choice
+        .load()
+        .choose(Some("montague.example"), None, |_| true)
+        .clone();
     assert_eq!(shown.certificate.certified.cert[0], old);
 
     bench.pair("b", &["montague.example", "capulet.example"]);
@@ -242,10 +303,22 @@ fn acme_overrides_the_self_signed_certificate_but_not_a_file() {
             tls.parse_identity(domain, &chain, key.as_bytes()).unwrap()
         };
         tls.set_issued(domains.iter().map(issue).collect());
-        tls.certificates().into_iter().map(|status| status.source).collect::<Vec<_>>()
+        tls.certificates()
+            .into_iter()
+            .map(|status| status.source)
+            .collect::<Vec<_>>()
     };
     let both = ["montague.example", "capulet.example"];
-    assert_eq!(sources(bench.start(vec![]), &both[..1]), [Source::SelfSigned, Source::Acme]);
-    assert_eq!(sources(bench.start(vec![]), &both), [Source::Acme, Source::Acme]);
-    assert_eq!(sources(bench.start(vec![bench.pair("a", &both[..1])]), &both), [Source::File, Source::Acme]);
+    assert_eq!(
+        sources(bench.start(vec![]), &both[..1]),
+        [Source::SelfSigned, Source::Acme]
+    );
+    assert_eq!(
+        sources(bench.start(vec![]), &both),
+        [Source::Acme, Source::Acme]
+    );
+    assert_eq!(
+        sources(bench.start(vec![bench.pair("a", &both[..1])]), &both),
+        [Source::File, Source::Acme]
+    );
 }

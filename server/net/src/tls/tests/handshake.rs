@@ -16,9 +16,13 @@ async fn tls_1_3_gives_sasl_what_the_client_has_too() {
     assert!(far.info.version_1_3);
     assert_eq!(far.sni.as_deref(), Some("montague.example"));
     let (_, connection) = near.get_ref();
-    let theirs = connection.export_keying_material([0; 32], b"EXPORTER-Channel-Binding", Some(b"")).unwrap();
+    let theirs = connection
+        .export_keying_material([0; 32], b"EXPORTER-Channel-Binding", Some(b""))
+        .unwrap();
     assert_eq!(far.info.exporter, Some(theirs));
-    let hash = digest::digest(&digest::SHA256, &shown(&near)).as_ref().to_vec();
+    let hash = digest::digest(&digest::SHA256, &shown(&near))
+        .as_ref()
+        .to_vec();
     assert_eq!(far.info.server_end_point, Some(hash));
 }
 
@@ -28,7 +32,10 @@ async fn tls_1_2_has_no_exporter() {
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS12]), "montague.example", None).await;
     let (near, far) = (near.unwrap(), far.unwrap());
-    assert_eq!(near.get_ref().1.protocol_version(), Some(rustls::ProtocolVersion::TLSv1_2));
+    assert_eq!(
+        near.get_ref().1.protocol_version(),
+        Some(rustls::ProtocolVersion::TLSv1_2)
+    );
     assert!(!far.info.version_1_3);
     assert_eq!(far.info.exporter, None);
     assert!(far.info.bindings().is_empty());
@@ -53,8 +60,14 @@ async fn direct_tls_takes_alpn_for_clients_or_none_and_no_other() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let mut client = bench.client(&[&TLS13]);
-    for (offered, agreed) in [(&["h2", "xmpp-client"][..], Some(&b"xmpp-client"[..])), (&[], None)] {
-        client.alpn_protocols = offered.iter().map(|name| name.as_bytes().to_vec()).collect();
+    for (offered, agreed) in [
+        (&["h2", "xmpp-client"][..], Some(&b"xmpp-client"[..])),
+        (&[], None),
+    ] {
+        client.alpn_protocols = offered
+            .iter()
+            .map(|name| name.as_bytes().to_vec())
+            .collect();
         let (near, far) = connect(&tls, &client, "montague.example", None, true).await;
         assert_eq!(near.unwrap().get_ref().1.alpn_protocol(), agreed);
         assert!(far.is_ok());
@@ -63,7 +76,10 @@ async fn direct_tls_takes_alpn_for_clients_or_none_and_no_other() {
     client.alpn_protocols = vec![b"xmpp-server".to_vec(), b"h2".to_vec()];
     let (near, far) = connect(&tls, &client, "montague.example", None, true).await;
     assert_eq!(alert(near), AlertDescription::NoApplicationProtocol);
-    assert!(matches!(far, Err(AcceptError::Refused(Error::NoApplicationProtocol))));
+    assert!(matches!(
+        far,
+        Err(AcceptError::Refused(Error::NoApplicationProtocol))
+    ));
     // Behind STARTTLS the protocol is settled, whatever a client offers.
     let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
     assert!(near.is_ok() && far.is_ok());
@@ -125,11 +141,16 @@ async fn what_is_no_tls_is_refused_and_one_who_leaves_has_closed() {
 
     let (near, far) = sockets().await;
     drop(near);
-    assert!(matches!(tls.accept(far, None, true, PATIENCE).await, Err(AcceptError::Closed)));
+    assert!(matches!(
+        tls.accept(far, None, true, PATIENCE).await,
+        Err(AcceptError::Closed)
+    ));
 }
 
 fn alert<T>(near: std::io::Result<T>) -> AlertDescription {
-    let Err(error) = near else { panic!("there was no alert") };
+    let Err(error) = near else {
+        panic!("there was no alert")
+    };
     match error.downcast::<Error>() {
         Ok(Error::AlertReceived(alert)) => alert,
         other => panic!("not an alert: {other:?}"),

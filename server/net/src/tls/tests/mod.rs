@@ -14,7 +14,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_config::{Domain, Tables};
-use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair, SignatureAlgorithm};
+use rcgen::{
+    BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair, SignatureAlgorithm,
+};
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore, SupportedProtocolVersion};
@@ -38,8 +40,12 @@ impl Bench {
     fn new() -> Bench {
         let mut parameters = CertificateParams::default();
         parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        let authority = CertifiedIssuer::self_signed(parameters, KeyPair::generate().unwrap()).unwrap();
-        Bench { folder: tempfile::tempdir().unwrap(), authority }
+        let authority =
+            CertifiedIssuer::self_signed(parameters, KeyPair::generate().unwrap()).unwrap();
+        Bench {
+            folder: tempfile::tempdir().unwrap(),
+            authority,
+        }
     }
 
     fn path(&self, file: &str) -> PathBuf {
@@ -53,16 +59,26 @@ impl Bench {
     }
 
     fn write(&self, name: &str, certificate: &str, key: &str) -> meerkat_config::Certificate {
-        let (crt, key_file) = (self.path(&format!("{name}.crt")), self.path(&format!("{name}.key")));
+        let (crt, key_file) = (
+            self.path(&format!("{name}.crt")),
+            self.path(&format!("{name}.key")),
+        );
         fs::write(&crt, certificate).unwrap();
         fs::write(&key_file, key).unwrap();
-        meerkat_config::Certificate { certificate: crt, key: key_file, hosts: None }
+        meerkat_config::Certificate {
+            certificate: crt,
+            key: key_file,
+            hosts: None,
+        }
     }
 
     fn sign(&self, names: &[&str], key_kind: &'static SignatureAlgorithm) -> (String, String) {
         let key = KeyPair::generate_for(key_kind).unwrap();
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-        let certificate = CertificateParams::new(names).unwrap().signed_by(&key, &self.authority).unwrap();
+        let certificate = CertificateParams::new(names)
+            .unwrap()
+            .signed_by(&key, &self.authority)
+            .unwrap();
         (certificate.pem(), key.serialize_pem())
     }
 
@@ -71,8 +87,13 @@ impl Bench {
     }
 
     fn start_with(&self, settings: &meerkat_config::Tls) -> Tls {
-        Tls::start(settings, &hosts(&["montague.example", "capulet.example"]), self.folder.path(), SECRET)
-            .unwrap()
+        Tls::start(
+            settings,
+            &hosts(&["montague.example", "capulet.example"]),
+            self.folder.path(),
+            SECRET,
+        )
+        .unwrap()
     }
 
     fn client(&self, versions: &[&'static SupportedProtocolVersion]) -> ClientConfig {
@@ -80,8 +101,15 @@ impl Bench {
     }
 }
 
-fn client(root: CertificateDer<'static>, versions: &[&'static SupportedProtocolVersion]) -> ClientConfig {
-    client_with(rustls::crypto::aws_lc_rs::default_provider(), root, versions)
+fn client(
+    root: CertificateDer<'static>,
+    versions: &[&'static SupportedProtocolVersion],
+) -> ClientConfig {
+    client_with(
+        rustls::crypto::aws_lc_rs::default_provider(),
+        root,
+        versions,
+    )
 }
 
 fn client_with(
@@ -99,7 +127,10 @@ fn client_with(
 }
 
 fn settings(certificates: Vec<meerkat_config::Certificate>) -> meerkat_config::Tls {
-    meerkat_config::Tls { certificates: Tables(certificates), ..meerkat_config::Tls::default() }
+    meerkat_config::Tls {
+        certificates: Tables(certificates),
+        ..meerkat_config::Tls::default()
+    }
 }
 
 fn hosts(names: &[&str]) -> Vec<Domain> {
@@ -107,30 +138,47 @@ fn hosts(names: &[&str]) -> Vec<Domain> {
 }
 
 /// Both ends of a handshake.
-type Ends = (std::io::Result<TlsStream<TcpStream>>, Result<Accepted, AcceptError>);
+type Ends = (
+    std::io::Result<TlsStream<TcpStream>>,
+    Result<Accepted, AcceptError>,
+);
 
 /// STARTTLS: the client knows the server as `name`.
 async fn shake_hands(tls: &Tls, client: &ClientConfig, name: &str, to: Option<&str>) -> Ends {
     connect(tls, client, name, to, false).await
 }
 
-async fn connect(tls: &Tls, client: &ClientConfig, name: &str, to: Option<&str>, direct: bool) -> Ends {
+async fn connect(
+    tls: &Tls,
+    client: &ClientConfig,
+    name: &str,
+    to: Option<&str>,
+    direct: bool,
+) -> Ends {
     let (near, far) = sockets().await;
     let name = ServerName::try_from(name.to_owned()).unwrap();
     let connector = TlsConnector::from(Arc::new(client.clone()));
-    tokio::join!(connector.connect(name, near), tls.accept(far, to, direct, PATIENCE))
+    tokio::join!(
+        connector.connect(name, near),
+        tls.accept(far, to, direct, PATIENCE)
+    )
 }
 
 /// The client's end and the server's.
 async fn sockets() -> (TcpStream, TcpStream) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (near, far) = tokio::join!(TcpStream::connect(listener.local_addr().unwrap()), listener.accept());
+    let (near, far) = tokio::join!(
+        TcpStream::connect(listener.local_addr().unwrap()),
+        listener.accept()
+    );
     (near.unwrap(), far.unwrap().0)
 }
 
 /// The certificate that the client was shown.
 fn shown(stream: &TlsStream<TcpStream>) -> CertificateDer<'static> {
-    stream.get_ref().1.peer_certificates().unwrap()[0].clone().into_owned()
+    stream.get_ref().1.peer_certificates().unwrap()[0]
+        .clone()
+        .into_owned()
 }
 
 fn der_of(file: &Path) -> CertificateDer<'static> {

@@ -7,10 +7,16 @@ use super::*;
 fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
     let clean = format!("{first}{second}");
     let utf16 = |text: &str, bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
-        format!("\u{feff}{text}").encode_utf16().flat_map(bytes).collect()
+        format!("\u{feff}{text}")
+            .encode_utf16()
+            .flat_map(bytes)
+            .collect()
     };
     let each_line = |before: &str, after: &str| -> Vec<u8> {
-        clean.lines().flat_map(|line| format!("{before}{line}{after}").into_bytes()).collect()
+        clean
+            .lines()
+            .flat_map(|line| format!("{before}{line}{after}").into_bytes())
+            .collect()
     };
     vec![
         ("no final newline", format!("{}{}", first.trim_end(), second.trim_end()).into()),
@@ -41,13 +47,18 @@ fn every_variant_is_read_as_the_clean_file() {
     let authority = bench.authority.pem();
     let pair = bench.write("p", &leaf, &key);
     let chain = [der_of(&pair.certificate), bench.authority.der().clone()];
-    for ((name, chain_file), (_, key_file)) in
-        variants(&leaf, &authority).into_iter().zip(variants(&leaf, &key))
+    for ((name, chain_file), (_, key_file)) in variants(&leaf, &authority)
+        .into_iter()
+        .zip(variants(&leaf, &key))
     {
         fs::write(&pair.certificate, chain_file).unwrap();
         fs::write(&pair.key, key_file).unwrap();
         let tls = bench.start(vec![pair.clone()]);
-        assert_eq!(tls.choice.load().identities[0].certificate.certified.cert, chain, "{name}");
+        assert_eq!(
+            tls.choice.load().identities[0].certificate.certified.cert,
+            chain,
+            "{name}"
+        );
         assert_eq!(read_roots(&pair.certificate).unwrap().len(), 2, "{name}");
         let clean = |file: &Path, content| pem::read_clean(file, content).unwrap();
         assert_eq!(
@@ -62,9 +73,14 @@ fn every_variant_is_read_as_the_clean_file() {
 #[test]
 fn a_certificate_that_is_commented_out_is_not_trusted() {
     let (kept, removed) = (Bench::new().authority, Bench::new().authority.pem());
-    let every_line = removed.lines().map(|line| format!("# {line}\n")).collect::<Vec<_>>().concat();
+    let every_line = removed
+        .lines()
+        .map(|line| format!("# {line}\n"))
+        .collect::<Vec<_>>()
+        .concat();
     for removed in [every_line, format!("#{removed}")] {
-        let certificates = pem::certificates(format!("{removed}{}", kept.pem()).as_bytes()).unwrap();
+        let certificates =
+            pem::certificates(format!("{removed}{}", kept.pem()).as_bytes()).unwrap();
         assert_eq!(certificates, [kept.der().clone()]);
     }
 }
@@ -77,18 +93,46 @@ fn a_damaged_second_certificate_is_an_error_with_its_line() {
     let without = |at: usize| [&lines[..at], &lines[at + 1..]].concat().join("\n");
     for (second, expected) in [
         (without(0), "BEGIN line is missing".to_owned()),
-        (without(2), format!("the one at line {line} has the wrong length")),
-        (without(lines.len() - 1), format!("the section at line {line} has no END line")),
-        (good.replace("-----", "—–"), format!("line {line} belongs to a section")),
-        (good.replace("END CERTIFICATE", "END PRIVATE KEY"), "does not match its BEGIN line".to_owned()),
-        (good.replace('\n', "\n> "), format!("the section at line {line} contains '>'")),
-        (good.replace("CERTIFICATE", "PKCS7"), "convert it with `openssl pkcs7 -print_certs`".to_owned()),
-        (good.replace("CERTIFICATE", "TRUSTED CERTIFICATE"), "convert it with `openssl x509`".to_owned()),
+        (
+            without(2),
+            format!("the one at line {line} has the wrong length"),
+        ),
+        (
+            without(lines.len() - 1),
+            format!("the section at line {line} has no END line"),
+        ),
+        (
+            good.replace("-----", "—–"),
+            format!("line {line} belongs to a section"),
+        ),
+        (
+            good.replace("END CERTIFICATE", "END PRIVATE KEY"),
+            "does not match its BEGIN line".to_owned(),
+        ),
+        (
+            good.replace('\n', "\n> "),
+            format!("the section at line {line} contains '>'"),
+        ),
+        (
+            good.replace("CERTIFICATE", "PKCS7"),
+            "convert it with `openssl pkcs7 -print_certs`".to_owned(),
+        ),
+        (
+            good.replace("CERTIFICATE", "TRUSTED CERTIFICATE"),
+            "convert it with `openssl x509`".to_owned(),
+        ),
     ] {
-        let error = pem::certificates(format!("{good}{second}").as_bytes()).unwrap_err().to_string();
+        let error = pem::certificates(format!("{good}{second}").as_bytes())
+            .unwrap_err()
+            .to_string();
         assert!(error.contains(&expected), "{error}");
     }
-    assert!(pem::certificates(authority.der()).unwrap_err().to_string().starts_with("is binary"));
+    assert!(
+        pem::certificates(authority.der())
+            .unwrap_err()
+            .to_string()
+            .starts_with("is binary")
+    );
 }
 
 #[test]
@@ -96,8 +140,15 @@ fn a_chain_in_the_wrong_order_is_not_blamed_on_the_key() {
     let bench = Bench::new();
     let (leaf, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let pair = bench.write("p", &format!("{}{leaf}", bench.authority.pem()), &key);
-    let started =
-        Tls::start(&settings(vec![pair]), &hosts(&["montague.example"]), bench.folder.path(), SECRET);
+    let started = Tls::start(
+        &settings(vec![pair]),
+        &hosts(&["montague.example"]),
+        bench.folder.path(),
+        SECRET,
+    );
     let error = started.map(|_| ()).unwrap_err()[0].to_string();
-    assert!(error.contains("p.crt has the server's certificate at position 2; put it first"), "{error}");
+    assert!(
+        error.contains("p.crt has the server's certificate at position 2; put it first"),
+        "{error}"
+    );
 }

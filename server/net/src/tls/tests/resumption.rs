@@ -23,7 +23,11 @@ async fn a_client_resumes_by_a_ticket_and_again() {
         let client = bench.client(&[version]);
         assert_eq!(kind(&tls, &client).await, HandshakeKind::Full);
         for _ in 0..3 {
-            assert_eq!(kind(&tls, &client).await, HandshakeKind::Resumed, "{version:?}");
+            assert_eq!(
+                kind(&tls, &client).await,
+                HandshakeKind::Resumed,
+                "{version:?}"
+            );
         }
     }
 }
@@ -43,7 +47,9 @@ async fn a_resumed_connection_binds_to_the_same_certificate_and_to_keys_of_its_o
     let (near, far) = (near.unwrap(), far.unwrap());
     let (_, connection) = near.get_ref();
     assert_eq!(connection.handshake_kind(), Some(HandshakeKind::Resumed));
-    let theirs = connection.export_keying_material([0; 32], b"EXPORTER-Channel-Binding", None).unwrap();
+    let theirs = connection
+        .export_keying_material([0; 32], b"EXPORTER-Channel-Binding", None)
+        .unwrap();
     assert_eq!(far.info.exporter, Some(theirs));
     assert_ne!(far.info.exporter, info.exporter);
     assert_eq!(far.info.server_end_point, info.server_end_point);
@@ -53,8 +59,15 @@ async fn a_resumed_connection_binds_to_the_same_certificate_and_to_keys_of_its_o
 async fn another_node_with_the_same_secret_resumes_and_one_with_another_does_not() {
     let bench = Bench::new();
     let settings = settings(vec![bench.pair("a", &["montague.example"])]);
-    let node =
-        |secret| Tls::start(&settings, &hosts(&["montague.example"]), bench.folder.path(), secret).unwrap();
+    let node = |secret| {
+        Tls::start(
+            &settings,
+            &hosts(&["montague.example"]),
+            bench.folder.path(),
+            secret,
+        )
+        .unwrap()
+    };
     for version in [&TLS12, &TLS13] {
         let client = bench.client(&[version]);
         assert_eq!(kind(&node([1; 32]), &client).await, HandshakeKind::Full);

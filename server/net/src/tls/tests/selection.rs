@@ -76,8 +76,10 @@ fn client_of_one_kind(
         name.starts_with("TLS13") || name.contains(&format!("_{key}_"))
     });
     let schemes = provider.signature_verification_algorithms.mapping.iter();
-    let schemes: Vec<_> =
-        schemes.filter(|(scheme, _)| format!("{scheme:?}").starts_with(key)).copied().collect();
+    let schemes: Vec<_> = schemes
+        .filter(|(scheme, _)| format!("{scheme:?}").starts_with(key))
+        .copied()
+        .collect();
     provider.signature_verification_algorithms.mapping = schemes.leak();
     client_with(provider, root, &[version])
 }
@@ -85,15 +87,20 @@ fn client_of_one_kind(
 #[test]
 fn the_default_is_the_certificate_of_the_first_served_domain() {
     let bench = Bench::new();
-    let tls =
-        bench.start(vec![bench.pair("b", &["capulet.example"]), bench.pair("a", &["montague.example"])]);
+    let tls = bench.start(vec![
+        bench.pair("b", &["capulet.example"]),
+        bench.pair("a", &["montague.example"]),
+    ]);
     assert_eq!(file(&tls, None), "a.crt");
 }
 
 #[test]
 fn a_configured_host_goes_before_the_names_of_certificates() {
     let bench = Bench::new();
-    let mut wide = bench.pair("wide", &["capulet.example", "montague.example", "chat.example"]);
+    let mut wide = bench.pair(
+        "wide",
+        &["capulet.example", "montague.example", "chat.example"],
+    );
     wide.hosts = Some(hosts(&["montague.example"]));
     let narrow = bench.pair("narrow", &["capulet.example", "montague.example"]);
     let tls = bench.start(vec![wide, narrow]);
@@ -125,15 +132,28 @@ fn names_are_compared_in_lower_case_ascii() {
         bench.pair("first", &["montague.example"]),
         bench.pair("second", &["XN--Mnchen-3ya.example"]),
     ]);
-    for name in ["münchen.example", "MÜNCHEN.example", "xn--mnchen-3ya.example", "xn--mnchen-3ya.example."]
-    {
+    for name in [
+        "münchen.example",
+        "MÜNCHEN.example",
+        "xn--mnchen-3ya.example",
+        "xn--mnchen-3ya.example.",
+    ] {
         assert_eq!(file(&tls, Some(name)), "second.crt", "{name}");
     }
 }
 
 #[test]
 fn what_has_no_ascii_form_is_no_error() {
-    for odd in ["", ".", "a..b", "xn--", "\u{0}\u{fffd}", &"ä".repeat(4000), "[::1]", "127.0.0.1"] {
+    for odd in [
+        "",
+        ".",
+        "a..b",
+        "xn--",
+        "\u{0}\u{fffd}",
+        &"ä".repeat(4000),
+        "[::1]",
+        "127.0.0.1",
+    ] {
         let _ = ascii(odd);
     }
     assert_eq!(ascii("[::1]"), "::1");

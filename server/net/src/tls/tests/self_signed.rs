@@ -26,15 +26,29 @@ fn mode(file: &Path) -> u32 {
 async fn without_a_certificate_one_is_made_for_all_domains_and_used_again() {
     let folder = tempfile::tempdir().unwrap();
     let served = hosts(&["montague.example", "münchen.example", "127.0.0.1"]);
-    let start = || Tls::start(&settings(vec![]), &served, &folder.path().join("data"), SECRET).unwrap();
+    let start = || {
+        Tls::start(
+            &settings(vec![]),
+            &served,
+            &folder.path().join("data"),
+            SECRET,
+        )
+        .unwrap()
+    };
     let tls = start();
     let files = files(&folder.path().join("data"));
     assert_eq!(mode(&files.key), 0o600);
     assert_eq!(mode(files.key.parent().unwrap()), 0o700);
-    assert_eq!(fs::read_dir(files.key.parent().unwrap()).unwrap().count(), 2);
+    assert_eq!(
+        fs::read_dir(files.key.parent().unwrap()).unwrap().count(),
+        2
+    );
     let status = &tls.certificates()[0];
     assert_eq!(status.source, crate::tls::Source::SelfSigned);
-    assert_eq!(status.names, ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"]);
+    assert_eq!(
+        status.names,
+        ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"]
+    );
 
     // A client that was told to trust it does so for each of them.
     let made = der_of(&files.certificate);
@@ -79,8 +93,19 @@ fn one_that_ends_soon_is_renewed_while_the_server_runs() {
     // As if it had been made nearly a year ago; the time of day is the machine's.
     let files = files(folder.path());
     fs::remove_file(&files.key).unwrap();
-    let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs();
-    assert!(ensure(folder.path(), &names(&["montague.example"]), &provider(), now - 340 * DAY).unwrap());
+    let now = std::time::SystemTime::now()
+        .duration_since(std::time::UNIX_EPOCH)
+        .unwrap()
+        .as_secs();
+    assert!(
+        ensure(
+            folder.path(),
+            &names(&["montague.example"]),
+            &provider(),
+            now - 340 * DAY
+        )
+        .unwrap()
+    );
     assert!(tls.look(Patience::Refuse));
     let old = tls.certificates()[0].expires;
     assert!(old < (now + 30 * DAY) as i64);
@@ -92,8 +117,17 @@ fn one_that_ends_soon_is_renewed_while_the_server_runs() {
 #[test]
 fn a_reload_with_other_hosts_makes_another() {
     let folder = tempfile::tempdir().unwrap();
-    let tls = Tls::start(&settings(vec![]), &hosts(&["montague.example"]), folder.path(), SECRET).unwrap();
+    let tls = Tls::start(
+        &settings(vec![]),
+        &hosts(&["montague.example"]),
+        folder.path(),
+        SECRET,
+    )
+    .unwrap();
     let both = hosts(&["montague.example", "capulet.example"]);
     assert!(tls.reload(&settings(vec![]), &both).is_empty());
-    assert_eq!(tls.certificates()[0].names, ["montague.example", "capulet.example"]);
+    assert_eq!(
+        tls.certificates()[0].names,
+        ["montague.example", "capulet.example"]
+    );
 }

@@ -111,13 +111,22 @@ impl SharedAccounts {
 
     /// Whether the cache is used now.
     pub fn is_used(&self) -> bool {
-        self.agreement.epoch().is_some_and(|epoch| self.cache.identity() == Some(epoch.identity))
+        self.agreement
+            .epoch()
+            .is_some_and(|epoch| self.cache.identity() == Some(epoch.identity))
     }
 
     pub async fn look(&self, jid: &BareJid, known: Option<Stamp>) -> Found {
-        let Some(epoch) = self.agreement.epoch() else { return Found::Nowhere };
-        let known = known.filter(|known| known.epoch == epoch).map(|known| known.version);
-        let looked = self.cache.look(epoch.identity, epoch.token, &self.key(jid), known).await;
+        let Some(epoch) = self.agreement.epoch() else {
+            return Found::Nowhere;
+        };
+        let known = known
+            .filter(|known| known.epoch == epoch)
+            .map(|known| known.version);
+        let looked = self
+            .cache
+            .look(epoch.identity, epoch.token, &self.key(jid), known)
+            .await;
         // The answer is worth something only while the epoch lasts.
         if self.agreement.epoch() != Some(epoch) {
             return Found::Nowhere;
@@ -136,9 +145,17 @@ impl SharedAccounts {
     /// What was read from the database after `Found::Absent` gave the stamp.
     pub async fn put(&self, jid: &BareJid, info: Option<&AccountInfo>, stamp: Stamp) {
         let Stamp { epoch, version } = stamp;
-        let record = Some(record::write(jid, info)).filter(|record| record.len() <= self.largest_bytes);
+        let record =
+            Some(record::write(jid, info)).filter(|record| record.len() <= self.largest_bytes);
         let key = self.key(jid);
-        let put = self.cache.put(epoch.identity, epoch.token, &key, version, record, self.lifetime);
+        let put = self.cache.put(
+            epoch.identity,
+            epoch.token,
+            &key,
+            version,
+            record,
+            self.lifetime,
+        );
         // What is not kept is read again.
         let _ = put.await;
     }
@@ -147,7 +164,11 @@ impl SharedAccounts {
     pub async fn begin(&self, accounts: &[BareJid]) -> Begun {
         let keys: Vec<String> = accounts.iter().map(|jid| self.key(jid)).collect();
         let change = Token(rand::random());
-        let mut begun = Begun { change, keys, hold: None };
+        let mut begun = Begun {
+            change,
+            keys,
+            hold: None,
+        };
         // Who keeps everybody from using the cache has nobody to tell.
         if self.agreement.holds().await || !patiently(|| self.send_begin(&begun)).await {
             // Without the database the change will fail as well.
@@ -207,16 +228,23 @@ impl SharedAccounts {
     }
 
     async fn send_begin(&self, begun: &Begun) -> bool {
-        let Some(identity) = self.cache.identity() else { return false };
+        let Some(identity) = self.cache.identity() else {
+            return false;
+        };
         let begin = async |key: &String| {
-            self.cache.begin(identity, key, begun.change, self.begun_lifetime).await.is_ok()
+            self.cache
+                .begin(identity, key, begun.change, self.begun_lifetime)
+                .await
+                .is_ok()
         };
         all(begun.keys.iter().map(begin)).await
     }
 
     /// Tells the cache, and makes sure that it is the one that is used, if one is.
     async fn send_end(&self, begun: &Begun) -> bool {
-        let Some(identity) = self.cache.identity() else { return false };
+        let Some(identity) = self.cache.identity() else {
+            return false;
+        };
         let end = async |key: &String| self.cache.end(identity, key, begun.change).await.is_ok();
         if !all(begun.keys.iter().map(end)).await {
             return false;
@@ -234,7 +262,11 @@ impl SharedAccounts {
 
     fn key(&self, jid: &BareJid) -> String {
         let tag = hmac::sign(&self.key, jid.as_str().as_bytes());
-        tag.as_ref().iter().take(16).map(|byte| format!("{byte:02x}")).collect()
+        tag.as_ref()
+            .iter()
+            .take(16)
+            .map(|byte| format!("{byte:02x}"))
+            .collect()
     }
 }
 

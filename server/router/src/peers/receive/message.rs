@@ -14,27 +14,44 @@ use crate::session::{Delivery, Put, Session};
 impl PeerReceiver {
     /// Delivery on this node: into mailboxes, to the modules, and a new way for what a session did not take.
     pub(super) fn deliver(&self, router: &Arc<Router>, message: RemoteDelivery) {
-        let span = router.tracer.context(&message.sent, message.time).span("receive");
+        let span = router
+            .tracer
+            .context(&message.sent, message.time)
+            .span("receive");
         let stanza = match (message.saved, message.shows_id_of, &message.recipient) {
-            (Some(id), Some(account), Some(by)) => router.with_stanza_id(&message.sent, by, account, id),
+            (Some(id), Some(account), Some(by)) => {
+                router.with_stanza_id(&message.sent, by, account, id)
+            }
             _ => message.sent.clone(),
         };
-        let delivery = Arc::new(Delivery::saved(stanza, message.time, message.saved).traced(span.context()));
+        let delivery =
+            Arc::new(Delivery::saved(stanza, message.time, message.saved).traced(span.context()));
         router.acknowledge_if_remote(&delivery, message.given.iter().copied());
         let mut given: SmallVec<[Given; 4]> = SmallVec::new();
         let mut outcomes: SmallVec<[Outcome; 4]> = SmallVec::new();
         for id in message.given.iter().filter(|id| id.node == router.node) {
             let session = router.sessions.find(*id);
-            given.extend(session.iter().map(|session| Given { session: *id, jid: session.jid.clone() }));
+            given.extend(session.iter().map(|session| Given {
+                session: *id,
+                jid: session.jid.clone(),
+            }));
             outcomes.push(put(router, session, &message, &delivery));
         }
-        let (is_missed, is_given) = (outcomes.contains(&Outcome::Gone), outcomes.contains(&Outcome::Given));
+        let (is_missed, is_given) = (
+            outcomes.contains(&Outcome::Gone),
+            outcomes.contains(&Outcome::Given),
+        );
         // Nobody has it, and it waits nowhere. Its copies are made when it is saved.
-        let is_left = is_missed && !is_given && delivery.saved.is_none() && !delivery.is_acknowledged();
+        let is_left =
+            is_missed && !is_given && delivery.saved.is_none() && !delivery.is_acknowledged();
         let is_hidden = is_left || outcomes.contains(&Outcome::Blocked);
         self.call_hooks(router, &message, &delivery, given, is_hidden);
         let waits_again = is_missed && delivery.saved.is_some();
-        if let Some(recipient) = message.recipient.as_ref().filter(|_| waits_again || is_left) {
+        if let Some(recipient) = message
+            .recipient
+            .as_ref()
+            .filter(|_| waits_again || is_left)
+        {
             self.save_missed(router, recipient, delivery);
         }
     }
@@ -48,22 +65,35 @@ impl PeerReceiver {
         mut given: SmallVec<[Given; 4]>,
         is_hidden: bool,
     ) {
-        let recipients = message.recipient.as_ref().map(|recipient| router.cluster.find(recipient));
+        let recipients = message
+            .recipient
+            .as_ref()
+            .map(|recipient| router.cluster.find(recipient));
         let recipients = recipients.as_deref().unwrap_or_default();
         // Those of other nodes, and those that are gone here, only the table knows.
         if message.recipient.is_some() && given.len() < message.given.len() {
-            given = recipients.iter().filter(|e| message.given.contains(&e.session)).map(Given::of).collect();
+            given = recipients
+                .iter()
+                .filter(|e| message.given.contains(&e.session))
+                .map(Given::of)
+                .collect();
         }
-        let sender = message.sender.as_ref().map(|(session, jid)| (*session, jid));
-        let account =
-            recipients.iter().find_map(|entry| router.sessions.find(entry.session)?.info.load_full());
+        let sender = message
+            .sender
+            .as_ref()
+            .map(|(session, jid)| (*session, jid));
+        let account = recipients
+            .iter()
+            .find_map(|entry| router.sessions.find(entry.session)?.info.load_full());
         let delivered = Delivered {
             sent: &message.sent,
             saved: delivery.saved,
             recipient: RecipientSide {
                 account: message.recipient.as_ref().filter(|_| !is_hidden),
                 sessions: recipients,
-                with_push: account.as_deref().filter(|account| !account.push.is_empty() && !is_hidden),
+                with_push: account
+                    .as_deref()
+                    .filter(|account| !account.push.is_empty() && !is_hidden),
                 owner: message.shows_id_of,
                 shows_id: message.shows_id_of.is_some(),
             },
@@ -79,21 +109,41 @@ impl PeerReceiver {
         };
         // The sender's node may have counted on a session of the recipient that is here no more.
         let is_for_recipient = || {
-            message.given.iter().any(|session| session.node == router.node)
-                || delivered.sender.sessions.iter().all(|entry| router.sessions.find(entry.session).is_none())
+            message
+                .given
+                .iter()
+                .any(|session| session.node == router.node)
+                || delivered
+                    .sender
+                    .sessions
+                    .iter()
+                    .all(|entry| router.sessions.find(entry.session).is_none())
         };
-        let unattended = delivered.recipient.account.filter(|_| account.is_none() && is_for_recipient());
+        let unattended = delivered
+            .recipient
+            .account
+            .filter(|_| account.is_none() && is_for_recipient());
         for (_, hook) in &router.modules().delivered {
             hook.on_delivered(&delivered, router);
             if let Some(recipient) = unattended {
-                hook.on_unattended(&delivery.stanza, delivery.saved, std::slice::from_ref(recipient), router);
+                hook.on_unattended(
+                    &delivery.stanza,
+                    delivery.saved,
+                    std::slice::from_ref(recipient),
+                    router,
+                );
             }
         }
     }
 
     /// A session that was to get it has ended since its sender's node looked, and may still be in the table. What is
     /// saved waits again; what is not is saved now, or its sender is told.
-    pub(super) fn save_missed(&self, router: &Arc<Router>, recipient: &BareJid, delivery: Arc<Delivery>) {
+    pub(super) fn save_missed(
+        &self,
+        router: &Arc<Router>,
+        recipient: &BareJid,
+        delivery: Arc<Delivery>,
+    ) {
         if delivery.saved.is_some() {
             router.send_backlog_of(recipient);
             return;
@@ -123,13 +173,18 @@ fn put(
     message: &RemoteDelivery,
     delivery: &Arc<Delivery>,
 ) -> Outcome {
-    let Some(session) = session else { return Outcome::Gone };
+    let Some(session) = session else {
+        return Outcome::Gone;
+    };
     if session.denies(&message.sent) {
         return Outcome::Blocked;
     }
     // It was long under way, behind a partition, and may have been given out of the store since
     // (delivery: never-twice).
-    if message.saved.is_some_and(|id| session.may_have_forgotten(id)) {
+    if message
+        .saved
+        .is_some_and(|id| session.may_have_forgotten(id))
+    {
         router.give_backlog(&session);
         return Outcome::InBacklog;
     }

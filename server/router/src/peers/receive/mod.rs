@@ -29,7 +29,10 @@ pub struct PeerReceiver {
 
 impl Default for PeerReceiver {
     fn default() -> PeerReceiver {
-        PeerReceiver { router: OnceLock::new(), tasks: Arc::new(Semaphore::new(TASKS)) }
+        PeerReceiver {
+            router: OnceLock::new(),
+            tasks: Arc::new(Semaphore::new(TASKS)),
+        }
     }
 }
 
@@ -69,12 +72,24 @@ impl MessageReceiver for PeerReceiver {
         };
         match peer_message {
             PeerMessage::Message(passed) => self.deliver(&router, *passed),
-            PeerMessage::Stanza { stanza, time, to, audience: only } => {
-                if stanza.kind != Kind::Presence || router.is_current_presence(from, boot, &stanza, &to) {
+            PeerMessage::Stanza {
+                stanza,
+                time,
+                to,
+                audience: only,
+            } => {
+                if stanza.kind != Kind::Presence
+                    || router.is_current_presence(from, boot, &stanza, &to)
+                {
                     self.deliver_stanza(&router, from, stanza, time, &to, only);
                 }
             }
-            PeerMessage::Presence { stanza, time, to, is_end } => {
+            PeerMessage::Presence {
+                stanza,
+                time,
+                to,
+                is_end,
+            } => {
                 let mut is_told = false;
                 router.apply_presence(from, boot, &stanza, is_end, || {
                     is_told = true;
@@ -82,11 +97,22 @@ impl MessageReceiver for PeerReceiver {
                 });
                 // Nor is it told again to those to whom presence was directed, too.
                 if is_told && stanza.type_ == Type::Unavailable {
-                    let told = to.iter().filter_map(|number| router.session_numbered(*number));
-                    told.for_each(|session| router.peers.presence.record_directed(&session, &stanza, from));
+                    let told = to
+                        .iter()
+                        .filter_map(|number| router.session_numbered(*number));
+                    told.for_each(|session| {
+                        router
+                            .peers
+                            .presence
+                            .record_directed(&session, &stanza, from)
+                    });
                 }
             }
-            PeerMessage::Push { owner, step, payload } => router.push_to_local(&owner, step, &payload),
+            PeerMessage::Push {
+                owner,
+                step,
+                payload,
+            } => router.push_to_local(&owner, step, &payload),
             PeerMessage::SendBacklog { session } => {
                 if let Some(session) = router.session_numbered(session) {
                     router.give_backlog(&session);
@@ -98,10 +124,14 @@ impl MessageReceiver for PeerReceiver {
                 }
             }
             PeerMessage::TransferPart { session, mut part } => {
-                part.iter_mut().for_each(|delivery| resume_trace(&router, delivery));
+                part.iter_mut()
+                    .for_each(|delivery| resume_trace(&router, delivery));
                 router.peers.transfers.receive_part(session, part)
             }
-            PeerMessage::Forwarded { session, mut delivery } => {
+            PeerMessage::Forwarded {
+                session,
+                mut delivery,
+            } => {
                 resume_trace(&router, &mut delivery);
                 self.receive_forwarded(&router, session, delivery)
             }
@@ -110,23 +140,40 @@ impl MessageReceiver for PeerReceiver {
                     router.finish_transfer_in(&session, false);
                 }
             }
-            PeerMessage::Routed { address, mut delivery } => {
+            PeerMessage::Routed {
+                address,
+                mut delivery,
+            } => {
                 resume_trace(&router, &mut delivery);
                 if let Err(error) = router.receive_routed(&address, &delivery) {
-                    self.spawn_bounded(async move { router.bounce_unsaved(&delivery, &error).await });
+                    self.spawn_bounded(
+                        async move { router.bounce_unsaved(&delivery, &error).await },
+                    );
                 }
             }
             PeerMessage::RouteSignal { address, signal } => router.receive_signal(&address, signal),
-            PeerMessage::RouteEvent { address, event } => router.receive_route_event(&address, event),
-            PeerMessage::Rooms(bytes) => {
-                router.modules().rooms.iter().for_each(|rooms| rooms.on_peer_message(from, &bytes, &router))
+            PeerMessage::RouteEvent { address, event } => {
+                router.receive_route_event(&address, event)
             }
-            PeerMessage::Pubsub(bytes) => {
-                router.modules().pubsub.iter().for_each(|pubsub| pubsub.on_peer_message(&bytes, &router))
-            }
+            PeerMessage::Rooms(bytes) => router
+                .modules()
+                .rooms
+                .iter()
+                .for_each(|rooms| rooms.on_peer_message(from, &bytes, &router)),
+            PeerMessage::Pubsub(bytes) => router
+                .modules()
+                .pubsub
+                .iter()
+                .for_each(|pubsub| pubsub.on_peer_message(&bytes, &router)),
             PeerMessage::IqAnswer { stanza } => router.server_iqs.answer(&stanza),
-            PeerMessage::Request { number, request: ask } => self.answer(&router, from, number, ask),
-            PeerMessage::Reply { number, reply: told } => router.peers.requests.answer(from, number, told),
+            PeerMessage::Request {
+                number,
+                request: ask,
+            } => self.answer(&router, from, number, ask),
+            PeerMessage::Reply {
+                number,
+                reply: told,
+            } => router.peers.requests.answer(from, number, told),
         }
     }
 
@@ -145,14 +192,18 @@ impl MessageReceiver for PeerReceiver {
                         changes.extend(peer_message.change());
                         router.recover_message(to, peer_message).await;
                     }
-                    Err(malformed) => tracing::error!(%malformed, "a message of this node cannot be read"),
+                    Err(malformed) => {
+                        tracing::error!(%malformed, "a message of this node cannot be read")
+                    }
                 }
             }
             // A node that comes back looks for changes itself. But it may have been back before these were made, and
             // this one, behind a cut, reads of its end only now.
             tokio::time::sleep(READ_ON).await;
             if router.cluster.nodes().contains(&to) {
-                changes.iter().for_each(|accounts| router.peers.retry_queue.resync_accounts(to, accounts));
+                changes
+                    .iter()
+                    .for_each(|accounts| router.peers.retry_queue.resync_accounts(to, accounts));
             }
         };
         // Nothing of it may be forgotten: it is one task, whatever else is under way.
@@ -177,14 +228,15 @@ impl PeerReceiver {
             return;
         }
         // Presence goes to thousands, and its trace ends on the node where it came in.
-        let span =
-            (stanza.kind != Kind::Presence).then(|| router.tracer.context(&stanza, time).span("receive"));
+        let span = (stanza.kind != Kind::Presence)
+            .then(|| router.tracer.context(&stanza, time).span("receive"));
         let span = span.unwrap_or_default();
         let delivery = Arc::new(Delivery::new(stanza, time).traced(span.context()));
         let mut is_given = false;
         for number in to {
-            if let Some(session) =
-                router.session_numbered(*number).filter(|s| is_for(s, &delivery.stanza, only))
+            if let Some(session) = router
+                .session_numbered(*number)
+                .filter(|s| is_for(s, &delivery.stanza, only))
             {
                 if delivery.stanza.kind == Kind::Presence {
                     router.record_presence(&session, &delivery.stanza, from);
@@ -192,12 +244,14 @@ impl PeerReceiver {
                 is_given |= session.put(delivery.clone()) == Put::Put;
             }
         }
-        let is_request =
-            delivery.stanza.kind == Kind::Iq && matches!(delivery.stanza.type_, Type::Get | Type::Set);
+        let is_request = delivery.stanza.kind == Kind::Iq
+            && matches!(delivery.stanza.type_, Type::Get | Type::Set);
         if is_request && !is_given {
             let router = router.clone();
             // RFC 6121 section 8.5.3.2.3: never silence.
-            self.spawn_bounded(async move { router.bounce(&delivery.stanza, &unavailable()).await });
+            self.spawn_bounded(
+                async move { router.bounce(&delivery.stanza, &unavailable()).await },
+            );
         }
     }
 
@@ -205,11 +259,16 @@ impl PeerReceiver {
     fn receive_forwarded(&self, router: &Arc<Router>, number: Number, delivery: Arc<Delivery>) {
         let session = router.session_numbered(number);
         router.record_transferred_presence(number, &delivery.stanza);
-        if session.as_ref().is_some_and(|session| session.put_forwarded(delivery.clone()) == Put::Put) {
+        if session
+            .as_ref()
+            .is_some_and(|session| session.put_forwarded(delivery.clone()) == Put::Put)
+        {
             return;
         }
         // The session has ended since. Its address says whose it was.
-        let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else { return };
+        let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else {
+            return;
+        };
         if !delivery.copy {
             self.save_missed(router, &account, delivery);
         }
@@ -220,29 +279,47 @@ impl PeerReceiver {
         match ask {
             // Nobody says these again.
             PeerRequest::RecheckBacklogs => return router.recheck_backlogs_later(),
-            PeerRequest::ResyncAccounts { accounts } => return router.resync_accounts_later(accounts),
+            PeerRequest::ResyncAccounts { accounts } => {
+                return router.resync_accounts_later(accounts);
+            }
             PeerRequest::InvalidateAccounts { ref accounts } => changed.clone_from(accounts),
             _ => {}
         }
         // At once, so that what comes behind it meets nothing old.
-        changed.iter().for_each(|account| router.accounts.forget(account));
+        changed
+            .iter()
+            .for_each(|account| router.accounts.forget(account));
         let asked = router.clone();
         let work = async move {
             let told = asked.answer_request(ask).await;
-            asked.send_or_queue(from, &PeerMessage::Reply { number, reply: told });
+            asked.send_or_queue(
+                from,
+                &PeerMessage::Reply {
+                    number,
+                    reply: told,
+                },
+            );
         };
         if !self.spawn_bounded(work) {
             if !changed.is_empty() {
                 router.resync_accounts_later(changed);
             }
-            router.send_or_queue(from, &PeerMessage::Reply { number, reply: PeerReply::Failed });
+            router.send_or_queue(
+                from,
+                &PeerMessage::Reply {
+                    number,
+                    reply: PeerReply::Failed,
+                },
+            );
         }
     }
 }
 
 /// A message that comes from its session's former node stays in its trace. It was just decoded: nobody shares it yet.
 fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
-    if let Some(message) = Arc::get_mut(delivery).filter(|d| d.stanza.kind == Kind::Message && !d.copy) {
+    if let Some(message) =
+        Arc::get_mut(delivery).filter(|d| d.stanza.kind == Kind::Message && !d.copy)
+    {
         message.trace = router.tracer.context(&message.stanza, message.time);
     }
 }
@@ -251,14 +328,23 @@ fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
 fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) {
     // Sessions of one account stand together, and share it.
     let mut last: Option<Arc<Delivery>> = None;
-    for session in to.iter().filter_map(|number| router.session_numbered(*number)) {
+    for session in to
+        .iter()
+        .filter_map(|number| router.session_numbered(*number))
+    {
         if !session.is_available() || session.info.load().is_none() || session.denies(stanza) {
             continue;
         }
         let bare = session.jid.to_bare();
         let delivery = match last.take() {
             Some(last) if last.stanza.to.as_ref() == Some(&bare) => last,
-            _ => Arc::new(Delivery::new(Stanza { to: Some(bare), ..stanza.clone() }, time)),
+            _ => Arc::new(Delivery::new(
+                Stanza {
+                    to: Some(bare),
+                    ..stanza.clone()
+                },
+                time,
+            )),
         };
         session.put(delivery.clone());
         last = Some(delivery);
@@ -273,7 +359,10 @@ fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
             (session.is_available() || session.changes_presence()) && !session.denies(stanza)
         }
         Audience::NotBlocking => !session.denies(stanza),
-        Audience::Directed => stanza.from.as_ref().is_some_and(|from| session.has_directed(from)),
+        Audience::Directed => stanza
+            .from
+            .as_ref()
+            .is_some_and(|from| session.has_directed(from)),
     }
 }
 
@@ -287,7 +376,10 @@ fn needs_availability(stanza: &Stanza) -> bool {
 impl Router {
     /// The session of this node with this number.
     pub(crate) fn session_numbered(&self, number: Number) -> Option<Arc<Session>> {
-        self.sessions.find(SessionId { node: self.node, number })
+        self.sessions.find(SessionId {
+            node: self.node,
+            number,
+        })
     }
 
     /// The account's backlog is to be sent to the first of its sessions that is willing, wherever it is. Who is by the
@@ -304,7 +396,12 @@ impl Router {
         match self.locate(session) {
             SessionLocation::Local(session) => self.give_backlog(&session),
             SessionLocation::Remote(session) => {
-                _ = self.send_or_queue(session.node, &PeerMessage::SendBacklog { session: session.number })
+                _ = self.send_or_queue(
+                    session.node,
+                    &PeerMessage::SendBacklog {
+                        session: session.number,
+                    },
+                )
             }
             SessionLocation::Gone => {}
         }

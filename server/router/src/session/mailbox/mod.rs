@@ -9,7 +9,9 @@ use meerkat_storage::MessageId;
 use tokio::sync::Notify;
 use xmpp_core::{Kind, Type};
 
-use super::{BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State};
+use super::{
+    BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State,
+};
 
 /// An empty mailbox keeps memory for so many stanzas; what a burst took is given back.
 const KEPT_CAPACITY: usize = 16;
@@ -35,7 +37,12 @@ pub struct MailboxBounds {
 
 impl MailboxBounds {
     pub fn new(stanzas: usize, bytes: usize) -> MailboxBounds {
-        MailboxBounds { stanzas, bytes, queued_bytes: AtomicUsize::new(0), room: Notify::new() }
+        MailboxBounds {
+            stanzas,
+            bytes,
+            queued_bytes: AtomicUsize::new(0),
+            room: Notify::new(),
+        }
     }
 }
 
@@ -115,9 +122,12 @@ impl Session {
         if state.end.is_some() || state.transfer.is_some() {
             return 0;
         }
-        let (queued, mut bytes, mut count) = (self.bounds.queued_bytes.load(Ordering::Relaxed), 0, 0);
+        let (queued, mut bytes, mut count) =
+            (self.bounds.queued_bytes.load(Ordering::Relaxed), 0, 0);
         for delivery in deliveries {
-            if state.queue.len() >= self.bounds.stanzas / 3 || queued + bytes > self.bounds.bytes / 3 {
+            if state.queue.len() >= self.bounds.stanzas / 3
+                || queued + bytes > self.bounds.bytes / 3
+            {
                 break;
             }
             count += 1;
@@ -156,7 +166,9 @@ impl Session {
         let read = read();
         let mut state = self.state.lock();
         state.kept_places -= 1;
-        let Some((delivery, _kept)) = read else { return Put::Put };
+        let Some((delivery, _kept)) = read else {
+            return Put::Put;
+        };
         // What waits in the store is given where the session goes on.
         if state.end.is_some()
             || (state.is_transferring_out() && delivery.saved.is_some() && !delivery.asked_for)
@@ -170,7 +182,9 @@ impl Session {
         if let (Some(live), Some(id)) = (state.backlog.live_buffer(), delivery.saved) {
             live.remove(id);
         }
-        self.bounds.queued_bytes.fetch_add(delivery.bytes as usize, Ordering::Relaxed);
+        self.bounds
+            .queued_bytes
+            .fetch_add(delivery.bytes as usize, Ordering::Relaxed);
         self.push(&mut state, delivery);
         Put::Put
     }
@@ -286,7 +300,10 @@ impl Session {
     pub fn expect_backlog(&self) {
         let mut state = self.state.lock();
         if state.transfer.is_none() && matches!(state.backlog, Backlog::Live) {
-            state.backlog = Backlog::Expected { live: LiveBuffer::default(), again: false };
+            state.backlog = Backlog::Expected {
+                live: LiveBuffer::default(),
+                again: false,
+            };
         }
     }
 
@@ -299,7 +316,8 @@ impl Session {
     /// whether it still waits.
     pub fn may_have_forgotten(&self, id: MessageId) -> bool {
         let state = self.state.lock();
-        state.delivered_ids.may_have_forgotten(id, REMEMBERED_IDS) && !state.unacknowledged_ids.contains(id)
+        state.delivered_ids.may_have_forgotten(id, REMEMBERED_IDS)
+            && !state.unacknowledged_ids.contains(id)
     }
 
     /// The store could not be read: until `resume_backlog`, saved messages wait there, so that none of them overtakes
@@ -309,10 +327,14 @@ impl Session {
         if !matches!(state.backlog, Backlog::Reading { .. }) {
             return;
         }
-        let Backlog::Reading { live, again } = std::mem::take(&mut state.backlog) else { return };
+        let Backlog::Reading { live, again } = std::mem::take(&mut state.backlog) else {
+            return;
+        };
         let is_saved = |delivery: &Arc<Delivery>| delivery.saved.is_some();
         let (waiting, passing): (Vec<_>, Vec<_>) = live.into_iter().partition(is_saved);
-        state.backlog = Backlog::StoreDown { again: again || !waiting.is_empty() };
+        state.backlog = Backlog::StoreDown {
+            again: again || !waiting.is_empty(),
+        };
         self.put_live(&mut state, passing);
     }
 
@@ -320,7 +342,10 @@ impl Session {
     pub fn resume_backlog(&self) {
         let mut state = self.state.lock();
         if let Backlog::StoreDown { again } = state.backlog {
-            state.backlog = Backlog::Reading { live: LiveBuffer::default(), again };
+            state.backlog = Backlog::Reading {
+                live: LiveBuffer::default(),
+                again,
+            };
         }
     }
 
@@ -343,7 +368,11 @@ impl Session {
 
     /// Puts what stood behind something else, in its order. Where the session has ended, or ends by this, the rest is
     /// disposed of with what is in its mailbox.
-    pub(super) fn put_live(&self, state: &mut State, behind: impl IntoIterator<Item = Arc<Delivery>>) {
+    pub(super) fn put_live(
+        &self,
+        state: &mut State,
+        behind: impl IntoIterator<Item = Arc<Delivery>>,
+    ) {
         for delivery in behind {
             if state.end.is_some() || self.put_now(state, delivery.clone()) == Put::Full {
                 state.queue.push_back(delivery);
@@ -360,7 +389,9 @@ impl State {
 
     /// False when it was given before.
     fn record_delivered(&mut self, delivery: &Delivery) -> bool {
-        let Some(id) = delivery.saved else { return true };
+        let Some(id) = delivery.saved else {
+            return true;
+        };
         if !self.delivered_ids.insert(id) {
             return delivery.asked_for;
         }

@@ -65,8 +65,13 @@ async fn the_task_is_woken_once_for_what_it_finds_at_once_and_again_behind_it() 
 #[tokio::test]
 async fn what_came_during_a_long_backlog_and_was_part_of_it_is_given_once() {
     let session = bare_session("romeo@example.com/orchard");
-    let saved =
-        |id| Arc::new(Delivery::saved(Stanza::message(xmpp_core::Type::Chat), 0, Some(MessageId(id))));
+    let saved = |id| {
+        Arc::new(Delivery::saved(
+            Stanza::message(xmpp_core::Type::Chat),
+            0,
+            Some(MessageId(id)),
+        ))
+    };
     assert!(session.begin_backlog());
     (1..=100).for_each(|id| assert_eq!(session.put(saved(id)), Put::Put));
     let mut taken = Vec::new();

@@ -31,16 +31,26 @@ pub enum KeysError {
 
 /// The text of one cell; several secrets are separated by white space.
 pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
-    let secrets = match (text.strip_prefix("==MULTI_SCRAM==,"), text.strip_prefix("==SCRAM==,")) {
+    let secrets = match (
+        text.strip_prefix("==MULTI_SCRAM==,"),
+        text.strip_prefix("==SCRAM==,"),
+    ) {
         (Some(text), _) => multi_scram(text)?,
         (_, Some(text)) => vec![scram(text)?],
-        (None, None) => text.split_whitespace().map(rfc_5803).collect::<Result<Vec<_>, _>>()?,
+        (None, None) => text
+            .split_whitespace()
+            .map(rfc_5803)
+            .collect::<Result<Vec<_>, _>>()?,
     };
     // Who has keys of SHA-224 or SHA-384 too, has them for nothing.
     let mut secrets: Vec<ScramSecret> = secrets.into_iter().flatten().collect();
     secrets.sort_by_key(|secret| secret.hash);
     secrets.dedup_by_key(|secret| secret.hash);
-    if secrets.is_empty() { Err(KeysError::Hash) } else { Ok(secrets) }
+    if secrets.is_empty() {
+        Err(KeysError::Hash)
+    } else {
+        Ok(secrets)
+    }
 }
 
 /// The text of one cell for what stands in four: StoredKey, ServerKey, salt and rounds. What is none of the known forms
@@ -49,32 +59,52 @@ pub fn joined([stored_key, server_key, salt, rounds]: [&str; 4]) -> String {
     // ejabberd has the hash before the key, but for SHA-1: `sha256:...`.
     let stored_key = stored_key.rsplit(':').next().unwrap_or_default();
     let (stored_key, server_key, salt) = match (hex::decode(stored_key), hex::decode(server_key)) {
-        (Ok(stored_key), Ok(server_key)) => {
-            (BASE64.encode(stored_key), BASE64.encode(server_key), BASE64.encode(salt))
-        }
-        _ => (stored_key.to_owned(), server_key.to_owned(), salt.to_owned()),
+        (Ok(stored_key), Ok(server_key)) => (
+            BASE64.encode(stored_key),
+            BASE64.encode(server_key),
+            BASE64.encode(salt),
+        ),
+        _ => (
+            stored_key.to_owned(),
+            server_key.to_owned(),
+            salt.to_owned(),
+        ),
     };
     let bytes = BASE64.decode(&stored_key).map_or(0, |key| key.len());
-    let hash =
-        ScramHash::ALL.into_iter().find(|hash| hash.output_bytes() == bytes).map_or("?", ScramHash::name);
+    let hash = ScramHash::ALL
+        .into_iter()
+        .find(|hash| hash.output_bytes() == bytes)
+        .map_or("?", ScramHash::name);
     format!("SCRAM-{hash}${rounds}:{salt}${stored_key}:{server_key}")
 }
 
 fn rfc_5803(text: &str) -> Result<Option<ScramSecret>, KeysError> {
     let mut parts = text.split(['$', ':']);
-    let (Some(mechanism), Some(rounds), Some(salt), Some(stored_key), Some(server_key), None) =
-        (parts.next(), parts.next(), parts.next(), parts.next(), parts.next(), parts.next())
-    else {
+    let (Some(mechanism), Some(rounds), Some(salt), Some(stored_key), Some(server_key), None) = (
+        parts.next(),
+        parts.next(),
+        parts.next(),
+        parts.next(),
+        parts.next(),
+        parts.next(),
+    ) else {
         return Err(KeysError::Form);
     };
-    secret(mechanism.strip_prefix("SCRAM-").ok_or(KeysError::Form)?, rounds, [salt, stored_key, server_key])
+    secret(
+        mechanism.strip_prefix("SCRAM-").ok_or(KeysError::Form)?,
+        rounds,
+        [salt, stored_key, server_key],
+    )
 }
 
 fn multi_scram(text: &str) -> Result<Vec<Option<ScramSecret>>, KeysError> {
     let (rounds, all) = text.split_once(',').ok_or(KeysError::Form)?;
     let one = |text: &str| {
-        let (hash, keys) =
-            text.trim_start().trim_start_matches('=').split_once("==").ok_or(KeysError::Form)?;
+        let (hash, keys) = text
+            .trim_start()
+            .trim_start_matches('=')
+            .split_once("==")
+            .ok_or(KeysError::Form)?;
         let mut parts = keys.trim_start_matches('=').split('|');
         let hash = hash.replacen("SHA", "SHA-", 1);
         match (parts.next(), parts.next(), parts.next(), parts.next()) {
@@ -90,9 +120,11 @@ fn multi_scram(text: &str) -> Result<Vec<Option<ScramSecret>>, KeysError> {
 fn scram(text: &str) -> Result<Option<ScramSecret>, KeysError> {
     let parts: Vec<&str> = text.split(',').collect();
     match parts.as_slice() {
-        [stored_key, server_key, salt, rounds] => {
-            secret(ScramHash::Sha1.name(), rounds, [salt, stored_key, server_key])
-        }
+        [stored_key, server_key, salt, rounds] => secret(
+            ScramHash::Sha1.name(),
+            rounds,
+            [salt, stored_key, server_key],
+        ),
         _ => Err(KeysError::Form),
     }
 }
@@ -104,14 +136,30 @@ fn secret(hash: &str, rounds: &str, parts: [&str; 3]) -> Result<Option<ScramSecr
         return Err(KeysError::Rounds);
     }
     let Some(hash) = ScramHash::from_name(hash) else {
-        return if hash.starts_with("SHA") { Ok(None) } else { Err(KeysError::Form) };
+        return if hash.starts_with("SHA") {
+            Ok(None)
+        } else {
+            Err(KeysError::Form)
+        };
     };
-    let [salt, stored_key, server_key] = parts.map(|part| BASE64.decode(part.trim()).unwrap_or_default());
+    let [salt, stored_key, server_key] =
+        parts.map(|part| BASE64.decode(part.trim()).unwrap_or_default());
     let is_whole = (1..=SALT_MAX_BYTES).contains(&salt.len())
         && stored_key.len() == hash.output_bytes()
         && server_key.len() == hash.output_bytes();
-    let secret = ScramSecret { hash, salt, iterations, stored_key, server_key, saslprep: None };
-    if is_whole { Ok(Some(secret)) } else { Err(KeysError::Form) }
+    let secret = ScramSecret {
+        hash,
+        salt,
+        iterations,
+        stored_key,
+        server_key,
+        saslprep: None,
+    };
+    if is_whole {
+        Ok(Some(secret))
+    } else {
+        Err(KeysError::Form)
+    }
 }
 
 impl std::fmt::Display for KeysError {
@@ -122,7 +170,12 @@ impl std::fmt::Display for KeysError {
                  SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY is",
             ),
             KeysError::Rounds => {
-                write!(f, "its keys have fewer rounds than {} or more than {}", ROUNDS.start(), ROUNDS.end())
+                write!(
+                    f,
+                    "its keys have fewer rounds than {} or more than {}",
+                    ROUNDS.start(),
+                    ROUNDS.end()
+                )
             }
             KeysError::Hash => f.write_str("its keys are for none of SHA-1, SHA-256 and SHA-512"),
         }
@@ -150,11 +203,15 @@ mod tests {
         3ey3gzSsmbxcLnoc1VKCR/739uKX6uuPCyAzn6x8o87ibcjOdUaU8qhL5X4MUI9UPTt667GagNpVTmAWTFNsjA==|\
         jUUDbuQ9ae4UnAWS6RV6W4yifX3La3ESjfZjGol+TBROIb/ihR8UawPHrSHkp4yyDJXtRhR9RlHCHy4bcCm1Yg==";
     /// Likewise of its older form, for "misio".
-    const MONGOOSE_3_6: &str =
-        "==SCRAM==,tmi5IE+9pceRV/jkPLFHEaVY33c=,MiWNa8T3dniVDwmh77ufJ41fpAQ=,inKXODlSY5y5SCsLxibi0w==,4096";
+    const MONGOOSE_3_6: &str = "==SCRAM==,tmi5IE+9pceRV/jkPLFHEaVY33c=,MiWNa8T3dniVDwmh77ufJ41fpAQ=,inKXODlSY5y5SCsLxibi0w==,4096";
     /// Of "pencil", made with Python's `hashlib` as the sources of ejabberd and Prosody say.
     const EJABBERD: [[&str; 4]; 2] = [
-        ["VDlbg2hiPs7Sz96xRXoDeVxwMPk=", "4q9hLjotvo0hqzEIvTJY/oC5Boo=", "AAECAwQFBgcICQoLDA0ODw==", "4096"],
+        [
+            "VDlbg2hiPs7Sz96xRXoDeVxwMPk=",
+            "4q9hLjotvo0hqzEIvTJY/oC5Boo=",
+            "AAECAwQFBgcICQoLDA0ODw==",
+            "4096",
+        ],
         [
             "sha256:zHCdol2044/ZyWzPLi7oxApCkamKw9Z+E4U/QApd/5Y=",
             "dd5peBOitVnLNFu7VmwP+HiDaaw4OUCv396eVCWhYiE=",
@@ -182,7 +239,10 @@ mod tests {
     fn keys_of_other_servers_fit_their_passwords() {
         use ScramHash::*;
         assert_eq!(hashes_of(RFC_7677, "pencil"), [Sha256]);
-        assert_eq!(hashes_of(&format!("{RFC_7677}  {RFC_5802} {RFC_5802}"), "pencil"), [Sha1, Sha256]);
+        assert_eq!(
+            hashes_of(&format!("{RFC_7677}  {RFC_5802} {RFC_5802}"), "pencil"),
+            [Sha1, Sha256]
+        );
         assert_eq!(hashes_of(MONGOOSE, "padthai"), [Sha1, Sha256, Sha512]);
         assert_eq!(hashes_of(MONGOOSE_3_6, "misio"), [Sha1]);
         assert_eq!(hashes_of(&joined(EJABBERD[0]), "pencil"), [Sha1]);
@@ -203,7 +263,10 @@ mod tests {
             (RFC_7677.replace("WG5d", "WG"), KeysError::Form),
             (RFC_7677.replace("SHA-256", "SHA-1"), KeysError::Form),
             (RFC_7677.replace("SCRAM-", ""), KeysError::Form),
-            (RFC_7677.replace(":W22ZaJ0SNY7soEsUEjb6gQ==", ":"), KeysError::Form),
+            (
+                RFC_7677.replace(":W22ZaJ0SNY7soEsUEjb6gQ==", ":"),
+                KeysError::Form,
+            ),
             (format!("{RFC_7677}:x"), KeysError::Form),
             (RFC_7677.replace("4096", "many"), KeysError::Form),
             (RFC_7677.replace("4096", "1"), KeysError::Rounds),

@@ -105,14 +105,22 @@ impl ImportThreads {
     pub fn new() -> ImportThreads {
         let processors = std::thread::available_parallelism().map_or(1, |count| count.get());
         // Each import has a few jobs for each processor, and imports are as many as connections to the control socket.
-        ImportThreads { processors, threads: Passwords::new(processors, usize::MAX) }
+        ImportThreads {
+            processors,
+            threads: Passwords::new(processors, usize::MAX),
+        }
     }
 }
 
 impl Directory {
     /// Imports a list that has no keys.
     pub async fn import(self: &Arc<Self>, csv: &str) -> Imported {
-        self.import_part(ListPart { csv, first_line: 1, has_keys: false }).await
+        self.import_part(ListPart {
+            csv,
+            first_line: 1,
+            has_keys: false,
+        })
+        .await
     }
 
     pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> Imported {
@@ -148,7 +156,10 @@ impl Directory {
             let this = self.clone();
             under_way.spawn(async move {
                 let lines: Vec<usize> = some.iter().map(|row| row.line).collect();
-                lines.into_iter().zip(this.import_together(some).await).collect()
+                lines
+                    .into_iter()
+                    .zip(this.import_together(some).await)
+                    .collect()
             });
         }
         while !under_way.is_empty() {
@@ -160,11 +171,19 @@ impl Directory {
         let rows = join_all(rows.into_iter().map(|row| self.check(row))).await;
         let count = rows.len();
         let Ok(rows) = self.import_threads.threads.run(move || derived(rows)).await else {
-            return (0..count).map(|_| Err(RowError::Account(DirectoryError::Busy))).collect();
+            return (0..count)
+                .map(|_| Err(RowError::Account(DirectoryError::Busy)))
+                .collect();
         };
         let written = rows.into_iter().map(|row| async move {
-            let KeyedAccount { jid, secrets, without_keys } = row?;
-            self.insert(&jid, secrets).await.map_err(RowError::Account)?;
+            let KeyedAccount {
+                jid,
+                secrets,
+                without_keys,
+            } = row?;
+            self.insert(&jid, secrets)
+                .await
+                .map_err(RowError::Account)?;
             Ok(without_keys)
         });
         join_all(written).await
@@ -178,29 +197,49 @@ impl Directory {
                 (true, [jid, domain, password, keys]) if domain.trim().is_empty() => {
                     (parse(jid)?, password, keys.trim())
                 }
-                (true, [user, domain, password, keys]) => (self.join(user, domain)?, password, keys.trim()),
+                (true, [user, domain, password, keys]) => {
+                    (self.join(user, domain)?, password, keys.trim())
+                }
                 (_, other) => return Err(RowError::Fields(other.len())),
             };
-            Ok(ListedAccount { jid, password: password.clone(), keys: keys.to_owned() })
+            Ok(ListedAccount {
+                jid,
+                password: password.clone(),
+                keys: keys.to_owned(),
+            })
         });
-        ListedRow { line: row.line, account }
+        ListedRow {
+            line: row.line,
+            account,
+        }
     }
 
     async fn check(&self, row: ListedRow) -> Result<NewAccount, RowError> {
-        let ListedAccount { jid, password, keys } = row.account?;
+        let ListedAccount {
+            jid,
+            password,
+            keys,
+        } = row.account?;
         let policy = self.check_new(&jid).await.map_err(RowError::Account)?;
         let source = match &*keys {
             "" => {
                 let prepared = PreparedPassword::new(&password);
-                KeySource::Password(prepared.map_err(|_| RowError::Account(DirectoryError::BadPassword))?)
+                KeySource::Password(
+                    prepared.map_err(|_| RowError::Account(DirectoryError::BadPassword))?,
+                )
             }
             keys => KeySource::Keys(credentials::parse(keys).map_err(RowError::Keys)?),
         };
-        Ok(NewAccount { jid, policy, source })
+        Ok(NewAccount {
+            jid,
+            policy,
+            source,
+        })
     }
 
     fn join(&self, user: &str, domain: &str) -> Result<BareJid, RowError> {
-        self.address(user.trim(), domain.trim()).map_err(RowError::Account)
+        self.address(user.trim(), domain.trim())
+            .map_err(RowError::Account)
     }
 }
 
@@ -216,13 +255,21 @@ fn derived(rows: Vec<Result<NewAccount, RowError>>) -> Vec<Result<KeyedAccount, 
     });
     let mut of_passwords = secrets::derive_all(&passwords.collect::<Vec<_>>()).into_iter();
     let derived = rows.into_iter().map(|row| {
-        let NewAccount { jid, policy, source } = row?;
+        let NewAccount {
+            jid,
+            policy,
+            source,
+        } = row?;
         let secrets = match source {
             KeySource::Password(_) => of_passwords.next().unwrap_or_default(),
             KeySource::Keys(secrets) => secrets,
         };
         let without_keys = policy.without_keys(&secrets);
-        Ok(KeyedAccount { jid, secrets, without_keys })
+        Ok(KeyedAccount {
+            jid,
+            secrets,
+            without_keys,
+        })
     });
     derived.collect()
 }
@@ -249,9 +296,14 @@ impl std::fmt::Display for RowError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             RowError::Fields(count) => {
-                write!(f, "a row is jid,password or user,domain,password; this one has {count} fields")
+                write!(
+                    f,
+                    "a row is jid,password or user,domain,password; this one has {count} fields"
+                )
             }
-            RowError::Quotes => f.write_str("a quoted field ends with a quote, behind which a comma follows"),
+            RowError::Quotes => {
+                f.write_str("a quoted field ends with a quote, behind which a comma follows")
+            }
             RowError::Keys(error) => error.fmt(f),
             // What is in the wrong column may be a password.
             RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("its address is none"),

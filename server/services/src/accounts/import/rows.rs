@@ -18,7 +18,10 @@ pub(crate) struct Rows<'t> {
 
 impl<'t> Rows<'t> {
     pub fn new(text: &'t str, first_line: usize) -> Rows<'t> {
-        Rows { rest: text.trim_start_matches('\u{feff}'), line: first_line }
+        Rows {
+            rest: text.trim_start_matches('\u{feff}'),
+            line: first_line,
+        }
     }
 }
 
@@ -31,7 +34,10 @@ impl Iterator for Rows<'_> {
             let (fields, behind) = match take_row(self.rest, ',') {
                 Ok((fields, behind)) => (Ok(fields), behind),
                 // Whatever went wrong, the next line gets its chance.
-                Err(error) => (Err(error), self.rest.split_once('\n').map_or("", |(_, behind)| behind)),
+                Err(error) => (
+                    Err(error),
+                    self.rest.split_once('\n').map_or("", |(_, behind)| behind),
+                ),
             };
             let taken = &self.rest[..self.rest.len() - behind.len()];
             self.line += taken.matches('\n').count();
@@ -76,7 +82,10 @@ impl<'t> ListParts<'t> {
 
 fn names_fields(fields: &[String]) -> bool {
     let names: Vec<&str> = fields.iter().map(|field| field.trim()).collect();
-    matches!(names.as_slice(), ["jid", "password"] | ["user", "domain", "password"])
+    matches!(
+        names.as_slice(),
+        ["jid", "password"] | ["user", "domain", "password"]
+    )
 }
 
 /// A field as it was written.
@@ -97,7 +106,9 @@ pub(crate) fn take_cells(text: &str, separator: char) -> Result<(Vec<Cell>, &str
     loop {
         let (field, behind) = take_field(rest, separator)?;
         fields.push(field);
-        let line_end = behind.strip_prefix("\r\n").or_else(|| behind.strip_prefix('\n'));
+        let line_end = behind
+            .strip_prefix("\r\n")
+            .or_else(|| behind.strip_prefix('\n'));
         match (behind.strip_prefix(separator), line_end) {
             (Some(behind), _) => rest = behind,
             (None, Some(behind)) => return Ok((fields, behind)),
@@ -113,8 +124,18 @@ fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
     let is_padding = |char: char| char.is_whitespace() && ![separator, '\r', '\n'].contains(&char);
     let Some(mut quoted) = text.trim_start_matches(is_padding).strip_prefix('"') else {
         let end = text.find([separator, '\n']).unwrap_or(text.len());
-        let end = if text[..end].ends_with('\r') { end - 1 } else { end };
-        return Ok((Cell { text: text[..end].to_owned(), is_quoted: false }, &text[end..]));
+        let end = if text[..end].ends_with('\r') {
+            end - 1
+        } else {
+            end
+        };
+        return Ok((
+            Cell {
+                text: text[..end].to_owned(),
+                is_quoted: false,
+            },
+            &text[end..],
+        ));
     };
     let mut field = String::new();
     loop {
@@ -126,7 +147,13 @@ fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
                 quoted = more;
             }
             None => {
-                return Ok((Cell { text: field, is_quoted: true }, behind.trim_start_matches(is_padding)));
+                return Ok((
+                    Cell {
+                        text: field,
+                        is_quoted: true,
+                    },
+                    behind.trim_start_matches(is_padding),
+                ));
             }
         }
     }
@@ -137,7 +164,9 @@ mod tests {
     use super::*;
 
     fn rows(text: &str) -> Vec<(usize, Result<Vec<String>, RowError>)> {
-        Rows::new(text, 1).map(|row| (row.line, row.fields)).collect()
+        Rows::new(text, 1)
+            .map(|row| (row.line, row.fields))
+            .collect()
     }
 
     fn fields<const N: usize>(fields: [&str; N]) -> Result<Vec<String>, RowError> {
@@ -156,7 +185,10 @@ mod tests {
 
     #[test]
     fn a_header_and_empty_lines_are_no_rows() {
-        assert_eq!(rows("\u{feff}user,domain,password\n\n  \na@b,c\n"), [(4, fields(["a@b", "c"]))]);
+        assert_eq!(
+            rows("\u{feff}user,domain,password\n\n  \na@b,c\n"),
+            [(4, fields(["a@b", "c"]))]
+        );
         assert_eq!(rows("a@b,c\njid,password\n").len(), 2);
         assert_eq!(rows(""), []);
     }
@@ -164,7 +196,13 @@ mod tests {
     #[test]
     fn quotes_hide_commas_line_breaks_and_quotes() {
         let text = "a@b,\"1,\"\"2\"\"\n3\"\nc@d,e\"f";
-        assert_eq!(rows(text), [(1, fields(["a@b", "1,\"2\"\n3"])), (3, fields(["c@d", "e\"f"]))]);
+        assert_eq!(
+            rows(text),
+            [
+                (1, fields(["a@b", "1,\"2\"\n3"])),
+                (3, fields(["c@d", "e\"f"]))
+            ]
+        );
     }
 
     #[test]
@@ -187,12 +225,17 @@ mod tests {
     #[test]
     fn parts_are_cut_between_rows() {
         let text = "jid,password\na@b,\"1\n2\"\nc@d,e\"f\ng@h,\"open\ni@j,k";
-        let expected = [(1, "jid,password\na@b,\"1\n2\"\nc@d,e\"f\n"), (5, "g@h,\"open\ni@j,k")];
+        let expected = [
+            (1, "jid,password\na@b,\"1\n2\"\nc@d,e\"f\n"),
+            (5, "g@h,\"open\ni@j,k"),
+        ];
         assert_eq!(parts(text, 32), expected);
         for bytes in 1..text.len() + 1 {
             let cut = parts(text, bytes);
             assert_eq!(cut.iter().map(|(_, part)| *part).collect::<String>(), text);
-            let lines = cut.iter().flat_map(|(line, part)| Rows::new(part, *line).map(|row| row.line));
+            let lines = cut
+                .iter()
+                .flat_map(|(line, part)| Rows::new(part, *line).map(|row| row.line));
             assert_eq!(lines.collect::<Vec<_>>(), [2, 4, 5, 6]);
         }
     }

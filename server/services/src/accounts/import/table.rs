@@ -33,14 +33,19 @@ pub struct AccountList {
 pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     let text = text_encoding::decoded(bytes).map_err(TableError::Encoding)?;
     // Lines of old Macs end with it alone.
-    let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
+    let text = if text.contains('\n') {
+        text
+    } else {
+        text.replace('\r', "\n")
+    };
     // Files that were joined with `cat` have a byte order mark each.
     let text = text.replace("\n\u{feff}", "\n");
     let (said, text) = match text.strip_prefix("sep=") {
         // So a spreadsheet is told of its separator.
-        Some(rest) => {
-            (rest.chars().next(), format!("\n{}", rest.split_once('\n').map_or("", |(_, rest)| rest)))
-        }
+        Some(rest) => (
+            rest.chars().next(),
+            format!("\n{}", rest.split_once('\n').map_or("", |(_, rest)| rest)),
+        ),
         None => (None, text),
     };
     let columns = Columns::of(&text, said)?;
@@ -56,7 +61,10 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
                 (fields.and_then(|fields| columns.row(fields)), behind)
             }
             // It is refused with its line, and the next one gets its chance.
-            Err(_) => (Some("\"\"?".to_owned()), rest.split_once('\n').map_or("", |(_, behind)| behind)),
+            Err(_) => (
+                Some("\"\"?".to_owned()),
+                rest.split_once('\n').map_or("", |(_, behind)| behind),
+            ),
         };
         let row = row.unwrap_or_default();
         let lines = rest[..rest.len() - behind.len()].matches('\n').count();
@@ -64,7 +72,11 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
         (row.matches('\n').count()..lines).for_each(|_| cleaned.push('\n'));
         (rest, number, line) = (behind, number + 1, line + lines);
     }
-    Ok(AccountList { csv: cleaned, has_keys: matches!(columns.order, Order::Keys(_)), ambiguous_lines })
+    Ok(AccountList {
+        csv: cleaned,
+        has_keys: matches!(columns.order, Order::Keys(_)),
+        ambiguous_lines,
+    })
 }
 
 /// What separates the columns, and which of them is what.
@@ -106,10 +118,19 @@ impl Columns {
         for separator in &separators {
             for (number, (_, fields)) in rows(text, *separator).enumerate().take(TITLE_ROWS) {
                 if let Some(order) = Order::of(fields.clone()) {
-                    return Ok(Columns { separator: *separator, above: number + 1, order });
+                    return Ok(Columns {
+                        separator: *separator,
+                        above: number + 1,
+                        order,
+                    });
                 }
                 // A title is one cell; below accounts nothing is a name.
-                if fields.iter().filter(|field| !field.trim().is_empty()).count() > 1 {
+                if fields
+                    .iter()
+                    .filter(|field| !field.trim().is_empty())
+                    .count()
+                    > 1
+                {
                     break;
                 }
             }
@@ -124,8 +145,16 @@ impl Columns {
                 fields => fields.len() == 3,
             })
         };
-        if let Some(separator) = separators.iter().copied().find(|separator| is_account(separator)) {
-            return Ok(Columns { separator, above: 0, order: Order::Usual });
+        if let Some(separator) = separators
+            .iter()
+            .copied()
+            .find(|separator| is_account(separator))
+        {
+            return Ok(Columns {
+                separator,
+                above: 0,
+                order: Order::Usual,
+            });
         }
         match separators
             .iter()
@@ -134,7 +163,11 @@ impl Columns {
         {
             // One field is refused for that, by its line.
             Some((line, fields)) if fields.len() > 1 => Err(TableError::Columns(line)),
-            _ => Ok(Columns { separator: separators[0], above: 0, order: Order::Usual }),
+            _ => Ok(Columns {
+                separator: separators[0],
+                above: 0,
+                order: Order::Usual,
+            }),
         }
     }
 
@@ -142,14 +175,28 @@ impl Columns {
     /// `anna, localhost, secret`. `None`: the password has other white space around it.
     fn without_padding(&self, cells: Vec<Cell>) -> Option<Vec<String>> {
         let mut fields: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
-        let Some(column) = self.password_column(&fields) else { return Some(fields) };
-        let Some(Cell { text, is_quoted: false }) = cells.get(column) else { return Some(fields) };
+        let Some(column) = self.password_column(&fields) else {
+            return Some(fields);
+        };
+        let Some(Cell {
+            text,
+            is_quoted: false,
+        }) = cells.get(column)
+        else {
+            return Some(fields);
+        };
         let padding = |text: &str| text.len() - text.trim_start().len();
         let is_padded_alike = cells.iter().enumerate().skip(1).any(|(at, other)| {
             at != column && !other.text.trim().is_empty() && padding(&other.text) == padding(text)
         });
-        let (password, unpadded) =
-            (text.trim(), if is_padded_alike { text.trim_start() } else { text.as_str() });
+        let (password, unpadded) = (
+            text.trim(),
+            if is_padded_alike {
+                text.trim_start()
+            } else {
+                text.as_str()
+            },
+        );
         if !password.is_empty() && password != unpadded {
             return None;
         }
@@ -160,9 +207,8 @@ impl Columns {
     /// `None` also for a row with the wrong number of fields, which is refused for that.
     fn password_column(&self, fields: &[String]) -> Option<usize> {
         match &self.order {
-            Order::Usual => {
-                Some(accounts_fields(fields.to_vec()).len() - 1).filter(|last| matches!(last, 1 | 2))
-            }
+            Order::Usual => Some(accounts_fields(fields.to_vec()).len() - 1)
+                .filter(|last| matches!(last, 1 | 2)),
             Order::Other(order) => order.last().copied(),
             Order::Keys(columns) => columns.password,
         }
@@ -175,9 +221,10 @@ impl Columns {
         }
         let fields = match &self.order {
             Order::Usual => accounts_fields(fields),
-            Order::Other(order) => {
-                order.iter().map(|at| fields.get(*at).cloned().unwrap_or_default()).collect()
-            }
+            Order::Other(order) => order
+                .iter()
+                .map(|at| fields.get(*at).cloned().unwrap_or_default())
+                .collect(),
             Order::Keys(columns) => columns.fields(&fields),
         };
         let quoted: Vec<String> = fields.iter().map(|field| quoted(field)).collect();
@@ -189,7 +236,9 @@ impl Columns {
 fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>)> {
     let (mut rest, mut line) = (text, 1);
     std::iter::from_fn(move || {
-        let (fields, behind) = take_row(rest, separator).ok().filter(|_| !rest.is_empty())?;
+        let (fields, behind) = take_row(rest, separator)
+            .ok()
+            .filter(|_| !rest.is_empty())?;
         let begins = line;
         line += rest[..rest.len() - behind.len()].matches('\n').count();
         rest = behind;
@@ -200,20 +249,31 @@ fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>
 impl Order {
     /// Nothing where these are no names of columns that an account needs.
     fn of(fields: Vec<String>) -> Option<Order> {
-        let names: Vec<String> = fields.iter().map(|field| field.trim().to_lowercase()).collect();
+        let names: Vec<String> = fields
+            .iter()
+            .map(|field| field.trim().to_lowercase())
+            .collect();
         let find = |name: &str| names.iter().position(|known| known == name);
         if let Some(columns) = KeyColumns::of(&names) {
             return Some(Order::Keys(columns));
         }
         let password = find("password")?;
-        let order = match (find("jid"), find("user").or_else(|| find("username")), find("domain")) {
+        let order = match (
+            find("jid"),
+            find("user").or_else(|| find("username")),
+            find("domain"),
+        ) {
             (Some(jid), ..) => vec![jid, password],
             (None, Some(user), Some(domain)) => vec![user, domain, password],
             (None, Some(user), None) => vec![user, password],
             (None, None, _) => return None,
         };
         let is_usual = order.iter().copied().eq(0..accounts_fields(fields).len());
-        Some(if is_usual { Order::Usual } else { Order::Other(order) })
+        Some(if is_usual {
+            Order::Usual
+        } else {
+            Order::Other(order)
+        })
     }
 }
 
@@ -234,12 +294,22 @@ impl KeyColumns {
             None => {
                 let [server_key, salt, rounds] = four()?;
                 // ejabberd has the StoredKey in the column of the password.
-                Keys::Four([find(&["stored_key"]).or(password)?, server_key, salt, rounds])
+                Keys::Four([
+                    find(&["stored_key"]).or(password)?,
+                    server_key,
+                    salt,
+                    rounds,
+                ])
             }
         };
         let (jid, user) = (find(&["jid"]), find(&["user", "username"]));
         let domain = find(&["domain", "server", "server_host"]).filter(|_| jid.is_none());
-        Some(KeyColumns { user: jid.or(user)?, domain, password, keys })
+        Some(KeyColumns {
+            user: jid.or(user)?,
+            domain,
+            password,
+            keys,
+        })
     }
 
     /// User, domain, password and keys.
@@ -252,7 +322,10 @@ impl KeyColumns {
             Keys::Four([_, server_key, ..]) if cell(*server_key).trim().is_empty() => {
                 (of(self.password), String::new())
             }
-            Keys::Four(columns) => (String::new(), credentials::joined(columns.map(|at| cell(at).trim()))),
+            Keys::Four(columns) => (
+                String::new(),
+                credentials::joined(columns.map(|at| cell(at).trim())),
+            ),
         };
         vec![of(Some(self.user)), of(self.domain), password, keys]
     }
@@ -260,7 +333,11 @@ impl KeyColumns {
 
 /// Without an empty last column, which spreadsheets like to save. An empty password is left to be refused.
 fn accounts_fields(mut fields: Vec<String>) -> Vec<String> {
-    let least = if fields.first().is_some_and(|first| first.contains('@')) { 2 } else { 3 };
+    let least = if fields.first().is_some_and(|first| first.contains('@')) {
+        2
+    } else {
+        3
+    };
     while fields.len() > least && fields.last().is_some_and(|last| last.trim().is_empty()) {
         fields.pop();
     }
@@ -277,7 +354,9 @@ fn quoted(field: &str) -> String {
 impl std::fmt::Display for TableError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            TableError::Encoding(line) => write!(f, "line {line} is not UTF-8; nothing was imported"),
+            TableError::Encoding(line) => {
+                write!(f, "line {line} is not UTF-8; nothing was imported")
+            }
             TableError::Columns(line) => write!(
                 f,
                 "line {line} is no account and names no columns that are known; nothing was imported: a row is \
@@ -356,10 +435,26 @@ mod tests {
         let ejabberd = "username,server_host,type,password,serverkey,salt,iterationcount";
         let prosody = "user,domain,stored_key,server_key,salt,iteration_count";
         for (names, row, expected) in [
-            ("User,Domain,Password,Keys", format!("romeo,localhost,,{one}"), format!(",localhost,,{one}")),
-            ("KEYS;user;DOMAIN", format!("{one};romeo;localhost"), format!(",localhost,,{one}")),
-            ("Ours\t\t\njid\tkeys\tpassword", "romeo@localhost\t\tx".to_owned(), "@localhost,,x,".to_owned()),
-            ("jid,,keys,", format!("romeo@localhost,,{one},"), format!("@localhost,,,{one}")),
+            (
+                "User,Domain,Password,Keys",
+                format!("romeo,localhost,,{one}"),
+                format!(",localhost,,{one}"),
+            ),
+            (
+                "KEYS;user;DOMAIN",
+                format!("{one};romeo;localhost"),
+                format!(",localhost,,{one}"),
+            ),
+            (
+                "Ours\t\t\njid\tkeys\tpassword",
+                "romeo@localhost\t\tx".to_owned(),
+                "@localhost,,x,".to_owned(),
+            ),
+            (
+                "jid,,keys,",
+                format!("romeo@localhost,,{one},"),
+                format!("@localhost,,,{one}"),
+            ),
             (
                 "username,server,password,pass_details,created_at",
                 format!("romeo,localhost,,\"{mongoose}\",2026"),
@@ -370,7 +465,11 @@ mod tests {
                 format!("romeo,localhost,2,{stored},QkI=,c2FsdA==,4096"),
                 format!(",localhost,,{joined}"),
             ),
-            (ejabberd, "romeo,localhost,1,art thou,,,0".to_owned(), ",localhost,art thou,".to_owned()),
+            (
+                ejabberd,
+                "romeo,localhost,1,art thou,,,0".to_owned(),
+                ",localhost,art thou,".to_owned(),
+            ),
             (
                 prosody,
                 format!("romeo,localhost,{},4242,salt,4096", "41".repeat(20)),
@@ -392,14 +491,24 @@ mod tests {
     #[test]
     fn lines_keep_their_numbers() {
         let text = "user;domain;password\n\nromeo;localhost;\"1\n2\"\nbad;\"row\nlast;localhost;x";
-        assert_eq!(clean(text), "romeo,localhost,\"1\n2\"\n\"\"?\nlast,localhost,x");
-        assert_eq!(cleaned(text.as_bytes()).unwrap().csv.lines().nth(2), Some("romeo,localhost,\"1"));
+        assert_eq!(
+            clean(text),
+            "romeo,localhost,\"1\n2\"\n\"\"?\nlast,localhost,x"
+        );
+        assert_eq!(
+            cleaned(text.as_bytes()).unwrap().csv.lines().nth(2),
+            Some("romeo,localhost,\"1")
+        );
     }
 
     #[test]
     fn what_cannot_be_understood_is_refused_whole_and_no_cell_is_told() {
         assert_eq!(cleaned(b"a@b,x\nc@d,\xe9"), Err(TableError::Encoding(2)));
-        for text in ["hunter2,romeo@localhost\n", "Kennwort;Name\n", "\nhunter2;romeo@localhost"] {
+        for text in [
+            "hunter2,romeo@localhost\n",
+            "Kennwort;Name\n",
+            "\nhunter2;romeo@localhost",
+        ] {
             let error = cleaned(text.as_bytes()).unwrap_err();
             assert!(matches!(error, TableError::Columns(1 | 2)), "{error:?}");
             assert!(!error.to_string().contains("hunter2"));

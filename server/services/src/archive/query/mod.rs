@@ -39,15 +39,23 @@ pub struct Page {
 impl Page {
     /// From which end of what matches it is taken.
     pub fn end(&self) -> End {
-        if self.before.is_some() { End::Newest } else { End::Oldest }
+        if self.before.is_some() {
+            End::Newest
+        } else {
+            End::Oldest
+        }
     }
 }
 
 /// Section 4.1.6: all that may be asked for.
 pub fn form(namespace: &str, full_text: bool) -> Element {
-    let field =
-        |type_: &str, var: &str| Element::new("field", ns::DATA_FORMS).attr("type", type_).attr("var", var);
-    let form_type = field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(namespace));
+    let field = |type_: &str, var: &str| {
+        Element::new("field", ns::DATA_FORMS)
+            .attr("type", type_)
+            .attr("var", var)
+    };
+    let form_type =
+        field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(namespace));
     // The ids that may be given are too many to be listed.
     let open = Element::new("validate", ns::FORM_VALIDATION)
         .attr("datatype", "xs:string")
@@ -85,18 +93,30 @@ impl Reader<'_> {
             self.read_form(&form.normalized()?, query.ns(), &mut read)?;
         }
         // MongooseIM does not check the namespace, and some of its apps omit it.
-        if let Some(set) = query.find("set", ns::RSM).or_else(|| query.find("set", query.ns())) {
+        if let Some(set) = query
+            .find("set", ns::RSM)
+            .or_else(|| query.find("set", query.ns()))
+        {
             self.read_page(set, &mut read)?;
         }
         Ok(read)
     }
 
-    fn read_form(&self, form: &Element, namespace: &str, query: &mut Query) -> Result<(), StanzaError> {
-        let fields = || form.elements().filter(|element| element.is("field", ns::DATA_FORMS));
+    fn read_form(
+        &self,
+        form: &Element,
+        namespace: &str,
+        query: &mut Query,
+    ) -> Result<(), StanzaError> {
+        let fields = || {
+            form.elements()
+                .filter(|element| element.is("field", ns::DATA_FORMS))
+        };
         let form_type = fields().find(|field| field.attribute("var") == Some("FORM_TYPE"));
         // Apps written for MongooseIM send none.
         if form_type.is_some_and(|field| value(field).as_deref() != Some(namespace)) {
-            return Err(StanzaError::bad_request().with_text(format!("the form's FORM_TYPE is {namespace}")));
+            return Err(StanzaError::bad_request()
+                .with_text(format!("the form's FORM_TYPE is {namespace}")));
         }
         for field in fields() {
             let var = field.attribute("var").unwrap_or_default();
@@ -105,9 +125,13 @@ impl Reader<'_> {
                 "FORM_TYPE" => {}
                 "with" => self.read_with(&value()?, query)?,
                 "start" => {
-                    query.filter.start = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
+                    query.filter.start =
+                        Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
                 }
-                "end" => query.filter.end = Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?),
+                "end" => {
+                    query.filter.end =
+                        Some(date::parse_utc(&value()?).ok_or_else(|| unreadable(var))?)
+                }
                 "after-id" | "after_id" => query.filter.after = Some(self.id(&value()?, query)?),
                 "before-id" | "before_id" => query.filter.before = Some(self.id(&value()?, query)?),
                 "ids" => self.read_ids(field, query)?,
@@ -116,10 +140,12 @@ impl Reader<'_> {
                 }
                 // MongooseIM's inclusive limits.
                 "from-id" | "from_id" => {
-                    query.filter.after = Some(MessageId(self.id(&value()?, query)?.0.saturating_sub(1)))
+                    query.filter.after =
+                        Some(MessageId(self.id(&value()?, query)?.0.saturating_sub(1)))
                 }
                 "to-id" | "to_id" => {
-                    query.filter.before = Some(MessageId(self.id(&value()?, query)?.0.saturating_add(1)))
+                    query.filter.before =
+                        Some(MessageId(self.id(&value()?, query)?.0.saturating_add(1)))
                 }
                 // MongooseIM's hints that the count is not needed.
                 "simple" | "opt_count" => {}
@@ -144,17 +170,20 @@ impl Reader<'_> {
             }
             Some(room) if room.sees_real_jids || with.bare() == room.reader => {}
             Some(_) => {
-                return Err(
-                    StanzaError::forbidden().with_text("the room shows real addresses to moderators only")
-                );
+                return Err(StanzaError::forbidden()
+                    .with_text("the room shows real addresses to moderators only"));
             }
         }
         Ok(())
     }
 
     fn read_ids(&self, field: &Element, query: &mut Query) -> Result<(), StanzaError> {
-        let values = field.elements().filter(|element| element.is("value", ns::DATA_FORMS));
-        let ids = values.map(|value| self.id(&value.content(), query)).collect::<Result<Vec<_>, _>>()?;
+        let values = field
+            .elements()
+            .filter(|element| element.is("value", ns::DATA_FORMS));
+        let ids = values
+            .map(|value| self.id(&value.content(), query))
+            .collect::<Result<Vec<_>, _>>()?;
         if ids.len() > Filter::IDS {
             let text = format!("at most {} ids may be asked for at a time", Filter::IDS);
             return Err(StanzaError::not_acceptable().with_text(text));
@@ -165,7 +194,10 @@ impl Reader<'_> {
 
     /// XEP-0059. What is not a number of messages is refused; the index of a page is not supported.
     fn read_page(&self, set: &Element, query: &mut Query) -> Result<(), StanzaError> {
-        let text = |name: &str| set.find(name, set.ns()).map(|element| element.content().trim().to_owned());
+        let text = |name: &str| {
+            set.find(name, set.ns())
+                .map(|element| element.content().trim().to_owned())
+        };
         if text("index").is_some() {
             return Err(StanzaError::feature_not_implemented().with_text("pages have no index"));
         }
@@ -177,7 +209,11 @@ impl Reader<'_> {
             query.page.after = Some(self.id(&after, query)?);
         }
         if let Some(before) = text("before") {
-            let before = if before.is_empty() { None } else { Some(self.id(&before, query)?) };
+            let before = if before.is_empty() {
+                None
+            } else {
+                Some(self.id(&before, query)?)
+            };
             query.page.before = Some(before);
         }
         Ok(())
@@ -185,7 +221,10 @@ impl Reader<'_> {
 
     /// Section 4.1.3: an id that is not the archive's is not there.
     fn id(&self, text: &str, query: &mut Query) -> Result<MessageId, StanzaError> {
-        let id = self.ids.decode(self.source.number, text.trim()).ok_or_else(StanzaError::item_not_found)?;
+        let id = self
+            .ids
+            .decode(self.source.number, text.trim())
+            .ok_or_else(StanzaError::item_not_found)?;
         if !query.named.contains(&id) {
             query.named.push(id);
         }
@@ -197,9 +236,8 @@ fn read_text(text: String) -> Result<String, StanzaError> {
     match words(&text).count() {
         0 => Err(unreadable(FULL_TEXT)),
         1..=WORDS => Ok(text),
-        _ => {
-            Err(StanzaError::not_acceptable().with_text(format!("at most {WORDS} words may be searched for")))
-        }
+        _ => Err(StanzaError::not_acceptable()
+            .with_text(format!("at most {WORDS} words may be searched for"))),
     }
 }
 
@@ -210,7 +248,11 @@ fn value(field: &Element) -> Option<String> {
 /// A message matches a full address when the address that is not the account's is that one (section 4.1.1).
 pub fn is_with(with: &Jid, from: &Option<Jid>, to: &Option<Jid>, own: &BareJid) -> bool {
     let others = |jid: &&Jid| jid.bare() != *own || with.bare() == *own;
-    [from, to].into_iter().flatten().filter(others).any(|jid| jid == with)
+    [from, to]
+        .into_iter()
+        .flatten()
+        .filter(others)
+        .any(|jid| jid == with)
 }
 
 #[cfg(test)]

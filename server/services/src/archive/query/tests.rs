@@ -5,10 +5,18 @@ use super::*;
 const OWNER: AccountNumber = AccountNumber(3);
 
 fn read(inner: &str) -> Result<Query, StanzaError> {
-    let source =
-        Source { number: OWNER, jid: BareJid::parse("juliet@localhost").expect("an address"), room: None };
+    let source = Source {
+        number: OWNER,
+        jid: BareJid::parse("juliet@localhost").expect("an address"),
+        room: None,
+    };
     let query = Element::parse(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
-    Reader { source: &source, ids: &ids(), full_text: false }.read(&query.expect("XML"))
+    Reader {
+        source: &source,
+        ids: &ids(),
+        full_text: false,
+    }
+    .read(&query.expect("XML"))
 }
 
 fn ids() -> StanzaIds {
@@ -16,8 +24,9 @@ fn ids() -> StanzaIds {
 }
 
 fn form(fields: &[(&str, &str)]) -> String {
-    let fields =
-        fields.iter().map(|(var, value)| format!("<field var='{var}'><value>{value}</value></field>"));
+    let fields = fields
+        .iter()
+        .map(|(var, value)| format!("<field var='{var}'><value>{value}</value></field>"));
     let fields: String = fields.collect();
     format!(
         "<x xmlns='jabber:x:data' type='submit'><field var='FORM_TYPE' type='hidden'>\
@@ -57,19 +66,39 @@ fn each_field_limits_what_is_asked_for() {
 
 #[test]
 fn a_page_is_taken_from_either_end() {
-    let page = |inner: &str| read(&format!("<set xmlns='http://jabber.org/protocol/rsm'>{inner}</set>"));
+    let page = |inner: &str| {
+        read(&format!(
+            "<set xmlns='http://jabber.org/protocol/rsm'>{inner}</set>"
+        ))
+    };
     let id = ids().encode(OWNER, MessageId(9));
     let read = page("<max>10</max><before/>").expect("a query").page;
-    assert_eq!((read.max, read.before, read.end()), (Some(10), Some(None), End::Newest));
+    assert_eq!(
+        (read.max, read.before, read.end()),
+        (Some(10), Some(None), End::Newest)
+    );
     let read = page(&format!("<after>{id}</after>")).expect("a query").page;
-    assert_eq!((read.max, read.after, read.end()), (None, Some(MessageId(9)), End::Oldest));
+    assert_eq!(
+        (read.max, read.after, read.end()),
+        (None, Some(MessageId(9)), End::Oldest)
+    );
     for (refused, error) in [
         ("<max>many</max>", StanzaError::bad_request().condition),
         ("<max>-1</max>", StanzaError::bad_request().condition),
-        ("<index>3</index>", StanzaError::feature_not_implemented().condition),
-        ("<after>nobody</after>", StanzaError::item_not_found().condition),
+        (
+            "<index>3</index>",
+            StanzaError::feature_not_implemented().condition,
+        ),
+        (
+            "<after>nobody</after>",
+            StanzaError::item_not_found().condition,
+        ),
     ] {
-        assert_eq!(page(refused).expect_err(refused).condition, error, "{refused}");
+        assert_eq!(
+            page(refused).expect_err(refused).condition,
+            error,
+            "{refused}"
+        );
     }
 }
 
@@ -80,9 +109,16 @@ fn what_cannot_be_understood_is_refused() {
         (&[("start", "yesterday")][..], StanzaError::bad_request()),
         (&[("with", "@")], StanzaError::jid_malformed()),
         (&[("mood", "dark")], StanzaError::feature_not_implemented()),
-        (&[("ids", "AAAAAAAAAAAAAAAAAAAAAA")], StanzaError::item_not_found()),
+        (
+            &[("ids", "AAAAAAAAAAAAAAAAAAAAAA")],
+            StanzaError::item_not_found(),
+        ),
     ] {
-        assert_eq!(read(&form(fields)).expect_err("refused").condition, error.condition, "{fields:?}");
+        assert_eq!(
+            read(&form(fields)).expect_err("refused").condition,
+            error.condition,
+            "{fields:?}"
+        );
     }
     let other = form(&[]).replace(ns::MAM, "urn:xmpp:mam:1");
     assert!(read(&other).is_err());
@@ -93,9 +129,30 @@ fn what_cannot_be_understood_is_refused() {
 fn a_full_address_is_the_other_partys() {
     let jid = |text: &str| Jid::parse(text).expect("an address");
     let own = BareJid::parse("juliet@localhost").expect("an address");
-    let message = (Some(jid("romeo@localhost/a")), Some(jid("juliet@localhost/b")));
-    assert!(is_with(&jid("romeo@localhost/a"), &message.0, &message.1, &own));
-    assert!(!is_with(&jid("romeo@localhost/b"), &message.0, &message.1, &own));
-    let to_herself = (Some(jid("juliet@localhost/a")), Some(jid("juliet@localhost")));
-    assert!(is_with(&jid("juliet@localhost/a"), &to_herself.0, &to_herself.1, &own));
+    let message = (
+        Some(jid("romeo@localhost/a")),
+        Some(jid("juliet@localhost/b")),
+    );
+    assert!(is_with(
+        &jid("romeo@localhost/a"),
+        &message.0,
+        &message.1,
+        &own
+    ));
+    assert!(!is_with(
+        &jid("romeo@localhost/b"),
+        &message.0,
+        &message.1,
+        &own
+    ));
+    let to_herself = (
+        Some(jid("juliet@localhost/a")),
+        Some(jid("juliet@localhost")),
+    );
+    assert!(is_with(
+        &jid("juliet@localhost/a"),
+        &to_herself.0,
+        &to_herself.1,
+        &own
+    ));
 }

@@ -35,7 +35,12 @@ impl EventFormatter {
     }
 
     /// The events of one row, of topics that are sent; `None`: the row is garbled.
-    pub fn events(&self, row: &OutboxRow, takes: impl Fn(Topic) -> bool, out: &mut Vec<Event>) -> Option<()> {
+    pub fn events(
+        &self,
+        row: &OutboxRow,
+        takes: impl Fn(Topic) -> bool,
+        out: &mut Vec<Event>,
+    ) -> Option<()> {
         for (item, place) in row.items()?.into_iter().zip(0..) {
             match item {
                 // A subscription that waits for another server is saved as messages are.
@@ -43,7 +48,10 @@ impl EventFormatter {
                 Item::Message(message) => self.message(&message, &takes, out),
                 Item::Account(event) if takes(Topic::Account) => {
                     // Which row it was, and which of the row: the same each time it is sent.
-                    let id = self.ids.encode(AccountNumber(u64::MAX), MessageId(row.place.0 << 20 | place));
+                    let id = self.ids.encode(
+                        AccountNumber(u64::MAX),
+                        MessageId(row.place.0 << 20 | place),
+                    );
                     out.push(account(&id, &event));
                 }
                 Item::Account(_) => {}
@@ -52,13 +60,21 @@ impl EventFormatter {
         Some(())
     }
 
-    fn message(&self, message: &SavedMessage, takes: &impl Fn(Topic) -> bool, out: &mut Vec<Event>) {
+    fn message(
+        &self,
+        message: &SavedMessage,
+        takes: &impl Fn(Topic) -> bool,
+        out: &mut Vec<Event>,
+    ) {
         let stanza = match str::from_utf8(&message.stanza) {
             Ok(stanza) => Cow::Borrowed(stanza),
             Err(_) => String::from_utf8_lossy(&message.stanza),
         };
         let head = head(&stanza);
-        let (from, to) = (head.from.as_deref().unwrap_or_default(), head.to.as_deref().unwrap_or_default());
+        let (from, to) = (
+            head.from.as_deref().unwrap_or_default(),
+            head.to.as_deref().unwrap_or_default(),
+        );
         let mut common = Object::new(ROOM / 2);
         common.text("from", from).text("to", to);
         common.text("type", &marked(head.type_.as_deref().unwrap_or("normal")));
@@ -71,14 +87,23 @@ impl EventFormatter {
             from,
             to,
         };
-        let ids: Vec<(&str, String)> =
-            message.owners.iter().map(|owner| (told.account(owner), self.id(owner, message.id))).collect();
+        let ids: Vec<(&str, String)> = message
+            .owners
+            .iter()
+            .map(|owner| (told.account(owner), self.id(owner, message.id)))
+            .collect();
         if takes(Topic::MessageAccepted) {
             out.push(self.accepted(&told, message, &ids));
         }
         if takes(Topic::MessageArchived) {
-            let archived = message.owners.iter().zip(&ids).filter(|(owner, _)| owner.role.archived);
-            out.extend(archived.map(|(owner, (account, id))| self.archived(&told, owner, account, id)));
+            let archived = message
+                .owners
+                .iter()
+                .zip(&ids)
+                .filter(|(owner, _)| owner.role.archived);
+            out.extend(
+                archived.map(|(owner, (account, id))| self.archived(&told, owner, account, id)),
+            );
         }
     }
 
@@ -88,12 +113,23 @@ impl EventFormatter {
 
     /// Its id is the one that its recipient sees; the sender's, where the recipient keeps nothing.
     fn accepted(&self, told: &Told, message: &SavedMessage, ids: &[(&str, String)]) -> Event {
-        let recipients = message.owners.iter().position(|owner| !owner.role.sent).unwrap_or(0);
+        let recipients = message
+            .owners
+            .iter()
+            .position(|owner| !owner.role.sent)
+            .unwrap_or(0);
         let id = ids.get(recipients).map_or("", |(_, id)| id);
         let (one, other) = (bare(told.from), bare(told.to));
-        let key = if one <= other { format!("{one} {other}") } else { format!("{other} {one}") };
+        let key = if one <= other {
+            format!("{one} {other}")
+        } else {
+            format!("{other} {one}")
+        };
         self.with_stanza(Topic::MessageAccepted, key, id, told, |event| {
-            event.map("stanza_ids", ids.iter().map(|(account, id)| (*account, id.as_str())));
+            event.map(
+                "stanza_ids",
+                ids.iter().map(|(account, id)| (*account, id.as_str())),
+            );
         })
     }
 
@@ -102,9 +138,18 @@ impl EventFormatter {
             true => ("sent", bare(told.to)),
             false => ("received", bare(told.from)),
         };
-        self.with_stanza(Topic::MessageArchived, account.to_owned(), id, told, |event| {
-            event.text("account", account).text("direction", direction).text("with", with);
-        })
+        self.with_stanza(
+            Topic::MessageArchived,
+            account.to_owned(),
+            id,
+            told,
+            |event| {
+                event
+                    .text("account", account)
+                    .text("direction", direction)
+                    .text("with", with);
+            },
+        )
     }
 
     fn with_stanza(
@@ -116,12 +161,19 @@ impl EventFormatter {
         more: impl Fn(&mut Object),
     ) -> Event {
         let form = |stanza: Option<&Written>| {
-            let mut event = begun(topic, Some(id), &told.time, ROOM + stanza.map_or(0, Written::len));
+            let mut event = begun(
+                topic,
+                Some(id),
+                &told.time,
+                ROOM + stanza.map_or(0, Written::len),
+            );
             event.members(&told.common);
             more(&mut event);
             match stanza {
                 Some(stanza) => event.written("stanza", stanza),
-                None => event.text_or_null("stanza", None).number("omitted_bytes", told.stanza_bytes as i64),
+                None => event
+                    .text_or_null("stanza", None)
+                    .number("omitted_bytes", told.stanza_bytes as i64),
             };
             event.finish()
         };
@@ -129,7 +181,11 @@ impl EventFormatter {
         if payload.len() + key.len() > self.most_bytes {
             payload = form(None);
         }
-        Event { topic, key, payload }
+        Event {
+            topic,
+            key,
+            payload,
+        }
     }
 }
 
@@ -162,11 +218,16 @@ fn begun(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {
 
 fn account(id: &str, event: &AccountEvent) -> Event {
     let mut form = begun(Topic::Account, Some(id), &format_utc(event.time), ROOM);
-    form.text("account", event.account.as_str()).text("action", event.change.word());
+    form.text("account", event.account.as_str())
+        .text("action", event.change.word());
     if let Some(reason) = &event.reason {
         form.text("reason", reason);
     }
-    Event { topic: Topic::Account, key: event.account.to_string(), payload: form.finish() }
+    Event {
+        topic: Topic::Account,
+        key: event.account.to_string(),
+        payload: form.finish(),
+    }
 }
 
 /// Something that may be lost: so small that many may wait, and made into an event only by who sends it.
@@ -225,21 +286,40 @@ impl EventFormatter {
     pub fn passing(&self, passing: &Passing, time: Millis) -> Event {
         let (topic, time) = (passing.topic(), format_utc(time));
         match passing {
-            Passing::Delivered { message, saved, sessions } => {
+            Passing::Delivered {
+                message,
+                saved,
+                sessions,
+            } => {
                 let id = saved.map(|(owner, id)| self.ids.encode(owner, id));
                 let mut event = begun(topic, id.as_deref(), &time, ROOM);
                 message.tell(&mut event);
                 event.texts("sessions", sessions.iter().map(Jid::as_str));
-                Event { topic, key: message.account.to_string(), payload: event.finish() }
+                Event {
+                    topic,
+                    key: message.account.to_string(),
+                    payload: event.finish(),
+                }
             }
             Passing::Push { message } => {
                 let mut event = begun(topic, None, &time, ROOM);
                 message.tell(&mut event);
-                Event { topic, key: message.account.to_string(), payload: event.finish() }
+                Event {
+                    topic,
+                    key: message.account.to_string(),
+                    payload: event.finish(),
+                }
             }
             Passing::Presence { session, presence } => of_session(topic, &time, session, |event| {
                 event.boolean("available", presence.is_some());
-                let Some(Shown { show, status, priority }) = presence else { return };
+                let Some(Shown {
+                    show,
+                    status,
+                    priority,
+                }) = presence
+                else {
+                    return;
+                };
                 event.text("show", show.as_deref().unwrap_or("available"));
                 event.number("priority", i64::from(*priority));
                 if let Some(status) = status {
@@ -258,16 +338,24 @@ impl Passed {
         event
             .text("account", self.account.as_str())
             .text_or_null("from", self.from.as_ref().map(Jid::as_str));
-        event.text("type", self.type_).text_or_null("message_id", self.id.as_deref().map(marked).as_deref());
+        event
+            .text("type", self.type_)
+            .text_or_null("message_id", self.id.as_deref().map(marked).as_deref());
     }
 }
 
 fn of_session(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Object)) -> Event {
     let mut event = begun(topic, None, time, ROOM);
     let account = bare(session.as_str());
-    event.text("account", account).text("session", session.as_str());
+    event
+        .text("account", account)
+        .text("session", session.as_str());
     more(&mut event);
-    Event { topic, key: account.to_owned(), payload: event.finish() }
+    Event {
+        topic,
+        key: account.to_owned(),
+        payload: event.finish(),
+    }
 }
 
 /// A text of any length, which a client chose, would make an event of any length.

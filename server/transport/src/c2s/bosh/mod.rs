@@ -48,17 +48,32 @@ impl C2s {
     }
 
     /// Errors are answers like the others (section 17.2). No request is held longer than `longest`.
-    pub async fn answer_bosh(self: &Arc<Self>, bytes: &[u8], client: WebClient, longest: Duration) -> String {
+    pub async fn answer_bosh(
+        self: &Arc<Self>,
+        bytes: &[u8],
+        client: WebClient,
+        longest: Duration,
+    ) -> String {
         let is_encrypted = client.peer.tls.is_some();
         let (request, answer) = match self.read_bosh(bytes, is_encrypted) {
             Ok(read) => read,
             Err(condition) => return terminate(condition),
         };
-        match request.body.attribute("sid").map(|sid| sid.split_once('-')?.0.parse().ok().map(NodeId)) {
+        match request
+            .body
+            .attribute("sid")
+            .map(|sid| sid.split_once('-')?.0.parse().ok().map(NodeId))
+        {
             None => self.begin_bosh(request, client, longest),
             Some(Some(node)) if node != self.router.node() => {
                 drop(request);
-                return self.relay(node, String::from_utf8_lossy(bytes).into_owned(), is_encrypted).await;
+                return self
+                    .relay(
+                        node,
+                        String::from_utf8_lossy(bytes).into_owned(),
+                        is_encrypted,
+                    )
+                    .await;
             }
             Some(_) => self.bosh.pass(request),
         }
@@ -66,7 +81,13 @@ impl C2s {
     }
 
     /// Another node has taken a request for a session of this one.
-    pub fn handle_relayed_request(&self, from: NodeId, number: u64, body: &str, is_encrypted: bool) {
+    pub fn handle_relayed_request(
+        &self,
+        from: NodeId,
+        number: u64,
+        body: &str,
+        is_encrypted: bool,
+    ) {
         let router = self.router.clone();
         let read = self.read_bosh(body.as_bytes(), is_encrypted);
         let answer = read.map(|(request, answer)| {
@@ -74,13 +95,22 @@ impl C2s {
             answer
         });
         tokio::spawn(async move {
-            let body = async { answer?.await.map_err(|_| "item-not-found") }.await.unwrap_or_else(terminate);
-            router.command(from, &NodeCommand::BoshAnswer { number, body }, ANSWERED).await
+            let body = async { answer?.await.map_err(|_| "item-not-found") }
+                .await
+                .unwrap_or_else(terminate);
+            router
+                .command(from, &NodeCommand::BoshAnswer { number, body }, ANSWERED)
+                .await
         });
     }
 
     pub fn handle_relayed_answer(&self, number: u64, body: String) {
-        _ = self.bosh.relayed.lock().remove(&number).map(|waiting| waiting.send(body));
+        _ = self
+            .bosh
+            .relayed
+            .lock()
+            .remove(&number)
+            .map(|waiting| waiting.send(body));
     }
 
     fn read_bosh(
@@ -95,7 +125,11 @@ impl C2s {
             depth: limits.depth + 1,
             ..limits
         });
-        Piece::Header(b"").standing_alone().into_iter().chain([bytes]).for_each(|part| scanner.feed(part));
+        Piece::Header(b"")
+            .standing_alone()
+            .into_iter()
+            .chain([bytes])
+            .for_each(|part| scanner.feed(part));
         let body = match scanner.next().and_then(|_| scanner.next()) {
             Ok(Some(Frame::Element(body))) if body.is("body", HTTPBIND) => body,
             Err(error) if error.condition == StreamCondition::PolicyViolation => {
@@ -104,9 +138,19 @@ impl C2s {
             _ => return Err("bad-request"),
         };
         // Section 14.1.
-        let rid = number(&body, "rid").filter(|rid| *rid < 1 << 53).ok_or("bad-request")?;
+        let rid = number(&body, "rid")
+            .filter(|rid| *rid < 1 << 53)
+            .ok_or("bad-request")?;
         let (reply, answer) = oneshot::channel();
-        Ok((Request { rid, body, is_encrypted, reply }, answer))
+        Ok((
+            Request {
+                rid,
+                body,
+                is_encrypted,
+                reply,
+            },
+            answer,
+        ))
     }
 
     fn begin_bosh(self: &Arc<Self>, request: Request, client: WebClient, longest: Duration) {
@@ -124,9 +168,10 @@ impl C2s {
             .map(xmpp_core::jid::prepare_domain)
         {
             None => Err("improper-addressing"),
-            Some(Ok(domain)) if self.router.is_served(&domain) => {
-                self.admit(&peer).filter(|_| has_room).ok_or("policy-violation")
-            }
+            Some(Ok(domain)) if self.router.is_served(&domain) => self
+                .admit(&peer)
+                .filter(|_| has_room)
+                .ok_or("policy-violation"),
             Some(_) => Err("host-unknown"),
         };
         let permit = match permit {
@@ -146,7 +191,10 @@ impl C2s {
             peer.address,
         );
         // Its requests come by many connections: there is no channel to bind to.
-        let peer = WebPeer { tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()), ..peer };
+        let peer = WebPeer {
+            tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()),
+            ..peer
+        };
         self.serve_page(socket, WebClient { peer, local_origin }, None);
         let c2s = self.clone();
         tokio::spawn(async move {
@@ -163,7 +211,12 @@ impl C2s {
         let is_up = || router.cluster.nodes().contains(&node);
         self.bosh.relayed.lock().insert(relay.1, waiting);
         let own = router.clone();
-        let request = NodeCommand::BoshRequest { from: router.node().0, number: relay.1, body, is_encrypted };
+        let request = NodeCommand::BoshRequest {
+            from: router.node().0,
+            number: relay.1,
+            body,
+            is_encrypted,
+        };
         // In a task of its own, which clears up behind the command also if the client goes.
         if is_up()
             && matches!(
@@ -177,13 +230,21 @@ impl C2s {
                 }
             }
         }
-        if is_up() { TRY_AGAIN.to_owned() } else { terminate("item-not-found") }
+        if is_up() {
+            TRY_AGAIN.to_owned()
+        } else {
+            terminate("item-not-found")
+        }
     }
 }
 
 impl BoshSessions {
     fn pass(&self, request: Request) {
-        let session = self.by_sid.lock().get(request.body.attribute("sid").unwrap_or_default()).cloned();
+        let session = self
+            .by_sid
+            .lock()
+            .get(request.body.attribute("sid").unwrap_or_default())
+            .cloned();
         if let Some(Err(mpsc::error::TrySendError::Full(request))) =
             session.map(|session| session.try_send(request))
         {

@@ -77,7 +77,12 @@ impl BoshSession {
         request_bytes: usize,
         peer: SocketAddr,
     ) -> (BoshSession, Socket) {
-        let Request { rid, body, is_encrypted, reply } = first;
+        let Request {
+            rid,
+            body,
+            is_encrypted,
+            reply,
+        } = first;
         let hold = number(&body, "hold").unwrap_or(1).min(1);
         let wait = number(&body, "wait")
             .unwrap_or(u64::MAX)
@@ -93,7 +98,11 @@ impl BoshSession {
             " xmlns:xmpp='{XBOSH}' sid='{sid}' wait='{wait}' hold='{hold}' requests='{REQUESTS}' ver='{major}.{minor}' \
              inactivity='{inactivity}' polling='1' xmpp:version='1.0' xmpp:restartlogic='true'"
         ).into_bytes();
-        xmpp_core::xml::escape::attribute("from", body.attribute("to").unwrap_or_default(), &mut greeting);
+        xmpp_core::xml::escape::attribute(
+            "from",
+            body.attribute("to").unwrap_or_default(),
+            &mut greeting,
+        );
         let header = Element::new("open", ns::FRAMING)
             .attr_opt("to", body.attribute("to"))
             .attr_opt("from", body.attribute("from"))
@@ -101,8 +110,11 @@ impl BoshSession {
             .attr("version", "1.0");
         let (from_client, to_server) = memory::pair(peer);
         let to_client = Arc::<Unpolled>::default();
-        let socket =
-            Socket::Bosh(Box::new(BoshSocket { from_client, to_client: to_client.clone(), is_encrypted }));
+        let socket = Socket::Bosh(Box::new(BoshSocket {
+            from_client,
+            to_client: to_client.clone(),
+            is_encrypted,
+        }));
         let session = BoshSession {
             to_server,
             to_client,
@@ -136,7 +148,8 @@ impl BoshSession {
                 () = sleep_until(self.until) => self.handle_timeout(),
             }
             // Nothing goes to a connection that is gone: the client repeats that request, if it lives.
-            if self.to_client.has_news() && self.held.as_ref().is_some_and(|held| !held.is_closed()) {
+            if self.to_client.has_news() && self.held.as_ref().is_some_and(|held| !held.is_closed())
+            {
                 self.answer_with_content();
             }
         }
@@ -161,7 +174,10 @@ impl BoshSession {
             Some(0) if self.held.is_some() => self.held.replace(request.reply),
             Some(2) => self.early.replace(request).map(|former| former.reply),
             Some(1) => {
-                return [request].into_iter().chain(self.early.take()).for_each(|request| self.take(request));
+                return [request]
+                    .into_iter()
+                    .chain(self.early.take())
+                    .for_each(|request| self.take(request));
             }
             _ => {
                 return match self.answers.iter().find(|(rid, _)| *rid == request.rid) {
@@ -176,18 +192,29 @@ impl BoshSession {
     fn take(&mut self, request: Request) {
         let body = &request.body;
         if let Some(expected) = &self.key {
-            if body.attribute("key").is_none_or(|key| hex::encode(Sha1::digest(key)) != *expected) {
+            if body
+                .attribute("key")
+                .is_none_or(|key| hex::encode(Sha1::digest(key)) != *expected)
+            {
                 return self.fail(request, "item-not-found");
             }
-            self.key = body.attribute("newkey").or(body.attribute("key")).map(str::to_ascii_lowercase);
+            self.key = body
+                .attribute("newkey")
+                .or(body.attribute("key"))
+                .map(str::to_ascii_lowercase);
         }
         if self.input.len() > self.input_bytes {
             return self.fail(request, "policy-violation");
         }
         self.to_client.confirm();
         self.answer("", &[]);
-        (self.rid, self.held, self.until) = (request.rid, Some(request.reply), Instant::now() + self.wait);
-        if body.attribute_ns("restart", XBOSH).and_then(forms::parse_boolean) == Some(true) {
+        (self.rid, self.held, self.until) =
+            (request.rid, Some(request.reply), Instant::now() + self.wait);
+        if body
+            .attribute_ns("restart", XBOSH)
+            .and_then(forms::parse_boolean)
+            == Some(true)
+        {
             return self.header.write("", &mut self.input);
         }
         // An empty request counts as a whitespace keepalive. A hidden browser tab could not answer a ping in time.
@@ -195,7 +222,8 @@ impl BoshSession {
             self.input.push(b' ');
         }
         // A stanza that names no namespace is taken for a client's.
-        body.elements().for_each(|element| element.write(HTTPBIND, &mut self.input));
+        body.elements()
+            .for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
             self.input.extend(Piece::End.standing_alone().concat());
             (self.stage, self.until) = (Stage::Closing, Instant::now() + BEGIN_OR_END);
@@ -215,7 +243,10 @@ impl BoshSession {
                     if element.starts_with(b"<stream:error") {
                         end = Some(" type='terminate' condition='remote-stream-error'");
                     }
-                    piece.standing_alone().iter().for_each(|part| content.extend_from_slice(part));
+                    piece
+                        .standing_alone()
+                        .iter()
+                        .for_each(|part| content.extend_from_slice(part));
                 }
             }
         }

@@ -18,16 +18,28 @@ const METADATA: Duration = Duration::from_secs(1);
 
 impl Negotiator {
     pub(super) async fn inline(&mut self, account: &BareJid, mut inline: Box<Inline>) {
-        if let Some(proved) = self.login.secret.as_ref().filter(|_| !inline.secrets.is_empty())
-            && let Err(error) =
-                self.c2s.directory.add_secrets(account, proved, std::mem::take(&mut inline.secrets)).await
+        if let Some(proved) = self
+            .login
+            .secret
+            .as_ref()
+            .filter(|_| !inline.secrets.is_empty())
+            && let Err(error) = self
+                .c2s
+                .directory
+                .add_secrets(account, proved, std::mem::take(&mut inline.secrets))
+                .await
         {
             tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
         }
         let mark = self.login.revocable.take();
         let mark = mark.or_else(|| Some(self.c2s.devices.mark(account, inline.agent.as_ref()?)));
         let proof = self.login.proof();
-        let token = match self.c2s.devices.record_login(account, mark.as_deref(), &proof, &inline).await {
+        let token = match self
+            .c2s
+            .devices
+            .record_login(account, mark.as_deref(), &proof, &inline)
+            .await
+        {
             Err(_) if inline.invalidate => {
                 let error = StreamError::new(StreamCondition::ResourceConstraint);
                 return self
@@ -37,7 +49,9 @@ impl Negotiator {
             // The client has its password, or its former token.
             token => token.unwrap_or_default(),
         };
-        self.login.revocable = mark.clone().filter(|_| self.login.is_by_token() && !inline.invalidate);
+        self.login.revocable = mark
+            .clone()
+            .filter(|_| self.login.is_by_token() && !inline.invalidate);
         let (mut session, mut results) = (None, Vec::new());
         if let Some(wanted) = &inline.resume {
             session = self.resume_inline(account, wanted, &mut results).await;
@@ -47,7 +61,8 @@ impl Negotiator {
             session = self.bind_inline(account, wanted, &mark, &mut results).await;
         }
         results.extend(token);
-        self.negotiation.answer_inline(session.unwrap_or(InlineSession::None), results);
+        self.negotiation
+            .answer_inline(session.unwrap_or(InlineSession::None), results);
     }
 
     async fn resume_inline(
@@ -67,7 +82,11 @@ impl Negotiator {
                 .attr("h", session.inbound.handled().to_string()),
         );
         let jid = session.jid.clone();
-        self.outcome = Some(Outcome::Resumed { session, previd: None, h: wanted.h });
+        self.outcome = Some(Outcome::Resumed {
+            session,
+            previd: None,
+            h: wanted.h,
+        });
         Some(InlineSession::Resumed(jid))
     }
 
@@ -82,15 +101,32 @@ impl Negotiator {
         let router = self.c2s.router.clone();
         let config = self.settings.config.clone();
         let jid = self.claim_address(account, &wanted.tag, mark).await?;
-        let bound = bind(router.clone(), config.clone(), jid.clone(), true, self.peer()).await.ok()?;
+        let bound = bind(
+            router.clone(),
+            config.clone(),
+            jid.clone(),
+            true,
+            self.peer(),
+        )
+        .await
+        .ok()?;
         let session = &bound.session;
         let mut result = Element::new("bound", ns::BIND2);
-        session.set_wants(Wants::Carbons, wanted.carbons && config.modules.carbons.enabled);
+        session.set_wants(
+            Wants::Carbons,
+            wanted.carbons && config.modules.carbons.enabled,
+        );
         if wanted.inactive && self.settings.reader.csi {
-            session.control.signal(session, |said| said.active = Some(false));
+            session
+                .control
+                .signal(session, |said| said.active = Some(false));
         }
         if router.modules().has_archives {
-            let source = Source { number: session.account, jid: account.clone(), room: None };
+            let source = Source {
+                number: session.account,
+                jid: account.clone(),
+                room: None,
+            };
             result = result.children(
                 tokio::time::timeout(METADATA, archive::metadata(&source, &router))
                     .await
@@ -99,11 +135,21 @@ impl Negotiator {
             );
         }
         if let Some(enable) = wanted.enable {
-            let Enable { answer, resume_seconds } =
-                resume::enable(&router, session, enable, self.settings.reader.resume_seconds);
-            session
-                .control
-                .signal(session, |said| said.enable = Some(Enable { answer: Vec::new(), resume_seconds }));
+            let Enable {
+                answer,
+                resume_seconds,
+            } = resume::enable(
+                &router,
+                session,
+                enable,
+                self.settings.reader.resume_seconds,
+            );
+            session.control.signal(session, |said| {
+                said.enable = Some(Enable {
+                    answer: Vec::new(),
+                    resume_seconds,
+                })
+            });
             result = result.children(Element::parse(&answer));
         }
         results.push(result);
@@ -115,12 +161,18 @@ impl Negotiator {
     /// A device has one session, whatever its tag. The tabs of a page are one device, and each keeps its own.
     async fn claim_address(&self, account: &BareJid, tag: &str, mark: &str) -> Option<Jid> {
         let router = &self.c2s.router;
-        let stem = if tag.is_empty() { mark.to_owned() } else { format!("{tag}/{mark}") };
+        let stem = if tag.is_empty() {
+            mark.to_owned()
+        } else {
+            format!("{tag}/{mark}")
+        };
         let jid = account.with_resource(&stem).ok()?;
         let former = sessions_of(router, account, mark);
         if !self.socket.is_of_page() {
             for entry in former.iter().filter(|entry| entry.jid != jid) {
-                router.end_session(entry.session, End::Replaced, PREDECESSOR).await;
+                router
+                    .end_session(entry.session, End::Replaced, PREDECESSOR)
+                    .await;
             }
             return Some(jid);
         }
@@ -136,13 +188,27 @@ impl Negotiator {
     }
 
     /// A device that has shown a token may have been revoked while its stream waited to bind.
-    pub(super) async fn is_revoked(&self, jid: &Jid, owner: meerkat_storage::AccountNumber) -> bool {
-        let Some(mark) =
-            self.login.revocable.as_ref().filter(|_| !self.settings.config.has_guests(jid.domain()))
+    pub(super) async fn is_revoked(
+        &self,
+        jid: &Jid,
+        owner: meerkat_storage::AccountNumber,
+    ) -> bool {
+        let Some(mark) = self
+            .login
+            .revocable
+            .as_ref()
+            .filter(|_| !self.settings.config.has_guests(jid.domain()))
         else {
             return false;
         };
-        let devices = self.c2s.devices.list(&jid.bare(), owner).await.unwrap_or_default();
-        !devices.iter().any(|(known, device)| known == mark && device.has_token())
+        let devices = self
+            .c2s
+            .devices
+            .list(&jid.bare(), owner)
+            .await
+            .unwrap_or_default();
+        !devices
+            .iter()
+            .any(|(known, device)| known == mark && device.has_token())
     }
 }

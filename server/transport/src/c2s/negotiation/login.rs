@@ -5,7 +5,9 @@ use meerkat_services::devices::{Grant, Proof};
 use meerkat_telemetry::labels::Login;
 use meerkat_telemetry::limit::Bound as Limit;
 use xmpp_core::BareJid;
-use xmpp_core::sasl::{AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof};
+use xmpp_core::sasl::{
+    AuthError, Mechanism, Password, PasswordCheck, ScramHash, ScramSecret, TokenProof,
+};
 use xmpp_core::stream::{Lookup, UserAgent, Verdict};
 
 use super::Negotiator;
@@ -47,18 +49,40 @@ impl Negotiator {
     async fn may_log_in(&mut self, account: &BareJid) -> bool {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
-        allowed.map_err(|bound| self.c2s.router.metrics.refused(bound)).is_ok()
+        allowed
+            .map_err(|bound| self.c2s.router.metrics.refused(bound))
+            .is_ok()
     }
 
     /// Asks the domain's directory. `named` is the domain itself where only the secret names the account.
-    pub(super) async fn verify(&mut self, named: &BareJid, secret: &Password) -> Result<BareJid, AuthError> {
+    pub(super) async fn verify(
+        &mut self,
+        named: &BareJid,
+        secret: &Password,
+    ) -> Result<BareJid, AuthError> {
         if !self.may_log_in(named).await {
             return Err(AuthError::Unavailable);
         }
-        let verified = self.c2s.directory.verify(named.local(), named.domain(), secret.as_str()).await;
-        let identified = verified.map_err(|_| AuthError::Unavailable)?.ok_or(AuthError::WrongPassword)?;
-        self.login.proof = Some(Proof::Secret(Grant { salt: None, until: identified.until }));
-        match self.c2s.router.accounts.find(&identified.account).get().await {
+        let verified = self
+            .c2s
+            .directory
+            .verify(named.local(), named.domain(), secret.as_str())
+            .await;
+        let identified = verified
+            .map_err(|_| AuthError::Unavailable)?
+            .ok_or(AuthError::WrongPassword)?;
+        self.login.proof = Some(Proof::Secret(Grant {
+            salt: None,
+            until: identified.until,
+        }));
+        match self
+            .c2s
+            .router
+            .accounts
+            .find(&identified.account)
+            .get()
+            .await
+        {
             Ok(Some(account)) if account.banned => Err(AuthError::AccountDisabled),
             Ok(Some(_)) => Ok(identified.account),
             Ok(None) | Err(_) => Err(AuthError::Unavailable),
@@ -74,14 +98,21 @@ impl Negotiator {
     ) -> Result<(BareJid, Vec<u8>), AuthError> {
         let mark = self.c2s.devices.mark(&account, agent);
         // Failures count for the device and its address, not for the account: a forgotten phone locks nobody out.
-        let device =
-            BareJid::new(Some(&mark), cluster::RESERVED_DOMAIN).map_err(|_| AuthError::Unavailable)?;
+        let device = BareJid::new(Some(&mark), cluster::RESERVED_DOMAIN)
+            .map_err(|_| AuthError::Unavailable)?;
         if !self.may_log_in(&device).await {
             return Err(AuthError::Unavailable);
         }
-        let verified = self.c2s.devices.verify(&account, &mark, mechanism, proof).await;
+        let verified = self
+            .c2s
+            .devices
+            .verify(&account, &mark, mechanism, proof)
+            .await;
         if let Err(AuthError::CredentialsExpired) = verified {
-            self.c2s.admission.failed_login(self.peer.ip(), Some(&device)).await;
+            self.c2s
+                .admission
+                .failed_login(self.peer.ip(), Some(&device))
+                .await;
         }
         let (proof, answer) = verified?;
         self.login.proof = Some(proof);
@@ -106,7 +137,10 @@ impl Negotiator {
                 tracing::debug!(jid = %account, mechanism = mechanism.name(), "an account has no keys for a mechanism");
                 Lookup::Missing
             }
-            (Some(secret), true) => Lookup::Refused { secret, error: AuthError::AccountDisabled },
+            (Some(secret), true) => Lookup::Refused {
+                secret,
+                error: AuthError::AccountDisabled,
+            },
             (Some(secret), false) => Lookup::Found(secret),
         }
     }
@@ -132,7 +166,12 @@ impl Negotiator {
         if let Some(password) = self.login.password.take() {
             self.login.hashes = ScramHash::ALL.into();
             // On the heap: other logins need no room for it.
-            let completed = Box::pin(self.c2s.directory.complete_secrets(account, password.as_str())).await;
+            let completed = Box::pin(
+                self.c2s
+                    .directory
+                    .complete_secrets(account, password.as_str()),
+            )
+            .await;
             if let Err(error) = completed {
                 // The account goes on with the keys that it has, and the next login tries again.
                 tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
@@ -151,12 +190,19 @@ impl Negotiator {
         error: AuthError,
     ) {
         tracing::info!(peer = %self.peer, ?account, ?mechanism, ?error, "a login failed");
-        let result = if std::mem::take(&mut self.login).limited { Login::Limited } else { outcome(error) };
+        let result = if std::mem::take(&mut self.login).limited {
+            Login::Limited
+        } else {
+            outcome(error)
+        };
         if let Some(mechanism) = mechanism {
             self.count(mechanism, result);
         }
         if error.is_failed_login() {
-            self.c2s.admission.failed_login(self.peer.ip(), account.as_ref()).await;
+            self.c2s
+                .admission
+                .failed_login(self.peer.ip(), account.as_ref())
+                .await;
         }
     }
 

@@ -60,7 +60,11 @@ pub struct Negotiator {
 /// What the negotiation came to.
 enum Outcome {
     Bound(Bound),
-    Resumed { session: Arc<Session>, previd: Option<String>, h: u32 },
+    Resumed {
+        session: Arc<Session>,
+        previd: Option<String>,
+        h: u32,
+    },
 }
 
 /// Is there more to do?
@@ -186,7 +190,11 @@ impl Negotiator {
     async fn flush(&mut self) -> Progress {
         let bytes = std::mem::take(&mut self.unsent);
         self.c2s.router.metrics.bytes_out(bytes.len());
-        if self.socket.write_all(&bytes).await.is_ok() { Progress::Going } else { Progress::Over }
+        if self.socket.write_all(&bytes).await.is_ok() {
+            Progress::Going
+        } else {
+            Progress::Over
+        }
     }
 
     async fn feed(&mut self) {
@@ -217,7 +225,9 @@ impl Negotiator {
 
     /// Does the next action.
     async fn act(&mut self) -> Progress {
-        let Some(action) = self.negotiation.poll_action() else { return Progress::Hungry };
+        let Some(action) = self.negotiation.poll_action() else {
+            return Progress::Hungry;
+        };
         match action {
             Action::Send(bytes) => self.unsent.extend(bytes),
             Action::StartTls { proceed } => return self.start_tls(proceed).await,
@@ -229,29 +239,48 @@ impl Negotiator {
             Action::CheckPassword(check) => self.check_password(check).await,
             Action::VerifyPassword { account, password } => {
                 let verified = Box::pin(self.verify(&account, &password)).await;
-                self.negotiation.answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
+                self.negotiation
+                    .answer_checked(verified.map_or_else(Verdict::Refused, |_| Verdict::Right));
             }
             Action::VerifyBearer { host, token } => {
                 let verified = match BareJid::new(None, &host.name) {
                     Ok(domain) => Box::pin(self.verify(&domain, &token)).await,
                     Err(_) => Err(AuthError::Unavailable),
                 };
-                self.negotiation.answer_verified(verified.map(|account| (account, Vec::new())));
+                self.negotiation
+                    .answer_verified(verified.map(|account| (account, Vec::new())));
             }
-            Action::VerifyToken { account, agent, mechanism, proof } => {
-                let verified = Box::pin(self.verify_token(account, &agent, mechanism, &proof)).await;
+            Action::VerifyToken {
+                account,
+                agent,
+                mechanism,
+                proof,
+            } => {
+                let verified =
+                    Box::pin(self.verify_token(account, &agent, mechanism, &proof)).await;
                 self.negotiation.answer_verified(verified);
             }
             Action::StoredHashes { .. } => self.negotiation.answer_hashes(&self.login.hashes),
             Action::Inline { account, inline } => Box::pin(self.inline(&account, inline)).await,
-            Action::Authenticated { account, mechanism } => self.authenticated(&account, mechanism).await,
-            Action::AuthFailed { account, mechanism, error } => {
+            Action::Authenticated { account, mechanism } => {
+                self.authenticated(&account, mechanism).await
+            }
+            Action::AuthFailed {
+                account,
+                mechanism,
+                error,
+            } => {
                 self.failed(account, mechanism, error).await;
             }
             Action::Register { host, request } => {
                 let router = self.c2s.router.clone();
                 match router
-                    .answer_before_login(&request, &host.name, self.peer.ip(), &mut self.registration)
+                    .answer_before_login(
+                        &request,
+                        &host.name,
+                        self.peer.ip(),
+                        &mut self.registration,
+                    )
                     .await
                 {
                     Some(reply) => {
@@ -259,7 +288,9 @@ impl Negotiator {
                         self.negotiation.answer_register(&reply);
                         return self.flush().await;
                     }
-                    None => self.negotiation.handle_error(StreamCondition::NotAuthorized.into()),
+                    None => self
+                        .negotiation
+                        .handle_error(StreamCondition::NotAuthorized.into()),
                 }
             }
             Action::Bind { jid, by_server } => self.bind(jid, by_server).await,
@@ -294,8 +325,14 @@ impl Negotiator {
         let Ok(stream) = std::mem::replace(&mut self.socket, placeholder).into_plain() else {
             return Progress::Over;
         };
-        let within = Duration::from_secs(self.settings.config.limits.unauthenticated_seconds.into());
-        match self.c2s.tls.accept(stream, self.to.as_deref(), false, within).await {
+        let within =
+            Duration::from_secs(self.settings.config.limits.unauthenticated_seconds.into());
+        match self
+            .c2s
+            .tls
+            .accept(stream, self.to.as_deref(), false, within)
+            .await
+        {
             Ok(accepted) => {
                 self.socket = Arc::new(Socket::tls(accepted.socket, accepted.connection));
                 self.is_encrypted = true;
@@ -326,10 +363,22 @@ impl Negotiator {
                 .ok()
         });
         let by_server = by_server || marked.is_some();
-        match bind(router, config, marked.unwrap_or(jid), by_server, self.peer()).await {
-            Ok(bound) if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await => self
-                .negotiation
-                .bind_refused(&StanzaError::not_allowed().with_text("this device's token holds no more")),
+        match bind(
+            router,
+            config,
+            marked.unwrap_or(jid),
+            by_server,
+            self.peer(),
+        )
+        .await
+        {
+            Ok(bound)
+                if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await =>
+            {
+                self.negotiation.bind_refused(
+                    &StanzaError::not_allowed().with_text("this device's token holds no more"),
+                )
+            }
             Ok(bound) => {
                 self.negotiation.bound(&bound.session.jid);
                 self.outcome = Some(Outcome::Bound(bound));
@@ -345,7 +394,11 @@ impl Negotiator {
         match resume::find(&self.c2s, &self.settings, account, &resume, self.peer()).await {
             Ok(session) => {
                 self.negotiation.resumed();
-                self.outcome = Some(Outcome::Resumed { session, previd: Some(resume.previd), h: resume.h });
+                self.outcome = Some(Outcome::Resumed {
+                    session,
+                    previd: Some(resume.previd),
+                    h: resume.h,
+                });
             }
             Err(h) => self.negotiation.resume_failed(Condition::ItemNotFound, h),
         }
@@ -353,13 +406,18 @@ impl Negotiator {
 
     /// Starts the session's task and its reader; this task is over then, and its state freed.
     fn established(&mut self, established: Established) {
-        let Some(outcome) = self.outcome.take() else { return };
+        let Some(outcome) = self.outcome.take() else {
+            return;
+        };
         self.handed_over = true;
         let generation = resume::next_generation();
         let session = match outcome {
             Outcome::Bound(bound) => {
                 let session = bound.for_its_task();
-                let connection = Connection { socket: self.socket.clone(), generation };
+                let connection = Connection {
+                    socket: self.socket.clone(),
+                    generation,
+                };
                 let settings = self.settings.task.clone();
                 let task = Task::new(self.c2s.clone(), session.clone(), settings, connection);
                 tokio::spawn(Box::new(task).run());

@@ -17,8 +17,10 @@ impl Stream {
     pub(super) fn handle_dialback(&mut self, dialback: Dialback) -> Result<(), StreamEnd> {
         match dialback {
             Dialback::Verify { pair, id, key } => {
-                let verdict =
-                    self.admit(&pair).err().unwrap_or_else(|| self.s2s.secret.verify(&pair, &id, &key));
+                let verdict = self
+                    .admit(&pair)
+                    .err()
+                    .unwrap_or_else(|| self.s2s.secret.verify(&pair, &id, &key));
                 self.write(Dialback::VerifyAnswer { pair, id, verdict });
             }
             Dialback::Claim { pair, key } => {
@@ -27,11 +29,18 @@ impl Stream {
                 }
             }
             Dialback::ClaimAnswer { pair, verdict } => {
-                let asked =
-                    self.claiming.iter().position(|(asked, _)| asked.pair == pair).ok_or_else(unsolicited)?;
+                let asked = self
+                    .claiming
+                    .iter()
+                    .position(|(asked, _)| asked.pair == pair)
+                    .ok_or_else(unsolicited)?;
                 let (attachment, _) = self.claiming.swap_remove(asked);
                 if let (Verdict::Valid, Some((first, _))) = (verdict, self.pairs.first()) {
-                    self.add(Authenticated { pair, proof: Proof::Dialback, ground: first.ground })?;
+                    self.add(Authenticated {
+                        pair,
+                        proof: Proof::Dialback,
+                        ground: first.ground,
+                    })?;
                     self.exchange.attach(attachment);
                 }
             }
@@ -41,19 +50,30 @@ impl Stream {
     }
 
     fn admit(&self, pair: &Pair) -> Result<(), Verdict> {
-        self.s2s.admit(pair.ours.as_str(), Some(pair.theirs.as_str())).map_err(|error| {
-            let is_unknown =
-                matches!(error.condition, StreamCondition::HostUnknown | StreamCondition::HostGone);
-            let condition = if is_unknown { Condition::ItemNotFound } else { Condition::NotAllowed };
-            Verdict::Error(condition, error.text.unwrap_or_default().into())
-        })
+        self.s2s
+            .admit(pair.ours.as_str(), Some(pair.theirs.as_str()))
+            .map_err(|error| {
+                let is_unknown = matches!(
+                    error.condition,
+                    StreamCondition::HostUnknown | StreamCondition::HostGone
+                );
+                let condition = if is_unknown {
+                    Condition::ItemNotFound
+                } else {
+                    Condition::NotAllowed
+                };
+                Verdict::Error(condition, error.text.unwrap_or_default().into())
+            })
     }
 
     /// The error is the verdict, where that is known at once.
     fn begin_verifying(&mut self, pair: &Pair, key: String) -> Result<(), Verdict> {
         self.admit(pair)?;
         if !self.handle.is_incoming {
-            return Err(Verdict::Error(Condition::NotAllowed, "open a stream of your own".into()));
+            return Err(Verdict::Error(
+                Condition::NotAllowed,
+                "open a stream of your own".into(),
+            ));
         }
         if self.handle.find(pair).is_some() {
             return Err(Verdict::Valid);
@@ -94,14 +114,23 @@ impl Stream {
         self.verifying.retain(|other| *other != pair);
         let verdict = match verified {
             Ok(ground) => self
-                .add(Authenticated { pair: pair.clone(), proof: Proof::Dialback, ground })
+                .add(Authenticated {
+                    pair: pair.clone(),
+                    proof: Proof::Dialback,
+                    ground,
+                })
                 .map(|()| Verdict::Valid)?,
             // XEP-0220 section 2.2.1: a wrong key ends the stream, unless that carries other pairs.
             Err(Verdict::Invalid) if self.pairs.is_empty() => {
-                self.write(Dialback::ClaimAnswer { pair, verdict: Verdict::Invalid });
+                self.write(Dialback::ClaimAnswer {
+                    pair,
+                    verdict: Verdict::Invalid,
+                });
                 return Err(StreamEnd::Closed(None));
             }
-            Err(Verdict::Invalid) => Verdict::Error(Condition::Forbidden, "the key is invalid".into()),
+            Err(Verdict::Invalid) => {
+                Verdict::Error(Condition::Forbidden, "the key is invalid".into())
+            }
             Err(verdict) => verdict,
         };
         self.write(Dialback::ClaimAnswer { pair, verdict });

@@ -19,7 +19,9 @@ use xmpp_core::s2s::incoming::{Incoming, Step};
 use xmpp_core::s2s::{Pair, Proof, find_pair};
 use xmpp_core::sm::{self, Enabled};
 use xmpp_core::xml::Fault;
-use xmpp_core::{Condition, Element, Frame, Jid, Malformed, Stanza, StreamCondition, StreamError, ns};
+use xmpp_core::{
+    Condition, Element, Frame, Jid, Malformed, Stanza, StreamCondition, StreamError, ns,
+};
 
 use super::S2s;
 use super::connect::{Connected, Ground, Security};
@@ -59,14 +61,22 @@ impl Stream {
         until: Instant,
         permit: Permit,
     ) {
-        let mut stream = Stream::new(s2s, xml, incoming.id, security, (true, incoming.is_bidi, false));
+        let mut stream = Stream::new(
+            s2s,
+            xml,
+            incoming.id,
+            security,
+            (true, incoming.is_bidi, false),
+        );
         (stream.authenticate_by, stream._permit) = (until, Some(permit));
         stream.idle *= INCOMING_IDLE_FACTOR;
         stream.exchange.sender.uses_a_labels = incoming.uses_a_labels;
         let begun = match step {
-            Step::Authenticated(pair) => {
-                stream.add(Authenticated { pair, proof: Proof::External, ground: Ground::Certificate })
-            }
+            Step::Authenticated(pair) => stream.add(Authenticated {
+                pair,
+                proof: Proof::External,
+                ground: Ground::Certificate,
+            }),
             Step::Dialback(dialback) => stream.handle_dialback(dialback),
             _ => Err(StreamEnd::unauthenticated()),
         };
@@ -75,17 +85,32 @@ impl Stream {
 
     /// Starts the task of a stream that this server opened.
     pub fn initiate(s2s: &Arc<S2s>, pair: Pair, connected: Connected) -> Arc<StreamHandle> {
-        let Connected { xml, established, security, ground, uses_a_labels } = connected;
+        let Connected {
+            xml,
+            established,
+            security,
+            ground,
+            uses_a_labels,
+        } = connected;
         let features = established.features;
-        let mut stream =
-            Stream::new(s2s, xml, established.id, security, (false, features.bidi, features.dialback_errors));
+        let mut stream = Stream::new(
+            s2s,
+            xml,
+            established.id,
+            security,
+            (false, features.bidi, features.dialback_errors),
+        );
         stream.exchange.sender.max_bytes = features.max_bytes.unwrap_or(usize::MAX);
         stream.exchange.sender.uses_a_labels = uses_a_labels;
         if features.stream_management {
             stream.exchange.enable();
         }
         let handle = stream.handle.clone();
-        let begun = stream.add(Authenticated { pair, proof: established.proof, ground });
+        let begun = stream.add(Authenticated {
+            pair,
+            proof: established.proof,
+            ground,
+        });
         tokio::spawn(stream.run(begun));
         handle
     }
@@ -97,7 +122,11 @@ impl Stream {
         security: Security,
         (is_incoming, is_bidi, can_be_shared): (bool, bool, bool),
     ) -> Box<Stream> {
-        let kind = if is_incoming { StreamKind::Incoming } else { StreamKind::Outgoing };
+        let kind = if is_incoming {
+            StreamKind::Incoming
+        } else {
+            StreamKind::Outgoing
+        };
         let exchange = Exchange::new(s2s.router.clone(), xml, kind, None);
         let (ended, state) = Default::default();
         let control = exchange.control.clone();
@@ -131,7 +160,10 @@ impl Stream {
         Box::pin(self.finish(end)).await;
     }
 
-    async fn serve(&mut self, begun: Result<(), StreamEnd>) -> Result<std::convert::Infallible, StreamEnd> {
+    async fn serve(
+        &mut self,
+        begun: Result<(), StreamEnd>,
+    ) -> Result<std::convert::Infallible, StreamEnd> {
         begun?;
         let mut until = self.look_around()?;
         loop {
@@ -184,13 +216,20 @@ impl Stream {
                 "this stream carries stanzas one way",
             ));
         }
-        Ok(find_pair(self.pairs.iter().map(|(known, _)| &known.pair), stanza)?)
+        Ok(find_pair(
+            self.pairs.iter().map(|(known, _)| &known.pair),
+            stanza,
+        )?)
     }
 
     /// Servers do not agree on which addresses are valid. One nick in a room is not to cost everybody's stream.
     fn handle_malformed(
         &mut self,
-        Malformed { mut stanza, condition, fault }: Malformed,
+        Malformed {
+            mut stanza,
+            condition,
+            fault,
+        }: Malformed,
     ) -> Result<(), StreamEnd> {
         match fault {
             Fault::From if !self.pairs.is_empty() => {
@@ -204,8 +243,9 @@ impl Stream {
             Fault::To => {
                 let theirs = stanza.from.as_ref().map(|from| from.domain());
                 let pairs = self.pairs.iter().map(|(known, _)| &known.pair);
-                let mut ours =
-                    pairs.filter(|pair| Some(pair.theirs.as_str()) == theirs).map(|pair| &pair.ours);
+                let mut ours = pairs
+                    .filter(|pair| Some(pair.theirs.as_str()) == theirs)
+                    .map(|pair| &pair.ours);
                 // If only the resource is invalid, the error comes from the addressed bare JID.
                 let is_ours = |to: &Jid| ours.clone().any(|domain| domain.as_str() == to.domain());
                 let addressed = stanza.to.clone().filter(is_ours);
@@ -214,20 +254,30 @@ impl Stream {
             _ => {}
         }
         self.pair_of(&stanza)?;
-        self.exchange.refuse_malformed(&Malformed { stanza, condition, fault });
+        self.exchange.refuse_malformed(&Malformed {
+            stanza,
+            condition,
+            fault,
+        });
         Ok(())
     }
 
     async fn handle_element(&mut self, element: Element) -> Result<(), StreamEnd> {
-        let may_enable = self.handle.is_incoming && !self.pairs.is_empty() && self.exchange.h().is_none();
+        let may_enable =
+            self.handle.is_incoming && !self.pairs.is_empty() && self.exchange.h().is_none();
         match (element.ns(), element.name()) {
             (ns::DIALBACK, _) => self.handle_dialback(Dialback::read(&element)?)?,
             (ns::SM, "enable") if may_enable => {
                 // The other direction would have to stand still until then.
-                let id = (sm::Enable::parse(&element).resume && !self.handle.is_bidi).then(random_id);
+                let id =
+                    (sm::Enable::parse(&element).resume && !self.handle.is_bidi).then(random_id);
                 let max = id.as_ref().map(|_| RESUMABLE.as_secs() as u32);
                 sm::write_enabled(
-                    Enabled { id: id.as_deref(), max, location: None },
+                    Enabled {
+                        id: id.as_deref(),
+                        max,
+                        location: None,
+                    },
                     &mut self.exchange.xml.out,
                 );
                 self.handle.state.lock().resume_id = id;
@@ -235,12 +285,17 @@ impl Stream {
             }
             (ns::SM, "resume") if may_enable => {
                 if self.resume(&element).await.is_none() {
-                    self.exchange.xml.out.extend(sm::failed(Condition::ItemNotFound, None));
+                    self.exchange
+                        .xml
+                        .out
+                        .extend(sm::failed(Condition::ItemNotFound, None));
                 }
             }
-            (ns::SM, "enable" | "resume") => {
-                self.exchange.xml.out.extend(sm::failed(Condition::UnexpectedRequest, None))
-            }
+            (ns::SM, "enable" | "resume") => self
+                .exchange
+                .xml
+                .out
+                .extend(sm::failed(Condition::UnexpectedRequest, None)),
             // It comes too late, and this server may always use a stream of its own.
             (ns::BIDI, "bidi") => {}
             _ => return Err(StreamError::new(StreamCondition::UnsupportedStanzaType).into()),
@@ -250,9 +305,17 @@ impl Stream {
 
     /// XEP-0198 section 5. A stream that only receives has nothing to resume but its count.
     async fn resume(&mut self, request: &Element) -> Option<()> {
-        let id = sm::Resume::parse(request).filter(|_| !self.handle.is_bidi)?.previd;
-        let former = self.s2s.domains.take_resumable(&self.pairs.first()?.0.pair.theirs, &id)?;
-        former.control.end(StreamEnd::fault(StreamCondition::Conflict, "the stream was resumed"));
+        let id = sm::Resume::parse(request)
+            .filter(|_| !self.handle.is_bidi)?
+            .previd;
+        let former = self
+            .s2s
+            .domains
+            .take_resumable(&self.pairs.first()?.0.pair.theirs, &id)?;
+        former.control.end(StreamEnd::fault(
+            StreamCondition::Conflict,
+            "the stream was resumed",
+        ));
         let h = (*former.ended.wait().await)?;
         sm::write_resumed(&id, h, &mut self.exchange.xml.out);
         self.handle.state.lock().resume_id = Some(id);
@@ -264,7 +327,11 @@ impl Stream {
         let router = &self.s2s.router;
         let config = self.s2s.config();
         let pair = &known.pair;
-        let Some(shared) = self.s2s.domains.add(&pair.theirs, &self.handle, &config.s2s) else {
+        let Some(shared) = self
+            .s2s
+            .domains
+            .add(&pair.theirs, &self.handle, &config.s2s)
+        else {
             router.metrics.refused(Bound::Streams);
             return Err(StreamEnd::fault(
                 StreamCondition::ResourceConstraint,
@@ -278,13 +345,17 @@ impl Stream {
         self.exchange.xml.allow_stanzas(&config);
         self.exchange.bucket.get_or_insert(shared.bucket);
         self.handle.state.lock().pairs.push(known.clone());
-        self.s2s.domains.history(&pair.theirs, |history| history.reached = Some(router.now()));
+        self.s2s
+            .domains
+            .history(&pair.theirs, |history| history.reached = Some(router.now()));
         if self.handle.is_incoming {
-            self.s2s.domains.history(&pair.theirs, |history| history.last_refusal = None);
+            self.s2s
+                .domains
+                .history(&pair.theirs, |history| history.last_refusal = None);
             let address = route_address(pair.ours.as_str(), pair.theirs.as_str());
-            match address
-                .filter(|address| self.handle.is_bidi && router.cluster.find(&address.bare()).is_empty())
-            {
+            match address.filter(|address| {
+                self.handle.is_bidi && router.cluster.find(&address.bare()).is_empty()
+            }) {
                 Some(unclaimed) => _ = router.open_route(&unclaimed),
                 None => router.signal_pair(pair, Signal::Retry),
             }
@@ -304,8 +375,12 @@ impl Stream {
                 }
                 Command::Attach(attachment) => {
                     let pair = attachment.pair.clone();
-                    self.write(Dialback::Claim { key: self.s2s.secret.key(&pair, &self.id), pair });
-                    self.claiming.push((attachment, Instant::now() + NEGOTIATION));
+                    self.write(Dialback::Claim {
+                        key: self.s2s.secret.key(&pair, &self.id),
+                        pair,
+                    });
+                    self.claiming
+                        .push((attachment, Instant::now() + NEGOTIATION));
                 }
             }
         }
@@ -327,32 +402,45 @@ impl Stream {
             if expires_at == Some(now) {
                 // RFC 6120 section 13.7.2.3.
                 self.handle.control.close(Some(
-                    StreamError::new(StreamCondition::Reset).with_text("the certificate has expired"),
+                    StreamError::new(StreamCondition::Reset)
+                        .with_text("the certificate has expired"),
                 ));
             } else if idle_at <= now && self.exchange.is_idle() {
                 self.handle.control.close(None);
             }
         }
-        Ok(self.claiming.iter().map(|(_, until)| *until).chain(expires_at).fold(idle_at, Instant::min))
+        Ok(self
+            .claiming
+            .iter()
+            .map(|(_, until)| *until)
+            .chain(expires_at)
+            .fold(idle_at, Instant::min))
     }
 
     /// The time that is left of the certificate, where the stream rests on it.
     fn certificate_lasts(&self) -> Option<Duration> {
         let (first, _) = self.pairs.first()?;
-        let rests_on_it = matches!(first.ground, Ground::Certificate | Ground::ParentCertificate)
-            && (!self.handle.is_incoming || first.proof == Proof::External);
+        let rests_on_it = matches!(
+            first.ground,
+            Ground::Certificate | Ground::ParentCertificate
+        ) && (!self.handle.is_incoming || first.proof == Proof::External);
         let expires = self.handle.security.expires.filter(|_| rests_on_it)?;
-        Some(Duration::from_millis(((expires as u64 + 1) * 1000).saturating_sub(self.s2s.router.now())))
+        Some(Duration::from_millis(
+            ((expires as u64 + 1) * 1000).saturating_sub(self.s2s.router.now()),
+        ))
     }
 
     /// A reload or an operator may have taken a domain away, or changed a policy.
     fn check_pairs(&self) -> Result<(), StreamEnd> {
         for (Authenticated { pair, ground, .. }, _) in &self.pairs {
             if !self.s2s.router.is_ours(pair.ours.as_str()) {
-                self.handle.control.close(Some(StreamCondition::HostGone.into()));
+                self.handle
+                    .control
+                    .close(Some(StreamCondition::HostGone.into()));
                 continue;
             }
-            self.s2s.admit(pair.ours.as_str(), Some(pair.theirs.as_str()))?;
+            self.s2s
+                .admit(pair.ours.as_str(), Some(pair.theirs.as_str()))?;
             if *ground == Ground::Dns
                 && self.s2s.config().s2s.policy(pair.theirs.as_str()) != Policy::Dialback
             {
@@ -381,8 +469,12 @@ impl Stream {
         for (Authenticated { pair, .. }, recent) in &self.pairs {
             let is_incoming = self.handle.is_incoming;
             tracing::info!(ours = %pair.ours, theirs = %pair.theirs, incoming = is_incoming, "a server stream is over: {end}");
-            self.s2s.domains.remove(&pair.theirs, &self.handle, is_resumable);
-            self.s2s.domains.history(&pair.theirs, |history| history.reached = Some(self.s2s.router.now()));
+            self.s2s
+                .domains
+                .remove(&pair.theirs, &self.handle, is_resumable);
+            self.s2s.domains.history(&pair.theirs, |history| {
+                history.reached = Some(self.s2s.router.now())
+            });
             match &end {
                 StreamEnd::Received(None) => recent.forget_stream(self.exchange.inbound.id),
                 StreamEnd::Fault(error) if is_incoming => {

@@ -56,12 +56,23 @@ impl Play {
         let cluster = TestCluster::seeded(nodes, seed).await;
         for one in 0..ACCOUNTS {
             for other in 0..one {
-                cluster.nodes[0].befriend(&account(one), &account(other)).await;
+                cluster.nodes[0]
+                    .befriend(&account(one), &account(other))
+                    .await;
             }
         }
         let is_up = vec![true; nodes as usize];
         let (players, past, saved) = (Vec::new(), Vec::new(), BTreeMap::new());
-        Play { cluster, chance: seed, is_up, players, past, saved, next: 0, script: Vec::new() }
+        Play {
+            cluster,
+            chance: seed,
+            is_up,
+            players,
+            past,
+            saved,
+            next: 0,
+            script: Vec::new(),
+        }
     }
 
     /// SplitMix64.
@@ -105,7 +116,9 @@ impl Play {
         }
         let jid = format!("{name}/r{}", self.draw(2));
         self.script.push(format!("{jid} logs in on {node}"));
-        let Some(client) = self.cluster.nodes[node].try_bind(&jid).await else { return };
+        let Some(client) = self.cluster.nodes[node].try_bind(&jid).await else {
+            return;
+        };
         let mut player = Player::new(jid, node, client);
         player.show(&mut self.next).await;
         self.players.push(player);
@@ -115,18 +128,29 @@ impl Play {
         let at = self.draw(self.players.len());
         if let Some(player) = self.players.get(at) {
             self.script.push(format!("{} leaves", player.name));
-            player.client.session.end(meerkat_router::session::End::Closed);
+            player
+                .client
+                .session
+                .end(meerkat_router::session::End::Closed);
         }
     }
 
     async fn send(&mut self) {
         let (at, to) = (self.draw(self.players.len()), account(self.draw(ACCOUNTS)));
-        let address = if self.draw(4) == 0 { format!("{to}/r{}", self.draw(2)) } else { to.clone() };
-        let Some(player) = self.players.get_mut(at) else { return };
+        let address = if self.draw(4) == 0 {
+            format!("{to}/r{}", self.draw(2))
+        } else {
+            to.clone()
+        };
+        let Some(player) = self.players.get_mut(at) else {
+            return;
+        };
         self.next += 1;
         let number = self.next;
-        self.script.push(format!("{} sends {number} to {address}", player.name));
-        let message = format!("<message to='{address}' type='chat' id='{number}'><body>x</body></message>");
+        self.script
+            .push(format!("{} sends {number} to {address}", player.name));
+        let message =
+            format!("<message to='{address}' type='chat' id='{number}'><body>x</body></message>");
         if player.client.send(&message).await == Handled::AfterCommit {
             tokio::time::sleep(Duration::from_millis(5)).await;
             assert!(player.client.session.inbound.is_empty());
@@ -136,8 +160,14 @@ impl Play {
 
     async fn change_presence(&mut self) {
         let (at, leaves) = (self.draw(self.players.len()), self.draw(4) == 0);
-        let Some(player) = self.players.get_mut(at) else { return };
-        self.script.push(format!("{} is {}", player.name, if leaves { "gone" } else { "there" }));
+        let Some(player) = self.players.get_mut(at) else {
+            return;
+        };
+        self.script.push(format!(
+            "{} is {}",
+            player.name,
+            if leaves { "gone" } else { "there" }
+        ));
         match leaves {
             true => {
                 player.client.send("<presence type='unavailable'/>").await;
@@ -163,7 +193,8 @@ impl Play {
             self.script.push(format!("kill {node}"));
             self.is_up[node] = false;
             self.cluster.kill(node).await;
-            self.past.extend(self.players.extract_if(.., |player| player.node == node));
+            self.past
+                .extend(self.players.extract_if(.., |player| player.node == node));
         }
     }
 
@@ -177,7 +208,9 @@ impl Play {
 
     /// The end of a session, as its own task does it.
     fn clear(&mut self) {
-        let ended = self.players.extract_if(.., |player| player.client.session.ended().is_some());
+        let ended = self
+            .players
+            .extract_if(.., |player| player.client.session.ended().is_some());
         for player in ended.collect::<Vec<_>>() {
             let ending = player.client.again();
             tokio::spawn(async move { ending.end().await });
@@ -232,11 +265,22 @@ impl Drop for Play {
 impl Player {
     fn new(name: String, node: usize, client: Client) -> Player {
         let (got, senders, seen) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
-        Player { name, node, client, is_available: false, got, senders, seen, gone_twice: Vec::new() }
+        Player {
+            name,
+            node,
+            client,
+            is_available: false,
+            got,
+            senders,
+            seen,
+            gone_twice: Vec::new(),
+        }
     }
 
     fn is_of(&self, account: &str) -> bool {
-        self.name.strip_prefix(account).is_some_and(|rest| rest.starts_with('/'))
+        self.name
+            .strip_prefix(account)
+            .is_some_and(|rest| rest.starts_with('/'))
     }
 
     async fn show(&mut self, next: &mut u64) {
@@ -248,10 +292,18 @@ impl Player {
 
     async fn read(&mut self) {
         for stanza in self.client.stanzas().await {
-            let from = stanza.from.as_ref().map(|from| from.as_str().to_owned()).unwrap_or_default();
+            let from = stanza
+                .from
+                .as_ref()
+                .map(|from| from.as_str().to_owned())
+                .unwrap_or_default();
             match (stanza.kind, stanza.type_) {
                 (Kind::Message, Type::Chat) => {
-                    let number = stanza.id.as_deref().and_then(|id| id.parse().ok()).expect("a number");
+                    let number = stanza
+                        .id
+                        .as_deref()
+                        .and_then(|id| id.parse().ok())
+                        .expect("a number");
                     let is_live = !stanza.payload.has("delay", xmpp_core::ns::DELAY);
                     self.got.push((number, is_live));
                     self.senders.insert(number, from);
@@ -259,7 +311,8 @@ impl Player {
                 (Kind::Presence, Type::None) => _ = self.seen.insert(from, Some(status(&stanza))),
                 (Kind::Presence, Type::Unavailable) => {
                     let before = self.seen.insert(from.clone(), None);
-                    self.gone_twice.extend((before == Some(None)).then_some(from));
+                    self.gone_twice
+                        .extend((before == Some(None)).then_some(from));
                 }
                 _ => {}
             }
@@ -268,7 +321,10 @@ impl Player {
 }
 
 fn status(stanza: &xmpp_core::Stanza) -> String {
-    stanza.payload.text_of("status", xmpp_core::ns::CLIENT).unwrap_or_default()
+    stanza
+        .payload
+        .text_of("status", xmpp_core::ns::CLIENT)
+        .unwrap_or_default()
 }
 
 fn account(number: usize) -> String {
@@ -286,7 +342,11 @@ async fn play(nodes: u32, seed: u64) {
 
 /// Says which seed failed, and what was done.
 fn run(nodes: u32, usual: u64) {
-    let number = |name| std::env::var(name).ok().and_then(|value| value.parse::<u64>().ok());
+    let number = |name| {
+        std::env::var(name)
+            .ok()
+            .and_then(|value| value.parse::<u64>().ok())
+    };
     let seeds = match (number("MEERKAT_SEED"), number("MEERKAT_SEEDS")) {
         (Some(seed), _) => seed..seed + 1,
         (None, seeds) => 0..seeds.unwrap_or(usual),
@@ -295,7 +355,10 @@ fn run(nodes: u32, usual: u64) {
 }
 
 fn run_one(nodes: u32, seed: u64) {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .start_paused(true)
+        .build();
     let ended = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
         runtime.expect("a runtime").block_on(play(nodes, seed));
     }));

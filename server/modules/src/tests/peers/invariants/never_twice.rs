@@ -7,6 +7,12 @@ use super::Play;
 pub fn check(play: &Play) {
     for player in play.everybody() {
         let numbers: BTreeSet<u64> = player.got.iter().map(|(number, _)| *number).collect();
-        assert_eq!(numbers.len(), player.got.len(), "twice into {}: {:?}", player.name, player.got);
+        assert_eq!(
+            numbers.len(),
+            player.got.len(),
+            "twice into {}: {:?}",
+            player.name,
+            player.got
+        );
     }
 }

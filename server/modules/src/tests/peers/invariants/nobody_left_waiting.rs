@@ -4,7 +4,10 @@ use super::Play;
 
 pub fn check(play: &Play) {
     for (number, to) in &play.saved {
-        let is_there = play.players.iter().any(|player| player.is_of(to) && player.is_available);
+        let is_there = play
+            .players
+            .iter()
+            .any(|player| player.is_of(to) && player.is_available);
         let is_left = is_there && !play.has_arrived(*number, to);
         assert!(!is_left, "{to} is online and left waiting for {number}");
     }

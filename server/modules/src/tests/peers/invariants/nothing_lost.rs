@@ -15,7 +15,16 @@ pub async fn check(play: &Play) {
 
 async fn waits(play: &Play, account: &str) -> BTreeSet<u64> {
     let number = play.cluster.nodes[0].account(account).await;
-    let waiting = play.cluster.store.waiting(number, MessageId(0), 1_000).await.expect("a store");
-    let stanzas = waiting.iter().map(|saved| xmpp_core::Stanza::read(&saved.stanza).expect("a stanza"));
-    stanzas.filter_map(|stanza| stanza.id.as_deref().and_then(|id| id.parse().ok())).collect()
+    let waiting = play
+        .cluster
+        .store
+        .waiting(number, MessageId(0), 1_000)
+        .await
+        .expect("a store");
+    let stanzas = waiting
+        .iter()
+        .map(|saved| xmpp_core::Stanza::read(&saved.stanza).expect("a stanza"));
+    stanzas
+        .filter_map(|stanza| stanza.id.as_deref().and_then(|id| id.parse().ok()))
+        .collect()
 }

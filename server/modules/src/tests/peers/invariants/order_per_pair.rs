@@ -10,7 +10,11 @@ pub fn check(play: &Play) {
         for (number, _) in player.got.iter().filter(|(_, is_live)| *is_live) {
             let sender = player.senders[number].as_str();
             let before = last.insert(sender, *number);
-            assert!(before.is_none_or(|before| before < *number), "{}: {number} late", player.name);
+            assert!(
+                before.is_none_or(|before| before < *number),
+                "{}: {number} late",
+                player.name
+            );
         }
     }
 }

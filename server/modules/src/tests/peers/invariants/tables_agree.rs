@@ -7,7 +7,11 @@ pub fn check(play: &Play) {
     for account in (0..ACCOUNTS).map(account) {
         let first = play.cluster.nodes[0].router.cluster.find(&bare(&account));
         for node in &play.cluster.nodes {
-            assert_eq!(node.router.cluster.find(&bare(&account)), first, "tables agree");
+            assert_eq!(
+                node.router.cluster.find(&bare(&account)),
+                first,
+                "tables agree"
+            );
         }
         let alive = play.players.iter().filter(|player| player.is_of(&account));
         let mut alive: Vec<_> = alive.map(|player| player.client.session.id).collect();

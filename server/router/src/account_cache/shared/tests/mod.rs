@@ -35,19 +35,42 @@ impl Fixture {
     async fn new(nodes: u64) -> Arc<Fixture> {
         let store = Arc::new(Memory::new());
         let juliet = BareJid::parse("juliet@example.com").expect("an address");
-        let write =
-            Write::CreateAccount { jid: juliet.clone(), secrets: Vec::new(), time: 0, roster_epoch: 1 };
-        let Ok(Written::Account(number)) = store.write(write).await else { panic!("no account") };
-        let service = Arc::new(Mutex::new(Service { identity: 1, careless: false, entries: HashMap::new() }));
+        let write = Write::CreateAccount {
+            jid: juliet.clone(),
+            secrets: Vec::new(),
+            time: 0,
+            roster_epoch: 1,
+        };
+        let Ok(Written::Account(number)) = store.write(write).await else {
+            panic!("no account")
+        };
+        let service = Arc::new(Mutex::new(Service {
+            identity: 1,
+            careless: false,
+            entries: HashMap::new(),
+        }));
         let nodes = (0..nodes).map(|seed| {
             let wire = Wire::new(&service, seed);
             let store: Arc<dyn Store> = store.clone();
-            let shared =
-                SharedAccounts::new(store.clone(), wire.clone(), b"key", LIFETIME, STATEMENT, 1 << 20);
+            let shared = SharedAccounts::new(
+                store.clone(),
+                wire.clone(),
+                b"key",
+                LIFETIME,
+                STATEMENT,
+                1 << 20,
+            );
             (Arc::new(Accounts::new(store, 100, Some(shared))), wire)
         });
         let nodes = nodes.collect();
-        let fixture = Fixture { store, service, nodes, juliet, number, told: AtomicUsize::new(0) };
+        let fixture = Fixture {
+            store,
+            service,
+            nodes,
+            juliet,
+            number,
+            told: AtomicUsize::new(0),
+        };
         // Until the cache is used.
         sleep(Duration::from_secs(5)).await;
         Arc::new(fixture)
@@ -59,7 +82,11 @@ impl Fixture {
         let change = accounts.begin(std::slice::from_ref(&self.juliet)).await;
         let next = self.store.blocked(self.number).await.expect("a list").len() + 1;
         let jids = vec![Jid::parse(&format!("a{next}@b")).expect("an address")];
-        let write = Write::Block { owner: self.number, jids, limit: u32::MAX };
+        let write = Write::Block {
+            owner: self.number,
+            jids,
+            limit: u32::MAX,
+        };
         let written = self.store.write(write).await;
         change.end(&written, &[]).await;
         self.told.fetch_max(next, Ordering::SeqCst);
@@ -68,14 +95,26 @@ impl Fixture {
     /// Reads the list, which is never shorter than somebody was told before.
     async fn read(&self, node: usize, what: &str) {
         let told = self.told.load(Ordering::SeqCst);
-        let info = self.nodes[node].0.find(&self.juliet).get().await.expect("reads").expect("an account");
+        let info = self.nodes[node]
+            .0
+            .find(&self.juliet)
+            .get()
+            .await
+            .expect("reads")
+            .expect("an account");
         let read = info.blocked.len();
-        assert!(read >= told, "{what}: node {node} read {read} entries, and {told} were told before");
+        assert!(
+            read >= told,
+            "{what}: node {node} read {read} entries, and {told} were told before"
+        );
     }
 
     fn hits(&self) -> (usize, usize) {
         let sum = |of: fn(&Wire) -> &AtomicUsize| {
-            self.nodes.iter().map(|(_, wire)| of(wire).load(Ordering::Relaxed)).sum()
+            self.nodes
+                .iter()
+                .map(|(_, wire)| of(wire).load(Ordering::Relaxed))
+                .sum()
         };
         (sum(|wire| &wire.hits), sum(|wire| &wire.looks))
     }
@@ -94,8 +133,14 @@ impl Fixture {
             }
             3 | 4 => *self.nodes[node].1.weather.lock() = Weather::Away,
             5 | 6 => *self.nodes[node].1.weather.lock() = Weather::Silent,
-            7 => self.nodes.iter().for_each(|(_, wire)| *wire.weather.lock() = Weather::Silent),
-            _ => self.nodes.iter().for_each(|(_, wire)| *wire.weather.lock() = Weather::Fine),
+            7 => self
+                .nodes
+                .iter()
+                .for_each(|(_, wire)| *wire.weather.lock() = Weather::Silent),
+            _ => self
+                .nodes
+                .iter()
+                .for_each(|(_, wire)| *wire.weather.lock() = Weather::Fine),
         }
     }
 }
@@ -116,13 +161,34 @@ async fn a_second_node_reads_what_the_first_one_put_and_learns_of_its_changes() 
     // That there is nobody is shared too, and that there is somebody now.
     let romeo = BareJid::parse("romeo@example.com").expect("an address");
     for node in [0, 1] {
-        assert!(fixture.nodes[node].0.find(&romeo).get().await.expect("reads").is_none());
+        assert!(
+            fixture.nodes[node]
+                .0
+                .find(&romeo)
+                .get()
+                .await
+                .expect("reads")
+                .is_none()
+        );
     }
     let change = fixture.nodes[0].0.begin(std::slice::from_ref(&romeo)).await;
-    let write = Write::CreateAccount { jid: romeo.clone(), secrets: Vec::new(), time: 0, roster_epoch: 1 };
+    let write = Write::CreateAccount {
+        jid: romeo.clone(),
+        secrets: Vec::new(),
+        time: 0,
+        roster_epoch: 1,
+    };
     let written = fixture.store.write(write).await;
     change.end(&written, &[]).await;
-    assert!(fixture.nodes[1].0.find(&romeo).get().await.expect("reads").is_some());
+    assert!(
+        fixture.nodes[1]
+            .0
+            .find(&romeo)
+            .get()
+            .await
+            .expect("reads")
+            .is_some()
+    );
 }
 
 /// The node that made the change could not tell the cache, which the other one still reads.
@@ -140,7 +206,11 @@ async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it(
         // The next one is not held up again.
         let began = Instant::now();
         fixture.block(0).await;
-        assert!(began.elapsed() < Duration::from_millis(100), "{:?}", began.elapsed());
+        assert!(
+            began.elapsed() < Duration::from_millis(100),
+            "{:?}",
+            began.elapsed()
+        );
         fixture.read(1, "again").await;
         sleep(Duration::from_secs(20)).await;
         fixture.block(0).await;
@@ -161,10 +231,21 @@ async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it(
 async fn a_change_that_nobody_ended_is_not_hidden() {
     let fixture = Fixture::new(2).await;
     fixture.read(1, "").await;
-    let change = fixture.nodes[0].0.begin(std::slice::from_ref(&fixture.juliet)).await;
+    let change = fixture.nodes[0]
+        .0
+        .begin(std::slice::from_ref(&fixture.juliet))
+        .await;
     fixture.read(1, "under way").await;
     let jids = vec![Jid::parse("a1@b").expect("an address")];
-    fixture.store.write(Write::Block { owner: fixture.number, jids, limit: 10 }).await.expect("writes");
+    fixture
+        .store
+        .write(Write::Block {
+            owner: fixture.number,
+            jids,
+            limit: 10,
+        })
+        .await
+        .expect("writes");
     drop(change);
     fixture.told.store(1, Ordering::SeqCst);
     for _ in 0..100 {
@@ -179,12 +260,17 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
     for weather in [Weather::Fine, Weather::Away, Weather::Silent] {
         let fixture = Fixture::new(2).await;
         fixture.read(1, "").await;
-        let change = fixture.nodes[0].0.begin(std::slice::from_ref(&fixture.juliet)).await;
+        let change = fixture.nodes[0]
+            .0
+            .begin(std::slice::from_ref(&fixture.juliet))
+            .await;
         // Nobody is kept from remembering any more.
         sleep(Duration::from_secs(90)).await;
         fixture.read(1, "old, and kept").await;
         *fixture.nodes[0].1.weather.lock() = weather;
-        change.end(&Err(StoreError::Unavailable("no answer".to_owned())), &[]).await;
+        change
+            .end(&Err(StoreError::Unavailable("no answer".to_owned())), &[])
+            .await;
         sleep(Duration::from_secs(3)).await;
         *fixture.nodes[0].1.weather.lock() = Weather::Fine;
         for _ in 0..20 {
@@ -192,7 +278,15 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
             fixture.read(1, "not made yet").await;
         }
         let jids = vec![Jid::parse("a1@b").expect("an address")];
-        fixture.store.write(Write::Block { owner: fixture.number, jids, limit: 10 }).await.expect("writes");
+        fixture
+            .store
+            .write(Write::Block {
+                owner: fixture.number,
+                jids,
+                limit: 10,
+            })
+            .await
+            .expect("writes");
         fixture.told.store(1, Ordering::SeqCst);
         for _ in 0..100 {
             fixture.read(1, "made late").await;
@@ -223,7 +317,10 @@ async fn a_cache_that_was_restarted_from_an_old_copy_is_not_believed() {
         sleep(Duration::from_millis(150)).await;
     }
     let (hits, looks) = fixture.hits();
-    assert!(hits + 4 < looks || hits > 10, "it is used again: {hits} of {looks}");
+    assert!(
+        hits + 4 < looks || hits > 10,
+        "it is used again: {hits} of {looks}"
+    );
 }
 
 /// Readers and writers on three nodes, while everything goes wrong that can.

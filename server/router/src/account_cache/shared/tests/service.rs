@@ -72,13 +72,24 @@ impl Service {
             _ => {
                 let version = Token(rand::random());
                 let until = Some(Instant::now() + Duration::from_secs(10));
-                *entry = Entry { version: Some((epoch, version)), until, ..Entry::default() };
+                *entry = Entry {
+                    version: Some((epoch, version)),
+                    until,
+                    ..Entry::default()
+                };
                 Look::Absent(version)
             }
         }
     }
 
-    fn put(&mut self, epoch: Token, key: &str, token: Token, value: Option<Bytes>, lifetime: Duration) {
+    fn put(
+        &mut self,
+        epoch: Token,
+        key: &str,
+        token: Token,
+        value: Option<Bytes>,
+        lifetime: Duration,
+    ) {
         let entry = self.entry(key);
         if entry.version == Some((epoch, token)) && entry.changes.is_empty() {
             entry.value = value.or(entry.value.take());
@@ -173,7 +184,9 @@ impl Cache for Wire {
     ) -> CacheFut<'a, Look> {
         let key = key.to_owned();
         Box::pin(async move {
-            let looked = self.ask(of, move |service| service.look(epoch, &key, known)).await;
+            let looked = self
+                .ask(of, move |service| service.look(epoch, &key, known))
+                .await;
             self.looks.fetch_add(1, Ordering::Relaxed);
             if matches!(looked, Ok(Look::Same | Look::Value(..))) {
                 self.hits.fetch_add(1, Ordering::Relaxed);
@@ -192,10 +205,18 @@ impl Cache for Wire {
         lifetime: Duration,
     ) -> CacheFut<'a, ()> {
         let key = key.to_owned();
-        Box::pin(self.ask(of, move |service| service.put(epoch, &key, token, value, lifetime)))
+        Box::pin(self.ask(of, move |service| {
+            service.put(epoch, &key, token, value, lifetime)
+        }))
     }
 
-    fn begin<'a>(&'a self, of: Identity, key: &'a str, change: Token, life: Duration) -> CacheFut<'a, ()> {
+    fn begin<'a>(
+        &'a self,
+        of: Identity,
+        key: &'a str,
+        change: Token,
+        life: Duration,
+    ) -> CacheFut<'a, ()> {
         let key = key.to_owned();
         Box::pin(self.ask(of, move |service| service.begin(&key, change, life)))
     }
@@ -207,7 +228,9 @@ impl Cache for Wire {
 
     fn clear<'a>(&'a self, of: Identity) -> CacheFut<'a, ()> {
         let forget = |entry: &mut Entry| (entry.version, entry.value) = (None, None);
-        Box::pin(self.ask(of, move |service| service.entries.values_mut().for_each(forget)))
+        Box::pin(self.ask(of, move |service| {
+            service.entries.values_mut().for_each(forget)
+        }))
     }
 
     fn failures<'a>(&'a self, _: &'a Failures, _: Attempt) -> CacheFut<'a, FailureCounts> {
