@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the README's first conversation as written, as an unprivileged user, with go-sendxmpp."""
+"""Runs docs/getting-started/quick-start.md as written, as an unprivileged user, with go-sendxmpp."""
 import re
 import shutil
 import signal
@@ -30,14 +30,15 @@ def main():
     # A background job ignores SIGINT, and its children would inherit that and ignore Ctrl-C.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     work = sandbox.enter(prepare_checkout)
-    guide = sandbox.read_guide("README.md")
+    guide = sandbox.read_guide("docs/getting-started/quick-start.md")
     sandbox.install_binaries(work / "bin")
     sandbox.install_script("cargo", CARGO)
     shell(f"useradd --non-unique --uid {USER} --home-dir {work}/checkout reader; chown -R {USER}:{USER} checkout")
     check_conversation(guide, work / "checkout")
-    guide.skip("Meerkat", "it compiles the project and runs all tests")
-    guide.skip("A real domain", "the test of docs/install/debian.md runs the setup")
     guide.assert_covered()
+    readme = sandbox.read_guide("README.md")
+    readme.skip("Meerkat", "it compiles the project and runs all tests")
+    readme.assert_covered()
 
 
 def prepare_checkout(work):
@@ -49,7 +50,10 @@ def prepare_checkout(work):
 
 
 def check_conversation(guide, checkout):
-    start, register, fetch, listen, write, printed = guide.take("A first conversation")
+    (start,) = guide.take("Start the server")
+    (register,) = guide.take("Create accounts")
+    (fetch,) = guide.take("Chat in a browser")
+    listen, write, printed = guide.take("Chat from the command line")
     user = {"user": USER, "group": USER, "extra_groups": [], "cwd": checkout,
             "env": {**sandbox.ENVIRONMENT, "HOME": str(checkout), "SHELL": "/bin/bash"}}
 
