@@ -1,5 +1,5 @@
 route:
-  # Somebody is told once of what has one cause, and again after four hours.
+  # Send one notification for alerts with a common cause, and repeat it after four hours.
   group_by: [alertname, namespace, job]
   group_wait: 30s
   group_interval: 5m
@@ -7,14 +7,14 @@ route:
   receiver: operators
 
 receivers:
-  # Nobody is told yet: alerts are only shown. https://prometheus.io/docs/alerting/latest/configuration/ has all kinds of
-  # receivers; those for mail and webhooks are
+  # This receiver sends no notifications until you configure it; alerts are only displayed. For all receiver types, see
+  # https://prometheus.io/docs/alerting/latest/configuration/. Examples for email and webhooks:
   #   email_configs: [{ to: ops@example.com, from: alerts@example.com, smarthost: "mail.example.com:587" }]
   #   webhook_configs: [{ url: "https://chat.example.com/hook" }]
   - name: operators
 
 inhibit_rules:
-  # Without a majority nodes are missing too, and there is no chat: the cause is enough.
+  # Loss of quorum implies missing nodes and low traffic, so report only the cause.
   - source_matchers: [alertname = QuorumLost]
     target_matchers: [alertname =~ "NodeMissing|MessagesFew|RegistrationsFew"]
     equal: [namespace, job]

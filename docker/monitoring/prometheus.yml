@@ -9,7 +9,7 @@ alerting:
     - static_configs: [{ targets: ["alertmanager:9093"] }]
 
 scrape_configs:
-  # The names are fixed, so that a node that is gone stays a target, and its alert fires. With fewer nodes, name fewer.
+  # Static targets, so that a failed node stays a target and its alert fires. Remove the nodes that you do not run.
   - job_name: meerkat
     static_configs: [{ targets: ["meerkat-1:9100", "meerkat-2:9100", "meerkat-3:9100"] }]
   - job_name: node

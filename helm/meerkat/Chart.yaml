@@ -1,6 +1,6 @@
 apiVersion: v2
 name: meerkat
-description: An XMPP server, one or several that are one cluster
+description: An XMPP server that runs as a single node or as a cluster
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -4,7 +4,7 @@ replicaCount: 1
 # Keep the pods and their volumes, but run no server in them, as a restore requires (docs/install/kubernetes.md).
 maintenance: false
 
-# The served domains, such as [example.com]; the first is the default. Empty: those of `config`, else localhost.
+# The served domains, such as [example.com]; the first is the default. Empty: the domains in `config`, or localhost.
 hosts: []
 
 # A configuration file, best given with `--set-file config=meerkat.toml`; config/meerkat.toml in the repository lists all keys. It
@@ -15,12 +15,12 @@ mimConfig: ""
 # Accepted and ignored: there is no Erlang VM to configure.
 vmConfig: ""
 
-# The part of the node names before the @.
+# The prefix of each node name, before the @.
 nodeName: meerkat
 # The shared secret that authenticates the nodes. Empty: a random one is generated, and kept by upgrades. Changing it requires a
 # stop of all nodes.
 nodeCookie: ""
-# A Secret that has the cookie under the key `cookie`.
+# A Secret that contains the cookie under the key `cookie`.
 nodeCookieSecret: ""
 
 image:
@@ -44,14 +44,14 @@ certManager:
   # Also include conference.DOMAIN and pubsub.DOMAIN for each of `hosts`, which users of other servers need. Create their DNS
   # records first: an ACME issuer issues nothing if it cannot validate one name.
   serviceDomains: false
-  # Further names for the certificate, such as [xmpp.example.com].
+  # Additional names for the certificate, such as [xmpp.example.com].
   extraNames: []
 
 service:
   lb:
     # Create the LoadBalancer Service NAME-lb, to which clients connect.
     enabled: true
-    # Its ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
+    # The exposed ports: any of 5222 (STARTTLS), 5223 (direct TLS), 5269 and 5270 (federation), 5280 (HTTP) and 5443 (HTTPS).
     ports: [5222]
     # Local preserves the clients' addresses, to which several limits apply. Cluster replaces them with Kubernetes node addresses.
     externalTrafficPolicy: Local
@@ -86,21 +86,21 @@ ingress:
 
 # The bundled PostgreSQL: a single server, for a first cluster and for small ones.
 postgresql:
-  # Deploy it, unless `rdbms` names an external database. With neither, a single node stores everything in SQLite.
+  # Deploy the bundled PostgreSQL, unless `rdbms` names an external database. With neither, a single node stores everything in SQLite.
   enabled: true
-  # Its image. Meerkat is tested with version 15. A newer major version cannot read the data of an older one.
+  # The PostgreSQL image. Meerkat is tested with version 15. A newer major version cannot read the data of an older one.
   image: postgres:15
-  # A Secret that has its password under the key `password`, without a line break. It replaces `rdbms.password`.
+  # A Secret that contains the database password under the key `password`, without a line break. It replaces `rdbms.password`.
   existingSecret: ""
-  # The size of its volume. `helm upgrade` cannot change it.
+  # The size of the database volume. `helm upgrade` cannot change it.
   size: 8Gi
-  # The storage class of its volume. Empty: the default class.
+  # The storage class of the database volume. Empty: the default class.
   storageClass: ""
-  # Its resource requests and limits.
+  # The resource requests and limits of PostgreSQL.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 1Gi }
-  # Its pod's security context. 999 is the user `postgres` of the official image. On OpenShift, set the three IDs to null.
+  # The PostgreSQL pod's security context. 999 is the user `postgres` of the official image. On OpenShift, set the three IDs to null.
   podSecurityContext:
     runAsNonRoot: true
     runAsUser: 999
@@ -119,18 +119,18 @@ rdbms:
   username: meerkat
   # The owner's password. Empty: the bundled PostgreSQL gets a random one. Setting it later does not change it in the database.
   password: ""
-  # A Secret that has the URL of an external PostgreSQL under the key `url`: postgres://USER:PASSWORD@HOST/DATABASE.
+  # A Secret that contains the URL of an external PostgreSQL under the key `url`: postgres://USER:PASSWORD@HOST/DATABASE.
   existingSecret: ""
   tls:
-    # Require TLS and a certificate for the host name.
+    # Require TLS, and verify the certificate and its host name.
     required: false
 
 redis:
   # A Redis that the nodes share, such as rediss://cache.example.com:6379, without its password. Empty: none.
   url: ""
-  # Its password.
+  # The Redis password.
   password: ""
-  # A Secret that has the password under the key `password`.
+  # A Secret that contains the password under the key `password`.
   existingSecret: ""
   # Connect to a Redis Cluster.
   cluster: false
@@ -140,7 +140,7 @@ redis:
     url: ""
     # The Sentinels' password.
     password: ""
-    # A Secret that has the Sentinels' password under the key `password`.
+    # A Secret that contains the Sentinels' password under the key `password`.
     existingSecret: ""
 
 kafka:
@@ -148,7 +148,7 @@ kafka:
   brokers: []
   # Connect with TLS.
   tls: false
-  # A Secret of type kubernetes.io/tls with a client certificate. It needs `kafka.tls`.
+  # A Secret of type kubernetes.io/tls with a client certificate. Requires `kafka.tls`.
   clientCertSecret: ""
   # PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, or AWS_MSK_IAM with the pod's IAM role. Empty: no SASL authentication.
   sasl: ""
@@ -156,7 +156,7 @@ kafka:
   username: ""
   # The SASL password, or the client secret for `kafka.oauth.tokenUrl`.
   password: ""
-  # A Secret that has the password under the key `password`.
+  # A Secret that contains the password under the key `password`.
   existingSecret: ""
   oauth:
     # The OAuth 2.0 token endpoint for OAUTHBEARER, with the client credentials grant.
@@ -180,10 +180,10 @@ s3:
   accessKey: ""
   # The secret key.
   secretKey: ""
-  # A Secret that has both keys under `accessKey` and `secretKey`.
+  # A Secret that contains both keys under `accessKey` and `secretKey`.
   existingSecret: ""
 
-# A Secret whose key `ca.crt` has the CAs of PostgreSQL, Redis, Kafka and S3. Empty: the CAs of the image.
+# A Secret whose key `ca.crt` contains the CAs that verify PostgreSQL, Redis, Kafka and S3. Empty: the image's CAs.
 caSecret: ""
 
 persistence:
@@ -201,7 +201,7 @@ resources:
   requests: { cpu: 500m, memory: 256Mi }
   limits: { memory: 2Gi }
 
-# How long a node may take to hand its clients to the other nodes, and again to stop.
+# The timeout in seconds for draining a node's clients to the other nodes. The same timeout then applies to its shutdown.
 drainSeconds: 20
 
 autoscaling:
@@ -216,13 +216,13 @@ autoscaling:
   # The target memory use, in percent of the request. 0: memory use is ignored.
   targetMemoryUtilizationPercentage: 0
 
-# Further environment variables of the server, with `value` or `valueFrom`. They override the variables that the chart sets.
+# Additional environment variables of the server, with `value` or `valueFrom`. They override the variables that the chart sets.
 extraEnv: []
 # Secrets and ConfigMaps whose keys become environment variables of the server, such as [{secretRef: {name: ldap}}].
 extraEnvFrom: []
-# Further volumes of the server's pods.
+# Additional volumes of the server's pods.
 extraVolumes: []
-# Further mounts of the server's container. They cannot be below /etc/meerkat, which is a read-only volume.
+# Additional mounts of the server's container. They cannot be below /etc/meerkat, which is a read-only volume.
 extraVolumeMounts: []
 
 # The node selector of all pods.
@@ -231,7 +231,7 @@ nodeSelector: {}
 tolerations: []
 # The priority class of all pods.
 priorityClassName: ""
-# Further labels of all pods.
+# Additional labels of all pods.
 podLabels: {}
 # The affinity of the server's pods. They are also spread over zones and Kubernetes nodes where possible.
 affinity: {}
@@ -254,9 +254,9 @@ securityContext:
 serviceAccount:
   # Create a service account. It may read the StatefulSet, so that a stopping node knows whether it will be restarted.
   create: true
-  # Its name. Empty: the release's name, or `default` if none is created.
+  # The service account's name. Empty: the release's name, or `default` if none is created.
   name: ""
-  # Its annotations, such as eks.amazonaws.com/role-arn for IRSA.
+  # The service account's annotations, such as eks.amazonaws.com/role-arn for IRSA.
   annotations: {}
 
 networkPolicy:
@@ -281,7 +281,7 @@ monitoring:
     # The labels by which the sidecar selects it.
     labels: { grafana_dashboard: "1" }
 
-# The web address of the project's repository. Alerts link to docs/operate/runbooks.md below its /blob/main/. Empty: they name the file and section.
+# The URL of the project's repository. Alerts link to URL/blob/main/docs/operate/runbooks.md. Empty: they name the file and section.
 projectUrl: ""
 
 # Replaces the chart's name in the names of all objects.

@@ -1,9 +1,9 @@
-# Alerts on the machines below, from node exporter.
+# Alerts for the host machines, from the node exporter's metrics.
 groups:
   - name: host
     rules:
       - alert: DiskSpaceLow
-        # A disk is one, wherever it is mounted.
+        # One alert per device, even if it has several mount points.
         expr: >-
           min by (instance, device)
           (node_filesystem_avail_bytes{fstype!~"tmpfs|overlay|squashfs|ramfs"} / node_filesystem_size_bytes) < 0.1

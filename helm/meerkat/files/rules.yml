@@ -1,5 +1,5 @@
-# Alerts on Meerkat. `critical` wakes somebody up, `warning` waits until the morning; docs/operate/runbooks.md says what to do.
-# The name of the scrape job contains "meerkat"; jobs and namespaces are told apart, so that each may be a cluster.
+# Alerts for Meerkat. `critical` should page an operator; `warning` can wait for working hours. Each alert has a runbook in
+# docs/operate/runbooks.md. The scrape job's name must contain "meerkat". Each job and namespace is a separate cluster.
 groups:
   - name: meerkat-traffic
     rules:
@@ -8,7 +8,7 @@ groups:
       - record: job:meerkat_registrations:increase3h
         expr: sum by (namespace, job) (increase(meerkat_accounts_created_total[3h]))
 
-      # Both yesterday and last week at this hour, so that neither nights nor weekends are alerts.
+      # Compare with the same time both yesterday and last week, so that nights and weekends trigger no alert.
       - alert: MessagesFew
         expr: >-
           job:meerkat_messages:rate15m < 0.2 * (job:meerkat_messages:rate15m offset 1d > 0.1)
@@ -69,7 +69,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: ACME certificate orders have failed for an hour ({{ $value }} in a row)"
           runbook_url: docs/operate/runbooks.md#acmeordersfailing
-      # Bounds of the whole server only: those of single clients bite every day on a public server.
+      # Server-wide limits only: a public server reaches per-client limits every day.
       - alert: CapacityReached
         expr: >-
           sum by (namespace, job, instance, bound) (increase(meerkat_refusals_total{
@@ -89,7 +89,7 @@ groups:
 
   - name: meerkat-stores
     rules:
-      # A full disk or a damaged database does not pass by itself; a database that is away may only have been restarted.
+      # A full disk or a corrupt database needs an operator at once. An unavailable database may only be restarting.
       - alert: DatabaseInsertFailed
         expr: >-
           sum by (namespace, job, instance, kind)

@@ -1,7 +1,7 @@
 {{/* `helm upgrade --reuse-values` replaces values.yaml with that of the installed chart, so values that were added since then are
      absent. Templates treat an absent value as empty. The values below have other defaults, which are repeated here. */}}
 
-{{/* Non-empty if the defaults are those of an older chart. A single key would not tell: the operator may have set it. */}}
+{{/* Non-empty if the defaults are those of an older chart. One key is not enough to detect that: the operator may have set it. */}}
 {{- define "meerkat.hasOlderDefaults" -}}
 {{- if not (and (hasKey .Values "maintenance") (hasKey .Values "projectUrl") (hasKey .Values "priorityClassName")) }}yes{{ end -}}
 {{- end }}

@@ -16,7 +16,7 @@
 {{- $ca := ternary "/etc/meerkat/tls/ca.crt" "" (ne .Values.caSecret "") -}}
 - { name: MEERKAT_CLUSTER_BY_HOSTNAME, value: "true" }
 - { name: MASTER_ORDINAL, value: "0" }
-# Pods are found by their full names only.
+# Only the fully qualified names of pods resolve in DNS.
 - { name: NODE_TYPE, value: name }
 - { name: NODE_NAME, value: {{ .Values.nodeName | quote }} }
 - { name: CLUSTER_COOKIE_FILE, value: /etc/meerkat/secrets/cookie }
@@ -98,7 +98,7 @@
 - { name: MEERKAT__STORAGE__S3__CA, value: {{ . }} }
 {{- end }}
 {{- else if include "meerkat.database" $ }}
-# No server sees a file on another one's disk.
+# A node cannot serve files from another node's disk.
 - { name: MEERKAT__MODULES__UPLOAD__ENABLED, value: "false" }
 {{- end }}{{ end }}
 {{- if .Values.ingress.enabled }}

@@ -1,12 +1,12 @@
-{{/* The name of everything: the release's, with the chart's where it is not part of it. Forty characters leave room for what
-     Kubernetes and this chart put behind it. */}}
+{{/* The base name of all objects: the release name, followed by the chart name unless it already contains it. The limit of
+     40 characters leaves room for the suffixes that Kubernetes and this chart add. */}}
 {{- define "meerkat.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- $full := ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name) -}}
 {{- default $full .Values.fullnameOverride | trunc 40 | trimSuffix "-" -}}
 {{- end }}
 
-{{/* Labels that never change, by which services and controllers find their pods: (list ROOT COMPONENT). */}}
+{{/* Immutable labels that Services and controllers use to select their pods: (list ROOT COMPONENT). */}}
 {{- define "meerkat.selector" -}}
 {{- $root := index . 0 -}}
 app.kubernetes.io/name: {{ default $root.Chart.Name $root.Values.nameOverride | trunc 63 | trimSuffix "-" }}

@@ -6,7 +6,7 @@
 {{- dig "data" (index . 2) "" (lookup "v1" "Secret" (index . 0).Release.Namespace (index . 1)) | b64dec -}}
 {{- end }}
 
-{{/* The Secret that has the cookie of the installed nodes. */}}
+{{/* The Secret that contains the cookie of the installed nodes. */}}
 {{- define "meerkat.installedCookieSecret" -}}
 {{- $secret := include "meerkat.fullname" . -}}
 {{- range dig "spec" "template" "spec" "volumes" list (lookup "apps/v1" "StatefulSet" .Release.Namespace $secret) -}}
@@ -19,7 +19,7 @@
 {{- $secret -}}
 {{- end }}
 
-{{/* The Secret that has the password of the installed bundled PostgreSQL. */}}
+{{/* The Secret that contains the password of the installed bundled PostgreSQL. */}}
 {{- define "meerkat.installedPasswordSecret" -}}
 {{- $secret := printf "%s-postgresql" (include "meerkat.fullname" .) -}}
 {{- range dig "spec" "template" "spec" "volumes" list (lookup "apps/v1" "StatefulSet" .Release.Namespace $secret) -}}
@@ -35,8 +35,8 @@
 {{- if and $one $other (ne $one $other) }}yes{{ end -}}
 {{- end }}
 
-{{/* An error if nodes with the old and the new cookie would run together: they refuse each other, and the rollout never ends. */}}
-{{- define "meerkat.cookieFault" -}}
+{{/* An error if nodes with the old and the new cookie would run together: they refuse each other, and the rollout hangs. */}}
+{{- define "meerkat.cookieError" -}}
 {{- $given := .Values.nodeCookie -}}
 {{- with .Values.nodeCookieSecret }}{{ $given = include "meerkat.storedSecret" (list $ . "cookie") }}{{ end -}}
 {{- $installed := include "meerkat.storedSecret" (list . (include "meerkat.installedCookieSecret" .) "cookie") -}}
@@ -54,7 +54,7 @@
 
 {{/* An error if the nodes would get a password that the bundled PostgreSQL does not accept. It reads its Secret only when it
      initializes an empty volume. */}}
-{{- define "meerkat.passwordFault" -}}
+{{- define "meerkat.passwordError" -}}
 {{- if eq (include "meerkat.database" .) "bundled" -}}
 {{- $name := printf "%s-postgresql" (include "meerkat.fullname" .) -}}
 {{- $existing := .Values.postgresql.existingSecret -}}

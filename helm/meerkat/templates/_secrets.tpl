@@ -9,14 +9,14 @@
 {{- get $root.Values $cached -}}
 {{- end }}
 
-{{/* Which database the servers use: "bundled", "external", or nothing for SQLite. */}}
+{{/* The database that the nodes use: "bundled", "external", or nothing for SQLite. */}}
 {{- define "meerkat.database" -}}
 {{- if or .Values.rdbms.host .Values.rdbms.existingSecret -}}external
 {{- else if .Values.postgresql.enabled -}}bundled
 {{- end -}}
 {{- end }}
 
-{{/* An external one always has `rdbms.password`. */}}
+{{/* The database password. For an external database, it is always `rdbms.password`. */}}
 {{- define "meerkat.databasePassword" -}}
 {{- include "meerkat.keptSecret" (list . (include "meerkat.installedPasswordSecret" .) "password" .Values.rdbms.password) -}}
 {{- end }}
@@ -26,7 +26,7 @@
 {{- if eq (include "meerkat.database" .) "bundled" }}{{ .Values.postgresql.existingSecret | default "" }}{{ end -}}
 {{- end }}
 
-{{/* `urlquery` writes a space as +, which only a query takes for one. */}}
+{{/* The database URL. `urlquery` encodes a space as +, which is valid only in a query string, so + is replaced with %20. */}}
 {{- define "meerkat.databaseUrl" -}}
 {{- $host := default (printf "%s-postgresql" (include "meerkat.fullname" .)) .Values.rdbms.host -}}
 {{- $login := .Values.rdbms.username | urlquery -}}
@@ -39,7 +39,7 @@ postgres://{{ replace "+" "%20" $login }}@{{ $host }}/{{ .Values.rdbms.database 
 {{- end -}}
 {{- end }}
 
-{{/* The release's own Secret, without what others have. */}}
+{{/* The data of the release's own Secret. It omits values that come from existing Secrets. */}}
 {{- define "meerkat.secretData" -}}
 {{- with .Values.config | default .Values.mimConfig }}
 meerkat.toml: {{ tpl . $ | b64enc | quote }}
@@ -65,7 +65,7 @@ s3-secret-key: {{ .secretKey | b64enc | quote }}
 {{- end }}{{ end }}
 {{- end }}
 
-{{/* Everything that the servers read from files, from this Secret and from those that were named, in one folder. */}}
+{{/* The sources of the projected volume: all files that the nodes read, from the release's Secret and from existing Secrets. */}}
 {{- define "meerkat.files" -}}
 - secret:
     name: {{ include "meerkat.fullname" . }}

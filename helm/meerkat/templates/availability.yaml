@@ -5,7 +5,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
 spec:
-  # Of three voters or more, a majority is left when one is away.
+  # With three or more voters, the cluster keeps its quorum while one is unavailable.
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
@@ -29,7 +29,7 @@ spec:
     {{- end }}
     {{- end }}
   behavior:
-    # One server after the other leaves the cluster: the next when the one before has drained and stopped.
+    # Remove one node at a time, after the previous one has drained and stopped.
     scaleDown:
       policies: [{ type: Pods, value: 1, periodSeconds: {{ add (mul 2 $.Values.drainSeconds) 25 }} }]
 {{- end }}{{ end }}

@@ -1,6 +1,6 @@
 {{- if .Values.ingress.enabled }}
 {{- $name := printf "%s-http" (include "meerkat.fullname" .) -}}
-# The headless service has servers that are not ready, too.
+# The Ingress needs its own Service, because the headless Service includes nodes that are not ready.
 apiVersion: v1
 kind: Service
 metadata:

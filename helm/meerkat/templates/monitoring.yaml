@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels: {{- include "meerkat.selector" (list $ "server") | nindent 6 }}
   endpoints:
-    # Only the headless service has this port. Alert rules know the servers' jobs by the word meerkat.
+    # Only the headless Service has this port. The alert rules match jobs whose name contains "meerkat".
     - port: metrics
       relabelings: [{ targetLabel: job, replacement: meerkat/{{ $name }} }]
 {{- end }}{{ end }}

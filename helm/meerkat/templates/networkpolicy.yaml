@@ -8,10 +8,10 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
-  # Egress stays open: nodes connect to other XMPP servers, to their stores, and to the cloud's credential services.
+  # Egress stays open: nodes connect to other XMPP servers, to their backends, and to the cloud's credential services.
   policyTypes: [Ingress]
   ingress:
-    # Clients and other servers come from anywhere.
+    # Clients and federated servers may connect from any address.
     - ports: [{ port: c2s }, { port: c2s-tls }, { port: s2s }, { port: s2s-tls }, { port: http }, { port: https }]
     - ports: [{ port: metrics }]
       from: [{ namespaceSelector: {} }]
@@ -29,7 +29,7 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "meerkat.selector" (list . "postgresql") | nindent 6 }}
-  # It has nobody to speak to.
+  # PostgreSQL needs no outgoing connections.
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{ port: postgresql }]

@@ -6,7 +6,7 @@ kind: Secret
 metadata:
   name: {{ $name }}
   labels: {{- include "meerkat.labels" (list . "postgresql") | nindent 4 }}
-  # The volume outlives the release, and wants this password when the release is installed again.
+  # The volume outlives the release, and a reinstalled release needs this password for it.
   annotations: { helm.sh/resource-policy: keep }
 data:
   password: {{ include "meerkat.databasePassword" . | b64enc | quote }}
@@ -51,17 +51,17 @@ spec:
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
-      # The servers make their tables themselves, each release its own.
+      # No schema is loaded here: the nodes create the tables for their version.
       containers:
         - name: postgresql
           image: {{ .Values.postgresql.image }}
-          # Each server has up to a dozen connections. Parallel queries may need more shared memory than a container has.
+          # Each node opens up to a dozen connections. Parallel queries may need more shared memory than a container has.
           args: [-c, max_connections=300, -c, max_parallel_workers_per_gather=0]
           env:
             - { name: POSTGRES_USER, value: {{ .Values.rdbms.username | quote }} }
             - { name: POSTGRES_DB, value: {{ .Values.rdbms.database | quote }} }
             - { name: POSTGRES_PASSWORD_FILE, value: /run/secrets/postgresql/password }
-            # A folder in the volume, whose own may have a lost+found.
+            # A subdirectory, because the root of the volume may contain lost+found.
             - { name: PGDATA, value: /data/pgdata }
           ports:
             - { name: postgresql, containerPort: 5432 }

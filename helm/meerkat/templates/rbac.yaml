@@ -16,7 +16,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
 rules:
-  # A server that stops asks how many are wanted: it leaves the cluster only when it will not come back.
+  # A stopping node reads the replica count, and leaves the cluster only if it will not be restarted.
   - apiGroups: [apps]
     resources: [statefulsets]
     resourceNames: [{{ $name }}]

@@ -6,7 +6,7 @@ metadata:
   labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
 spec:
   clusterIP: None
-  # Servers look for each other before any of them is ready.
+  # Nodes must discover each other before any of them is ready.
   publishNotReadyAddresses: true
   selector: {{- include "meerkat.selector" (list . "server") | nindent 4 }}
   ports:

@@ -6,7 +6,7 @@ metadata:
   labels: {{- include "meerkat.labels" (list . "server") | nindent 4 }}
   {{- $replicas := include "meerkat.replicas" . }}
   {{- if not $replicas }}
-  # Tells the next upgrade that this revision has no `replicas`.
+  # Records for the next upgrade that this revision has no `replicas`.
   annotations: { meerkat/replicas: autoscaler }
   {{- end }}
 spec:
@@ -14,23 +14,23 @@ spec:
   {{- with $replicas }}
   replicas: {{ . }}
   {{- end }}
-  # After an outage a majority has to start together: the first is ready only when others are there.
+  # After an outage, pods must start together, because no node becomes ready without a quorum.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "meerkat.selector" (list . "server") | nindent 6 }}
   template:
     metadata:
-      # Nothing here says a version: servers restart for another image or configuration, and not for another chart.
+      # No version label: pods restart for a new image or configuration, but not for a new chart version.
       labels: {{- include "meerkat.podLabels" (list . "server") | nindent 8 }}
       annotations:
-        # A changed configuration or password restarts the servers. The random cookie in it keeps passwords from being guessed.
+        # A changed configuration or password restarts the nodes. The random cookie salts the checksum against password guessing.
         checksum/secret: {{ include "meerkat.secretData" . | sha256sum }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ include "meerkat.serviceAccount" . }}
-      # The token is for `preStop`, which asks whether this server is wanted again.
+      # `preStop` uses the token to check whether this node will be restarted.
       automountServiceAccountToken: true
-      # Time to drain, and to stop.
+      # Long enough to drain and then to shut down.
       terminationGracePeriodSeconds: {{ add (mul 2 .Values.drainSeconds) 25 }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.priorityClassName }}
@@ -114,7 +114,7 @@ spec:
   volumeClaimTemplates:
     - metadata:
         name: data
-        # An upgrade cannot change these, so nothing here says a version.
+        # An upgrade cannot change these labels, so they contain no version.
         labels: {{- include "meerkat.selector" (list $ "server") | nindent 10 }}
       spec:
         accessModes: {{- toYaml .accessModes | nindent 10 }}
