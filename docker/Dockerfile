@@ -1,4 +1,4 @@
-# The image of Meerkat: `docker build -f docker/Dockerfile -t meerkat .` in the repository's root, with BuildKit.
+# The Meerkat image. Build it with BuildKit in the repository's root: `docker build -f docker/Dockerfile -t meerkat .`
 # docs/install/docker.md lists the build arguments.
 ARG RUST=rust:1.95.0-slim-bookworm@sha256:d7482085ff5b415f84dba5647ae71606650bdef00db7aeb69f4b3d170c3e4082
 ARG DEBIAN=debian:bookworm-20261104-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
@@ -7,14 +7,14 @@ ARG BINARIES=compiled
 # The stage `meerkat`, or an image in a registry. See the last line.
 ARG IMAGE=meerkat
 
-# Compilers run on the building machine, for whatever architecture: under emulation it would take hours.
+# Cross-compile on the build platform: a build under emulation would take hours.
 FROM --platform=$BUILDPLATFORM ${RUST} AS dependencies
 ARG TARGETARCH
 COPY docker/toolchain /usr/local/bin/
 RUN toolchain "$TARGETARCH"
 WORKDIR /src
 COPY Cargo.toml Cargo.lock ./
-# How SQLite is compiled.
+# SQLite's compile options.
 COPY .cargo .cargo
 COPY xmpp-core/Cargo.toml xmpp-core/
 COPY cluster/Cargo.toml cluster/
@@ -31,13 +31,13 @@ COPY server/telemetry/Cargo.toml server/telemetry/
 COPY server/transport/Cargo.toml server/transport/
 COPY tests/Cargo.toml tests/
 COPY tests/load/Cargo.toml tests/load/
-# Other people's crates are compiled for empty packages of ours, so that this layer changes only with Cargo's files.
+# Compile the dependencies against empty workspace crates, so that this layer changes only with Cargo's files.
 RUN for package in xmpp-core cluster server server/*/ tests tests/load; do \
       mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d' $package/Cargo.toml || exit; \
     done && mkdir server/src/bin && echo 'fn main() {}' >server/src/bin/meerkat.rs
 ARG FEATURES=full
 ENV CARGO_PROFILE_DIST_DEBUG=false CARGO_PROFILE_DIST_STRIP=symbols
-# The secret `ca` is for networks whose proxy has an authority of its own.
+# The secret `ca` is for networks whose proxy uses a private CA.
 RUN --mount=type=secret,id=ca \
     if [ -e /run/secrets/ca ]; then export CARGO_HTTP_CAINFO=/run/secrets/ca; fi && \
     cargo build --locked --profile dist -p server --no-default-features --features "$FEATURES"
@@ -46,9 +46,9 @@ FROM dependencies AS compiler
 COPY xmpp-core xmpp-core
 COPY cluster cluster
 COPY server server
-# Declared in this stage, so that another value keeps the layer of the dependencies.
+# Declared in this stage, so that a change does not invalidate the dependency layer.
 ARG MEERKAT_PROJECT_URL=""
-# Cargo goes by times, and the copied sources are older than the empty packages that it has compiled.
+# Cargo compares modification times, and the copied sources are older than the empty crates that it compiled.
 RUN touch ./*/src/lib.rs server/*/src/lib.rs server/src/bin/*.rs && \
     cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \
     mkdir /out && cp target/*/dist/meerkat target/*/dist/meerkatctl /out/
@@ -93,14 +93,14 @@ COPY --from=binaries / /usr/local/bin/
 ENV PATH=/usr/local/bin:/usr/bin \
     MEERKAT_DATA=/var/lib/meerkat \
     MEERKAT_CLUSTER_BY_HOSTNAME=true
-# By number, so that Kubernetes can tell that it is not root.
+# Numeric IDs, so that Kubernetes can verify that the user is not root.
 USER 1000:1000
 WORKDIR /var/lib/meerkat
 VOLUME ["/var/lib/meerkat", "/var/log/meerkat", "/member"]
 EXPOSE 80 5222 5223 5269 5270 5280 5443 4369 9100
-# Healthy means ready: one of its cluster, with its database, and taking clients.
+# Healthy means ready: the node is a cluster member, reaches its database, and accepts clients.
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["meerkatctl", "started", "--timeout", "8"]
-# It reaps what `docker exec` leaves behind, and hands signals on.
+# tini reaps the processes that `docker exec` leaves behind, and forwards signals.
 ENTRYPOINT ["/usr/bin/tini", "--"]
 CMD ["meerkat"]
 

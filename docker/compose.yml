@@ -88,13 +88,13 @@ services:
     volumes:
       - ${DATA_DIR:-}/postgres:/var/lib/postgresql/data:z
       - ../priv/pgsql.sql:/docker-entrypoint-initdb.d/pgsql.sql:ro,z
-    # By address: while the database is made, it answers on its socket only.
+    # Check over TCP: during initialization, PostgreSQL listens only on its Unix socket.
     healthcheck: { test: [CMD, pg_isready, -h, 127.0.0.1, -U, meerkat], interval: 2s, timeout: 5s, retries: 60 }
     shm_size: 256m
   redis:
     <<: *service
     image: ${REDIS_IMAGE:-redis:7}
-    # A cache: what is not used for long goes, and nothing is written to a disk.
+    # A cache: evict the least recently used keys, and persist nothing.
     command: [redis-server, --requirepass, "${REDIS_PASSWORD:-}", --save, "", --maxmemory, 256mb, --maxmemory-policy, allkeys-lru]
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:16379:6379"]
     healthcheck: { test: [CMD-SHELL, "redis-cli ping | grep -q ."], interval: 2s, timeout: 5s, retries: 30 }
@@ -112,7 +112,7 @@ services:
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
       KAFKA_LISTENERS: INTERNAL://:9092,CONTROLLER://:9093,EXTERNAL://:19094
-      # The second address is for programs of this machine.
+      # The second address is for clients on the host.
       KAFKA_ADVERTISED_LISTENERS: INTERNAL://kafka:9092,EXTERNAL://localhost:19094
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTERNAL:PLAINTEXT
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
