@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat, instance: "meerkat-1:9100" }
             exp_annotations:
-              summary: "meerkat-1:9100 does not answer"
+              summary: "meerkat-1:9100 is unreachable"
               runbook_url: docs/operate/runbooks.md#instancedown
 
   - name: no majority for a minute, in one of two clusters; a node that does not come back
@@ -34,7 +34,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
-              summary: "meerkat: nodes without a majority, where nobody can log in"
+              summary: "meerkat: some nodes have lost quorum and refuse logins"
               runbook_url: docs/operate/runbooks.md#quorumlost
       - { eval_time: 11m, alertname: NodeMissing }
       - eval_time: 13m
@@ -56,7 +56,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, certificate: a.crt }
             exp_annotations:
-              summary: "a.crt on a ends in 12d 23h 59m 0s"
+              summary: "a.crt on a expires in 12d 23h 59m 0s"
               runbook_url: docs/operate/runbooks.md#certificateexpiressoon
 
   - name: certificates alert in the last sixth of their lifetime, and not before the last 30 days
@@ -81,11 +81,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: b, certificate: short }
             exp_annotations:
-              summary: "short on b ends in 11h 59m 0s"
+              summary: "short on b expires in 11h 59m 0s"
               runbook_url: docs/operate/runbooks.md#certificateexpiressoon
           - exp_labels: { severity: warning, instance: b, certificate: usual }
             exp_annotations:
-              summary: "usual on b ends in 14d 11h 59m 0s"
+              summary: "usual on b expires in 14d 11h 59m 0s"
               runbook_url: docs/operate/runbooks.md#certificateexpiressoon
 
   - name: ACME orders that fail for an hour alert once per cluster; a failure that a retry fixes does not
@@ -131,7 +131,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat, instance: a }
             exp_annotations:
-              summary: "a has 81% of the files open that it may"
+              summary: "a has 81% of its open-file limit in use"
               runbook_url: docs/operate/runbooks.md#openfileshigh
 
   - name: a full disk is told at once, a database that was away for a moment is not
@@ -147,7 +147,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat, instance: a, kind: full }
             exp_annotations: &full
-              summary: "a cannot use its database (full): senders are told to wait"
+              summary: "a cannot use its database (full): senders get temporary errors"
               runbook_url: docs/operate/runbooks.md#databaseinsertfailed
       - { eval_time: 9m, alertname: DatabaseInsertFailed }
       - eval_time: 13m
@@ -155,7 +155,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat, instance: c, kind: unavailable }
             exp_annotations:
-              summary: "c cannot use its database (unavailable): senders are told to wait"
+              summary: "c cannot use its database (unavailable): senders get temporary errors"
               runbook_url: docs/operate/runbooks.md#databaseinsertfailed
 
   - name: Kafka does not take events
@@ -179,7 +179,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
-              summary: "meerkat: the outbox is full; events are thrown away, or senders told to wait"
+              summary: "meerkat: the outbox is full; events are dropped, or senders get temporary errors"
               runbook_url: docs/operate/runbooks.md#outboxfull
       - { eval_time: 5m, alertname: EventsDropped }
       - eval_time: 7m
@@ -187,7 +187,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: meerkat }
             exp_annotations:
-              summary: "meerkat: 40 events were thrown away"
+              summary: "meerkat: 40 events were dropped"
               runbook_url: docs/operate/runbooks.md#eventsdropped
 
   - name: a key for push that has ended
@@ -201,7 +201,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
-              summary: "meerkat: push services refuse wake-ups"
+              summary: "meerkat: push services reject notifications"
               runbook_url: docs/operate/runbooks.md#pushrefused
 
   - name: a disk that fills up, and is mounted twice

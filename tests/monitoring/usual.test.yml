@@ -19,12 +19,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
-              summary: "meerkat: 1 messages a second, less than a fifth of what is usual"
+              summary: "meerkat: 1 messages per second, less than a fifth of the usual rate"
               runbook_url: docs/operate/runbooks.md#messagesfew
       - eval_time: 8d5h
         alertname: RegistrationsFew
         exp_alerts:
           - exp_labels: { severity: warning, job: meerkat }
             exp_annotations:
-              summary: "meerkat: 18 accounts made in three hours, less than a fifth of what is usual"
+              summary: "meerkat: 18 accounts created in three hours, less than a fifth of the usual number"
               runbook_url: docs/operate/runbooks.md#registrationsfew

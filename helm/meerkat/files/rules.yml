@@ -16,7 +16,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: {{ $value | humanize }} messages a second, less than a fifth of what is usual"
+          summary: "{{ $labels.job }}: {{ $value | humanize }} messages per second, less than a fifth of the usual rate"
           runbook_url: docs/operate/runbooks.md#messagesfew
       - alert: RegistrationsFew
         expr: >-
@@ -25,7 +25,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: {{ $value | humanize }} accounts made in three hours, less than a fifth of what is usual"
+          summary: "{{ $labels.job }}: {{ $value | humanize }} accounts created in three hours, less than a fifth of the usual number"
           runbook_url: docs/operate/runbooks.md#registrationsfew
 
   - name: meerkat-servers
@@ -35,14 +35,14 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is unreachable"
           runbook_url: docs/operate/runbooks.md#instancedown
       - alert: QuorumLost
         expr: min by (namespace, job) (meerkat_cluster_quorum) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }}: nodes without a majority, where nobody can log in"
+          summary: "{{ $labels.job }}: some nodes have lost quorum and refuse logins"
           runbook_url: docs/operate/runbooks.md#quorumlost
       - alert: NodeMissing
         expr: max by (namespace, job) (meerkat_cluster_nodes - meerkat_cluster_nodes_up) > 0
@@ -59,7 +59,7 @@ groups:
           or (meerkat_certificate_expiry_timestamp_seconds - time() < 14 * 86400 unless meerkat_certificate_lifetime_seconds)
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.certificate }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.certificate }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: docs/operate/runbooks.md#certificateexpiressoon
       # A single failure is often a transient error at the CA, and the next attempt succeeds.
       - alert: AcmeOrdersFailing
@@ -84,7 +84,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files open that it may"
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its open-file limit in use"
           runbook_url: docs/operate/runbooks.md#openfileshigh
 
   - name: meerkat-stores
@@ -96,7 +96,7 @@ groups:
           (increase(meerkat_store_failures_total{kind=~"full|damaged"}[5m])) > 0
         labels: { severity: critical }
         annotations: &failed
-          summary: "{{ $labels.instance }} cannot use its database ({{ $labels.kind }}): senders are told to wait"
+          summary: "{{ $labels.instance }} cannot use its database ({{ $labels.kind }}): senders get temporary errors"
           runbook_url: docs/operate/runbooks.md#databaseinsertfailed
       - alert: DatabaseInsertFailed
         expr: >-
@@ -116,17 +116,17 @@ groups:
         expr: max by (namespace, job) (meerkat_outbox_full) == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }}: the outbox is full; events are thrown away, or senders told to wait"
+          summary: "{{ $labels.job }}: the outbox is full; events are dropped, or senders get temporary errors"
           runbook_url: docs/operate/runbooks.md#outboxfull
       - alert: EventsDropped
         expr: sum by (namespace, job) (increase(meerkat_outbox_dropped_total[5m])) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }}: {{ $value | humanize }} events were thrown away"
+          summary: "{{ $labels.job }}: {{ $value | humanize }} events were dropped"
           runbook_url: docs/operate/runbooks.md#eventsdropped
       - alert: PushRefused
         expr: sum by (namespace, job) (increase(meerkat_push_wake_ups_total{result="refused"}[10m])) > 20
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }}: push services refuse wake-ups"
+          summary: "{{ $labels.job }}: push services reject notifications"
           runbook_url: docs/operate/runbooks.md#pushrefused
