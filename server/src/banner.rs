@@ -1,4 +1,4 @@
-//! What a person is told who has just started the server: what it serves, where, and what to do next.
+//! The start-up banner: the hosted domains, the listeners, and the next steps for a new operator.
 
 use std::ffi::OsString;
 use std::fmt::Write;
@@ -12,7 +12,7 @@ use meerkat_net::tls::Source;
 use crate::admin::SOCKET_NAME;
 use crate::node::{Listening, Node};
 
-/// The lines, each with its line break.
+/// Returns the banner text, including its final line break.
 pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     let config = node.config();
     let hosts: Vec<&str> = config
@@ -34,7 +34,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     for (address, mode) in &listening.c2s {
         let _ = writeln!(text, "  clients   {} ({})", place(address), how(*mode));
     }
-    // No other server can find `localhost`.
+    // `localhost` cannot federate.
     let is_local = hosts == ["localhost"];
     if !listening.s2s.is_empty() && !is_local {
         let places: Vec<String> = listening
@@ -95,7 +95,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     {
         let _ = writeln!(
             text,
-            "  TLS       {}, signed by the server itself",
+            "  TLS       {}, self-signed",
             absolute(&own.file).display()
         );
     }
@@ -116,10 +116,10 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         let _ = writeln!(text, "  WARNING   {ignored}");
     }
     if cfg!(debug_assertions) {
-        // Whoever measures it, or runs it for others, wants to know.
+        // A debug build is unsuitable for benchmarks and production.
         let _ = writeln!(
             text,
-            "  build     for trying it: `cargo build --profile dist` makes a much faster one"
+            "  build     debug, for testing only: `cargo build --profile dist` is much faster"
         );
     }
     let tool = Tool::find(
@@ -128,7 +128,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         std::env::current_dir().ok(),
     );
     let command = tool.command(socket, &meerkat_config::environment());
-    let _ = writeln!(text, "Make an account; this asks for a password:");
+    let _ = writeln!(text, "Create an account (you will be prompted for a password):");
     let _ = writeln!(
         text,
         "  {command} account registerUser --domain {domain} --username juliet"
@@ -151,7 +151,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
     text
 }
 
-/// Where it listens, in words.
+/// Describes a listening address.
 pub fn place(address: &SocketAddr) -> String {
     match address.ip() {
         IpAddr::V6(ip) if ip.is_unspecified() => format!("port {}", address.port()),
@@ -160,7 +160,7 @@ pub fn place(address: &SocketAddr) -> String {
     }
 }
 
-/// Where it is reached on this machine.
+/// Returns the address at which a listener is reachable from this machine.
 pub fn reached(address: &SocketAddr) -> String {
     match address.ip().is_unspecified() {
         true => format!("localhost:{}", address.port()),
@@ -168,7 +168,7 @@ pub fn reached(address: &SocketAddr) -> String {
     }
 }
 
-/// The beginning of its URLs on this machine.
+/// Returns the base URL of an HTTP listener on this machine.
 pub fn url(address: &SocketAddr, tls: HttpTls) -> String {
     let scheme = if tls == HttpTls::Direct {
         "https"
@@ -182,20 +182,20 @@ fn absolute(path: &Path) -> PathBuf {
     std::path::absolute(path).unwrap_or_else(|_| path.to_owned())
 }
 
-/// When TLS begins, in words.
+/// Describes a TLS mode.
 pub fn how(mode: TlsMode) -> &'static str {
     match mode {
         TlsMode::Starttls => "STARTTLS",
-        TlsMode::StarttlsOptional => "STARTTLS, or no TLS at all",
-        TlsMode::Direct => "TLS from the first byte",
+        TlsMode::StarttlsOptional => "STARTTLS optional",
+        TlsMode::Direct => "direct TLS",
         TlsMode::None => "no TLS",
     }
 }
 
-/// How `meerkatctl` is called from where this server was started.
+/// The command that runs `meerkatctl` from this server's working directory.
 struct Tool {
     program: String,
-    /// Does it work in this folder only?
+    /// Whether the command works only in this directory.
     only_here: bool,
 }
 
@@ -216,7 +216,7 @@ impl Tool {
                 .find(|(key, _)| key == name)
                 .map(|(_, value)| value)
         };
-        // Under `cargo run` only the server was built; what else is there may be of yesterday.
+        // `cargo run` builds only the server, so a `meerkatctl` binary next to it may be stale.
         if variable("CARGO").is_some() && variable("CARGO_MANIFEST_DIR").is_some() {
             let profile = if folder.ends_with("release") {
                 "--release "
@@ -249,8 +249,9 @@ impl Tool {
         }
     }
 
-    /// With the socket, unless the tool finds it by itself in another terminal: where none of the
-    /// variables of this one are set, and, if it works in this folder only, there.
+    /// Returns the command, with `--socket` unless `meerkatctl` would find the socket from another
+    /// terminal. That terminal is assumed to have no `MEERKAT*` variables and, if `only_here` is
+    /// set, the same working directory.
     fn command(&self, socket: &Path, environment: &[(OsString, OsString)]) -> String {
         let others: Vec<(OsString, OsString)> = environment
             .iter()
@@ -268,7 +269,7 @@ impl Tool {
     }
 }
 
-/// For a shell.
+/// Quotes a path for a shell, if necessary.
 fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let plain = |c: char| c.is_ascii_alphanumeric() || "/._-+:@%,=".contains(c);
@@ -290,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn the_tool_is_called_as_it_can_be() {
+    fn meerkatctl_command_matches_the_installation() {
         let folder = tempfile::tempdir().unwrap();
         let bin = folder.path().join("target/release");
         std::fs::create_dir_all(&bin).unwrap();
@@ -326,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn the_socket_is_named_where_it_would_not_be_found() {
+    fn socket_option_is_added_when_the_default_would_not_match() {
         let anywhere = Tool {
             program: "meerkatctl".to_owned(),
             only_here: false,
@@ -336,7 +337,7 @@ mod tests {
             anywhere.command(Path::new("/srv/my data/ctl.sock"), &[]),
             named
         );
-        // Where the tool looks without being told, and that from any folder only if it is absolute.
+        // The default socket is found from any directory only if its path is absolute.
         let usual = meerkat_config::data_dir(None, &[], &Config::default()).join(SOCKET_NAME);
         assert_eq!(
             anywhere.command(&usual, &[]) == "meerkatctl",
@@ -347,7 +348,7 @@ mod tests {
             only_here: true,
         };
         assert_eq!(here.command(&usual, &[]), "./meerkatctl");
-        // What names it here may not be set in the other terminal.
+        // The variable that sets the path here may be unset in the other terminal.
         let data = environment(&[("MEERKAT_DATA", "/srv/data")]);
         assert_eq!(
             here.command(Path::new("/srv/data/ctl.sock"), &data),

@@ -1,12 +1,14 @@
-//! Keeps offline commands out of the data directory of a server that is starting, and has no control socket yet.
+//! Locks offline commands out of the data directory of a server that is starting and has no control
+//! socket yet.
 //!
-//! The lock is on the directory itself. Where a file system has no locks, the check of the control socket remains.
+//! The lock is on the directory itself. On a file system without locks, only the control socket
+//! check applies.
 
 use std::fmt;
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 
-/// Released when it is dropped, or when the process exits or re-executes.
+/// A lock on the data directory. It is released on drop, or when the process exits or re-executes.
 #[must_use]
 pub struct DataLock {
     _directory: Option<File>,
@@ -16,7 +18,8 @@ pub struct DataLock {
 pub struct InUse(PathBuf);
 
 impl DataLock {
-    /// Waits for an offline command to finish. The store and the ports keep a second server out, with better errors.
+    /// Takes a shared lock, waiting for any offline command to finish. A second server is rejected
+    /// by the store and the ports, which give better errors.
     pub fn for_server(data_dir: &Path) -> DataLock {
         DataLock {
             _directory: File::open(data_dir)

@@ -1,9 +1,8 @@
-//! The operator's commands: what `meerkatctl` may ask of a running server, and what the server answers.
+//! Admin commands: the requests that `meerkatctl` sends to a running server, and their handlers.
 //!
-//! A command is a value of [`Command`]: its names and arguments are written once, as the words of the
-//! command line and as those of the control socket. One file per category says what its commands do;
-//! `protocol.rs` is what passes through the socket, `socket.rs` and `connection.rs` are the socket itself.
-//! The other side is `ctl`.
+//! A [`Command`] defines its names and arguments once, for both the command line and the control
+//! socket. `commands` has one file per category. `socket/protocol.rs` defines the wire format, and
+//! `socket/mod.rs` and `socket/connection.rs` implement the socket. The client side is in `ctl`.
 
 mod ad_hoc;
 pub mod commands;
@@ -26,38 +25,38 @@ use socket::ControlSocket;
 use socket::connection::Output;
 use socket::protocol::Refusal;
 
-/// The control socket's name in the data folder.
+/// File name of the control socket in the data directory.
 pub const SOCKET_NAME: &str = "ctl.sock";
 
-/// Connections to the control socket at one time; one more is told to try again.
+/// Maximum number of concurrent control connections. Further connections get a `busy` error.
 const CONNECTIONS: usize = 32;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum Command {
-    /// Accounts: make, change, check, list, ban, remove, import, export
+    /// Accounts: create, change, check, list, ban, remove, import, export
     #[command(subcommand)]
     Account(commands::account::AccountCommand),
-    /// Sessions: list, count, end
+    /// Sessions: list, count, kick
     #[command(subcommand)]
     Session(commands::session::SessionCommand),
     /// Devices of an account: list, revoke
     #[command(subcommand)]
     Device(commands::device::DeviceCommand),
-    /// Invitations to make an account: create, list, revoke
+    /// Account invitations: create, list, revoke
     #[command(subcommand)]
     Invite(commands::invite::InviteCommand),
     /// Spam and abuse reports from users: list, delete
     #[command(subcommand)]
     Report(commands::report::ReportCommand),
-    /// Contacts of an account: list, add, delete
+    /// Rosters: list, add and delete contacts
     #[command(subcommand)]
     Roster(commands::roster::RosterCommand),
-    /// Archives of messages: look over, count, purge
+    /// Message archives (MAM): verify, count, purge
     #[command(subcommand)]
     Mam(commands::mam::MamCommand),
-    /// Rooms: make, configure, list, invite, kick, destroy
+    /// MUC rooms: create, configure, list, invite, kick, destroy
     #[command(subcommand)]
     Muc(commands::muc::MucCommand),
     /// PubSub nodes of accounts and of the service: list, purge, delete
@@ -66,16 +65,16 @@ pub enum Command {
     /// The server: status, log level, configuration
     #[command(subcommand)]
     Server(commands::server::ServerCommand),
-    /// Stanzas in the name of an account or of the server
+    /// Send stanzas on behalf of an account or the server
     #[command(subcommand)]
     Stanza(commands::stanza::StanzaCommand),
     /// Uploaded files: test, list, remove, usage
     #[command(subcommand)]
     Upload(commands::upload::UploadCommand),
-    /// Other servers and components: list, status, close
+    /// Federation and components: list, status, close
     #[command(subcommand, name = "s2s")]
     S2s(commands::s2s::S2sCommand),
-    /// Served domains: add, remove, enable, disable, details, list
+    /// Hosted domains: add, remove, enable, disable, details, list
     #[command(subcommand)]
     Domain(commands::domain::DomainCommand),
     /// TLS certificates: list, renew
@@ -84,25 +83,25 @@ pub enum Command {
     /// The event stream: status
     #[command(subcommand)]
     Events(commands::events::EventsCommand),
-    /// Several nodes that are one server: list, join, leave, remove
+    /// The cluster: list, join, leave, remove
     #[command(subcommand)]
     Cluster(commands::cluster::ClusterCommand),
-    /// The list of nodes, for scripts
+    /// The list of nodes, for mongooseimctl scripts
     #[command(subcommand)]
     Mnesia(commands::cluster::MnesiaCommand),
 }
 
-/// What a command comes to: its result; or nothing, when its result was a list that has been given already.
+/// The result of a command; `None` if the result was a list whose items have already been sent.
 type Answer = Result<Option<Value>, Refusal>;
 
-/// What the commands work on.
+/// The server state that commands operate on.
 pub struct Admin {
     node: Arc<Node>,
     logging: Arc<Logging>,
     listening: Listening,
-    /// What `--config` said. The file is looked for again at each reload.
+    /// The value of `--config`. The file is located again at each reload.
     config_option: Option<PathBuf>,
-    /// What `--data` said, which goes before the file.
+    /// The value of `--data`, which overrides the configuration file.
     data_option: Option<PathBuf>,
 }
 
@@ -130,14 +129,14 @@ impl Admin {
         admin
     }
 
-    /// Answers on the control socket until it is dropped.
+    /// Serves the control socket until the future is dropped.
     pub async fn serve(self: Arc<Self>, socket: ControlSocket) {
         let places = Arc::new(Semaphore::new(CONNECTIONS));
         loop {
             let stream = match socket.listener.accept().await {
                 Ok((stream, _)) => stream,
                 Err(error) => {
-                    tracing::warn!(%error, "the control socket accepts nothing");
+                    tracing::warn!(%error, "failed to accept a connection on the control socket");
                     tokio::time::sleep(Duration::from_secs(1)).await;
                     continue;
                 }
@@ -149,7 +148,7 @@ impl Admin {
                     Err(_) => socket::connection::refuse(stream).await,
                 };
                 if let Err(error) = served {
-                    tracing::debug!(%error, "a connection to the control socket broke");
+                    tracing::debug!(%error, "control socket connection failed");
                 }
             });
         }
@@ -180,7 +179,7 @@ impl Command {
         }
     }
 
-    /// Is it the one behind which the server stops?
+    /// Returns whether the server stops after this command.
     fn stops_server(&self) -> bool {
         matches!(
             self,
@@ -192,7 +191,7 @@ impl Command {
     }
 }
 
-/// A result that is there.
+/// Returns a single result.
 fn done(result: impl Serialize) -> Answer {
     let no_json = |error: serde_json::Error| {
         Refusal::new(socket::protocol::Code::Unavailable, error.to_string())
@@ -200,12 +199,12 @@ fn done(result: impl Serialize) -> Answer {
     serde_json::to_value(result).map(Some).map_err(no_json)
 }
 
-/// A list that has been given.
+/// Ends a list whose items have been sent.
 fn listed() -> Answer {
     Ok(None)
 }
 
-/// What became of one account or session.
+/// The result of a command on one account or session.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Told {

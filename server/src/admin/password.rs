@@ -1,4 +1,4 @@
-//! A password on its way from the command line to the directory: never shown.
+//! A password passed from the command line to the account manager. It is never printed.
 
 use std::convert::Infallible;
 use std::fmt;
@@ -22,7 +22,7 @@ impl Password {
     }
 }
 
-/// The tool asks for a password that is not on the command line, so that it is always there.
+/// Returns the password. It is normally present, because `meerkatctl` prompts for a missing one.
 pub(super) fn given(password: &Option<Password>) -> Result<&str, Refusal> {
     let missing = || Refusal::new(Code::BadRequest, "the password is missing");
     password.as_ref().map(Password::as_str).ok_or_else(missing)

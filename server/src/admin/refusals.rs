@@ -1,5 +1,4 @@
-//! What the rest of the server refuses, in the operator's words; and addresses that are not what they
-//! should be.
+//! Converts the server's errors to errors for the operator, and validates JID arguments.
 
 use meerkat_router::is_in_doubt;
 use meerkat_services::accounts::DirectoryError;
@@ -8,7 +7,7 @@ use xmpp_core::{BareJid, Condition, ErrorType, Jid, StanzaError};
 
 use super::socket::protocol::{Code, Refusal};
 
-/// The answer of a room or a node to a command.
+/// Converts the stanza error that a MUC room or PubSub node returned for a command.
 pub fn of_stanza_error(error: StanzaError) -> Refusal {
     let code = match error.condition {
         _ if error.type_ == ErrorType::Wait => Code::Unavailable,
@@ -44,7 +43,7 @@ impl From<DirectoryError> for Refusal {
 impl From<StoreError> for Refusal {
     fn from(error: StoreError) -> Refusal {
         match error {
-            // What it says of an account or a contact needs no word about the store.
+            // These messages are about an account or a contact, and need not mention the store.
             StoreError::Conflict(why) => Refusal::new(Code::NotFound, why),
             StoreError::Full(why) => Refusal::new(Code::Limit, why),
             StoreError::Unavailable(_) | StoreError::Damaged(_) | StoreError::InDoubt(_) => {
@@ -58,8 +57,8 @@ impl From<StanzaError> for Refusal {
     fn from(error: StanzaError) -> Refusal {
         let (code, outcome) = match error.type_ {
             _ if is_in_doubt(&error) => (Code::Unavailable, "may have been sent"),
-            ErrorType::Wait => (Code::Unavailable, "was not sent, and may be tried again"),
-            _ => (Code::BadStanza, "was refused"),
+            ErrorType::Wait => (Code::Unavailable, "was not sent, and can be retried"),
+            _ => (Code::BadStanza, "was rejected"),
         };
         let text = error
             .text
@@ -72,46 +71,46 @@ impl From<StanzaError> for Refusal {
     }
 }
 
-/// The address of an account, which has no resource.
+/// Parses the bare JID of an account.
 pub(super) fn account(text: &str) -> Result<BareJid, Refusal> {
     let jid = address(text)?;
     match (jid.local(), jid.resource()) {
-        _ if cluster::is_claim(&jid) => Err(bad(text, "is an address of the server's own")),
+        _ if cluster::is_claim(&jid) => Err(bad(text, "is reserved for internal use")),
         (Some(_), None) => Ok(jid.bare()),
         (None, _) => Err(bad(
             text,
-            "is not the address of an account: it has no local part",
+            "is not an account JID: it has no local part",
         )),
         (_, Some(_)) => Err(bad(
             text,
-            "is the address of a session; an account's has no resource",
+            "is a full JID; an account's JID has no resource",
         )),
     }
 }
 
-/// The address of a contact: as of an account, or a server.
+/// Parses the JID of a contact: a bare JID or a domain.
 pub(super) fn contact(text: &str) -> Result<BareJid, Refusal> {
     let jid = address(text)?;
     match jid.resource() {
         None => Ok(jid.bare()),
-        Some(_) => Err(bad(text, "has a resource, and a contact has none")),
+        Some(_) => Err(bad(text, "has a resource; a contact must be a bare JID")),
     }
 }
 
-/// The address of a session, which has a resource.
+/// Parses the full JID of a session.
 pub(super) fn session(text: &str) -> Result<Jid, Refusal> {
     let jid = address(text)?;
     match (jid.local(), jid.resource()) {
         (Some(_), Some(_)) => Ok(jid),
         _ => Err(bad(
             text,
-            "is not the address of a session, user@domain/resource",
+            "is not the full JID of a session (user@domain/resource)",
         )),
     }
 }
 
 pub(super) fn address(text: &str) -> Result<Jid, Refusal> {
-    Jid::parse(text).map_err(|error| bad(text, &format!("is not an address: {error}")))
+    Jid::parse(text).map_err(|error| bad(text, &format!("is not a valid JID: {error}")))
 }
 
 fn bad(text: &str, why: &str) -> Refusal {

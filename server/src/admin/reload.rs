@@ -1,4 +1,4 @@
-//! A reload of the configuration: the same for `meerkatctl server reload` and for SIGHUP.
+//! Configuration reload, for both `meerkatctl server reload` and SIGHUP.
 
 use std::sync::Arc;
 
@@ -8,13 +8,13 @@ use super::Admin;
 use super::commands::server::{Changed, Reloaded};
 
 impl Admin {
-    /// Reads the configuration again and takes up what can be, each change with a line in the log. With
-    /// any fault in it nothing is taken up.
+    /// Reloads the configuration, applies the changes that need no restart, and logs each change.
+    /// If the configuration has any error, nothing is applied.
     pub async fn reload(self: &Arc<Admin>) -> Result<Reloaded, Problems> {
         let admin = self.clone();
-        // It reads files.
+        // Reloading reads files.
         let reloaded = tokio::task::spawn_blocking(move || admin.reload_now()).await;
-        // Only a runtime that ends gives no answer, and then nobody asks.
+        // The task fails only when the runtime shuts down, and then the result is not used.
         reloaded.unwrap_or_else(|_| Ok(Reloaded::default()))
     }
 
@@ -28,7 +28,7 @@ impl Admin {
         let mut new =
             meerkat_config::load(file.as_deref(), &environment).inspect_err(|problems| {
                 for problem in &problems.0 {
-                    tracing::error!("the configuration is not reloaded: {problem}");
+                    tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
         new.settle(meerkat_config::data_dir(
@@ -45,7 +45,7 @@ impl Admin {
             applies: Applies::Now,
         };
         let (mut changes, refused) = self.node.reload(new);
-        // The level that an operator had set by hand ends with a reload.
+        // A reload resets a log level that was set with `setLoglevel`.
         if set_back.old != set_back.new && changes.iter().all(|change| change.key != set_back.key) {
             changes.insert(0, set_back);
         }
@@ -66,7 +66,7 @@ impl Admin {
                 Applies::New => (&mut reloaded.new_connections, "applied to new connections"),
                 Applies::Restart => (&mut reloaded.need_restart, "needs a restart"),
             };
-            tracing::info!(key, old, new, "a change of the configuration: {what}");
+            tracing::info!(key, old, new, "configuration changed: {what}");
             changed.push(Changed { key, old, new });
         }
         tracing::info!(

@@ -1,4 +1,4 @@
-//! `meerkatctl`: the operator's tool.
+//! `meerkatctl`: the administration tool.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! `cluster certificate`: for which no server is asked.
+//! `meerkatctl cluster certificate`, which needs no running server.
 
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -16,7 +16,7 @@ use super::json::{self, Path};
 use crate::admin::commands::cluster::Certificate;
 use crate::admin::socket::protocol::{Code, Refusal};
 
-/// Makes NODE's certificate, and the authority before it where the folder has none.
+/// Creates a node's certificate, after creating the CA if the directory has none.
 pub fn certificate(
     arguments: &Certificate,
     as_json: bool,
@@ -36,7 +36,7 @@ pub fn certificate(
 fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>, String> {
     let name: NodeName = node
         .parse()
-        .map_err(|()| format!("{node:?} is no node's name, as meerkat@meerkat-0"))?;
+        .map_err(|()| format!("{node:?} is not a valid node name, such as meerkat@meerkat-0"))?;
     let (folder, now) = (
         FilePath::new(folder),
         SystemTime::now()
@@ -57,7 +57,7 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
             write(&file("ca.key"), &made.key, 0o600)?;
             write(&file("ca.crt"), &made.certificate, 0o644)?;
             lines.push(format!(
-                "{} is the authority (cluster.ca), the same for all nodes; keep {} to yourself, no node needs it",
+                "{} is the CA certificate for all nodes (cluster.ca); keep {} secret, and do not copy it to the nodes",
                 file("ca.crt").display(),
                 file("ca.key").display()
             ));
@@ -65,7 +65,7 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
         }
         _ => {
             return Err(format!(
-                "{}: there is one of ca.crt and ca.key, and not the other",
+                "{}: only one of ca.crt and ca.key exists",
                 folder.display()
             ));
         }
@@ -79,7 +79,7 @@ fn make(Certificate { node, folder, days }: &Certificate) -> Result<Vec<String>,
     write(&key, &made.key, 0o600)?;
     write(&certificate, &made.certificate, 0o644)?;
     lines.push(format!(
-        "{} and {} are of {name} (cluster.certificate, cluster.key)",
+        "{} and {} are the certificate and key of {name} (cluster.certificate, cluster.key)",
         certificate.display(),
         key.display()
     ));
@@ -90,7 +90,7 @@ fn read(file: &FilePath, content: PemContent) -> Result<String, String> {
     pem::read_clean(file, content).map_err(|fault| format!("{} {fault}", file.display()))
 }
 
-/// What is there already is never written over.
+/// Creates a file. Never overwrites an existing one.
 fn write(file: &FilePath, text: &str, mode: u32) -> Result<(), String> {
     let opened = std::fs::OpenOptions::new()
         .write(true)

@@ -1,4 +1,4 @@
-//! The tool's end of the control socket.
+//! The client side of the control socket.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream;
@@ -11,7 +11,7 @@ use super::failure::Failure;
 use crate::admin::Command;
 use crate::admin::socket::protocol::{Line, MAX_LINE_BYTES, VERSION};
 
-/// The longest line of an answer.
+/// Maximum length of a response line.
 const MAX_ANSWER_BYTES: u64 = 64 << 20;
 
 pub struct Connection {
@@ -37,19 +37,20 @@ impl Connection {
         })
     }
 
-    /// Waits no longer for a line than this.
+    /// Sets the timeout for reading a line.
     pub fn set_patience(&self, patience: Duration) {
-        // Only a patience of zero is refused.
+        // This fails only for a zero timeout.
         let _ = self.stream.get_ref().set_read_timeout(Some(patience));
     }
 
     pub fn send(&mut self, command: &Command) -> Result<(), Failure> {
         let request = encode(command).ok_or_else(|| {
-            Failure::Usage(format!("a command has at most {MAX_LINE_BYTES} bytes"))
+            Failure::Usage(format!("a command must be at most {MAX_LINE_BYTES} bytes"))
         })?;
         match self.stream.get_mut().write_all(&request) {
             Ok(()) => Ok(()),
-            // It may have said why before it left; that is read next.
+            // The server may have sent an error before closing the connection. The next read
+            // returns it.
             Err(error)
                 if matches!(
                     error.kind(),
@@ -62,7 +63,7 @@ impl Connection {
         }
     }
 
-    /// The next line of the answer.
+    /// Reads the next line of the response.
     pub fn next(&mut self) -> Result<Line, Failure> {
         let mut line = Vec::new();
         let read = (&mut self.stream)
@@ -71,7 +72,7 @@ impl Connection {
         match read {
             Ok(_) if line.ends_with(b"\n") => serde_json::from_slice(&line).map_err(|_| {
                 Failure::Silence(
-                    "the server's answer is of another version than this tool".to_owned(),
+                    "failed to parse the server's response: the server and meerkatctl are different versions".to_owned(),
                 )
             }),
             Ok(_) => Err(self.gone(io::ErrorKind::UnexpectedEof.into())),
@@ -81,7 +82,7 @@ impl Connection {
 
     /// Waits until the server closes the connection.
     pub fn until_closed(mut self) {
-        // However it ends, it has ended.
+        // An error also means that the connection is closed.
         let _ = io::copy(&mut self.stream, &mut io::sink());
     }
 
@@ -89,14 +90,14 @@ impl Connection {
         let socket = self.socket.display();
         Failure::Silence(match error.kind() {
             io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => {
-                format!("the server on {socket} left without an answer")
+                format!("the server on {socket} closed the connection without responding")
             }
-            _ => format!("the server on {socket} does not answer: {error}"),
+            _ => format!("the server on {socket} is not responding: {error}"),
         })
     }
 }
 
-/// A request, with its line break; nothing when it is longer than a request may be.
+/// Encodes a request, with its line break. Returns `None` if it exceeds `MAX_LINE_BYTES`.
 pub fn encode(command: &Command) -> Option<Vec<u8>> {
     let mut request = serde_json::to_vec(&Request {
         version: VERSION,

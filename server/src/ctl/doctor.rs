@@ -1,4 +1,5 @@
-//! `meerkatctl doctor`: the server that runs examines itself; where none does, this tool looks at what one would find.
+//! `meerkatctl doctor`. A running server performs the checks itself; otherwise `meerkatctl` checks
+//! the configuration and the environment.
 
 use std::io::{self, Write};
 use std::path::Path as FilePath;
@@ -16,7 +17,7 @@ use crate::admin::socket::protocol::{Code, Line, Refusal};
 use crate::ctl::db::Place;
 use crate::doctor::{self, Report};
 
-/// A database, a name server and a port that all hang.
+/// Long enough for the checks to finish when the database, a name server and a port all hang.
 const PATIENCE: Duration = Duration::from_secs(90);
 
 pub fn run(
@@ -65,11 +66,11 @@ fn ask(socket: &FilePath) -> Result<Report, Failure> {
     connection.send(&Command::Server(ServerCommand::Doctor {}))?;
     match connection.next()? {
         Line::Done(value) => Report::deserialize(&value).map_err(|_| {
-            Failure::Silence("the server's findings are of another version".to_owned())
+            Failure::Silence("failed to parse the server's findings: the server and meerkatctl are different versions".to_owned())
         }),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
         Line::Item(_) | Line::End(_) => Err(Failure::Silence(
-            "the server answered something else than it was asked".to_owned(),
+            "unexpected response from the server".to_owned(),
         )),
     }
 }

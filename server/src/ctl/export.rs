@@ -1,5 +1,5 @@
-//! `account exportData`: one document is made of the parts as they come, so that an archive of any size
-//! passes through.
+//! `account exportData`: streams the parts into one JSON document as they arrive, so that the
+//! archive can have any size.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write};
@@ -29,7 +29,7 @@ pub fn export(
     let (file, user) = (arguments.filename.clone(), arguments.user.clone());
     let command = Command::Account(AccountCommand::ExportData(arguments));
     connection.send(&command)?;
-    // A refusal leaves no file.
+    // Read the first line before creating the file, so that a rejected request leaves no file.
     let first = connection.next()?;
     if let Line::Refused(refusal) = first {
         return Err(Failure::Refused(refusal));
@@ -51,11 +51,11 @@ pub fn export(
     });
     written.inspect_err(|failure| {
         if !matches!(failure, Failure::Usage(_)) {
-            // Half of it is worse than nothing; where it cannot be removed, the failure is told.
+            // Remove the partial export. If that fails too, the original error is still reported.
             let _ = std::fs::remove_file(&file);
         }
     })?;
-    let message = format!("The data of {user} are in {}", file.display());
+    let message = format!("The data of {user} was exported to {}", file.display());
     let told = match json {
         true => json::done(out, path, &json!({ "filename": file, "message": message })),
         false => writeln!(out, "{message}"),
@@ -64,21 +64,21 @@ pub fn export(
     Ok(ExitCode::SUCCESS)
 }
 
-/// For nobody else's eyes, and over nothing that is there.
+/// Creates a file that only its owner can read. Fails if the file exists.
 fn create(file: &FilePath) -> Result<File, Failure> {
     let created = OpenOptions::new()
         .write(true)
         .create_new(true)
         .mode(0o600)
         .open(file);
-    created.map_err(|error| Failure::Usage(format!("{} cannot be made: {error}", file.display())))
+    created.map_err(|error| Failure::Usage(format!("failed to create {}: {error}", file.display())))
 }
 
 /// `{"account":{...},"roster":[...],...}`
 struct Document<W: Write> {
     out: W,
     before: String,
-    /// Between its parts: in JSON of the tool's, which is one line, nothing.
+    /// The separator between parts. It is empty with `--json`, whose output is one line.
     between: &'static str,
     part: Option<String>,
     items: u64,
@@ -128,7 +128,7 @@ impl<W: Write> Document<W> {
             }
         }
         write!(self.out, "{}{}:", self.between, json!(part))?;
-        // There is one account.
+        // `account` is a single object, not an array.
         if part != "account" {
             write!(self.out, "[")?;
         }
@@ -159,5 +159,5 @@ impl<W: Write> Document<W> {
 }
 
 fn other() -> Failure {
-    Failure::Silence("the server answered something else than it was asked".to_owned())
+    Failure::Silence("unexpected response from the server".to_owned())
 }

@@ -1,4 +1,4 @@
-//! Why a command was not done, and the exit code that says so.
+//! The errors of `meerkatctl` and their exit codes.
 
 use std::io;
 use std::path::PathBuf;
@@ -11,27 +11,27 @@ const WRONG_USAGE: u8 = 2;
 const NO_SERVER: u8 = 3;
 
 pub enum Failure {
-    /// The server refused.
+    /// The server rejected the command.
     Refused(Refusal),
-    /// A list broke off; what is printed of it is not all.
+    /// A list was interrupted, so the printed output is incomplete.
     Interrupted(String),
-    /// The command line or what came on standard input is not what is wanted.
+    /// The command line or standard input is invalid.
     Usage(String),
-    /// Nobody answers on the socket.
+    /// The connection to the control socket failed.
     NoServer { socket: PathBuf, error: io::Error },
-    /// The server answered something that this tool does not understand, or nothing.
+    /// The server did not respond, or its response could not be parsed.
     Silence(String),
-    /// What was to be printed could not be.
+    /// Writing the output failed.
     Output(io::Error),
 }
 
 impl Failure {
-    /// Says it on standard error.
+    /// Prints the error to standard error, and returns its exit code.
     pub fn tell(self) -> ExitCode {
         if let Failure::Output(error) = &self
             && error.kind() == io::ErrorKind::BrokenPipe
         {
-            // Whoever read the output has read enough.
+            // The reader closed the pipe, as `head` does. That is not an error.
             return ExitCode::SUCCESS;
         }
         eprintln!("{}", self.message());
@@ -41,27 +41,27 @@ impl Failure {
     pub fn message(&self) -> String {
         match self {
             Failure::Refused(refusal) => refusal.message.clone(),
-            Failure::Interrupted(why) => format!("the list is not complete: {why}"),
+            Failure::Interrupted(why) => format!("the list is incomplete: {why}"),
             Failure::Usage(what) => what.clone(),
             Failure::NoServer { socket, error } => match error.kind() {
                 io::ErrorKind::PermissionDenied => {
                     format!(
-                        "{} belongs to another user, who alone may command this server",
+                        "permission denied on {}: run meerkatctl as the user that owns this socket",
                         socket.display()
                     )
                 }
                 io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => format!(
-                    "no server answers on {}: start one, or name another socket by --socket",
+                    "no server is listening on {}: start one, or specify another socket with --socket",
                     socket.display()
                 ),
-                _ => format!("no server answers on {}: {error}", socket.display()),
+                _ => format!("failed to connect to {}: {error}", socket.display()),
             },
             Failure::Silence(what) => what.clone(),
-            Failure::Output(error) => format!("the answer cannot be printed: {error}"),
+            Failure::Output(error) => format!("failed to print the response: {error}"),
         }
     }
 
-    /// For scripts, as the server's own.
+    /// Returns the error code for JSON output, in the same form as the server's codes.
     pub fn word(&self) -> String {
         let word = match self {
             Failure::Refused(refusal) => {

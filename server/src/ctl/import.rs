@@ -1,4 +1,5 @@
-//! `account importUsers`: the file is read and cut here, so that no request is long and progress shows.
+//! `account importUsers`: reads the file and sends it in batches, to keep requests short and to
+//! show progress.
 
 use std::io::{self, IsTerminal, Read, Write};
 use std::ops::RangeInclusive;
@@ -18,8 +19,8 @@ use crate::admin::Command;
 use crate::admin::commands::account::{AccountCommand, ImportUsers, Imported, RefusedRow};
 use crate::admin::socket::protocol::Line;
 
-/// Text that is sent at one time: what takes about a second, so that the bar moves, and so that each of the server's
-/// processors has something to do for most of it.
+/// Limits of the batch size. A batch should take about a second: short enough for the progress bar
+/// to move, and long enough to keep all of the server's CPUs busy.
 const PART_BYTES: RangeInclusive<usize> = 1024..=64 * 1024;
 const FIRST_PART_BYTES: usize = 4 * 1024;
 const AMBIGUOUS_PASSWORD: &str = "the password begins or ends with white space; remove it, or put the password in double quotes to keep it";
@@ -64,7 +65,7 @@ pub fn import(
         let done = send(&mut connection, &command).inspect_err(|_| {
             bar = None;
             eprintln!(
-                "behind line {} nothing is known: {} accounts were made",
+                "the outcome from line {} on is unknown; {} accounts were created before it",
                 first_line, imported.created
             );
         })?;
@@ -131,7 +132,7 @@ fn finish(
         false => writeln!(
             out,
             "{}",
-            counted(imported.created, "account was made", "accounts were made")
+            counted(imported.created, "account was created", "accounts were created")
         ),
     };
     printed
@@ -140,7 +141,7 @@ fn finish(
     for (hash, accounts) in &imported.without_keys {
         let accounts = counted(*accounts, "account has", "accounts have");
         eprintln!(
-            "{accounts} no keys for SCRAM-{hash}, which the domain offers: see auth.mechanisms"
+            "{accounts} no credentials for SCRAM-{hash}, which the domain offers: see auth.mechanisms"
         );
     }
     if imported.refused.is_empty() {
@@ -153,8 +154,8 @@ fn finish(
         "{}",
         counted(
             imported.refused.len(),
-            "line was refused",
-            "lines were refused"
+            "line was rejected",
+            "lines were rejected"
         )
     );
     Ok(REFUSED.into())
@@ -163,7 +164,7 @@ fn finish(
 fn send(connection: &mut Connection, command: &Command) -> Result<Imported, Failure> {
     connection.send(command)?;
     let other =
-        || Failure::Silence("the server answered something else than it was asked".to_owned());
+        || Failure::Silence("unexpected response from the server".to_owned());
     match connection.next()? {
         Line::Done(value) => Imported::deserialize(&value).map_err(|_| other()),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
@@ -175,13 +176,13 @@ fn read(file: &FilePath) -> Result<AccountList, Failure> {
     let mut bytes = Vec::new();
     let is_stdin = file == FilePath::new("-");
     if is_stdin && io::stdin().is_terminal() {
-        eprintln!("Lines of user,domain,password or jid,password, up to Ctrl-D:");
+        eprintln!("Enter lines of user,domain,password or jid,password, then press Ctrl-D:");
     }
     let read = match is_stdin {
         true => io::stdin().lock().read_to_end(&mut bytes).map(drop),
         false => std::fs::read(file).map(|text| bytes = text),
     };
-    read.map_err(|error| Failure::Usage(format!("{} cannot be read: {error}", file.display())))?;
+    read.map_err(|error| Failure::Usage(format!("failed to read {}: {error}", file.display())))?;
     accounts::cleaned(&bytes).map_err(|error| Failure::Usage(error.to_string()))
 }
 

@@ -1,4 +1,5 @@
-//! Answers as JSON, in the shape of MongooseIM's tool: `{"data":{CATEGORY:{COMMAND:RESULT}}}`, or
+//! JSON output in the format of MongooseIM's `mongooseimctl`:
+//! `{"data":{CATEGORY:{COMMAND:RESULT}}}`, or
 //! `{"errors":[{"message":...,"path":[CATEGORY,COMMAND],"extensions":{"code":...}}]}`.
 
 use std::io::{self, Write};
@@ -28,7 +29,7 @@ impl Path {
     }
 }
 
-/// The names of a command are its keys in the request.
+/// Returns a command's category and name, which are the keys of its serialized request.
 pub fn path(command: &Command) -> Path {
     fn key(value: &Value) -> Option<(&String, &Value)> {
         value.as_object()?.iter().next()
@@ -46,7 +47,7 @@ pub fn done(out: &mut impl Write, path: &Path, result: &Value) -> io::Result<()>
     writeln!(out, "{}{result}}}}}}}", path.open())
 }
 
-/// The next of a list, of which `before` are printed.
+/// Prints the next item of a list. `before` is the number of items already printed.
 pub fn item(out: &mut impl Write, path: &Path, before: u64, item: &Value) -> io::Result<()> {
     let item = escape(&item.to_string());
     match before {
@@ -64,7 +65,7 @@ pub fn end(out: &mut impl Write, path: &Path, items: u64) -> io::Result<()> {
 
 pub fn failure(out: &mut impl Write, path: &Path, failure: &Failure) -> io::Result<()> {
     match failure {
-        // There is half a list before it.
+        // Part of a list has been printed, so an error object would not be valid JSON.
         Failure::Interrupted(_) | Failure::Output(_) => writeln!(out),
         _ => {
             let error = json!({
@@ -77,7 +78,7 @@ pub fn failure(out: &mut impl Write, path: &Path, failure: &Failure) -> io::Resu
     }
 }
 
-/// A command line that names no command, or not rightly.
+/// Prints the error for an invalid command line.
 pub fn usage(out: &mut impl Write, message: &str) -> io::Result<()> {
     let error =
         json!({ "message": message.trim_end(), "path": [], "extensions": { "code": "usage" } });

@@ -1,4 +1,4 @@
-//! `started` and `stop`: commands that wait for what becomes of the server.
+//! `started` and `stop`: commands that wait for the server to change its state.
 
 use std::io::Write;
 use std::path::Path as FilePath;
@@ -16,9 +16,9 @@ use crate::admin::Command;
 use crate::admin::commands::server::{ServerCommand, Status};
 use crate::admin::socket::protocol::{Code, Line, Refusal};
 
-/// How often a server that starts or stops is looked at.
+/// Interval at which a starting or stopping server is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// Between a server's last word and its end.
+/// Maximum time between the closing of the connection and the server's exit.
 const END_TIME: Duration = Duration::from_secs(10);
 
 /// Waits until the server is ready.
@@ -47,7 +47,8 @@ pub fn started(
             }
             Err(failure) => failure,
         };
-        // The last look may have had no time for an answer: what the server said before says more.
+        // The last poll may time out at the deadline. The server's previous response is more
+        // informative.
         let failure = match (last, failure) {
             (Some(said @ Failure::Refused(_)), Failure::Silence(_)) => said,
             (_, failure) => failure,
@@ -60,7 +61,7 @@ pub fn started(
     }
 }
 
-/// Tells the server to stop, and waits until it has.
+/// Requests a stop and, unless `no_wait` is set, waits until the server has stopped.
 pub fn stop(
     socket: &FilePath,
     no_wait: bool,
@@ -84,7 +85,7 @@ pub fn stop(
     printed.map(|()| ExitCode::SUCCESS).map_err(Failure::Output)
 }
 
-/// The drain is answered when it is done, and the server stops then.
+/// Drains and stops the server. The server responds when the drain is complete, and then stops.
 pub fn drain_and_stop(
     command: &Command,
     socket: &FilePath,
@@ -110,7 +111,7 @@ fn until_gone(socket: &FilePath) -> Result<(), Failure> {
     let until = Instant::now() + END_TIME;
     while Connection::open(socket).is_ok() {
         if until <= Instant::now() {
-            let why = "the server was told to stop, and still answers";
+            let why = "the server is still running after the stop request";
             return Err(Failure::Refused(Refusal::new(Code::Unavailable, why)));
         }
         sleep(LOOK_EVERY);
@@ -123,7 +124,7 @@ pub fn status(socket: &FilePath, patience: Duration) -> Result<(Status, Value), 
     connection.set_patience(patience);
     let value = ask(&mut connection, ServerCommand::Status {})?;
     let status = Status::deserialize(&value)
-        .map_err(|_| Failure::Silence("the server's status is of another version".to_owned()))?;
+        .map_err(|_| Failure::Silence("failed to parse the server's status: the server and meerkatctl are different versions".to_owned()))?;
     Ok((status, value))
 }
 
@@ -137,7 +138,7 @@ pub fn tell(connection: &mut Connection, command: &Command) -> Result<Value, Fai
         Line::Done(value) => Ok(value),
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
         Line::Item(_) | Line::End(_) => Err(Failure::Silence(
-            "the server answered something else than it was asked".to_owned(),
+            "unexpected response from the server".to_owned(),
         )),
     }
 }
@@ -150,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_server_said_is_told_though_its_last_answer_is_late() {
+    fn started_reports_the_previous_error_if_the_last_poll_times_out() {
         let folder = tempfile::TempDir::new().unwrap();
         let socket = folder.path().join("ctl.sock");
         let listener = UnixListener::bind(&socket).unwrap();

@@ -1,4 +1,4 @@
-//! Where the control socket is when nobody says.
+//! Finds the control socket when no option specifies it.
 
 use std::path::PathBuf;
 
@@ -6,12 +6,13 @@ use meerkat_config::Config;
 
 use crate::admin::SOCKET_NAME;
 
-/// In the data folder that a server would have which was started here. If there is none, in the first usual
-/// data folder that has one.
+/// Returns the socket in the data directory that a server started here would use. If it does not
+/// exist, returns the first socket found in the default data directories.
 pub fn socket() -> PathBuf {
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(None, None, &environment);
-    // A configuration that this user may not read, or with faults: the server knows it better.
+    // Use the defaults if the configuration is invalid or unreadable for this user. The server may
+    // still be running.
     let config =
         meerkat_config::load(file.as_deref(), &environment).unwrap_or_else(|_| Config::default());
     let socket = meerkat_config::data_dir(None, &environment, &config).join(SOCKET_NAME);

@@ -1,5 +1,5 @@
-//! The manual pages. Those of the programs come from the definitions of their command lines, `meerkat.toml(5)` from the
-//! reference of the configuration: no page can lack an option, a command or a key.
+//! The manual pages. The programs' pages are generated from their command-line definitions and
+//! `meerkat.toml(5)` from the configuration reference, so every option, command and key is covered.
 
 use std::io::{self, Write};
 
@@ -16,7 +16,7 @@ pub enum ManualPage {
     Configuration,
 }
 
-/// A section of a page, with its terms and what they mean.
+/// A section of a page: its heading, and its terms with their descriptions.
 type Section = (&'static str, &'static [(&'static str, &'static str)]);
 
 const SERVER: &[Section] = &[
@@ -25,11 +25,11 @@ const SERVER: &[Section] = &[
         &[
             (
                 "SIGTERM, SIGINT",
-                "Stops the server: streams end, what is due is written.",
+                "Stop the server gracefully: close all streams and flush pending writes.",
             ),
             (
                 "SIGHUP",
-                "Reads the configuration again, as meerkatctl server reload does.",
+                "Reload the configuration, like meerkatctl server reload.",
             ),
         ],
     ),
@@ -39,11 +39,11 @@ const SERVER: &[Section] = &[
             ("0", "The server was stopped."),
             (
                 "1",
-                "It failed, and the reason is on standard error; with --check: the configuration has faults.",
+                "The server failed or, with --check, the configuration is invalid. The reason is on standard error.",
             ),
             (
                 "2",
-                "Wrong usage, or its cluster refuses this node: starting it again does not help.",
+                "Invalid usage, or the cluster rejected this node. Restarting does not help.",
             ),
         ],
     ),
@@ -52,11 +52,11 @@ const SERVER: &[Section] = &[
         &[
             (
                 "/etc/meerkat/meerkat.toml",
-                "The configuration, where --config and MEERKAT_CONFIG name no other.",
+                "The configuration file, unless --config or MEERKAT_CONFIG specifies another.",
             ),
             (
                 "/var/lib/meerkat",
-                "The data, where --data, MEERKAT_DATA and general.data_dir name no other folder.",
+                "The data directory, unless --data, MEERKAT_DATA or general.data_dir specifies another.",
             ),
         ],
     ),
@@ -67,24 +67,24 @@ const TOOL: &[Section] = &[
     (
         "EXIT STATUS",
         &[
-            ("0", "Done, or the answer is yes."),
+            ("0", "The command succeeded, or the check passed."),
             (
                 "1",
-                "Refused, and the reason is on standard error; or the answer is no.",
+                "The command failed, with the reason on standard error, or the check did not pass.",
             ),
-            ("2", "Wrong usage."),
-            ("3", "No server answers there."),
+            ("2", "Invalid usage."),
+            ("3", "The server is not running or did not respond."),
         ],
     ),
     ("SEE ALSO", &[("meerkat(1), meerkat.toml(5)", "")]),
 ];
 
-/// A page as `man` reads it.
+/// Returns a page in roff format.
 pub fn page(page: ManualPage) -> io::Result<String> {
     let mut text = Vec::new();
     write(page, &mut text)?;
     let text = String::from_utf8_lossy(&text);
-    // Every part begins with the same definitions, which a page needs once.
+    // Each rendered fragment starts with the same preamble, which the page needs only once.
     let definitions = text.split_once(".TH").unwrap_or_default().0;
     Ok(format!("{definitions}{}", text.replace(definitions, "")))
 }
@@ -127,7 +127,7 @@ fn usage(command: &mut clap::Command) -> String {
         .to_owned()
 }
 
-/// All commands below one, each with its usage and its own options.
+/// Writes all subcommands of `parent`, each with its usage and its own options.
 fn commands(parent: &clap::Command, before: &str, out: &mut dyn Write) -> io::Result<()> {
     for command in parent.get_subcommands() {
         let name = format!("{before}{}", command.get_name());
@@ -147,7 +147,7 @@ fn commands(parent: &clap::Command, before: &str, out: &mut dyn Write) -> io::Re
         if command.get_arguments().next().is_some() {
             let mut options = Vec::new();
             Man::new(command).render_options_section(&mut options)?;
-            // They stand in the command's section, and not in one of their own.
+            // The options belong in the command's subsection, not in a section of their own.
             let options = String::from_utf8_lossy(&options).replace(".SH OPTIONS\n", "");
             out.write_all(options.as_bytes())?;
         }
@@ -172,12 +172,13 @@ fn sections(sections: &[Section]) -> Roff {
     page
 }
 
-/// In the reference, sentences stand before the table or the key that they explain, and alone before an empty line.
+/// Builds `meerkat.toml(5)`. In the reference, a comment describes the table or key that follows
+/// it. A comment before an empty line is a paragraph of its own.
 fn configuration() -> Roff {
     let mut page = Roff::new();
     page.control("TH", ["meerkat.toml", "5", "", "", "Meerkat"]);
     page.control("SH", ["NAME"]).text([roman(
-        "meerkat.toml - the configuration of the XMPP server meerkat",
+        "meerkat.toml - configuration file of the Meerkat XMPP server",
     )]);
     page.control("SH", ["DESCRIPTION"]);
     let mut sentences = Vec::new();
@@ -189,7 +190,7 @@ fn configuration() -> Roff {
             _ if line.is_empty() => {
                 paragraph(&mut page, &mut sentences);
                 if !is_below_tables {
-                    let examples = "What begins with # is an example: by default it is absent.";
+                    let examples = "A setting that starts with # is an example, and is unset by default.";
                     page.control("SH", ["KEYS"]).text([roman(examples)]);
                     is_below_tables = true;
                 }
@@ -220,7 +221,7 @@ fn paragraph(page: &mut Roff, sentences: &mut Vec<String>) {
 mod tests {
     use super::*;
 
-    /// As `man` prints it, without its markup.
+    /// Returns the page without escapes and font markup.
     fn text(page: ManualPage) -> String {
         super::page(page)
             .unwrap()
@@ -230,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn all_commands_and_options_are_there() {
+    fn pages_list_all_commands_and_options() {
         fn check(command: &clap::Command, name: &str, page: &str) {
             assert!(page.contains(name), "{name} is missing");
             for option in command
@@ -259,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn all_keys_are_there() {
+    fn configuration_page_lists_all_keys() {
         let page = text(ManualPage::Configuration);
         for line in reference_toml()
             .lines()

@@ -1,5 +1,5 @@
-//! `meerkatctl`: the operator's tool. It turns a command line into a command of `admin`, asks the server of
-//! this machine through its control socket, and prints the answer for a person or as JSON.
+//! `meerkatctl`: the administration tool. It parses the command line into an `admin` command, sends
+//! that to the local server's control socket, and prints the response as text or JSON.
 
 mod cluster;
 mod connection;
@@ -38,11 +38,11 @@ use failure::Failure;
 use json::Path;
 use manual::ManualPage;
 
-/// Asks the Meerkat server of this machine, and tells it what to do.
+/// Administer the Meerkat server on this machine.
 #[derive(Parser)]
 #[command(name = "meerkatctl", version, after_help = AFTER_HELP, arg_required_else_help = true)]
 pub struct Arguments {
-    /// The server's control socket [default: ctl.sock in the data folder]
+    /// The server's control socket [default: ctl.sock in the data directory]
     #[arg(
         long,
         global = true,
@@ -59,8 +59,8 @@ pub struct Arguments {
 }
 
 const AFTER_HELP: &str = "\
-Exit codes: 0 done; 1 refused, the reason on standard error; 2 wrong usage; 3 no server there.
-Passwords need not be on the command line: they are asked for, or read from standard input.";
+Exit codes: 0 success; 1 failure, with the reason on standard error; 2 invalid usage; 3 server not reachable.
+If a password is not on the command line, meerkatctl prompts for it or reads it from standard input.";
 
 #[derive(Subcommand)]
 enum Task {
@@ -68,40 +68,41 @@ enum Task {
     Setup(Box<crate::setup::Options>),
     #[command(flatten)]
     Ask(Command),
-    /// The store's database, without a server: status, schema, check, copy, backup, restore
+    /// The database, without a running server: status, migrate, check, copy, backup, restore
     #[command(subcommand)]
     Db(DatabaseCommand),
-    /// Look at all that a server needs, and say what to do: configuration, DNS, certificates, ports, services, machine
+    /// Check the installation and suggest fixes: configuration, DNS, certificates, ports, services
+    /// and system limits
     Doctor(Place),
-    /// As `cluster join`
+    /// Alias of `cluster join`
     #[command(name = "join_cluster")]
     JoinCluster(Join),
-    /// As `cluster leave`
+    /// Alias of `cluster leave`
     #[command(name = "leave_cluster")]
     LeaveCluster(Leave),
-    /// As `cluster remove --force`
+    /// Alias of `cluster remove --force`
     #[command(name = "remove_from_cluster")]
     RemoveFromCluster(Remove),
-    /// Wait until the server is ready, and one of its cluster
+    /// Wait until the server is ready and has joined its cluster
     Started {
-        /// How long
+        /// The maximum time to wait
         #[arg(long, value_name = "SECONDS", default_value_t = 60)]
         timeout: u64,
     },
-    /// What the server serves, where, and how it is
+    /// Show the server's domains, listeners and health
     Status,
     /// Stop the server gracefully, and wait until it has stopped
     Stop {
-        /// Do not wait
+        /// Return without waiting for the server to stop
         #[arg(long)]
         no_wait: bool,
     },
-    /// The versions of this tool and of the server
+    /// Print the versions of meerkatctl and the server
     Version,
-    /// Print a shell's completions: source them, or save them where the shell looks for them
+    /// Print a shell completion script; source it, or save it in the shell's completion directory
     Completions {
         shell: Shell,
-        /// The program that is completed
+        /// The program to generate completions for
         #[arg(value_enum, default_value_t = Program::Meerkatctl)]
         program: Program,
     },
@@ -118,7 +119,8 @@ enum Program {
     Meerkatctl,
 }
 
-/// What the shell hands over behind an option is its value, whatever it begins with: a password, a text.
+/// Parses the command line. An option's value may start with a hyphen, as passwords and message
+/// bodies can.
 fn parse() -> Result<Arguments, clap::Error> {
     fn takes_any(command: clap::Command) -> clap::Command {
         let command = command.mut_args(|argument| match argument.is_positional() {
@@ -132,13 +134,13 @@ fn parse() -> Result<Arguments, clap::Error> {
     Arguments::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
 }
 
-/// The whole program.
+/// The entry point of `meerkatctl`.
 pub fn main() -> ExitCode {
     let arguments = match parse() {
         Ok(arguments) => arguments,
         Err(error) => {
             if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
-                // Where nothing can be printed, the exit code is left.
+                // If printing fails, the exit code still reports the error.
                 let _ = json::usage(&mut io::stdout().lock(), &error.to_string());
             }
             error.exit()
@@ -157,7 +159,7 @@ pub fn main() -> ExitCode {
         Ok(code) => code,
         Err(failure) => {
             if arguments.json {
-                // Where nothing can be printed, the exit code is left.
+                // If printing fails, the exit code still reports the error.
                 let _ = json::failure(&mut out, &path, &failure).and_then(|()| out.flush());
             }
             failure.tell()
@@ -263,14 +265,14 @@ fn perform(
     }
 }
 
-/// One command, its answer printed as it comes.
+/// Sends one command, and prints its response as it arrives.
 fn ask(
     mut command: Command,
     socket: &std::path::Path,
     json: bool,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    // A person is asked for a password only where somebody will take it.
+    // Connect first, so that there is no password prompt if the server is not running.
     let mut connection = Connection::open(socket)?;
     password::fill(&mut command)?;
     let path = json::path(&command);
@@ -324,7 +326,7 @@ fn finish(
 }
 
 impl Task {
-    /// The socket of the server that the options describe.
+    /// Returns the control socket that `--config` or `--data` implies.
     fn socket(&self) -> Option<PathBuf> {
         match self {
             Task::Db(command) => command.place().socket(),
@@ -337,7 +339,7 @@ impl Task {
         }
     }
 
-    /// Where the JSON has the result.
+    /// Returns the path of the result in the JSON output.
     fn path(&self) -> Path {
         match self {
             Task::Ask(command) => json::path(command),
@@ -358,7 +360,8 @@ impl Task {
 }
 
 impl Failure {
-    /// A refusal; behind items that have been printed the JSON is not to be begun anew.
+    /// Converts a refusal. After list items have been printed, a second JSON document must not be
+    /// started.
     fn refused(refusal: Refusal, behind_items: bool) -> Failure {
         match behind_items {
             false => Failure::Refused(refusal),

@@ -1,4 +1,4 @@
-//! Passwords that are not on the command line: asked for, or read from standard input.
+//! Prompts for a password that is not on the command line, or reads it from standard input.
 
 use std::io::{self, BufRead, IsTerminal};
 
@@ -9,10 +9,10 @@ use crate::admin::Command;
 use crate::admin::commands::account::AccountCommand;
 use crate::admin::password::Password;
 
-/// More than any password has.
+/// Limit on the input line, well above the length of any password.
 const MAX_LINE_BYTES: u64 = 64 * 1024;
 
-/// Gives a command the password that it lacks.
+/// Adds the password to a command that needs one and has none.
 pub fn fill(command: &mut Command) -> Result<(), Failure> {
     let Command::Account(command) = command else {
         return Ok(());
@@ -33,33 +33,33 @@ pub fn fill(command: &mut Command) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The first line.
+/// Reads a password from the first line of the input.
 fn read(input: impl BufRead) -> Result<Password, Failure> {
     let mut bytes = Vec::new();
     let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
-    let failed = |why: &str| Failure::Usage(format!("there is no password on standard input{why}"));
+    let failed = |why: &str| Failure::Usage(format!("failed to read a password from standard input{why}"));
     match read {
         Err(error) => Err(failed(&format!(": {error}"))),
         Ok(_) => {
-            let text = decoded(&bytes).map_err(|_| failed(": it is not UTF-8"))?;
+            let text = decoded(&bytes).map_err(|_| failed(": it is not valid UTF-8"))?;
             match text.trim_end_matches(['\n', '\r']) {
-                "" => Err(failed("; give one there, or by --password")),
+                "" => Err(failed(": it is empty; provide the password there or with --password")),
                 password => Ok(Password::new(password.to_owned())),
             }
         }
     }
 }
 
-/// A new one twice, since nobody sees what is typed.
+/// Prompts for a password. A new password must be typed twice, because the input is not echoed.
 fn ask(is_new: bool) -> Result<Password, Failure> {
     let prompt = |text| {
         rpassword::prompt_password(text)
-            .map_err(|error| Failure::Usage(format!("the password cannot be asked for: {error}")))
+            .map_err(|error| Failure::Usage(format!("failed to prompt for the password: {error}")))
     };
     let password = prompt("Password: ")?;
-    if is_new && prompt("Once more: ")? != password {
+    if is_new && prompt("Retype password: ")? != password {
         return Err(Failure::Usage(
-            "the two passwords are not the same".to_owned(),
+            "the passwords do not match".to_owned(),
         ));
     }
     Ok(Password::new(password))

@@ -1,4 +1,4 @@
-//! How far a command is, for a person who waits: a bar on standard error, and nothing where that is no terminal.
+//! A progress bar on standard error, shown only on a terminal.
 
 use std::io::{self, IsTerminal};
 use std::time::{Duration, Instant};
@@ -12,7 +12,8 @@ pub struct Bar {
 }
 
 impl Bar {
-    /// Full when `advance` has counted up to `all`. `None` where nobody would see it.
+    /// Creates a bar that is full when `advance` has counted up to `all`. Returns `None` if
+    /// standard error is not a terminal.
     pub fn on_terminal(all: usize) -> Option<Bar> {
         io::stderr().is_terminal().then(|| Bar {
             all,
@@ -21,10 +22,10 @@ impl Bar {
         })
     }
 
-    /// So much more is done, which comes to `what` in all.
+    /// Advances the bar by `by`, and shows `what` as the total so far.
     pub fn advance(&mut self, by: usize, what: &str) {
         self.done += by;
-        // What a longer line before has left behind it goes too.
+        // Also erase the remainder of a longer previous line.
         eprint!(
             "\r{}\x1b[K",
             line((self.done, self.all), self.began.elapsed(), what)
@@ -32,7 +33,7 @@ impl Bar {
     }
 }
 
-/// Whatever is printed next begins on a clean line.
+/// Erases the bar, so that later output starts on a clean line.
 impl Drop for Bar {
     fn drop(&mut self) {
         eprint!("\r\x1b[K");
@@ -48,7 +49,7 @@ fn line((done, all): (usize, usize), elapsed: Duration, what: &str) -> String {
         " ".repeat(WIDTH - full),
         100 * done / all
     );
-    // The first moments say nothing about the others.
+    // It is too early for a useful estimate.
     if done == 0 || elapsed < Duration::from_secs(1) {
         return bar;
     }
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bar_says_how_much_is_done_and_how_long_the_rest_takes() {
+    fn bar_shows_progress_and_remaining_time() {
         let at = |done, seconds| line((done, 400), Duration::from_secs(seconds), "7 accounts");
         assert_eq!(at(0, 5), format!("[{}]   0 %  7 accounts", " ".repeat(30)));
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Keeps text from users from acting on the operator's terminal.
+//! Escapes untrusted text, so that it cannot control the operator's terminal.
 
 /// Replaces control characters, line separators and bidirectional overrides with `\uXXXX`, except for line feeds.
 /// Applied to compact JSON, it leaves the value unchanged: there, these characters occur only inside strings.

@@ -2,7 +2,7 @@ use clap::CommandFactory;
 
 use super::*;
 
-/// Every command of the tool, as it is typed.
+/// Returns the full names of all commands.
 fn commands() -> Vec<String> {
     fn below(command: &clap::Command, before: &str, all: &mut Vec<String>) {
         for command in command.get_subcommands() {
@@ -19,12 +19,12 @@ fn commands() -> Vec<String> {
 }
 
 #[test]
-fn the_command_line_has_no_contradictions() {
+fn command_line_definition_is_consistent() {
     Arguments::command().debug_assert();
 }
 
 #[test]
-fn the_commands_are_those_that_scripts_know() {
+fn command_names_are_stable() {
     let expected = "\
         setup, account registerUser, account removeUser, account changeUserPassword, account checkPassword, \
         account checkUser, account listUsers, account countUsers, account banUser, account unbanUser, \
@@ -46,9 +46,9 @@ fn the_commands_are_those_that_scripts_know() {
     assert_eq!(commands().join(", "), expected);
 }
 
-/// `docs/reference/meerkatctl.md` names every command and every option of it.
+/// `docs/reference/meerkatctl.md` lists every command and all its options.
 #[test]
-fn the_document_is_complete() {
+fn reference_lists_all_commands_and_options() {
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../docs/reference/meerkatctl.md"
@@ -71,18 +71,18 @@ fn the_document_is_complete() {
         {
             assert!(
                 row.contains(&format!("`--{option}")),
-                "--{option} is not beside {command} in {file}"
+                "--{option} is missing from the row of {command} in {file}"
             );
         }
     }
 }
 
 #[test]
-fn what_is_typed_is_what_is_sent() {
+fn command_lines_serialize_to_requests() {
     let parse = |line: &str| {
         let arguments = Arguments::try_parse_from(line.split(' ')).expect("right usage");
         let Task::Ask(command) = arguments.task else {
-            panic!("not a command of the server")
+            panic!("not a server command")
         };
         serde_json::to_string(&command).expect("JSON")
     };
@@ -105,7 +105,7 @@ fn what_is_typed_is_what_is_sent() {
 }
 
 #[test]
-fn what_is_sent_is_understood() {
+fn requests_round_trip() {
     let lines = [
         r#"{"version":1,"command":{"account":{"countUsers":{"domain":"localhost"}}}}"#,
         r#"{"version":1,"command":{"server":{"status":{}}}}"#,
@@ -120,7 +120,7 @@ fn what_is_sent_is_understood() {
 }
 
 #[test]
-fn json_says_where_a_result_belongs() {
+fn json_output_nests_results_under_the_command_path() {
     let path = Path::new("account", "listUsers");
     let printed = |print: &dyn Fn(&mut Vec<u8>)| {
         let mut out = Vec::new();
@@ -152,7 +152,7 @@ fn json_says_where_a_result_belongs() {
 }
 
 #[test]
-fn a_certificate_is_valid_for_a_time_that_a_calendar_has() {
+fn certificate_validity_is_range_checked() {
     let days = |days| {
         Arguments::try_parse_from([
             "meerkatctl",

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use meerkat_config::{Change, Config};
 
-/// A terminal gets the changed settings. A script gets every key as TOML, with the warnings and the verdict as comments.
-/// Warnings do not affect the exit code: the check may run as another user, or on another machine, than the server.
+/// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
+/// and the verdict as comments. Warnings do not affect the exit code, because the check may run as
+/// another user or on another machine than the server.
 pub fn report(config: &Config, file: Option<&Path>, data_dir: &Path) -> io::Result<()> {
     let mut warnings: Vec<String> = meerkat_config::unreadable_files(config)
         .iter()

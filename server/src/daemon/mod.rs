@@ -1,7 +1,7 @@
-//! The program `meerkat`: its arguments, its signals, its exit codes.
+//! The `meerkat` program: arguments, signals and exit codes.
 //!
-//! It is in the library and not in `bin/meerkat.rs`: the code of a future is compiled where it is first polled, and that
-//! would be the whole server, once more and in one piece.
+//! This code is in the library, not in `bin/meerkat.rs`, because a future is compiled in the crate
+//! that first polls it. The binary would compile the whole server again, in one unit.
 
 mod check;
 
@@ -24,31 +24,32 @@ use crate::data_lock::DataLock;
 use crate::membership::OpenError;
 use crate::node::{Node, StartError};
 
-/// An XMPP server that loses nothing. Without arguments it serves `localhost`.
+/// An XMPP server that saves every message before delivering it. Without arguments, it serves
+/// `localhost`.
 #[derive(Parser)]
 #[command(name = "meerkat", version)]
 struct Arguments {
     /// The configuration file.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// The folder of the database, the certificate and the control socket.
+    /// The data directory, which holds the database, the certificate and the control socket.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Check the configuration and exit: 0 if it is valid, 1 if not. Prints the changed settings on a terminal, and all
-    /// settings as TOML elsewhere.
+    /// Check the configuration and exit with 0 if it is valid, or 1 if not. Prints the changed
+    /// settings on a terminal, and all settings as TOML otherwise.
     #[arg(long)]
     check: bool,
 }
 
-/// The definition of the command line, for completions and the manual page.
+/// Returns the command-line definition, for completions and the manual page.
 pub fn command() -> clap::Command {
     Arguments::command()
 }
 
-/// The whole program.
+/// The entry point of `meerkat`.
 pub fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // The one TLS provider; whoever asks for the default gets this one.
+    // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(
@@ -77,7 +78,7 @@ pub fn main() -> ExitCode {
             _ => ExitCode::SUCCESS,
         };
     }
-    // Containers are asked for it by this variable, as those of MongooseIM are. Secrets are masked.
+    // MongooseIM's containers support the same variable. Secrets are masked.
     if std::env::var_os("PRINT_CONFIG_FILES_ON_START").is_some_and(|value| value == "true") {
         print!("{}", meerkat_config::resolved_toml(&config));
     }
@@ -96,7 +97,7 @@ pub fn main() -> ExitCode {
     {
         Ok(runtime) => runtime,
         Err(error) => {
-            eprintln!("meerkat: no threads: {error}");
+            eprintln!("meerkat: failed to start the runtime: {error}");
             return ExitCode::FAILURE;
         }
     };
@@ -123,31 +124,32 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// What was due is done by now: a task that does not end must not keep the process.
+/// Shuts down the runtime. All pending writes are complete, so a stuck task must not keep the
+/// process alive.
 fn finish(runtime: tokio::runtime::Runtime) {
     const PATIENCE: Duration = Duration::from_secs(10);
     let begun = Instant::now();
     runtime.shutdown_timeout(PATIENCE);
     if begun.elapsed() >= PATIENCE {
-        tracing::warn!("a task did not end: the process ends without it");
+        tracing::warn!("a task did not stop in time; exiting anyway");
     }
 }
 
-/// How the server came to its end.
+/// The reason why the server stopped.
 enum Ended {
     Stopped,
-    /// It is to start once more.
+    /// A restart was requested.
     BeginsAnew,
-    /// Its cluster does not want it.
+    /// The cluster rejected this node.
     Refused(String),
-    /// Whoever runs it is to start it again.
+    /// The node failed, and the service manager should restart it.
     Failed(String),
 }
 
-/// The exit code of a node that its cluster refuses.
+/// The exit code of a node that its cluster rejects.
 const REFUSED: u8 = 2;
 
-/// The same program in the same process: whoever waits for it goes on waiting.
+/// Re-executes the program in the same process, so that the parent process sees no exit.
 fn begin_anew() -> ExitCode {
     use std::os::unix::process::CommandExt;
     let error = match std::env::current_exe() {
@@ -156,11 +158,12 @@ fn begin_anew() -> ExitCode {
             .exec(),
         Err(error) => error,
     };
-    eprintln!("meerkat: it cannot start once more: {error}");
+    eprintln!("meerkat: failed to restart: {error}");
     ExitCode::FAILURE
 }
 
-/// After an upgrade the system says of the file that it is deleted: then the one that has taken its place is started.
+/// Returns the executable to restart. After an upgrade, Linux reports the running one as deleted,
+/// and its replacement is used.
 fn program(found: PathBuf) -> PathBuf {
     let before = found
         .to_str()
@@ -168,13 +171,13 @@ fn program(found: PathBuf) -> PathBuf {
         .map(PathBuf::from);
     match before {
         Some(path) if path.exists() => path,
-        // Nothing is there any more: the file lives on for as long as this process does.
+        // There is no replacement, but the deleted file remains accessible while this process runs.
         Some(_) => "/proc/self/exe".into(),
         None => found,
     }
 }
 
-/// Before the store is opened, which may wait for a database.
+/// Logs which store is used. Called before opening the store, which may wait for a database.
 fn log_store(config: &Config, data_dir: &Path) {
     tracing::info!(
         "the main store is {}",
@@ -191,12 +194,12 @@ async fn serve(
     data_dir: &Path,
     logging: Arc<Logging>,
 ) -> Result<Ended, Box<dyn std::error::Error>> {
-    // Before anything that takes time: a signal that comes while it starts is not lost.
+    // Install the handlers first, so that no signal is lost during start-up.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
 
-    // It may wait for its database; being stopped meanwhile is no failure.
+    // Opening may wait for the database. A stop signal during that wait is not a failure.
     let node = tokio::select! {
         node = Node::open(config, data_dir) => node?,
         _ = terminate.recv() => return Ok(Ended::Stopped),
@@ -204,7 +207,7 @@ async fn serve(
     };
     let socket = ControlSocket::bind(&data_dir.join(admin::SOCKET_NAME))?;
     let listening = node.listen()?;
-    // Somebody who does not listen to it wants the server all the same.
+    // Keep running even if standard output is closed.
     let _ = write!(
         std::io::stdout(),
         "{}",
@@ -232,12 +235,12 @@ async fn serve(
             _ = terminate.recv() => break,
             _ = interrupt.recv() => break,
             () = node.until_asked_to_stop() => break,
-            // It logs what comes of it.
+            // `reload` logs its own result.
             _ = hangup.recv() => drop(admin.reload().await),
         }
     }
     node.stop().await;
-    // The socket's file goes when all is written out: its end is what `meerkatctl stop` waits for.
+    // Remove the socket only after all writes are flushed: `meerkatctl stop` waits for that.
     commands.abort();
     let _ = commands.await;
     if node.begins_anew() {
@@ -251,7 +254,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn behind_an_upgrade_the_program_is_found_again() {
+    fn restart_finds_the_executable_after_an_upgrade() {
         let folder = tempfile::TempDir::new().unwrap();
         let file = folder.path().join("meerkat");
         let deleted = PathBuf::from(format!("{} (deleted)", file.display()));

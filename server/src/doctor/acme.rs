@@ -1,4 +1,4 @@
-//! The certificates that the server orders by ACME.
+//! Checks the certificates that the server obtains through ACME.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::Config;
@@ -23,7 +23,7 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
     match node.acme.status().await {
         Ok(all) if all.is_empty() => vec![Finding::warning(
             CHECK,
-            "it is enabled, but every domain has a certificate from the operator, or is not public",
+            "ACME is enabled, but every domain either has a manually configured certificate or is not public",
             "remove the domain's entry from [[tls.certificates]] to use ACME, or disable tls.acme",
         )],
         Ok(all) => all.iter().flat_map(findings).collect(),

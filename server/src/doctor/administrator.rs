@@ -20,10 +20,10 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
             match public.filter(|_| general.environment == Environment::Production) {
                 Some(domain) => Finding::warning(
                     CHECK,
-                    "none is configured, so no client can administer the server or receives spam reports",
+                    "no administrator is configured, so no client can administer the server or receive spam reports",
                     format!("set general.admins = [\"admin@{domain}\"], and create that account"),
                 ),
-                None => Finding::ok(CHECK, "none is configured; a server for tests needs none"),
+                None => Finding::ok(CHECK, "no administrator is configured; a test server needs none"),
             },
         ];
     }
@@ -38,7 +38,7 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
             findings.push(Finding::warning(
                 CHECK,
                 seen,
-                "name a local account in general.admins",
+                "use a local account in general.admins",
             ));
             continue;
         }
@@ -52,9 +52,9 @@ pub async fn examine(config: &Config, node: Option<&Node>) -> Vec<Finding> {
             ),
             Ok(None) => Finding::ok(
                 CHECK,
-                format!("{admin} is configured; the account is not created yet"),
+                format!("{admin} is configured; the account has not been created yet"),
             ),
-            // The check of the store reports the error.
+            // The `store` check reports the error.
             Err(_) => Finding::ok(CHECK, format!("{admin} is configured")),
         });
     }

@@ -1,5 +1,6 @@
-//! Queries the LDAP and HTTP authentication backends for a user. A login cannot show that a backend rejects this server's
-//! own credentials, because that looks like a wrong password.
+//! Checks the LDAP and HTTP authentication backends by looking up a user. A test login could not
+//! detect that a backend rejects this server's own credentials, because that looks like a wrong
+//! password.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, DirectoryKind};
@@ -7,13 +8,13 @@ use meerkat_services::accounts::external::PATIENCE;
 use meerkat_storage::authenticator::Authenticator;
 
 const CHECK: &str = "authentication";
-/// Either answer is fine, so the user need not exist.
+/// The user to look up. It need not exist, because either result shows that the backend works.
 const USER: &str = "meerkat-doctor";
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
     let backends = match meerkat_backends::open_authenticators(config, PATIENCE) {
         Ok(backends) => backends,
-        Err(error) => return vec![Finding::failed(CHECK, error, "correct that key")],
+        Err(error) => return vec![Finding::failed(CHECK, error, "correct that setting")],
     };
     let mut findings = Vec::new();
     for (kind, backend) in backends {
@@ -54,7 +55,7 @@ async fn query(kind: DirectoryKind, backend: &dyn Authenticator, domain: &str) -
         Err(error) => Finding::warning(
             CHECK,
             error.to_string(),
-            "token logins fail for users that get this answer",
+            "token logins fail for users whose lookup returns this error",
         ),
     }
 }

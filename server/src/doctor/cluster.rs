@@ -1,4 +1,5 @@
-//! The cluster: do its nodes know each other, and can the others reach this one?
+//! Checks the cluster configuration, this node's advertised address, and connectivity to the other
+//! nodes.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
@@ -24,7 +25,7 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
             return vec![Finding::failed(
                 CHECK,
                 why,
-                "correct it: a server does not start with it",
+                "correct this setting: the server cannot start with it",
             )];
         }
     };
@@ -33,15 +34,15 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
     if part.is_cookie_well_known {
         findings.push(Finding::warning(
             CHECK,
-            "the cookie is one that everybody knows, so that only private addresses are spoken to",
-            "set CLUSTER_COOKIE (or cluster.cookie) to the same long and random secret on all nodes",
+            "the cluster cookie is a well-known default, so only private addresses are allowed as peers",
+            "set CLUSTER_COOKIE (or cluster.cookie) to the same long random secret on all nodes",
         ));
     }
     if config.storage.main != MainStore::Postgres {
         findings.push(Finding::warning(
             CHECK,
             format!(
-                "{name} keeps its accounts for itself (storage.main), so that nobody can join it"
+                "{name} does not use a shared database (storage.main), so no other node can join it"
             ),
             "set storage.main = \"postgres\" and storage.postgres.url on all nodes",
         ));
@@ -53,13 +54,13 @@ pub async fn examine(config: &Config, data_dir: &Path) -> Vec<Finding> {
     if findings.is_empty() {
         findings.push(Finding::ok(
             CHECK,
-            format!("{name} at {}: everybody it knows of answers", part.address),
+            format!("{name} at {}: all configured nodes are reachable", part.address),
         ));
     }
     findings
 }
 
-/// Whether others can use the address that they are told.
+/// Checks that other nodes can use the advertised address.
 async fn reachable(part: &Part) -> Option<Finding> {
     let found: Vec<IpAddr> = match membership::lookup(&part.address).await {
         Ok(found) => found.iter().map(SocketAddr::ip).collect(),
@@ -67,10 +68,10 @@ async fn reachable(part: &Part) -> Option<Finding> {
             return Some(Finding::warning(
                 CHECK,
                 format!(
-                    "the address that others are told, {}, is not known here: {error}",
+                    "failed to resolve the advertised address {}: {error}",
                     part.address
                 ),
-                "set cluster.advertise (or NODE_HOST) to one that all nodes can resolve",
+                "set cluster.advertise (or NODE_HOST) to a name that all nodes can resolve",
             ));
         }
     };
@@ -81,7 +82,7 @@ async fn reachable(part: &Part) -> Option<Finding> {
         Finding::warning(
             CHECK,
             format!(
-                "nobody on another machine can reach {}, which is the address that others are told",
+                "the advertised address {} is not reachable from other machines",
                 part.address
             ),
             "set cluster.advertise to an address of this machine",
@@ -107,11 +108,11 @@ async fn unreachable(other: &Other) -> Option<Finding> {
     let error = match tokio::time::timeout(REACHED, connecting).await {
         Ok(Ok(_)) => return None,
         Ok(Err(error)) => error.to_string(),
-        Err(_) => format!("no answer within {} s", REACHED.as_secs()),
+        Err(_) => format!("no response within {} s", REACHED.as_secs()),
     };
     Some(Finding::warning(
         CHECK,
-        format!("{name} does not answer at {}: {error}", other.address),
-        "if it is to be there, look whether it runs and whether a firewall lets its port through",
+        format!("{name} is unreachable at {}: {error}", other.address),
+        "if that node should be up, check that it is running and that the firewall allows its port",
     ))
 }

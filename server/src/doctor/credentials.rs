@@ -1,4 +1,4 @@
-//! Passwords that stand in every documentation.
+//! Checks for well-known default passwords.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::{Config, Environment};
@@ -8,21 +8,21 @@ pub fn examine(config: &Config) -> Vec<Finding> {
     if keys.is_empty() {
         return vec![Finding::ok(
             "credentials",
-            "no password that everybody knows, to a service that others reach",
+            "no default password is used for a service that is reachable over the network",
         )];
     }
-    let advice = "give the service another password, and put it here";
+    let advice = "change the service's password, and update the configuration";
     let finding = |key: &&str| match config.general.environment {
         Environment::Development => Finding::warning(
             "credentials",
             format!(
-                "{key} has a password that everybody knows, which general.environment = \"development\" allows"
+                "{key} has a well-known default password, which general.environment = \"development\" allows"
             ),
             advice,
         ),
         Environment::Production => Finding::failed(
             "credentials",
-            format!("{key} has a password that everybody knows"),
+            format!("{key} has a well-known default password"),
             advice,
         ),
     };

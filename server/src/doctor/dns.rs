@@ -1,4 +1,5 @@
-//! DNS: do clients and servers find each served domain (RFC 6120 section 3.2, XEP-0368)?
+//! Checks that clients and servers can find each hosted domain in DNS (RFC 6120 section 3.2,
+//! XEP-0368).
 
 use std::net::IpAddr;
 
@@ -6,14 +7,14 @@ use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{Config, Environment, S2sTls, TlsMode};
 use meerkat_net::dns::{Dns, DnsError};
 
-/// RFC 6120 section 3.2.2: where there is no SRV record.
+/// The client port that is used without an SRV record (RFC 6120 section 3.2.2).
 const USUAL_PORT: u16 = 5222;
 
-/// What SRV records say of a service.
+/// The result of an SRV lookup.
 enum Service {
-    /// There are none.
+    /// There are no SRV records.
     Unsaid,
-    /// `.` for a target: it is not offered here.
+    /// The target is `.`, which means that the service is not offered.
     Denied,
     At(Vec<(String, u16)>),
 }
@@ -27,10 +28,10 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     let resolver = match Dns::new(config) {
         Ok(resolver) => resolver,
         Err(error) => {
-            let advice = "look at /etc/resolv.conf, or name servers by general.name_servers";
+            let advice = "check /etc/resolv.conf, or set general.name_servers";
             return vec![Finding::failed(
                 "dns",
-                format!("there is no resolver: {error}"),
+                format!("failed to create a DNS resolver: {error}"),
                 advice,
             )];
         }
@@ -43,12 +44,12 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     findings
 }
 
-/// Whether a host needs no DNS: `localhost` or an IP address.
+/// Returns whether a host needs no DNS: `localhost` or an IP address.
 pub fn is_local_name(host: &str) -> bool {
     is_loopback_name(host) || literal_address(host).is_some()
 }
 
-/// RFC 6761 section 6.3.
+/// Returns whether a host is a loopback name (RFC 6761 section 6.3) or a loopback address.
 pub fn is_loopback_name(host: &str) -> bool {
     host == "localhost"
         || host.ends_with(".localhost")
@@ -63,18 +64,18 @@ impl Names<'_> {
     async fn domain(&self, host: &str) -> Vec<Finding> {
         let check = format!("dns {host}");
         if is_local_name(host) {
-            return vec![Finding::ok(check, "nobody asks DNS for it")];
+            return vec![Finding::ok(check, "a local name, which needs no DNS records")];
         }
         let ascii = idna::domain_to_ascii(host).unwrap_or_else(|_| host.to_owned());
         let mut findings = match self.examine(&check, &ascii).await {
             Ok(findings) => findings,
             Err(error) => vec![Finding::failed(
                 check.as_str(),
-                format!("the name servers do not say: {error}"),
-                "look whether they can be reached (general.name_servers, else /etc/resolv.conf), and at the domain's delegation",
+                format!("DNS lookup failed: {error}"),
+                "check that the name servers are reachable (general.name_servers, or else /etc/resolv.conf), and check the domain's delegation",
             )],
         };
-        // A domain that is tried out need not be anybody's.
+        // A domain that is used for development need not be registered.
         if self.config.general.environment == Environment::Development {
             findings
                 .iter_mut()
@@ -92,21 +93,21 @@ impl Names<'_> {
         match self.service("_xmpp-client", host).await? {
             Service::Unsaid if own.is_empty() => findings.push(Finding::failed(
                 check,
-                "no client finds it: no SRV record, and no address",
+                "clients cannot find this domain: it has no SRV record and no address",
                 format!("add to the zone: _xmpp-client._tcp.{host}. 3600 IN SRV 0 5 {USUAL_PORT} THIS-MACHINE."),
             )),
             Service::Unsaid if starttls.contains(&USUAL_PORT) => {
-                findings.push(Finding::ok(check, format!("no SRV record for clients: they go to its own address {}, port {USUAL_PORT}", own.join(", "))));
+                findings.push(Finding::ok(check, format!("no SRV record for clients: they connect to the domain's own address {}, port {USUAL_PORT}", own.join(", "))));
             }
             Service::Unsaid => findings.push(Finding::failed(
                 check,
-                format!("no SRV record for clients: they go to {}, port {USUAL_PORT}, where this server does not listen", own.join(", ")),
+                format!("no SRV record for clients: they connect to {}, port {USUAL_PORT}, on which this server does not listen", own.join(", ")),
                 format!("add to the zone: _xmpp-client._tcp.{host}. 3600 IN SRV 0 5 PORT THIS-MACHINE."),
             )),
             Service::Denied => findings.push(Finding::failed(
                 check,
-                format!("_xmpp-client._tcp.{host} says that there is no such service (target \".\")"),
-                "let it name this machine",
+                format!("_xmpp-client._tcp.{host} declares the service unavailable (target \".\")"),
+                "point the record at this machine",
             )),
             Service::At(targets) => findings.extend(self.targets(check, "clients", &targets, &starttls).await?),
         }
@@ -114,7 +115,7 @@ impl Names<'_> {
             Service::At(targets) => findings.extend(
                 self.targets(
                     check,
-                    "clients with TLS from the first byte",
+                    "clients using direct TLS",
                     &targets,
                     &direct,
                 )
@@ -124,7 +125,7 @@ impl Names<'_> {
                 if let Some(port) = direct.first() {
                     findings.push(Finding::warning(
                         check,
-                        format!("no SRV record leads to port {port}, where TLS begins with the first byte (XEP-0368)"),
+                        format!("no SRV record points to port {port}, which uses direct TLS (XEP-0368)"),
                         format!("add to the zone: _xmpps-client._tcp.{host}. 3600 IN SRV 0 5 {port} THIS-MACHINE."),
                     ));
                 }
@@ -134,7 +135,8 @@ impl Names<'_> {
         Ok(findings)
     }
 
-    /// A domain that other servers do not find still serves its clients, so that is a warning.
+    /// Checks the federation records. Missing records are only a warning, because the domain still
+    /// serves its own clients.
     async fn for_servers(
         &self,
         check: &str,
@@ -152,7 +154,7 @@ impl Names<'_> {
         let (mut findings, mut is_denied, mut unlisted_direct) = (Vec::new(), false, None);
         for (tls, whom) in [
             (S2sTls::Starttls, "other servers"),
-            (S2sTls::Direct, "other servers with TLS from the first byte"),
+            (S2sTls::Direct, "other servers using direct TLS"),
         ] {
             match self.service(tls.service(), host).await? {
                 Service::At(targets) if listeners.is_empty() => findings.push(Finding::warning(
@@ -161,7 +163,7 @@ impl Names<'_> {
                         "{whom} are sent to {}, and this server does not listen for servers",
                         list(&targets)
                     ),
-                    format!("take {}._tcp.{host} out of the zone", tls.service()),
+                    format!("remove {}._tcp.{host} from the zone", tls.service()),
                 )),
                 Service::At(targets) => {
                     findings.extend(self.targets(check, whom, &targets, &ports(tls)).await?)
@@ -176,7 +178,7 @@ impl Names<'_> {
         let direct = unlisted_direct.map(|port| {
             Finding::warning(
                 check,
-                format!("no SRV record leads other servers to port {port}, which has direct TLS (XEP-0368)"),
+                format!("no SRV record points other servers to port {port}, which uses direct TLS (XEP-0368)"),
                 format!("add to the zone: _xmpps-server._tcp.{host}. 3600 IN SRV 0 5 {port} THIS-MACHINE."),
             )
         });
@@ -186,7 +188,7 @@ impl Names<'_> {
         let usual = S2sTls::Starttls.usual_port();
         if !is_denied && !own.is_empty() && ports(S2sTls::Starttls).contains(&usual) {
             let seen = format!(
-                "no SRV record for other servers: they go to {}, port {usual}",
+                "no SRV record for other servers: they connect to {}, port {usual}",
                 own.join(", ")
             );
             return Ok([Finding::ok(check, seen)]
@@ -201,12 +203,12 @@ impl Names<'_> {
         );
         Ok(vec![Finding::warning(
             check,
-            "no other server finds it",
+            "other servers cannot find this domain",
             format!("add to the zone: {record}"),
         )])
     }
 
-    /// Has each target an address, and is its port one of ours?
+    /// Checks that each target has an address, and that this server listens on its port.
     async fn targets(
         &self,
         check: &str,
@@ -221,13 +223,13 @@ impl Names<'_> {
                 findings.push(Finding::failed(
                     check,
                     format!("{whom} are sent to {target}:{port}, and {target} has no address"),
-                    format!("give {target} an A or AAAA record"),
+                    format!("add an A or AAAA record for {target}"),
                 ));
             } else if !ports.contains(port) {
                 findings.push(Finding::warning(
                     check,
                     format!("{whom} are sent to {target}:{port}, and this server does not listen for them on port {port}"),
-                    "correct the record or [listen]; where something between passes it on, all is well",
+                    "correct the record or [listen]; ignore this if a proxy or NAT forwards the port",
                 ));
             } else {
                 findings.push(Finding::ok(

@@ -1,4 +1,5 @@
-//! Ports: of a server that runs each is spoken to; where none runs, can they be taken?
+//! Checks the listeners: connects to each port of a running server, or otherwise checks that the
+//! ports can be bound.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
@@ -36,7 +37,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
         if asks_proxy {
             findings.push(Finding::ok(
                 what,
-                "it listens; it believes proxies only, so it was not spoken to",
+                "listening; not tested, because it requires the PROXY protocol",
             ));
             continue;
         }
@@ -84,7 +85,7 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
     if listening.metrics.len() < config.listen.metrics.len() {
         findings.push(Finding::warning(
             "metrics",
-            "the default port was in use at the start, so /metrics, /healthz and /readyz are not served there",
+            "the default port was in use at start-up, so /metrics, /healthz and /readyz are not served on it",
             "set another port in [[listen.metrics]] and restart; Prometheus' node exporter also uses 9100",
         ));
     }
@@ -106,13 +107,14 @@ async fn found(
             check,
             error.to_string(),
             format!(
-                "look at the server's log and at {key}; is a firewall between this machine and itself?"
+                "check the server's log and {key}, and that no firewall blocks local connections"
             ),
         ),
     }
 }
 
-/// A stream's header and features, under TLS where the port has it (RFC 6120 sections 4 and 5).
+/// Opens a client stream and reads its features, over TLS if the port offers it (RFC 6120 sections
+/// 4 and 5).
 async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<String> {
     let mut stream = probe_client::connect(address).await?;
     let header = format!(
@@ -132,7 +134,7 @@ async fn clients(address: SocketAddr, mode: TlsMode, host: &str) -> io::Result<S
         TlsMode::Starttls | TlsMode::StarttlsOptional => {
             let offered = probe_client::ask(&mut stream, &header, FEATURES).await?;
             if !offered.contains("<starttls") {
-                return Err(io::Error::other("it offers no STARTTLS"));
+                return Err(io::Error::other("the port does not offer STARTTLS"));
             }
             probe_client::ask(
                 &mut stream,
@@ -172,7 +174,7 @@ async fn redirect(address: SocketAddr, host: &str) -> io::Result<String> {
     Ok("HTTP, redirects to HTTPS".to_owned())
 }
 
-/// Host-meta (XEP-0156).
+/// Fetches host-meta (XEP-0156).
 async fn http(address: SocketAddr, tls: HttpTls, host: &str) -> io::Result<String> {
     const META: &str = "http://docs.oasis-open.org/ns/xri/xrd-1.0";
     let stream = probe_client::connect(address).await?;
@@ -211,23 +213,23 @@ async fn metrics(address: SocketAddr) -> io::Result<String> {
     match ready.starts_with("HTTP/1.1 200") {
         true => Ok("metrics, ready".to_owned()),
         false => Err(io::Error::other(
-            "the server is not ready: `meerkatctl status` says why",
+            "the server is not ready: run `meerkatctl status` for the reason",
         )),
     }
 }
 
-/// Where this machine reaches itself.
+/// Returns the address at which this machine can connect to its own listener.
 pub(super) fn own(address: SocketAddr) -> SocketAddr {
     let ip = match address.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
-        // It takes IPv4 too, which a machine has that has no IPv6.
+        // The listener also accepts IPv4, which works on machines without IPv6.
         IpAddr::V6(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
         ip => ip,
     };
     SocketAddr::new(ip, address.port())
 }
 
-/// No server runs: would it be given its ports?
+/// Checks that the configured ports can be bound. Used when no server is running.
 fn of_configuration(config: &Config) -> Vec<Finding> {
     let listen = &config.listen;
     let c2s = listen
@@ -254,7 +256,7 @@ fn of_configuration(config: &Config) -> Vec<Finding> {
             listen.component == default.component,
         )
     });
-    // The server does without a default port that is taken.
+    // If a default port is in use, the server starts without that listener.
     let lenient = |(finding, is_default): (Finding, bool)| match is_default {
         true => Finding {
             level: finding.level.min(Level::Warning),
@@ -271,24 +273,24 @@ fn free(kind: &str, ip: IpAddr, port: u16) -> Finding {
     let address = SocketAddr::new(ip, port);
     let check = format!("{kind} {address}");
     let bound = match TcpListener::bind(address) {
-        // A machine without IPv6: the server listens on IPv4 alone.
+        // Without IPv6, the server listens on IPv4 only.
         Err(_) if ip == Ipv6Addr::UNSPECIFIED && !has_ipv6() => {
             TcpListener::bind((Ipv4Addr::UNSPECIFIED, port))
         }
         bound => bound,
     };
     let advice = match &bound {
-        Ok(_) => return Finding::ok(check, "free for the server, which does not run"),
+        Ok(_) => return Finding::ok(check, "the port is free; the server is not running"),
         Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
-            "another program has it (`ss -ltnp` says which): stop it, or take another port"
+            "another program is using the port (`ss -ltnp` shows which): stop it, or use another port"
         }
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-            "ports below 1024 need a right: give it by AmbientCapabilities=CAP_NET_BIND_SERVICE, or take another port"
+            "ports below 1024 are privileged: set AmbientCapabilities=CAP_NET_BIND_SERVICE, or use another port"
         }
         Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => {
-            "no interface of this machine has that address: correct it"
+            "no interface of this machine has that address: correct the address"
         }
-        Err(_) => "take another address or port",
+        Err(_) => "use another address or port",
     };
     let error = bound
         .err()

@@ -1,4 +1,4 @@
-//! The machine: the data directory and its disk, memory, open files.
+//! Checks the machine: the data directory and its disk, memory, and the open file limit.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use meerkat_config::{Config, IgnoredPostgresUrl};
 use meerkat_net::open_files::{Budget, Limits};
 
 const MEGABYTE: u64 = 1 << 20;
-/// From here on there is little room, and none.
+/// Thresholds below which a check warns or fails.
 const DISK_WARNING: u64 = 1024 * MEGABYTE;
 const DISK_FAILED: u64 = 64 * MEGABYTE;
 const INODES_FAILED: u64 = 1_000;
@@ -29,12 +29,12 @@ pub fn examine(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Finding
 }
 
 fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
-    // A folder that is to be made has the disk of the one in which it is made.
+    // A directory that does not exist yet will be created on the disk of its nearest ancestor.
     let Some(folder) = data_dir.ancestors().find(|folder| folder.is_dir()) else {
         return vec![Finding::failed(
             "disk",
-            format!("{} cannot be made", data_dir.display()),
-            "name another data folder",
+            format!("{} cannot be created", data_dir.display()),
+            "specify another data directory",
         )];
     };
     let folder = if folder.as_os_str().is_empty() {
@@ -48,8 +48,8 @@ fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     } else if let Err(error) = try_to_write(folder) {
         findings.push(Finding::failed(
             "disk",
-            format!("{} cannot be written: {error}", folder.display()),
-            "let the user who runs the server own it, or name another by --data or general.data_dir",
+            format!("{} is not writable: {error}", folder.display()),
+            "make the server's user its owner, or specify another directory with --data or general.data_dir",
         ));
     }
     findings
@@ -62,7 +62,7 @@ fn room(data_dir: &Path, folder: &Path) -> Finding {
             return Finding::warning(
                 "disk",
                 format!("{}: {error}", folder.display()),
-                "look at the data folder's disk",
+                "check the data directory's disk",
             );
         }
     };
@@ -70,7 +70,7 @@ fn room(data_dir: &Path, folder: &Path) -> Finding {
         about.f_bavail * about.f_frsize,
         about.f_blocks * about.f_frsize,
     );
-    // Some file systems make inodes as they need them, and say that there are none.
+    // Some file systems allocate inodes on demand, and report a total of zero.
     let (inodes, all_inodes) = (about.f_favail, about.f_files);
     let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
     let seen = format!(
@@ -84,7 +84,7 @@ fn room(data_dir: &Path, folder: &Path) -> Finding {
             format!(", {inodes} inodes free ({} %)", percent(inodes, all_inodes))
         }
     );
-    let advice = "make room, or move the data folder (general.data_dir) to a larger disk: without room nothing is saved, and senders are told to wait";
+    let advice = "free some space, or move the data directory (general.data_dir) to a larger disk: on a full disk no messages are saved, and senders get a temporary error";
     let few_inodes = all_inodes > 0 && inodes < INODES_FAILED;
     if free < DISK_FAILED || few_inodes {
         Finding::failed("disk", seen, advice)
@@ -101,7 +101,7 @@ fn room(data_dir: &Path, folder: &Path) -> Finding {
 fn try_to_write(folder: &Path) -> std::io::Result<()> {
     let file: PathBuf = folder.join(format!(".doctor-{}", std::process::id()));
     let written = fs::write(&file, b"Does it take this?\n");
-    // What was not made cannot be removed.
+    // Removal fails if the file was never created.
     let _ = fs::remove_file(&file);
     written
 }
@@ -119,28 +119,28 @@ fn memory() -> Option<Finding> {
         true => Finding::warning(
             "memory",
             seen,
-            "an idle session takes some 3 to 11 KB: give the machine more, or lower limits.connections",
+            "an idle session uses about 3 to 11 KB: add memory, or lower limits.connections",
         ),
     })
 }
 
 fn open_files(config: &Config, is_server: bool) -> Finding {
     let (budget, Limits { soft, hard }) = (Budget::of(config), Limits::current());
-    // A starting server raises its soft limit to the hard one.
+    // The server raises its soft limit to the hard limit at start-up.
     let (who, limit) = if is_server {
         ("this server", soft)
     } else {
-        ("a server that is started from here", hard)
+        ("a server started from this shell", hard)
     };
     let seen = format!(
-        "{who} may have {limit} files open, enough for about {} connections; limits.connections = {}",
+        "{who} can open {limit} files, enough for about {} connections; limits.connections = {}",
         budget.capacity(limit),
         config.limits.connections
     );
     if is_server && budget.is_exhausted(limit) {
         Finding::failed(
             "limits",
-            format!("{seen}; it is full, and refuses new connections"),
+            format!("{seen}; the limit is reached, and new connections are rejected"),
             budget.advice(),
         )
     } else if limit < OPEN_FILES_FAILED {

@@ -1,8 +1,9 @@
-//! `meerkatctl doctor`: looks at everything that a server needs, and says of each thing what was seen and what to do
-//! about it.
+//! `meerkatctl doctor`: checks everything that a server needs, and reports each finding with advice
+//! on how to fix it.
 //!
-//! A server that runs examines itself, with its own limits and its own ports; where none runs, the tool does it from the
-//! configuration that a server would read. Stores and services are examined by their plugins (`plugins::examine`).
+//! A running server checks itself, with its own resource limits and ports. Otherwise `meerkatctl`
+//! runs the checks from the configuration that a server would read. Stores and external services
+//! are checked by their backends (`diagnose::all`).
 
 mod acme;
 mod administrator;
@@ -31,10 +32,10 @@ use serde::{Deserialize, Serialize};
 use crate::ctl::db::Place;
 use crate::node::{Listening, Node};
 
-/// What one examination of a service may take, whatever bounds it has itself.
+/// Overall timeout for checking one service, in addition to the service's own timeouts.
 const SERVICE_LIMIT: Duration = Duration::from_secs(30);
 
-/// What was found, in the order in which it is read.
+/// The findings in display order, and their counts by level.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Report {
     pub findings: Vec<Finding>,
@@ -43,18 +44,19 @@ pub struct Report {
     pub failed: usize,
 }
 
-/// What is examined.
+/// The installation that is checked.
 struct Subject<'a> {
     config: &'a Config,
-    /// Without the domains of the store, whose certificates need not be in files.
+    /// The configuration without the domains added at run time, whose certificates need not be in
+    /// files.
     configured: &'a Config,
     data_dir: &'a Path,
-    /// The ports of the server that runs.
+    /// The listeners of the running server.
     listening: Option<&'a Listening>,
     node: Option<&'a Node>,
 }
 
-/// Examined by the server itself.
+/// Runs the checks in the running server.
 pub async fn of_server(
     node: &Node,
     listening: &Listening,
@@ -75,9 +77,9 @@ pub async fn of_server(
     Report::new(findings)
 }
 
-/// Examined by the tool, because no server answers.
+/// Runs the checks in `meerkatctl`, when no server is running.
 pub fn of_configuration(place: &Place) -> Result<Report, String> {
-    // The one TLS provider; whoever asks for the default gets this one.
+    // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -114,10 +116,10 @@ async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
             let limited = tokio::time::timeout(SERVICE_LIMIT, service).await;
             limited.unwrap_or_else(|_| {
                 let seen = format!(
-                    "a service did not let itself be examined within {} s",
+                    "the check of a service timed out after {} s",
                     SERVICE_LIMIT.as_secs()
                 );
-                vec![Finding::failed("service", seen, "look whether it hangs")]
+                vec![Finding::failed("service", seen, "check whether the service is hanging")]
             })
         });
     let (names, ports, services, cluster, collector, backends, features, admins) = tokio::join!(
@@ -169,7 +171,7 @@ impl Report {
         }
     }
 
-    /// For a person.
+    /// Formats the report as text.
     pub fn lines(&self) -> Vec<String> {
         let width = self
             .findings
@@ -205,7 +207,7 @@ impl Report {
     }
 }
 
-/// The configuration as a server here would read it.
+/// Loads the configuration as a server started here would.
 fn read(
     option: Option<&Path>,
     data_option: Option<&Path>,

@@ -1,4 +1,4 @@
-//! A client that only wants to know whether a port speaks what it should.
+//! A minimal client that checks whether a port speaks the expected protocol.
 
 use std::io;
 use std::net::SocketAddr;
@@ -12,11 +12,11 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-/// What connecting, or one answer, may take.
+/// Timeout for connecting, and for each read or write.
 const PATIENCE: Duration = Duration::from_secs(5);
 const ANSWER_MAX_BYTES: usize = 64 << 10;
 
-/// The certificates of a handshake, the server's own first.
+/// The certificates of a handshake, leaf first.
 pub type Chain = Vec<CertificateDer<'static>>;
 
 /// The role in which an XMPP stream is opened.
@@ -43,7 +43,8 @@ impl Response {
     }
 }
 
-/// Opens a stream to `host` as far as its features under TLS (RFC 6120 sections 4 and 5).
+/// Negotiates a stream to `host` up to its features over TLS (RFC 6120 sections 4 and 5), and
+/// returns the certificate chain.
 pub async fn xmpp_chain(
     address: SocketAddr,
     peer: Peer,
@@ -73,7 +74,8 @@ pub async fn xmpp_chain(
     Ok(chain(&stream))
 }
 
-/// Sends a GET request to a given address, under TLS if there is a `tls_name`. Follows no redirect.
+/// Sends a GET request to the given address, over TLS if `tls_name` is set. Does not follow
+/// redirects.
 pub async fn http_get(
     address: SocketAddr,
     tls_name: Option<&str>,
@@ -124,7 +126,7 @@ pub async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
     within(TcpStream::connect(address)).await
 }
 
-/// Accepts any certificate: the caller judges it.
+/// Performs a TLS handshake. Accepts any certificate, which the caller must validate.
 pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStream>> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let config = ClientConfig::builder_with_provider(provider.clone())
@@ -138,7 +140,7 @@ pub async fn tls(stream: TcpStream, host: &str) -> io::Result<TlsStream<TcpStrea
     within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
 }
 
-/// Says something, and reads until the answer has what is wanted of it.
+/// Sends `words`, and reads until the response contains `wanted`.
 pub async fn ask(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     words: &str,
@@ -157,7 +159,7 @@ pub async fn ask(
         if read == 0 || answer.len() > ANSWER_MAX_BYTES {
             let said: String = text.chars().take(120).collect();
             return Err(io::Error::other(format!(
-                "it answers {said:?}, without {wanted:?}"
+                "unexpected response {said:?}: expected {wanted:?}"
             )));
         }
     }
@@ -167,7 +169,7 @@ async fn within<T>(doing: impl Future<Output = io::Result<T>>) -> io::Result<T> 
     let nothing = || {
         io::Error::new(
             io::ErrorKind::TimedOut,
-            format!("nothing comes for {} s", PATIENCE.as_secs()),
+            format!("timed out after {} s", PATIENCE.as_secs()),
         )
     };
     tokio::time::timeout(PATIENCE, doing)

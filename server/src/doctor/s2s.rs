@@ -1,4 +1,4 @@
-//! The ports for other servers, and the certificate that they are shown there for each domain.
+//! Checks the federation (s2s) listeners, and the certificate that they present for each domain.
 
 use std::io;
 use std::net::SocketAddr;
@@ -21,10 +21,10 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
         .iter()
         .filter(|(_, lacks)| *lacks)
     {
-        let advice = format!("stop the program that has it and restart, or set listen.{kind}");
+        let advice = format!("stop the program that is using the port and restart, or set listen.{kind}");
         findings.push(Finding::warning(
             *kind,
-            "a default port was taken at the start",
+            "a default port was in use at start-up",
             advice,
         ));
     }
@@ -51,7 +51,7 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
         {
             findings.push(Finding::ok(
                 check,
-                "it listens; it believes proxies only, so it was not spoken to",
+                "listening; not tested, because it requires the PROXY protocol",
             ));
             continue;
         }
@@ -63,19 +63,19 @@ pub async fn examine(config: &Config, listening: &Listening) -> Vec<Finding> {
                     format!("{host}: other servers see a certificate {seen}"),
                 ),
                 Ok(Err(_)) if host.as_str() == "localhost" => {
-                    Finding::ok(check, "it answers; localhost does not federate")
+                    Finding::ok(check, "responding; localhost does not federate")
                 }
                 Ok(Err(distrust)) => Finding::warning(
                     check,
                     format!(
-                        "{host}: most servers will refuse it, since its certificate {distrust}"
+                        "{host}: most servers will reject this domain, because its certificate {distrust}"
                     ),
                     "use a certificate from a public CA, with its chain (docs/configure/tls.md)",
                 ),
                 Err(error) => Finding::failed(
                     check,
                     format!("{host}: {error}"),
-                    "look at the log and at listen.s2s",
+                    "check the server's log and listen.s2s",
                 ),
             });
         }

@@ -1,4 +1,4 @@
-//! The configuration: is it one, and is it the one that the server runs with?
+//! Checks that the configuration is valid, and that it matches the running server's.
 
 use std::path::Path;
 
@@ -10,7 +10,8 @@ use crate::ctl::db::Place;
 
 const CHECK: &str = "configuration";
 
-/// The file as it is now, beside what the server runs with; both options are those that it was started with.
+/// Compares the current file with the running configuration. Both options are those that the server
+/// was started with.
 pub fn of_server(
     running: &Config,
     option: Option<&Path>,
@@ -23,7 +24,7 @@ pub fn of_server(
         Err(problems) => {
             return faults(
                 &problems,
-                "the server goes on as it is: correct this before it is started again",
+                "the running server is not affected, but correct this before the next restart",
             );
         }
     };
@@ -36,34 +37,34 @@ pub fn of_server(
     if changes.is_empty() {
         return vec![Finding::ok(
             CHECK,
-            format!("{name}: no fault, and the server runs with it"),
+            format!("{name}: valid, and in use by the server"),
         )];
     }
     let keys: Vec<&str> = changes.iter().map(|change| change.key.as_str()).collect();
     vec![Finding::warning(
         CHECK,
         format!(
-            "{name}: no fault, and changed since the server read it: {}",
+            "{name}: valid, but changed since the server loaded it: {}",
             keys.join(", ")
         ),
-        "`meerkatctl server reload` takes it up, and says what needs a restart",
+        "run `meerkatctl server reload`, which applies the changes and reports those that need a restart",
     )]
 }
 
-/// The file that a server would read.
+/// Checks the file that a server would read.
 pub fn of_file(place: &Place) -> (Option<Config>, Vec<Finding>) {
     let (file, config) = read(place.config_option(), place.data_option());
     match config {
         Ok(config) => {
             let seen = format!(
-                "{}: no fault; no server answers here, so this is what one would find",
+                "{}: valid; no server is running, so these are the results that it would get",
                 name(file.as_deref())
             );
             (Some(config), vec![Finding::ok(CHECK, seen)])
         }
         Err(problems) => (
             None,
-            faults(&problems, "correct it: a server does not start with it"),
+            faults(&problems, "correct this setting: the server cannot start with it"),
         ),
     }
 }
@@ -78,7 +79,7 @@ fn faults(problems: &meerkat_config::Problems, advice: &str) -> Vec<Finding> {
 
 fn name(file: Option<&Path>) -> String {
     file.map_or_else(
-        || "no file, so the defaults".to_owned(),
+        || "no file (using the defaults)".to_owned(),
         |file| file.display().to_string(),
     )
 }

@@ -1,4 +1,4 @@
-//! Whether the collector of traces takes a request, which holds no span.
+//! Checks that the trace collector accepts an export request without spans.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::Tracing;
@@ -17,10 +17,10 @@ pub(super) async fn examine(settings: &Tracing) -> Option<Finding> {
     };
     let url = &collector.url;
     Some(match collector.post(&Default::default()).await {
-        Ok(_) => Finding::ok("tracing", format!("{url} takes spans")),
+        Ok(_) => Finding::ok("tracing", format!("{url} accepts spans")),
         Err(error) => {
-            let advice = "tracing.endpoint is a collector's port for OTLP over HTTP (4318), not for gRPC (4317); \
-                          it may need tracing.headers or tracing.ca";
+            let advice = "tracing.endpoint must be the collector's OTLP/HTTP port (4318), not its gRPC port (4317); \
+                          the collector may also need tracing.headers or tracing.ca";
             Finding::warning("tracing", format!("{url}: {error}"), advice)
         }
     })

@@ -1,5 +1,6 @@
-//! The commands of `meerkatctl` for `general.admins` in a client (XEP-0050): the description of the command line is the form,
-//! and the filled form becomes a command line.
+//! Exposes `meerkatctl` commands to `general.admins` as Ad-Hoc Commands (XEP-0050). The form is
+//! generated from the command-line definition, and the submitted form is converted to a command
+//! line.
 
 pub mod service_administration;
 
@@ -19,8 +20,8 @@ use super::socket::protocol::{Code, Refusal};
 use super::{Admin, Command};
 
 const FORM_TYPE: &str = "urn:meerkat:ctl";
-/// Categories, and single commands. None of them stops a server, changes a cluster or reads a file; a new category is not
-/// offered until it stands here.
+/// The categories and individual commands that are offered. None of them stops a server, changes a
+/// cluster or reads a file. A new category is not offered until it is listed here.
 const OFFERED: &str = "session roster muc pubsub stanza s2s device invite events upload \
     account#registerUser account#removeUser account#changeUserPassword account#checkPassword account#checkUser \
     account#listUsers account#countUsers account#banUser account#unbanUser mam#count mam#purge \
@@ -29,7 +30,7 @@ const OFFERED: &str = "session roster muc pubsub stanza s2s device invite events
 
 static TOOL: LazyLock<clap::Command> =
     LazyLock::new(|| Command::augment_subcommands(clap::Command::new("meerkatctl")));
-/// The node `CATEGORY#COMMAND`, a name for people, and the description.
+/// Each offered command: its node (`CATEGORY#COMMAND`), its display name and its clap definition.
 static ALL: LazyLock<Vec<(String, String, &clap::Command)>> = LazyLock::new(|| {
     let mut all = Vec::new();
     for (category, command) in TOOL.get_subcommands().flat_map(|category| {
@@ -89,7 +90,7 @@ impl Commands for OperatorCommands {
     ) -> Fut<'a, Completed> {
         Box::pin(async move {
             let admin = self.0.upgrade().ok_or_else(wait)?;
-            tracing::info!(admin = %iq.from, node, "an admin gives a command");
+            tracing::info!(admin = %iq.from, node, "admin executed an ad-hoc command");
             let Some(arguments) = arguments(node) else {
                 return service_administration::execute(node, form, iq.to(), &admin).await;
             };
@@ -129,7 +130,7 @@ impl Commands for OperatorCommands {
     }
 }
 
-/// Gives the result or the items of a list, and notes for a person.
+/// Runs a command. Returns its result (or the items of its list) and human-readable notes.
 pub(super) async fn run(
     node: &str,
     arguments: Vec<String>,
@@ -211,7 +212,7 @@ fn field(argument: &Arg) -> Element {
         )
 }
 
-/// The others are about shells.
+/// Returns the first sentence of a help text. Later sentences apply only to the shell.
 fn first_sentence(help: Option<&clap::builder::StyledStr>) -> String {
     let text = help
         .map(ToString::to_string)

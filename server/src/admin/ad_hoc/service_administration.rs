@@ -1,4 +1,4 @@
-//! The commands that clients know from XEP-0133, as other names for those of `meerkatctl`.
+//! Service Administration (XEP-0133), implemented as aliases of `meerkatctl` commands.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,15 +11,15 @@ use super::run;
 use crate::admin::Admin;
 
 const FORM_TYPE: &str = "http://jabber.org/protocol/admin";
-/// Of those who are online.
+/// Maximum number of online users that are listed.
 const LISTED: usize = 2_000;
 
-/// Type, name and label.
+/// A form field: type, name and label.
 type Field = (&'static str, &'static str, &'static str);
-const ACCOUNT: Field = ("jid-single", "accountjid", "The account");
-const ACCOUNTS: Field = ("jid-multi", "accountjids", "The accounts");
-const PASSWORD: Field = ("text-private", "password", "The password");
-const MAX_ITEMS: Field = ("text-single", "max_items", "At most so many");
+const ACCOUNT: Field = ("jid-single", "accountjid", "Account JID");
+const ACCOUNTS: Field = ("jid-multi", "accountjids", "Account JIDs");
+const PASSWORD: Field = ("Password", "password", "The password");
+const MAX_ITEMS: Field = ("text-single", "max_items", "Maximum number of items");
 
 const ALL: [(&str, &str, &[Field]); 11] = [
     (
@@ -28,7 +28,7 @@ const ALL: [(&str, &str, &[Field]); 11] = [
         &[
             ACCOUNT,
             PASSWORD,
-            ("text-private", "password-verify", "The password again"),
+            ("text-private", "password-verify", "Retype password"),
         ],
     ),
     (
@@ -79,7 +79,7 @@ const ALL: [(&str, &str, &[Field]); 11] = [
     (
         "http://jabber.org/protocol/admin#announce",
         "Announce to online users",
-        &[("text-multi", "announcement", "The text")],
+        &[("text-multi", "announcement", "Announcement")],
     ),
 ];
 
@@ -178,7 +178,7 @@ async fn change_accounts(name: &str, form: Submitted<'_>, admin: &Arc<Admin>) ->
         .text("password-verify")
         .is_some_and(|again| again != password)
     {
-        return Err(StanzaError::bad_request().with_text("the two passwords differ"));
+        return Err(StanzaError::bad_request().with_text("the passwords do not match"));
     }
     let var = if form.values(ACCOUNTS.1).is_some() {
         ACCOUNTS.1

@@ -14,51 +14,52 @@ use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::Refusal;
 use crate::admin::{Admin, Answer, Told, done, listed, refusals};
 
-/// Accounts that are read from the store at one time.
+/// Number of accounts read from the store per query.
 const PAGE: usize = 200;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum AccountCommand {
-    /// Make an account
+    /// Create an account
     RegisterUser(RegisterUser),
-    /// Remove an account with all that it owns, and end its sessions
+    /// Delete an account and all its data, and close its sessions
     RemoveUser(User),
-    /// Set another password
+    /// Change an account's password
     ChangeUserPassword(ChangeUserPassword),
-    /// Is this the password? Exit code 0: yes, 1: no
+    /// Check an account's password. Exit code: 0 if correct, 1 if not
     CheckPassword(CheckPassword),
-    /// Is there such an account? Exit code 0: yes, 1: no
+    /// Check whether an account exists. Exit code: 0 if it does, 1 if not
     CheckUser(User),
-    /// List the accounts of a domain, in the order of their addresses
+    /// List the accounts of a domain, sorted by JID
     ListUsers(OfDomain),
     /// Count the accounts of a domain
     CountUsers(OfDomain),
-    /// Refuse an account's logins from now on and end its sessions; what it has is kept
+    /// Block an account from logging in and close its sessions; its data is kept
     BanUser(BanUser),
     /// Lift a ban
     UnbanUser(User),
-    /// Make many accounts, from CSV: lines of user,domain,password or jid,password; or with keys of another server
+    /// Import accounts from CSV: rows of user,domain,password or jid,password, or SCRAM credentials
+    /// from another server
     ImportUsers(ImportUsers),
-    /// Write down everything that an account owns, as JSON
+    /// Export all data of an account as JSON
     ExportData(ExportData),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RegisterUser {
-    /// The domain, one of those that are served
+    /// A domain that this server hosts
     #[arg(long)]
     pub domain: String,
-    /// The name in front of the @; one is made up when it is not given
+    /// The local part of the JID (before the @); generated at random if omitted
     #[arg(long)]
     pub username: Option<String>,
-    /// The password. Others on this machine can see it here: without this option it is asked for, or read
-    /// from standard input
+    /// The password. Other users of this machine can see it on the command line; omit this option
+    /// to be prompted or to read it from standard input
     #[arg(long)]
     pub password: Option<Password>,
-    /// Read the password from standard input, up to the end of its first line
+    /// Read the password from the first line of standard input
     #[arg(long, conflicts_with = "password")]
     #[serde(skip)]
     pub password_stdin: bool,
@@ -67,18 +68,18 @@ pub struct RegisterUser {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ChangeUserPassword {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// The new password. Others on this machine can see it here: without this option it is asked for, or
-    /// read from standard input
+    /// The new password. Other users of this machine can see it on the command line; omit this
+    /// option to be prompted or to read it from standard input
     #[arg(
         long = "newPassword",
         visible_alias = "password",
         value_name = "PASSWORD"
     )]
     pub new_password: Option<Password>,
-    /// Read the password from standard input, up to the end of its first line
+    /// Read the password from the first line of standard input
     #[arg(long, conflicts_with = "new_password")]
     #[serde(skip)]
     pub password_stdin: bool,
@@ -87,14 +88,14 @@ pub struct ChangeUserPassword {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct CheckPassword {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// The password. Others on this machine can see it here: without this option it is asked for, or read
-    /// from standard input
+    /// The password. Other users of this machine can see it on the command line; omit this option
+    /// to be prompted or to read it from standard input
     #[arg(long)]
     pub password: Option<Password>,
-    /// Read the password from standard input, up to the end of its first line
+    /// Read the password from the first line of standard input
     #[arg(long, conflicts_with = "password")]
     #[serde(skip)]
     pub password_stdin: bool,
@@ -103,7 +104,7 @@ pub struct CheckPassword {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct User {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
 }
@@ -111,7 +112,7 @@ pub struct User {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct OfDomain {
-    /// The domain, one of those that are served
+    /// A domain that this server hosts
     #[arg(long)]
     pub domain: String,
 }
@@ -119,41 +120,42 @@ pub struct OfDomain {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BanUser {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// Why; kept with the account
+    /// The reason for the ban, stored with the account
     #[arg(long)]
     pub reason: String,
 }
 
-/// The tool reads the file and sends it in parts of whole rows.
+/// Arguments of `importUsers`. `meerkatctl` reads the file and sends it in batches of whole rows.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ImportUsers {
-    /// The file, or - for standard input
+    /// The CSV file, or - for standard input
     #[arg(long, value_name = "FILE", default_value = "-")]
     #[serde(skip)]
     pub filename: PathBuf,
     #[arg(skip)]
     pub csv: String,
-    /// Where this part begins in the file, from 1.
+    /// Line number (from 1) at which this batch starts in the file.
     #[arg(skip)]
     pub first_line: usize,
-    /// Its rows have keys that exist already. Not said where they have none, which an older server understands too.
+    /// Whether the rows contain SCRAM credentials. Omitted when false, so that older servers accept
+    /// the request.
     #[arg(skip)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_keys: bool,
 }
 
-/// The tool makes the file.
+/// Arguments of `exportData`. The file is written by `meerkatctl`, not by the server.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExportData {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// The file, which must not be there yet, or - for standard output
+    /// The output file, which must not exist, or - for standard output
     #[arg(long, value_name = "FILE", default_value = "-")]
     #[serde(skip)]
     pub filename: PathBuf,
@@ -171,12 +173,13 @@ struct Exist {
     message: String,
 }
 
-/// What became of a part of a file.
+/// The result of importing one batch.
 #[derive(Serialize, Deserialize, Default)]
 pub struct Imported {
     pub created: usize,
     pub refused: Vec<RefusedRow>,
-    /// New accounts that a mechanism of their domain does not serve, by its hash.
+    /// Number of new accounts that lack credentials for a SCRAM mechanism of their domain, by hash
+    /// name.
     #[serde(
         default,
         rename = "withoutKeys",
@@ -187,7 +190,7 @@ pub struct Imported {
 
 #[derive(Serialize, Deserialize)]
 pub struct RefusedRow {
-    /// From 1.
+    /// Line number in the file, from 1.
     pub line: usize,
     pub message: String,
 }
@@ -241,7 +244,7 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> Answer {
         .directory
         .create(&jid, given(&arguments.password)?)
         .await?;
-    told(&jid, format!("The account {jid} was made"))
+    told(&jid, format!("The account {jid} was created"))
 }
 
 async fn remove(admin: &Admin, user: &str) -> Answer {
@@ -278,10 +281,10 @@ async fn check(admin: &Admin, user: &str) -> Answer {
     let jid = refusals::account(user)?;
     let account = admin.node.directory.find(&jid).await?;
     let message = match &account {
-        None => format!("There is no account {jid}"),
+        None => format!("The account {jid} does not exist"),
         Some(account) => match &account.banned {
-            None => format!("There is an account {jid}"),
-            Some(reason) => format!("There is an account {jid}; it is banned: {reason}"),
+            None => format!("The account {jid} exists"),
+            Some(reason) => format!("The account {jid} exists and is banned: {reason}"),
         },
     };
     done(Exist {
@@ -340,7 +343,7 @@ async fn import(admin: &Admin, part: ListPart<'_>) -> Answer {
     })
 }
 
-/// As it is compared: prepared, like the domain of every address.
+/// Parses and normalizes a domain name, so that it compares equal to the domain of a JID.
 pub(crate) fn domain_name(text: &str) -> Result<String, Refusal> {
     let jid = refusals::address(text)?;
     if !jid.is_domain() {

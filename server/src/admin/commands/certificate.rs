@@ -1,4 +1,4 @@
-//! `meerkatctl certificate ...`: the certificates in use, and orders by ACME.
+//! `meerkatctl certificate ...`: the certificates in use, and ACME orders.
 
 use meerkat_net::tls::Source;
 use meerkat_services::acme::{AcmeError, OrderStatus, Request};
@@ -17,7 +17,7 @@ use crate::admin::{Admin, Answer, done, listed};
 pub enum CertificateCommand {
     /// List the certificates in use, and the state of ACME orders
     List {},
-    /// Order a domain's certificate by ACME now, and wait for the result
+    /// Order a domain's certificate through ACME now, and wait for the result
     Renew(Renew),
 }
 
@@ -26,7 +26,7 @@ pub enum CertificateCommand {
 pub struct Renew {
     /// The domain
     pub domain: String,
-    /// Order only if the certificate is missing, is due, or gains a name
+    /// Order only if the certificate is missing, is due for renewal, or would gain a name
     #[arg(long)]
     #[serde(default)]
     pub if_needed: bool,
@@ -42,7 +42,7 @@ pub enum CertificateReport {
     Acme(OrderStatus),
     File(Installed),
     SelfSigned(Installed),
-    /// From `domain add`.
+    /// Stored by `domain add`.
     Database(Installed),
 }
 

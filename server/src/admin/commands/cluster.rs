@@ -1,4 +1,5 @@
-//! `meerkatctl cluster ...`, and `mnesia running_db_nodes` for scripts that know it: the nodes, and what is done to them.
+//! `meerkatctl cluster ...`: cluster status and membership changes. Also `mnesia running_db_nodes`,
+//! for existing scripts.
 
 use std::sync::Arc;
 
@@ -16,42 +17,42 @@ use crate::node::Drained;
 #[serde(rename_all = "kebab-case")]
 #[command(rename_all = "kebab-case")]
 pub enum ClusterCommand {
-    /// Each node: its role, its state, how many sessions it has
+    /// List the nodes with their role, state and number of sessions
     List {},
-    /// The cluster as this node sees it: who leads, whether there is a majority, how far its log is, which version it has
+    /// Show this node's view of the cluster: leader, quorum, Raft log position and version
     Status {},
-    /// Join the cluster of another node. The server stops for it, and starts once more
+    /// Join the cluster of another node. This restarts the server
     Join(Join),
-    /// Take this node out of the cluster: its clients go to the others
+    /// Remove this node from the cluster; its clients move to the other nodes
     Leave(Leave),
-    /// Take another node out of the cluster
+    /// Remove another node from the cluster
     Remove(Remove),
-    /// Every session of the cluster, and on which node it is
+    /// List all sessions in the cluster and the node that holds each
     Sessions(Sessions),
-    /// Have another node lead, before this one is stopped
+    /// Transfer leadership to another node, before stopping this one
     TransferLeader(TransferLeader),
-    /// Take no clients here any more, and send those that are here to the other nodes. The node stays in its cluster,
-    /// and is not ready
+    /// Stop accepting clients, and move connected clients to the other nodes. The node stays in the
+    /// cluster but reports not ready
     Drain(DrainNode),
-    /// Raise the cluster's version after an upgrade of its servers, which happens by itself once the database's upgrade is
-    /// finished. Servers of the last release cannot come back then
+    /// Raise the cluster version after upgrading all nodes. This happens automatically once the
+    /// database upgrade is finished. Nodes of the previous release cannot rejoin afterwards
     Upgrade {},
-    /// Pack up this node's log of the cluster
+    /// Take a Raft snapshot and compact this node's log
     Snapshot {},
-    /// Where most disks are lost and no majority will ever be there again: this node begins the cluster anew, alone, and
-    /// the others join it as new nodes. Of a stopped server too
+    /// Re-create the cluster with this node as its only member, after quorum is permanently lost
+    /// with most nodes' disks. The other nodes join as new nodes. Also works on a stopped server
     Bootstrap(Bootstrap),
-    /// Make a node's certificate in a folder, and the authority if there is none. No server is asked
+    /// Create a node certificate in a directory, and a CA if there is none. Needs no running server
     Certificate(Certificate),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Join {
-    /// Its name, as meerkat@meerkat-0
+    /// The node's name, such as meerkat@meerkat-0
     #[arg(value_name = "NODE")]
     pub node: String,
-    /// Ask nothing (as nothing ever is; scripts say it)
+    /// No effect; accepted for compatibility with mongooseimctl
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
@@ -60,7 +61,7 @@ pub struct Join {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Leave {
-    /// Ask nothing (as nothing ever is; scripts say it)
+    /// No effect; accepted for compatibility with mongooseimctl
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
@@ -69,10 +70,10 @@ pub struct Leave {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Remove {
-    /// Its name or its id
+    /// The node's name or id
     #[arg(value_name = "NODE")]
     pub node: String,
-    /// Even if it is up
+    /// Remove the node even if it is up
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
@@ -81,7 +82,7 @@ pub struct Remove {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Sessions {
-    /// Only those of this node, by its name or its id
+    /// List only the sessions of this node, given by name or id
     #[arg(long, value_name = "NODE")]
     #[serde(default)]
     pub node: Option<String>,
@@ -90,7 +91,7 @@ pub struct Sessions {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TransferLeader {
-    /// Its name or its id [default: a node that is up, a voter first]
+    /// The new leader's name or id [default: a node that is up, preferably a voter]
     #[arg(value_name = "NODE")]
     #[serde(default)]
     pub node: Option<String>,
@@ -99,27 +100,27 @@ pub struct TransferLeader {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DrainNode {
-    /// Then stop the server
+    /// Stop the server after draining
     #[arg(long)]
     #[serde(default)]
     pub stop: bool,
-    /// Then take it out of the cluster, for good
+    /// Leave the cluster permanently after draining
     #[arg(long, conflicts_with = "stop")]
     #[serde(default)]
     pub leave: bool,
-    /// As the preStop of a pod: wait until no balancer sends clients here, and leave the cluster only where the StatefulSet
-    /// is scaled down
+    /// Run as a pod's preStop hook: wait until load balancers stop sending clients, and leave the
+    /// cluster only if the StatefulSet is being scaled down
     #[arg(long, conflicts_with_all = ["stop", "leave"])]
     #[serde(skip)]
     pub kubernetes: bool,
 }
 
-/// What a drain came to.
+/// The result of a drain.
 #[derive(Serialize)]
 struct DrainedNode {
     node: String,
     sessions: usize,
-    /// So many of them go on on other nodes.
+    /// Number of sessions that were resumed on other nodes.
     fetched: usize,
     left: usize,
     message: String,
@@ -128,7 +129,7 @@ struct DrainedNode {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Bootstrap {
-    /// Do it; without, only say what would be done
+    /// Re-create the cluster; without this option, only describe what would be done
     #[arg(short, long)]
     #[serde(default)]
     pub force: bool,
@@ -140,21 +141,21 @@ pub struct Bootstrap {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Certificate {
-    /// Its name, as meerkat@meerkat-0
+    /// The node's name, such as meerkat@meerkat-0
     #[arg(value_name = "NODE")]
     pub node: String,
-    /// Where ca.crt and ca.key are, or are to be
+    /// The directory that contains ca.crt and ca.key, or in which to create them
     #[arg(long, value_name = "DIR", default_value = ".")]
     pub folder: String,
-    /// How long it is valid
+    /// The validity period
     #[arg(long, value_name = "DAYS", default_value_t = 3650, value_parser = clap::value_parser!(u32).range(1..=36500))]
     pub days: u32,
 }
 
-/// What scripts ask of another server's database.
+/// Mnesia commands, for scripts that were written for MongooseIM.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 pub enum MnesiaCommand {
-    /// The names of the nodes that are up, as Erlang writes a list: this one last
+    /// Print the names of the running nodes as an Erlang list, with this node last
     #[serde(rename = "running_db_nodes")]
     #[command(name = "running_db_nodes")]
     RunningDbNodes {},
@@ -205,13 +206,13 @@ impl ClusterCommand {
             ClusterCommand::Snapshot {} => told(membership.snapshot().await),
             ClusterCommand::Certificate(_) => Err(Refusal::new(
                 Code::BadRequest,
-                "the tool makes certificates itself",
+                "certificates are created by meerkatctl, not by the server",
             )),
         }
     }
 }
 
-/// Whether a node takes clients it says itself.
+/// Lists the nodes. The drain state of each node is queried from that node.
 async fn list(admin: &Admin) -> Vec<NodeReport> {
     let router = &admin.node.router;
     let mut nodes = admin.node.membership.list(router.sessions.len()).await;
@@ -240,16 +241,16 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
     let here = membership.here();
     if router.is_alone() {
         let why = format!(
-            "no other node is up that could take the clients of {}",
+            "cannot drain {}: no other node is up to take over its clients",
             here.node
         );
         return Err(Refusal::new(Code::BadRequest, why));
     }
     if !router.cluster.hears_leader() {
-        let why = "no majority of the nodes can be reached: the clients could log in nowhere else";
+        let why = "cannot drain without quorum: clients could not log in on any other node";
         return Err(Refusal::new(Code::Unavailable, why));
     }
-    tracing::info!("an operator drains this node");
+    tracing::info!("draining this node at an operator's request");
     let drained = admin.node.empty().await;
     if leaves {
         membership.leave().await.map_err(refused)?;
@@ -262,17 +263,17 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
     let (node, has_left) = (
         here.node,
         if leaves {
-            ", and has left the cluster"
+            "; the node has left the cluster"
         } else {
             ""
         },
     );
     let message = match left {
         0 => format!(
-            "{node} is drained of {sessions} sessions; {fetched} go on on other nodes{has_left}"
+            "{node} was drained of {sessions} sessions; {fetched} resumed on other nodes{has_left}"
         ),
         _ => format!(
-            "{node} is drained of {sessions} sessions; {left} did not end in time{has_left}"
+            "{node} was drained of {sessions} sessions; {left} did not close in time{has_left}"
         ),
     };
     done(DrainedNode {
@@ -287,7 +288,8 @@ async fn drain(admin: &Admin, leaves: bool) -> Answer {
 async fn bootstrap(admin: &Admin, force: bool) -> Answer {
     let membership = &admin.node.membership;
     let names = membership.names();
-    // Those that are gone do not answer. One that is there and cut off from this node only may know of a leader.
+    // Lost nodes do not respond. A running node that is only partitioned from this one may still
+    // see a leader.
     let led = admin
         .node
         .router
@@ -305,7 +307,7 @@ async fn bootstrap(admin: &Admin, force: bool) -> Answer {
         .force_new_cluster(force, led.as_deref())
         .await
         .map_err(refused)?;
-    tracing::warn!(message, "an operator has the cluster begun anew");
+    tracing::warn!(message, "operator forced a new cluster");
     admin.node.begin_anew_when_stopped();
     done(message)
 }
@@ -314,7 +316,7 @@ async fn join(admin: &Admin, node: &str) -> Answer {
     let name: NodeName = node.parse().map_err(|()| {
         Refusal::new(
             Code::BadAddress,
-            format!("{node:?} is no node's name, as meerkat@meerkat-0"),
+            format!("{node:?} is not a valid node name, such as meerkat@meerkat-0"),
         )
     })?;
     let (running, config) = (&admin.node, admin.node.config());
@@ -328,7 +330,7 @@ async fn join(admin: &Admin, node: &str) -> Answer {
         )
         .await;
     let joins = joins.map_err(refused)?;
-    tracing::info!(node, "an operator tells this node to join");
+    tracing::info!(node, "operator requested a cluster join");
     if joins.begins_anew {
         admin.node.begin_anew_when_stopped();
     }
@@ -337,7 +339,7 @@ async fn join(admin: &Admin, node: &str) -> Answer {
 
 fn told(outcome: Result<String, ActError>) -> Answer {
     let message = outcome.map_err(refused)?;
-    tracing::info!(message, "an operator changed the cluster");
+    tracing::info!(message, "operator changed the cluster");
     done(message)
 }
 

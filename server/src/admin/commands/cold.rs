@@ -1,4 +1,4 @@
-//! `meerkatctl mam cold ...`: old messages in files, as an operator sees them.
+//! `meerkatctl mam cold ...`: the cold archive, which keeps old messages in files.
 
 use std::sync::Arc;
 
@@ -16,20 +16,22 @@ use crate::admin::{Admin, Answer, done};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum ColdCommand {
-    /// Move old messages into files, now
+    /// Move old messages to the cold archive now
     Move(Move),
-    /// Read every file, and compare it with its checksum and with the catalogue. Exit code 0: no fault, 1: faults
+    /// Verify every file against its checksum and the catalogue. Exit code: 0 if there are no
+    /// errors, 1 otherwise
     Verify {},
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Move {
-    /// What came before this time, as 2026-01-31 or 2026-01-31T12:00:00Z [default: as modules.mam.cold.after_days says]
+    /// Move messages older than this time, such as 2026-01-31 or 2026-01-31T12:00:00Z [default:
+    /// from modules.mam.cold.after_days]
     #[arg(long, value_name = "DATE")]
     #[serde(default)]
     pub before: Option<String>,
-    /// Move nothing, only say how much it would be
+    /// Only report how much would be moved
     #[arg(long)]
     #[serde(default)]
     pub dry_run: bool,
@@ -45,7 +47,7 @@ struct MovedNow {
     message: String,
 }
 
-/// What `verify` answers.
+/// The result of `mam cold verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LookedAt {
@@ -69,7 +71,7 @@ impl ColdCommand {
 
 fn cold(admin: &Admin) -> Result<&Arc<Cold>, Refusal> {
     let unset =
-        "there is no cold archive: modules.mam.cold.store is not set, or the store keeps none";
+        "there is no cold archive: modules.mam.cold.store is not set, or the main store does not support one";
     admin
         .node
         .cold
@@ -81,14 +83,14 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
     let (cold, config, now) = (cold(admin)?, admin.node.config(), admin.node.router.now());
     let settings = &config.modules.mam.cold;
     if settings.store.is_none() {
-        let unset = "modules.mam.cold.store is not set: nothing says where to";
+        let unset = "modules.mam.cold.store is not set, so there is no destination for the messages";
         return Err(Refusal::new(Code::Unavailable, unset));
     }
     let before = match (&arguments.before, settings.after_days.at_most()) {
         (Some(date), _) => time(date)?,
         (None, Some(days)) => now.saturating_sub(days.saturating_mul(DAY)),
         (None, None) => {
-            let unset = "modules.mam.cold.after_days is \"none\": give the time by --before";
+            let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
             return Err(Refusal::new(Code::BadRequest, unset));
         }
     };
@@ -99,7 +101,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
             let moved = cold.move_before(&mut turn, before, now).await?;
             moved.ok_or_else(|| {
                 let other =
-                    "another server of this database moves messages now, or has the turn: ask that one";
+                    "another node is moving messages or holds the job's lease: run the command on that node";
                 Refusal::new(Code::Busy, other)
             })?
         }
@@ -117,7 +119,7 @@ async fn move_now(admin: &Admin, arguments: Move) -> Answer {
         tracing::info!(
             messages = moved.messages,
             files = moved.files,
-            "an operator moved old messages"
+            "operator moved messages to the cold archive"
         );
     }
     done(MovedNow {
@@ -133,8 +135,8 @@ async fn verify(admin: &Admin) -> Answer {
     let faults = looked.findings.len() as u64;
     let message = match faults {
         0 => "Every file is what the catalogue says".to_owned(),
-        1 => "There is 1 fault".to_owned(),
-        _ => format!("There are {faults} faults"),
+        1 => "Found 1 error".to_owned(),
+        _ => format!("Found {faults} errors"),
     };
     done(LookedAt {
         files: looked.files,

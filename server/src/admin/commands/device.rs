@@ -14,14 +14,14 @@ use crate::admin::{Admin, Answer, done, listed};
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum DeviceCommand {
-    /// List the devices that have logged in to an account by SASL2
+    /// List the devices that have logged in to an account with SASL2
     List(User),
-    /// End a device's tokens, wake-ups and sessions
+    /// Revoke a device's tokens and push registrations, and close its sessions
     Revoke {
-        /// The account's address
+        /// The account's JID
         #[arg(long, value_name = "JID")]
         user: String,
-        /// The device, as it is listed
+        /// The device id, as shown by `device list`
         #[arg(long)]
         id: String,
     },
@@ -41,7 +41,7 @@ impl DeviceCommand {
                 )
             })?;
             let advice = if device.password.is_some() {
-                ". It has known the password: change that to keep it out"
+                ". It has logged in with the password: change the password to lock it out"
             } else {
                 ""
             };

@@ -1,4 +1,4 @@
-//! `meerkatctl domain ...`: served domains that come and go while the server runs.
+//! `meerkatctl domain ...`: adds and removes hosted domains at run time.
 
 use meerkat_config::Domain;
 use meerkat_net::tls::pem::{self, PemContent};
@@ -17,17 +17,17 @@ use crate::node::Node;
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum DomainCommand {
-    /// Serve a domain on all nodes; or give one that was added before a new certificate
+    /// Add a domain on all nodes, or replace the certificate of a domain that was added earlier
     Add(Add),
-    /// Delete a domain with all its accounts and all that they own
+    /// Delete a domain with all its accounts and their data
     Remove(Named),
-    /// Serve a disabled domain again
+    /// Enable a disabled domain
     Enable(Named),
-    /// End a domain's streams and take no new ones; its accounts are kept
+    /// Close a domain's streams and reject new ones; its accounts are kept
     Disable(Named),
-    /// A domain's state, accounts and certificate
+    /// Show a domain's state, number of accounts and certificate
     Details(Named),
-    /// List the domains, those of the configuration first
+    /// List the domains, starting with those in the configuration
     List {},
 }
 
@@ -43,10 +43,10 @@ pub struct Named {
 pub struct Add {
     /// The domain
     pub domain: String,
-    /// Its certificate with the chain, PEM [default: one of tls.certificates]
+    /// The certificate chain, in PEM format [default: one of tls.certificates]
     #[arg(long, value_name = "FILE", requires = "key", value_parser = read_pem)]
     pub certificate: Option<String>,
-    /// Its private key, PEM; the database keeps it encrypted with tls.seal_key
+    /// The private key, in PEM format; stored in the database encrypted with tls.seal_key
     #[arg(long, value_name = "FILE", requires = "certificate", value_parser = read_pem)]
     pub key: Option<String>,
 }
@@ -56,15 +56,15 @@ pub struct Add {
 pub struct DomainReport {
     pub domain: String,
     pub state: DomainState,
-    /// It is one of `general.hosts`.
+    /// Whether the domain is in `general.hosts`.
     pub configured: bool,
     pub accounts: u64,
     pub changed: Option<String>,
-    /// The one that was stored with it.
+    /// A description of the certificate stored with the domain.
     pub certificate: Option<String>,
 }
 
-/// The tool reads the file, which the server need not be able to.
+/// Reads a PEM file in `meerkatctl`, so that the server needs no access to the file.
 fn read_pem(file: &str) -> Result<String, String> {
     use std::io::Read;
     const MAX_BYTES: usize = 128 * 1024;
@@ -72,8 +72,8 @@ fn read_pem(file: &str) -> Result<String, String> {
     let read = std::fs::File::open(file)
         .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes));
     match read.map_err(|error| error.to_string())? {
-        MAX_BYTES => Err("it is larger than any chain or key".to_owned()),
-        _ => meerkat_base::text_encoding::decoded(&bytes).map_err(|_| "it is not PEM".to_owned()),
+        MAX_BYTES => Err("the file is too large for a certificate chain or key".to_owned()),
+        _ => meerkat_base::text_encoding::decoded(&bytes).map_err(|_| "the file is not in PEM format".to_owned()),
     }
 }
 
@@ -133,7 +133,7 @@ impl DomainCommand {
                 )
                 .await;
             }
-            DomainCommand::Enable(named) => (named, DomainState::Enabled, "is served"),
+            DomainCommand::Enable(named) => (named, DomainState::Enabled, "is enabled"),
             DomainCommand::Disable(named) => (named, DomainState::Disabled, "is disabled"),
             DomainCommand::Remove(named) => (
                 named,
@@ -145,7 +145,7 @@ impl DomainCommand {
         match stored.remove(name.as_str()) {
             None if configured.general.hosts.contains(&name) => Err(Refusal::new(
                 Code::BadRequest,
-                format!("{name} is one of general.hosts: change it there, and restart"),
+                format!("{name} is in general.hosts: change the configuration and restart"),
             )),
             None => Err(missing(&name)),
             Some(domain) if domain.state == DomainState::Removing && state != domain.state => {
@@ -165,11 +165,11 @@ async fn add(
     let (state, outcome) = match known.map(|known| known.state) {
         Some(DomainState::Removing) => return Err(being_removed(name)),
         Some(state) if pem.is_some() => (state, "has a new certificate"),
-        None if !node.router.is_ours(name) => (DomainState::Enabled, "is served"),
+        None if !node.router.is_ours(name) => (DomainState::Enabled, "is enabled"),
         _ => {
             return Err(Refusal::new(
                 Code::Exists,
-                format!("{name} is a domain of this server already"),
+                format!("{name} is already a domain of this server"),
             ));
         }
     };
@@ -189,7 +189,7 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
         .as_ref()
         .and_then(|secret| SealedPair::seal(chain, key, secret))
     else {
-        let why = "a private key is stored only encrypted: set tls.seal_key to one long random text on all nodes, and reload";
+        let why = "private keys are only stored encrypted: set tls.seal_key to the same long random string on all nodes, and reload";
         return Err(Refusal::new(Code::BadConfiguration, why));
     };
     let identity = node
@@ -199,7 +199,7 @@ fn seal(node: &Node, name: &str, chain: &str, key: &str) -> Result<SealedPair, R
         let names = identity.status().names.join(", ");
         return Err(Refusal::new(
             Code::BadRequest,
-            format!("the certificate is for {names}, and not for {name}"),
+            format!("the certificate is valid for {names}, but not for {name}"),
         ));
     }
     Ok(pair)
@@ -215,7 +215,7 @@ async fn store(
     if node.router.cluster.version() < WIRE_VERSION {
         return Err(Refusal::new(
             Code::Unavailable,
-            "the cluster's upgrade is not finished: see `cluster status`",
+            "the cluster upgrade is not finished: see `cluster status`",
         ));
     }
     domains::write(
@@ -232,7 +232,7 @@ async fn store(
     tracing::info!("{message}");
     let late = node.announce_domains().await;
     if !late.is_empty() {
-        message += &format!("; {} will learn of it within a minute", late.join(", "));
+        message += &format!("; {} will apply the change within a minute", late.join(", "));
     }
     done(json!({ "domain": name, "state": state, "message": message }))
 }
@@ -271,12 +271,12 @@ async fn report(
 }
 
 fn missing(name: &str) -> Refusal {
-    Refusal::new(Code::NotFound, format!("there is no domain {name}"))
+    Refusal::new(Code::NotFound, format!("the domain {name} does not exist"))
 }
 
 fn being_removed(name: &str) -> Refusal {
     Refusal::new(
         Code::Busy,
-        format!("{name} is being removed; it can be added again after that"),
+        format!("{name} is being removed; it can be added again once the removal is complete"),
     )
 }

@@ -1,4 +1,4 @@
-//! `meerkatctl events ...`: the event stream, and what waits for it.
+//! `meerkatctl events ...`: the event stream and its outbox.
 
 use std::sync::Arc;
 
@@ -13,28 +13,29 @@ use crate::admin::{Admin, Answer, done};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum EventsCommand {
-    /// How the event stream is, and what waits in the outbox
+    /// Show the state of the event stream and the outbox
     Status {},
 }
 
-/// How events fare.
+/// The result of `events status`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct EventsStatus {
-    /// Where the stream is.
+    /// The location of the stream.
     pub stream: String,
-    /// Why it is not reached; nothing: all is well.
+    /// The reason why the stream is unreachable; `None` if it is healthy.
     pub trouble: Option<String>,
-    /// This server is the one that tells the stream, of all that share the store.
+    /// Whether this node is the relay: the one node of the store that publishes the outbox.
     pub relays: bool,
     pub rows: u64,
     pub bytes: u64,
     pub max_bytes: u64,
     /// `drop` or `wait`.
     pub when_full: String,
-    /// When the oldest was written.
+    /// The time at which the oldest row was written.
     pub oldest: Option<String>,
-    /// Since the start of this server: confirmed by the stream, thrown away, and lost of those that may be.
+    /// Events confirmed by the stream since this server started. `dropped` (discarded from the
+    /// outbox) and `lost` (best-effort events) cover the same period.
     pub confirmed: u64,
     pub dropped: u64,
     pub lost: u64,
@@ -44,7 +45,7 @@ impl EventsCommand {
     pub(crate) async fn run(self, admin: &Arc<Admin>) -> Answer {
         let EventsCommand::Status {} = self;
         let Some(events) = &admin.node.events else {
-            let why = "there is no event stream: storage.kafka.brokers names none";
+            let why = "no event stream is configured: storage.kafka.brokers is empty";
             return Err(Refusal::new(Code::NotFound, why.to_owned()));
         };
         let status = events.status().await;

@@ -1,6 +1,6 @@
-//! `meerkatctl account exportData`: everything that an account owns, but for what its password is checked
-//! by. It goes over the socket in parts, each a list that begins with its name, and the tool makes one
-//! document of them.
+//! `meerkatctl account exportData`: exports all data of an account except its credentials. The data
+//! is sent over the socket in parts, each a list that starts with its name, and `meerkatctl`
+//! assembles them into one document.
 
 use bytes::Bytes;
 use meerkat_modules::pubsub::node::Nodes;
@@ -17,13 +17,13 @@ use super::pubsub::{describe, list_items};
 use crate::admin::socket::connection::Output;
 use crate::admin::{Admin, Answer, listed};
 
-/// Messages that are read from the store at one time.
+/// Number of messages read from the store per query.
 const PAGE: usize = 50;
-/// And of the outbox, of which everything is looked at.
+/// Size of one read of the outbox, which is scanned in full.
 const EVENT_BYTES: u64 = 1 << 20;
 const EVENT_ROWS: u32 = 256;
 
-/// One of a part, or without a value the part's beginning.
+/// One item of a part or, without a value, the start of a part.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Exported {
@@ -47,7 +47,7 @@ pub(crate) async fn export(admin: &Admin, user: &str, output: &mut Output) -> An
     export.events().await?;
     export.files().await?;
     export.pubsub().await?;
-    tracing::info!(jid = %export.account.jid, "an operator exported an account's data");
+    tracing::info!(jid = %export.account.jid, "operator exported an account's data");
     listed()
 }
 
@@ -121,7 +121,8 @@ impl Export<'_> {
         Ok(())
     }
 
-    /// Private XML, the business card, preferences, and whatever else a module keeps for an account.
+    /// Exports private XML, the vCard, preferences, and all other items that modules store for the
+    /// account.
     async fn items(&mut self) -> Done {
         let store = &self.admin.node.router.store;
         let owner = self.account.number;
@@ -155,7 +156,7 @@ impl Export<'_> {
         }
     }
 
-    /// What the event stream has not got yet of what the account said, heard and was.
+    /// Exports the account's message and account events that are still in the outbox.
     async fn events(&mut self) -> Done {
         self.begin("events").await?;
         let mut after = OutboxPosition(0);
@@ -208,7 +209,7 @@ impl Export<'_> {
         }
     }
 
-    /// What was uploaded. The bytes are where `blob` says.
+    /// Exports the metadata of uploaded files. `blob` is the location of the content.
     async fn files(&mut self) -> Done {
         self.begin("files").await?;
         let mut after = String::new();
@@ -235,7 +236,7 @@ impl Export<'_> {
         }
     }
 
-    /// Its own nodes, and those that it has made at the service.
+    /// Exports the account's PEP nodes, and the nodes that it created on the PubSub service.
     async fn pubsub(&mut self) -> Done {
         let (store, filter) = (
             &*self.admin.node.router.store,
@@ -276,7 +277,7 @@ impl Export<'_> {
     }
 }
 
-/// As in a roster (RFC 6121 section 2.1.2.5).
+/// Returns the roster attribute value of a subscription (RFC 6121 section 2.1.2.5).
 fn word(subscription: Subscription) -> &'static str {
     match subscription {
         Subscription::None => "none",
@@ -286,7 +287,7 @@ fn word(subscription: Subscription) -> &'static str {
     }
 }
 
-/// Stanzas and elements are UTF-8.
+/// Decodes a stanza or element, which is always UTF-8.
 fn text(bytes: &Bytes) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }

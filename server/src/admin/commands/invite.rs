@@ -13,23 +13,23 @@ use crate::admin::{Admin, Answer, done, listed, refusals};
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum InviteCommand {
-    /// Make a link by which somebody makes an account, with a password of their own
+    /// Create an invitation link with which users register an account and choose their password
     Create {
-        /// The domain, one of those that are served
+        /// A domain that this server hosts
         #[arg(long)]
         domain: String,
-        /// The name in front of the @, which is kept free until then; else they choose one
+        /// Reserve this username (the part before the @); otherwise the user chooses one
         #[arg(long)]
         username: Option<String>,
-        /// The number of accounts that it makes
+        /// The number of accounts that the invitation can create
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..), conflicts_with = "username")]
         uses: u32,
     },
-    /// List the invitations that are open
+    /// List the open invitations
     List {},
-    /// End an invitation
+    /// Revoke an invitation
     Revoke {
-        /// The invitation, as it is listed
+        /// The invitation id, as shown by `invite list`
         #[arg(long)]
         id: String,
     },
@@ -80,7 +80,7 @@ impl InviteCommand {
                     Code::NotFound,
                     format!("there is no invitation {id}"),
                 )),
-                _ => done(json!({ "message": format!("The invitation {id} was ended") })),
+                _ => done(json!({ "message": format!("The invitation {id} was revoked") })),
             },
         }
     }

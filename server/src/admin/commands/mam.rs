@@ -1,4 +1,4 @@
-//! `meerkatctl mam ...`: the archives (XEP-0313) as an operator sees them.
+//! `meerkatctl mam ...`: maintenance of MAM archives (XEP-0313).
 
 use std::sync::Arc;
 
@@ -20,14 +20,15 @@ use crate::admin::{Admin, Answer, done, listed, refusals};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum MamCommand {
-    /// Look at every message and every entry of the store, and say what is not as it should be. Exit code 0:
-    /// no fault, 1: faults
+    /// Check all stored messages and archive entries for consistency. Exit code: 0 if there are no
+    /// errors, 1 otherwise
     Verify {},
-    /// Drop old messages from archives; a message goes when it is in nobody's archive and waits for nobody
+    /// Remove old messages from archives; a message is deleted once it is in no archive and no
+    /// offline queue
     Purge(Purge),
-    /// Count the messages in archives, by account and in all
+    /// Count archived messages, per account and in total
     Count(Count),
-    /// Old messages in files (modules.mam.cold)
+    /// Manage the cold archive, which keeps old messages in files (modules.mam.cold)
     #[command(subcommand)]
     Cold(ColdCommand),
 }
@@ -35,13 +36,13 @@ pub enum MamCommand {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Purge {
-    /// The archives of all accounts of a domain
+    /// Purge the archives of all accounts of this domain
     #[arg(long, required_unless_present = "user", conflicts_with = "user")]
     pub domain: Option<String>,
-    /// The archive of one account
+    /// Purge the archive of this account
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
-    /// What came before this time, as 2026-01-31 or 2026-01-31T12:00:00Z
+    /// Remove messages older than this time, such as 2026-01-31 or 2026-01-31T12:00:00Z
     #[arg(
         long,
         value_name = "DATE",
@@ -49,10 +50,10 @@ pub struct Purge {
         conflicts_with = "older_than_days"
     )]
     pub before: Option<String>,
-    /// What came more days ago than that
+    /// Remove messages older than this number of days
     #[arg(long, value_name = "DAYS")]
     pub older_than_days: Option<u32>,
-    /// Drop nothing, only say how many would go
+    /// Only report how many messages would be removed
     #[arg(long)]
     #[serde(default)]
     pub dry_run: bool,
@@ -69,7 +70,7 @@ pub struct Count {
     pub user: Option<String>,
 }
 
-/// An account's archive, or all of a domain.
+/// The number of archived messages of an account, or the total of a domain.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Counted {
@@ -89,7 +90,7 @@ struct Purged {
     message: String,
 }
 
-/// What `verify` answers.
+/// The result of `mam verify`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Looked {
@@ -115,8 +116,8 @@ async fn verify(admin: &Admin) -> Answer {
     let faults = verified.faults();
     let message = match faults {
         0 => "Every entry has its message, and every message an entry".to_owned(),
-        1 => "There is 1 fault".to_owned(),
-        _ => format!("There are {faults} faults"),
+        1 => "Found 1 error".to_owned(),
+        _ => format!("Found {faults} errors"),
     };
     done(Looked {
         verified,
@@ -130,7 +131,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
     let before = match (&arguments.before, arguments.older_than_days) {
         (Some(date), _) => time(date)?,
         (None, days) => {
-            let days = days.ok_or_else(|| Refusal::new(Code::BadRequest, "there is no time"))?;
+            let days = days.ok_or_else(|| Refusal::new(Code::BadRequest, "a date or a number of days is required"))?;
             admin
                 .node
                 .router
@@ -157,7 +158,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         (None, None) => {
             return Err(Refusal::new(
                 Code::BadRequest,
-                "there is neither domain nor account",
+                "a domain or an account is required",
             ));
         }
     };
@@ -167,11 +168,11 @@ async fn purge(admin: &Admin, arguments: Purge) -> Answer {
         format!("{messages} messages")
     };
     let message = match arguments.dry_run {
-        true => format!("{entries} would go from the archives of {of}; nothing was dropped"),
-        false => format!("{entries} went from the archives of {of}"),
+        true => format!("{entries} would be removed from the archives of {of}; nothing was removed"),
+        false => format!("{entries} removed from the archives of {of}"),
     };
     if !arguments.dry_run {
-        tracing::info!(%of, messages, before = format_utc(before), "an operator purged archives");
+        tracing::info!(%of, messages, before = format_utc(before), "operator purged archives");
     }
     done(Purged {
         messages,
@@ -190,7 +191,7 @@ async fn purge_one(
     if !dry {
         return retention::purge(store, owner, before).await;
     }
-    // Up to the first that stays, as a purge does.
+    // Like a real purge, stop at the first message that is kept.
     let young = Filter {
         start: Some(before),
         ..Filter::default()
@@ -275,11 +276,11 @@ fn served(admin: &Admin, domain: &str) -> Result<String, Refusal> {
     }
 }
 
-/// A day, or a moment.
+/// Parses a date or a UTC timestamp.
 pub(crate) fn time(text: &str) -> Result<Millis, Refusal> {
     let moment = parse_utc(text).or_else(|| parse_utc(&format!("{text}T00:00:00Z")));
     moment.ok_or_else(|| {
-        let why = format!("{text} is no time: give it as 2026-01-31 or 2026-01-31T12:00:00Z");
+        let why = format!("{text} is not a valid time: use the format 2026-01-31 or 2026-01-31T12:00:00Z");
         Refusal::new(Code::BadRequest, why)
     })
 }

@@ -1,4 +1,5 @@
-//! `meerkatctl muc ...`: rooms, in the words of MongooseIM's commands. Each is a stanza to the room with an owner's rights.
+//! `meerkatctl muc ...`: MUC rooms, with MongooseIM's command names. Each command sends a stanza to
+//! the room with owner privileges.
 
 use meerkat_base::random::random_id;
 use meerkat_config::MUC_LABEL;
@@ -18,27 +19,27 @@ use crate::admin::{Admin, Answer, done, listed, refusals};
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum MucCommand {
-    /// Make a persistent room with the default configuration
+    /// Create a persistent room with the default configuration
     CreateInstantRoom {
         #[command(flatten)]
         room: Room,
-        /// Its owner
+        /// The room's owner
         #[arg(long, value_name = "JID")]
         owner: String,
-        /// A nick that is reserved for the owner
+        /// A nickname to reserve for the owner
         #[arg(long)]
         nick: Option<String>,
     },
-    /// Destroy a room with its archive; its occupants are told
+    /// Destroy a room and its archive, and notify its occupants
     DeleteRoom {
         #[command(flatten)]
         room: Room,
         #[command(flatten)]
         reason: Reason,
     },
-    /// List rooms, hidden ones too, each with its owner node
+    /// List rooms, including hidden ones, with the cluster node that owns each
     ListRooms {
-        /// Only those of this service
+        /// List only the rooms of this MUC service
         #[arg(long, value_name = "DOMAIN")]
         muc_domain: Option<String>,
     },
@@ -48,63 +49,63 @@ pub enum MucCommand {
     ListRoomAffiliations {
         #[command(flatten)]
         room: Room,
-        /// Only these
+        /// List only this affiliation
         #[arg(long, ignore_case = true)]
         affiliation: Option<Affiliation>,
     },
-    /// Give an address an affiliation; an outcast is banned
+    /// Set the affiliation of a JID; an outcast is banned
     SetUserAffiliation {
         #[command(flatten)]
         room: Room,
         /// An account, or a whole domain
         #[arg(long, value_name = "JID")]
         user: String,
-        /// The new one
+        /// The new affiliation
         #[arg(long, ignore_case = true)]
         affiliation: Affiliation,
     },
-    /// Give an occupant a role
+    /// Set the role of an occupant
     SetUserRole {
         #[command(flatten)]
         room: Room,
-        /// The occupant
+        /// The occupant's nickname
         #[arg(long)]
         nick: String,
-        /// The new one
+        /// The new role
         #[arg(long, ignore_case = true)]
         role: Role,
     },
-    /// Put an occupant out of a room
+    /// Kick an occupant from a room
     KickUser {
         #[command(flatten)]
         room: Room,
-        /// The occupant
+        /// The occupant's nickname
         #[arg(long)]
         nick: String,
         #[command(flatten)]
         reason: Reason,
     },
-    /// Send an invitation; to a members-only room it brings membership
+    /// Invite a user; an invitation to a members-only room grants membership
     InviteUser {
         #[command(flatten)]
         room: Room,
-        /// In whose name
+        /// The JID of the inviter
         #[arg(long, value_name = "JID")]
         sender: String,
-        /// The one who is invited
+        /// The JID of the invitee
         #[arg(long, value_name = "JID")]
         recipient: String,
         #[command(flatten)]
         reason: Reason,
     },
-    /// Say something in a room
+    /// Send a message to a room
     SendMessageToRoom {
         #[command(flatten)]
         room: Room,
-        /// A session that is in the room [default: the room itself]
+        /// The full JID of a session that is in the room [default: the room itself]
         #[arg(long, value_name = "JID")]
         from: Option<String>,
-        /// The text
+        /// The message body
         #[arg(long)]
         body: String,
     },
@@ -114,7 +115,7 @@ pub enum MucCommand {
     ChangeRoomConfiguration {
         #[command(flatten)]
         room: Room,
-        /// As getRoomConfig prints it, such as membersonly=1; may be given several times
+        /// A field as printed by getRoomConfig, such as membersonly=1; may be repeated
         #[arg(long, value_name = "FIELD=VALUE", required = true)]
         set: Vec<String>,
     },
@@ -122,19 +123,19 @@ pub enum MucCommand {
 
 #[derive(Serialize, Deserialize, clap::Args)]
 pub struct Room {
-    /// The room, as hall@conference.example.com
+    /// The room's JID, such as hall@conference.example.com
     #[arg(long, value_name = "JID")]
     room: String,
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 pub struct Reason {
-    /// Told to those whom it concerns
+    /// The reason, shown to the affected users
     #[arg(long)]
     reason: Option<String>,
 }
 
-/// One of a list of rooms, occupants or affiliations.
+/// An entry in a list of rooms, occupants or affiliations.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Listed {
@@ -143,7 +144,7 @@ pub struct Listed {
     pub fields: serde_json::Map<String, serde_json::Value>,
 }
 
-/// A room that is being commanded.
+/// The room that a command applies to.
 struct Target<'a> {
     admin: &'a Admin,
     jid: BareJid,
@@ -241,7 +242,8 @@ impl MucCommand {
             }
             MucCommand::GetRoomConfig(room) => {
                 let mut fields = room.find(admin)?.config().await?;
-                // Scripts compare this output, which has had no such line for rooms without a linked node.
+                // Scripts compare this output, so omit the `pubsub` line for rooms without a linked
+                // PubSub node.
                 fields.retain(|(name, _, values)| name != "pubsub" || !values.is_empty());
                 let lines: Vec<_> = fields
                     .iter()
@@ -269,7 +271,7 @@ impl Room {
             Refusal::new(
                 Code::BadAddress,
                 format!(
-                    "{} is not the address of a room, NAME@conference.DOMAIN",
+                    "{} is not a room JID (NAME@conference.DOMAIN)",
                     self.room
                 ),
             )
@@ -322,7 +324,7 @@ impl Target<'_> {
 
     async fn send(&self, from: Option<String>, stanza: Stanza, outcome: &str) -> Answer {
         self.ask(from, stanza).await?;
-        tracing::info!(room = %self.jid, "at an operator's word: {outcome}");
+        tracing::info!(room = %self.jid, "operator ran a room command: {outcome}");
         done(json!({ "jid": self.jid, "message": format!("{}: {outcome}", self.jid) }))
     }
 
@@ -332,7 +334,7 @@ impl Target<'_> {
         if !self.jid.domain().starts_with(MUC_LABEL) {
             return Err(Refusal::new(
                 Code::BadAddress,
-                "rooms of MUC Light are made by clients",
+                "MUC Light rooms can only be created by clients",
             ));
         }
         if node.router.is_served(owner.domain()) {
@@ -352,7 +354,7 @@ impl Target<'_> {
             .attr("affiliation", "owner");
         self.set(
             item.attr_opt("nick", nick),
-            &format!("made, and owned by {owner}"),
+            &format!("created with owner {owner}"),
         )
         .await
     }
@@ -390,7 +392,7 @@ impl Target<'_> {
         listed()
     }
 
-    /// Each field with its short name, and its values between commas.
+    /// Returns each configuration field with its short name and its comma-separated values.
     async fn config(&self) -> Result<Vec<(String, Element, String)>, Refusal> {
         let query = self.get(Element::new("query", ns::MUC_OWNER)).await?;
         let Some(form) = Submitted::within(&query) else {
@@ -435,7 +437,7 @@ impl Target<'_> {
                 .filter(|text| !text.is_empty());
             form.push(forms::field(type_, var, "").children(values.map(forms::value)));
         }
-        // Operators' scripts switch the archive with `enablelogging`.
+        // Existing scripts enable or disable archiving with `enablelogging`.
         let [logging, archiving] = [
             "muc#roomconfig_enablelogging",
             "muc#roomconfig_enablearchiving",
@@ -487,7 +489,7 @@ fn check_service(admin: &Admin, domain: &str) -> Result<(), Refusal> {
         true => Ok(()),
         false => Err(Refusal::new(
             Code::NotServed,
-            format!("this server has no rooms at {domain}; they are at conference.DOMAIN"),
+            format!("this server has no MUC service at {domain}; rooms are at conference.DOMAIN"),
         )),
     }
 }

@@ -1,4 +1,4 @@
-//! `meerkatctl pubsub ...`: the nodes of an account or of a service.
+//! `meerkatctl pubsub ...`: the PubSub nodes of an account or a service.
 
 use meerkat_config::PUBSUB_LABEL;
 use meerkat_modules::pubsub::Request;
@@ -14,13 +14,13 @@ use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
 use crate::admin::{Admin, Answer, done, listed, refusals};
 
-/// Items that are read from the store at one time.
+/// Number of items read from the store per query.
 const PAGE: u64 = 50;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum PubsubCommand {
-    /// List nodes, each with its access model and its size
+    /// List PubSub nodes with their access model and size
     Nodes(Service),
     /// List the items of a node, oldest first
     Items(NodeName),
@@ -100,7 +100,7 @@ impl NodeName {
         })
     }
 
-    /// As an owner would, so that subscribers are told.
+    /// Performs the request as the node's owner, so that subscribers are notified.
     async fn ask(&self, admin: &Admin, verb: &str) -> Answer {
         let (at, router) = (self.find(admin).await?.at, &admin.node.router);
         let mut request = Request::new(
@@ -115,7 +115,7 @@ impl NodeName {
             .await
             .map_err(refusals::of_stanza_error)?;
         request.tell().await;
-        tracing::info!(service = %at.service, node = at.name, "an operator {verb}d a node of PubSub");
+        tracing::info!(service = %at.service, node = at.name, "operator {verb}d a PubSub node");
         done(json!({ "message": format!("The node {} of {} was {verb}d", at.name, at.service) }))
     }
 }

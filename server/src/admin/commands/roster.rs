@@ -1,5 +1,5 @@
-//! `meerkatctl roster ...`: an account's contacts, as RFC 6121 section 2 has them. Its sessions are told of
-//! every change.
+//! `meerkatctl roster ...`: an account's roster (RFC 6121 section 2). Every change is pushed to the
+//! account's sessions.
 
 use std::sync::Arc;
 
@@ -21,16 +21,16 @@ use crate::admin::{Admin, Answer, done, listed, refusals};
 pub enum RosterCommand {
     /// List an account's contacts
     ListContacts(Owner),
-    /// Add a contact to an account's roster, or give one that is there another name and other groups
+    /// Add a contact to an account's roster, or update the name and groups of an existing contact
     AddContact(AddContact),
-    /// Delete a contact from an account's roster, and the subscriptions with it
+    /// Delete a contact from an account's roster, and cancel its subscriptions
     DeleteContact(DeleteContact),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Owner {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
 }
@@ -38,19 +38,20 @@ pub struct Owner {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AddContact {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// The contact's address
+    /// The contact's JID
     #[arg(long, value_name = "JID")]
     pub contact: String,
-    /// What the account calls the contact
+    /// The contact's display name
     #[arg(long, default_value = "")]
     pub name: String,
-    /// A group; may be repeated, or be a JSON list of groups
+    /// A roster group, or a JSON array of groups; may be repeated
     #[arg(long, value_name = "GROUP")]
     pub groups: Vec<String>,
-    /// Set the subscription too, in this account's roster only; the contact's own roster is not changed
+    /// Also set the subscription state in this account's roster; the contact's roster is not
+    /// changed
     #[arg(long, ignore_case = true)]
     pub subscription: Option<Who>,
 }
@@ -58,15 +59,15 @@ pub struct AddContact {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DeleteContact {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// The contact's address
+    /// The contact's JID
     #[arg(long, value_name = "JID")]
     pub contact: String,
 }
 
-/// Who sees whose presence.
+/// The presence subscription state of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Who {
@@ -80,19 +81,19 @@ pub enum Who {
     Both,
 }
 
-/// Requests that wait.
+/// The pending subscription requests of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Ask {
     None,
-    /// The contact has asked the account, which has not answered.
+    /// The contact has sent a request, which the account has not answered.
     In,
-    /// The account has asked the contact.
+    /// The account has sent a request to the contact.
     Out,
     Both,
 }
 
-/// A contact as it is listed.
+/// An entry of `listContacts`.
 #[derive(Serialize, Deserialize)]
 pub struct Contact {
     pub jid: String,
@@ -135,7 +136,7 @@ async fn add(admin: &Admin, arguments: AddContact) -> Answer {
     if account.jid == contact {
         return Err(Refusal::new(
             Code::BadAddress,
-            "an account is not its own contact",
+            "an account cannot be its own contact",
         ));
     }
     let (owner, limit) = (account.number, limits.roster_items);
@@ -192,7 +193,8 @@ async fn owner(admin: &Admin, user: &str) -> Result<Account, Refusal> {
     account.ok_or_else(|| DirectoryError::Missing(jid).into())
 }
 
-/// Each group once. A value in brackets is a list of them, as scripts for other servers write it.
+/// Returns the groups without duplicates. A value in brackets is a JSON array of groups, as in
+/// scripts for other servers.
 fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
     let mut groups: Vec<String> = Vec::new();
     for value in values {
@@ -214,11 +216,11 @@ fn groups(values: Vec<String>) -> Result<Vec<String>, Refusal> {
     Ok(groups)
 }
 
-/// The bounds of a client's own roster set (RFC 6121 section 2.3.3).
+/// Applies the same limits as for a client's roster set (RFC 6121 section 2.3.3).
 fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<Bound>, Refusal)> {
     let too_much = |bound, what: String| Err((Some(bound), Refusal::new(Code::Limit, what)));
     if groups.iter().any(String::is_empty) {
-        return Err((None, Refusal::new(Code::BadRequest, "a group has a name")));
+        return Err((None, Refusal::new(Code::BadRequest, "a group name must not be empty")));
     }
     let longest = groups
         .iter()
@@ -228,12 +230,12 @@ fn check(name: &str, groups: &[String], limits: &Limits) -> Result<(), (Option<B
         .unwrap_or_default();
     if longest > limits.roster_name_bytes as usize {
         let most = limits.roster_name_bytes;
-        let why = format!("the name of a contact or of a group has at most {most} bytes");
+        let why = format!("a contact or group name must be at most {most} bytes");
         return too_much(Bound::RosterNameBytes, why);
     }
     if groups.len() > limits.roster_item_groups as usize {
         let why = format!(
-            "a contact is in at most {} groups",
+            "a contact can be in at most {} groups",
             limits.roster_item_groups
         );
         return too_much(Bound::RosterItemGroups, why);

@@ -15,11 +15,13 @@ use crate::node::NodeCommand;
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum S2sCommand {
-    /// List routes, incoming streams and components, a line each
+    /// List routes, incoming streams and components, one per line
     List {},
-    /// How a domain fares: TLS, its certificate, how each side was verified, what waits, the last error
+    /// Show a remote domain's status: TLS, certificate, authentication of each side, queued stanzas
+    /// and last error
     Status(Named),
-    /// Close the streams with a domain, and try again at once if anything waits. Nothing saved is lost
+    /// Close the streams with a domain, and reconnect at once if stanzas are queued. No saved
+    /// stanza is lost
     Close(Named),
 }
 
@@ -46,7 +48,7 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
     {
         let silent = || {
             vec![StreamReport {
-                error: Some(format!("{node} does not answer")),
+                error: Some(format!("{node} did not respond")),
                 ..StreamReport::default()
             }]
         };
@@ -73,7 +75,7 @@ async fn reports(admin: &Admin, only: Option<Jid>) -> Vec<StreamReport> {
             all.push(StreamReport::new(&name, "component", "away"));
         }
     }
-    // The node that had a route before remembers an error that may be over.
+    // A route's previous owner node may still report an error that has been resolved.
     if all
         .iter()
         .any(|report| report.direction == "out" && report.state != "closed")
@@ -105,7 +107,7 @@ async fn status(admin: &Admin, domain: Jid) -> Result<Vec<StreamReport>, Refusal
     match router.find_route(&router.domains.load().default, domain.as_str()) {
         Ok(_) => Err(Refusal::new(
             Code::NotFound,
-            format!("there is no stream with {domain}, and none has failed lately"),
+            format!("there is no stream with {domain}, and none has failed recently"),
         )),
         Err(error) => Ok(vec![StreamReport {
             error: error.text,
@@ -124,11 +126,11 @@ async fn close(admin: &Admin, domain: Jid) -> Answer {
         closed += streams.ok_or_else(|| {
             Refusal::new(
                 Code::Unavailable,
-                format!("{node} did not say that it has closed its streams"),
+                format!("{node} did not confirm that it closed its streams"),
             )
         })?;
     }
-    tracing::info!(%domain, closed, "an operator closed streams");
+    tracing::info!(%domain, closed, "operator closed federation streams");
     done(
         json!({ "domain": domain, "closed": closed, "message": format!("Streams with {domain} closed: {closed}") }),
     )

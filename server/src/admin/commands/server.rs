@@ -16,25 +16,25 @@ use crate::membership::ClusterReport;
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum ServerCommand {
-    /// What the server serves, where, and how it is
+    /// Show the server's domains, listeners and health
     Status {},
-    /// The server's version
+    /// Print the server's version
     Version {},
-    /// The least important log lines that are written
+    /// Print the current log level
     GetLoglevel {},
-    /// Write other log lines from now on, until a restart or a reload
+    /// Set the log level until the next restart or reload
     SetLoglevel(SetLoglevel),
-    /// Read the configuration again, and say what was applied and what needs a restart
+    /// Reload the configuration, and report which changes were applied and which need a restart
     Reload {},
-    /// Look at all that the server needs, and say what to do
+    /// Check the installation and suggest fixes
     Doctor {},
-    /// Finish the database's upgrade: no server of an earlier release can use it any more
+    /// Finish the database upgrade; earlier releases cannot use the database afterwards
     FinishUpgrade {},
-    /// Write into an SQLite database what is still noted in memory, as before a snapshot of its disk
+    /// Write pending in-memory changes to the SQLite database, for example before a disk snapshot
     Flush {},
     /// Stop gracefully, and start again in the same process with the current configuration
     Restart {},
-    /// Stop gracefully: end each stream, write out what is due
+    /// Stop gracefully: close all streams and flush pending writes
     Stop {},
 }
 
@@ -50,7 +50,7 @@ pub struct SetLoglevel {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
-    /// `RUNNING`, or `STOPPING` once it was told to.
+    /// `RUNNING`, or `STOPPING` once a stop was requested.
     pub status_code: String,
     pub message: String,
     pub version: String,
@@ -72,11 +72,11 @@ pub struct Status {
     pub components: Vec<String>,
     pub metrics: Vec<String>,
     pub sessions: usize,
-    /// Whether all of `conditions` are good.
+    /// Whether all `conditions` are good.
     pub ready: bool,
-    /// What makes it ready or not: a line each, `store: good`.
+    /// The readiness conditions, one line each, such as `store: good`.
     pub conditions: Vec<String>,
-    /// Its cluster; of a node alone too.
+    /// The cluster status; also present for a single node.
     #[serde(default)]
     pub cluster: Option<ClusterReport>,
 }
@@ -84,7 +84,7 @@ pub struct Status {
 #[derive(Serialize, Deserialize)]
 pub struct Listener {
     pub address: String,
-    /// As `listen.c2s.tls` or `listen.http.tls`.
+    /// A value of `listen.c2s.tls` or `listen.http.tls`.
     pub tls: String,
 }
 
@@ -93,23 +93,23 @@ pub struct Version {
     pub version: String,
 }
 
-/// What a reload came to.
+/// The result of a reload.
 #[derive(Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Reloaded {
     pub applied: Vec<Changed>,
-    /// Applied to connections and sessions from now on.
+    /// Changes that apply only to new connections and sessions.
     pub new_connections: Vec<Changed>,
     pub need_restart: Vec<Changed>,
-    /// What could not be taken up, a sentence each. What was in use stays.
+    /// One error message per change that could not be applied. The previous values stay in use.
     pub refused: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
 pub struct Changed {
-    /// `general.log_level` for instance.
+    /// The key, such as `general.log_level`.
     pub key: String,
-    /// As TOML; nothing where the key is absent.
+    /// The value as TOML; `None` if the key is unset.
     pub old: Option<String>,
     pub new: Option<String>,
 }
@@ -124,7 +124,7 @@ impl ServerCommand {
             ServerCommand::GetLoglevel {} => done(word(admin.logging.level())),
             ServerCommand::SetLoglevel(SetLoglevel { level }) => {
                 admin.logging.set_level(level);
-                tracing::info!(%level, "an operator set the log level");
+                tracing::info!(%level, "operator set the log level");
                 done(format!("The log level is {level}"))
             }
             ServerCommand::Reload {} => match admin.reload().await {
@@ -144,7 +144,7 @@ impl ServerCommand {
             ServerCommand::Flush {} => {
                 let flushed = admin.node.router.store.flush().await;
                 flushed.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
-                done("Everything is in the database")
+                done("All pending changes were written to the database")
             }
             ServerCommand::Restart {} => {
                 let file = config_file(admin);
@@ -156,10 +156,10 @@ impl ServerCommand {
                     Refusal::new(Code::BadConfiguration, problems.to_string())
                 })?;
                 admin.node.begin_anew_when_stopped();
-                done("The server restarts")
+                done("The server is restarting")
             }
-            // The connection asks the node to stop once this is said.
-            ServerCommand::Stop {} => done("The server stops"),
+            // The connection handler stops the node after it has sent this reply.
+            ServerCommand::Stop {} => done("The server is stopping"),
         }
     }
 }
@@ -168,7 +168,7 @@ fn status(admin: &Admin) -> Status {
     let node = &admin.node;
     let stopping = node.is_stopping();
     let name = node.membership.name.to_string();
-    let state = if stopping { "stops" } else { "is running" };
+    let state = if stopping { "is stopping" } else { "is running" };
     let clients = admin.listening.c2s.iter();
     let http = admin.listening.http.iter();
     let data_dir = std::path::absolute(&node.data_dir).unwrap_or_else(|_| node.data_dir.clone());
@@ -235,7 +235,7 @@ fn config_file(admin: &Admin) -> PathBuf {
     std::path::absolute(&file).unwrap_or(file)
 }
 
-/// Levels in the words of MongooseIM's tool, which scripts compare.
+/// Returns `mongooseimctl`'s name for a level. Scripts compare these names.
 fn word(level: LogLevel) -> &'static str {
     match level {
         LogLevel::None => "NONE",
@@ -247,8 +247,8 @@ fn word(level: LogLevel) -> &'static str {
     }
 }
 
-/// The configuration's words, and MongooseIM's. Those of its levels that are none here are the next less
-/// important one.
+/// Parses a level name of the configuration or of MongooseIM. A MongooseIM level without an
+/// equivalent maps to the next less severe level.
 pub fn parse_level(text: &str) -> Result<LogLevel, String> {
     let level = match text.to_ascii_lowercase().as_str() {
         "none" => LogLevel::None,
@@ -257,7 +257,7 @@ pub fn parse_level(text: &str) -> Result<LogLevel, String> {
         "notice" | "info" => LogLevel::Info,
         "debug" => LogLevel::Debug,
         "all" | "trace" => LogLevel::Trace,
-        _ => return Err("the levels are none, error, warning, info, debug and all".to_owned()),
+        _ => return Err("valid levels are none, error, warning, info, debug and all".to_owned()),
     };
     Ok(level)
 }

@@ -15,27 +15,27 @@ use crate::admin::socket::connection::Output;
 use crate::admin::socket::protocol::{Code, Refusal};
 use crate::admin::{Admin, Answer, done, listed, refusals};
 
-/// The longest reason for it.
+/// Maximum length of the reason for a kick.
 const MAX_REASON_BYTES: usize = 1024;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum SessionCommand {
-    /// List the sessions, in the order of their addresses
+    /// List the sessions, sorted by JID
     ListSessions(OfDomain),
     /// Count the sessions
     CountSessions(OfDomain),
-    /// End all sessions of an account
+    /// Close all sessions of an account
     KickUser(Kick),
-    /// End one session
+    /// Close one session
     KickUserSession(KickSession),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct OfDomain {
-    /// Only those of accounts of this domain
+    /// Only sessions of accounts in this domain
     #[arg(long)]
     pub domain: Option<String>,
 }
@@ -43,10 +43,10 @@ pub struct OfDomain {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Kick {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// Why; the client is told, and the log
+    /// The reason, which is sent to the client and logged
     #[arg(long)]
     pub reason: Option<String>,
 }
@@ -54,23 +54,23 @@ pub struct Kick {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KickSession {
-    /// The session's address, user@domain/resource
+    /// The session's full JID, user@domain/resource
     #[arg(long, value_name = "JID")]
     pub user: String,
-    /// Why; the client is told, and the log
+    /// The reason, which is sent to the client and logged
     #[arg(long)]
     pub reason: Option<String>,
 }
 
-/// A session as it is listed.
+/// An entry of `listSessions`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Listed {
     pub user: String,
     pub node: String,
-    /// That is the node that was asked.
+    /// Whether the session is on the node that ran the command.
     pub own: bool,
-    /// What its node knows of it; nothing where that node did not answer.
+    /// Details from the session's node; `None` if that node did not respond.
     #[serde(flatten)]
     pub details: Option<Details>,
 }
@@ -78,20 +78,20 @@ pub struct Listed {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Details {
-    /// `c2s`, or `c2s_tls` when it is encrypted.
+    /// `c2s`, or `c2s_tls` for an encrypted connection.
     pub connection: String,
     pub ip: String,
     pub port: u16,
-    /// Of its presence; none before its first and behind an unavailable one.
+    /// The presence priority; `None` before initial presence and after unavailable presence.
     pub priority: Option<i8>,
-    /// Seconds since it was bound.
+    /// Seconds since resource binding.
     pub uptime: u64,
-    /// Seconds since its client sent anything.
+    /// Seconds since the client last sent data.
     pub idle: u64,
     pub mechanism: String,
-    /// Nobody is connected: it waits to be resumed (XEP-0198).
+    /// Whether the session is hibernating: disconnected, but resumable (XEP-0198).
     pub sleeping: bool,
-    /// Stanzas that wait to be written to it.
+    /// Number of stanzas queued for the client.
     pub queued: u64,
 }
 
@@ -119,7 +119,7 @@ impl SessionCommand {
     }
 }
 
-/// A session that was found, here or in the table.
+/// A local session, or a remote one from the session table.
 struct Found {
     jid: Jid,
     id: SessionId,
@@ -154,8 +154,8 @@ fn sessions(admin: &Admin, domain: Option<String>) -> Result<Vec<Found>, Refusal
     Ok(found)
 }
 
-/// Those of other nodes are described by these, a slice at a time; of a node that does not answer only the table's
-/// part is shown.
+/// Lists the sessions. Details of remote sessions are fetched from their nodes in batches. If a
+/// node does not respond, only the data from the session table is shown.
 async fn list(admin: &Admin, domain: Option<String>, output: &mut Output) -> Answer {
     let router = &admin.node.router;
     let names = admin.node.membership.names();
@@ -236,28 +236,28 @@ async fn kick_session(admin: &Admin, user: &str, reason: Option<String>) -> Answ
     done(kick(admin, entry, reason.as_deref()).await)
 }
 
-/// A reason that is short enough for the stream's last words.
+/// Checks that a reason is short enough for the final stream error.
 fn said(reason: Option<String>) -> Result<Option<String>, Refusal> {
     match reason {
         Some(text) if text.len() > MAX_REASON_BYTES => Err(Refusal::new(
             Code::Limit,
-            format!("a reason has at most {MAX_REASON_BYTES} bytes"),
+            format!("the reason must be at most {MAX_REASON_BYTES} bytes"),
         )),
         reason => Ok(reason.filter(|text| !text.is_empty())),
     }
 }
 
-/// Ends it, and waits until it is gone, on whatever node.
+/// Closes a session on any node, and waits until it is gone.
 async fn kick(admin: &Admin, entry: &cluster::Entry, reason: Option<&str>) -> Kicked {
     let jid = &entry.jid;
-    tracing::info!(%jid, node = entry.session.node.0, reason, "an operator ends a session");
+    tracing::info!(%jid, node = entry.session.node.0, reason, "closing a session at an operator's request");
     let ended = admin.node.router.kick(entry.session, reason).await;
     let message = match ended {
-        Ended::Ended => format!("The session {jid} was ended"),
-        Ended::Ends => format!("The session {jid} was told to end, and takes its time"),
+        Ended::Ended => format!("The session {jid} was closed"),
+        Ended::Ends => format!("The session {jid} is still closing"),
         Ended::Unknown => {
             let node = name(&admin.node.membership.names(), entry.session.node);
-            format!("{node} did not answer: whether the session {jid} has ended is not known")
+            format!("{node} did not respond, so the session {jid} may still be open")
         }
     };
     Kicked {

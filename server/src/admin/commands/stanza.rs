@@ -1,4 +1,5 @@
-//! `meerkatctl stanza ...`: stanzas in somebody's name, on the same way as everybody's.
+//! `meerkatctl stanza ...`: sends stanzas on behalf of an account or a domain, through the normal
+//! routing path.
 
 use std::sync::Arc;
 
@@ -16,20 +17,20 @@ use crate::admin::{Admin, Answer, done, refusals};
 pub enum StanzaCommand {
     /// Send a chat message
     SendMessage(SendMessage),
-    /// Send a stanza as it is given, and print what a client answers to an IQ
+    /// Send a raw stanza, and print the client's response if it is an IQ request
     SendStanza(SendStanza),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SendMessage {
-    /// In whose name: an account's address, with or without a resource, or a served domain
+    /// The sender: an account's bare or full JID, or a hosted domain
     #[arg(long, value_name = "JID")]
     pub from: String,
-    /// To whom: an account's address, or a session's
+    /// The recipient's bare or full JID
     #[arg(long, value_name = "JID")]
     pub to: String,
-    /// The text
+    /// The message body
     #[arg(long)]
     pub body: String,
 }
@@ -37,7 +38,8 @@ pub struct SendMessage {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SendStanza {
-    /// The XML of a message, presence or iq, with `from` and `to`; an IQ that asks goes to a session
+    /// The XML of a message, presence or iq, with `from` and `to`; an IQ request must be addressed
+    /// to a session
     #[arg(long, value_name = "XML")]
     pub stanza: String,
 }
@@ -46,7 +48,7 @@ pub struct SendStanza {
 struct Sent {
     /// The stanza's `id`.
     id: Option<String>,
-    /// The stanza that a client answered an IQ with.
+    /// The client's response to an IQ request.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<String>,
 }
@@ -63,7 +65,7 @@ impl StanzaCommand {
                     .with_child(&body);
                 let mut xml = Vec::new();
                 message.write(&mut xml);
-                // A text may have characters that XML has not.
+                // The body may contain characters that are invalid in XML.
                 read(&xml, admin)?
             }
             StanzaCommand::SendStanza(SendStanza { stanza }) => {
@@ -83,18 +85,19 @@ impl StanzaCommand {
     }
 }
 
-/// An IQ that asks is for a client: what the server itself would answer, it answers to clients.
+/// Sends an IQ request to a client and returns the response. The server's own IQ handlers only
+/// serve clients.
 async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
     let bad = |why: &str| Err(Refusal::new(Code::BadStanza, why));
     let (Some(from), Some(to)) = (&iq.from, &iq.to) else {
-        return bad("an IQ has `from` and `to`");
+        return bad("an IQ requires `from` and `to`");
     };
     if from.resource().is_some() {
-        return bad("the answer to an IQ comes back here only where its `from` has no resource");
+        return bad("the `from` of an IQ request must have no resource, so that the response returns to meerkatctl");
     }
     let router = &admin.node.router;
     if to.local().is_none() || to.resource().is_none() {
-        return bad("an IQ of type get or set is for a session: its `to` is user@domain/resource");
+        return bad("an IQ of type get or set must be addressed to a session: set `to` to user@domain/resource");
     }
     if router.session_at(to).is_none() {
         return Err(Refusal::new(
@@ -111,19 +114,19 @@ async fn ask(admin: &Admin, iq: Stanza) -> Result<String, Refusal> {
         }
         None => Err(Refusal::new(
             Code::Unavailable,
-            format!("{to} did not answer"),
+            format!("{to} did not respond"),
         )),
     }
 }
 
-/// With the checks that a client's stanza goes through.
+/// Parses a stanza with the same validation as a client's stanza.
 fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
         admin.node.metrics.refused(Bound::StanzaBytes);
         return Err(Refusal::new(
             Code::Limit,
-            format!("a stanza has at most {most} bytes"),
+            format!("a stanza must be at most {most} bytes"),
         ));
     }
     Stanza::read(xml).map_err(|error| {
@@ -134,12 +137,12 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
         );
         Refusal::new(
             Code::BadStanza,
-            format!("this is no stanza that a client could send: {why}"),
+            format!("invalid stanza: {why}"),
         )
     })
 }
 
-/// Messages and IQs are told apart by it.
+/// Adds an `id` to a message or IQ that has none, so that it can be identified.
 fn with_id(stanza: Stanza) -> Stanza {
     match (stanza.kind, &stanza.id) {
         (Kind::Message | Kind::Iq, None) => {
@@ -149,18 +152,19 @@ fn with_id(stanza: Stanza) -> Stanza {
     }
 }
 
-/// One of ours: a served domain, or an account that is there.
+/// Checks that the sender is a hosted domain or an existing account.
 async fn check_sender(admin: &Admin, from: Option<&Jid>) -> Result<(), Refusal> {
     let Some(from) = from else {
         return Err(Refusal::new(
             Code::BadStanza,
-            "the stanza says in whose name it is sent, by `from`",
+            "the stanza has no `from` attribute",
         ));
     };
     check_account(admin, from).await
 }
 
-/// The router would refuse it to its sender; here that is the operator.
+/// Checks the recipient first. The router would return the error to the stanza's sender, not to the
+/// operator.
 async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> {
     let (router, from) = (
         &admin.node.router,
@@ -175,7 +179,7 @@ async fn check_recipient(admin: &Admin, stanza: &Stanza) -> Result<(), Refusal> 
         Some(to) => check_account(admin, to).await,
         None => Err(Refusal::new(
             Code::BadStanza,
-            "the stanza says to whom it is sent, by `to`",
+            "the stanza has no `to` attribute",
         )),
     }
 }

@@ -1,4 +1,4 @@
-//! `meerkatctl upload ...`: files that were uploaded (XEP-0363).
+//! `meerkatctl upload ...`: files of HTTP File Upload (XEP-0363).
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -16,27 +16,27 @@ use crate::admin::socket::protocol::{Code, Refusal};
 use crate::admin::{Admin, Answer, done, listed, refusals};
 use crate::node::shared_directories::SharedDirectory;
 
-/// Rows that are read from the store at one time.
+/// Number of rows read from the store per query.
 const PAGE: usize = 200;
 
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum UploadCommand {
-    /// Write, read and remove a file where uploads are kept, and say how long that took
+    /// Write, read and delete a test file in the upload storage, and report the timings
     Test {},
-    /// List what is uploaded, of one account or of all
+    /// List the uploaded files of one account or of all accounts
     List(OfUser),
-    /// Remove one file, or all of an account
+    /// Delete one file, or all files of an account
     Remove(Remove),
-    /// How much is uploaded, by one account or by all
+    /// Show the storage used by one account or by all accounts
     Usage(OfUser),
 }
 
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct OfUser {
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
 }
@@ -45,20 +45,20 @@ pub struct OfUser {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[group(required = true, multiple = false)]
 pub struct Remove {
-    /// The file's name, as `list` gives it: the part of its URL behind /upload/
+    /// The file's name as shown by `upload list`: the part of its URL after /upload/
     #[arg(long, value_name = "NAME")]
     pub name: Option<String>,
-    /// The account's address
+    /// The account's JID
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
 }
 
-/// A file as it is listed.
+/// An entry of `upload list`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Uploaded {
     pub name: String,
-    /// Nothing where the account is gone.
+    /// `None` if the account was deleted.
     pub user: Option<String>,
     pub file: String,
     /// In bytes.
@@ -66,7 +66,7 @@ pub struct Uploaded {
     pub content_type: Option<String>,
     pub created: String,
     pub expires: Option<String>,
-    /// False while its slot waits for it.
+    /// False while the slot is reserved but the file has not been uploaded.
     pub stored: bool,
     pub url: Option<String>,
 }
@@ -86,9 +86,9 @@ pub struct Removed {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Tested {
-    /// Where it was written.
+    /// The storage location that was tested.
     pub place: String,
-    /// In milliseconds.
+    /// Duration of the write, in milliseconds. `get` is the duration of the read.
     pub put: f64,
     pub get: f64,
     pub message: String,
@@ -107,7 +107,7 @@ impl UploadCommand {
             }) => remove_all(admin, &user).await,
             UploadCommand::Remove(_) => Err(Refusal::new(
                 Code::BadRequest,
-                "a name or a user says what is to be removed",
+                "a file name or an account is required",
             )),
             UploadCommand::Usage(OfUser { user }) => usage(admin, user).await,
         }
@@ -155,7 +155,7 @@ async fn test(admin: &Admin) -> Answer {
 async fn list(admin: &Admin, user: Option<String>, output: &mut Output) -> Answer {
     let store = &admin.node.router.store;
     let owner = owner(admin, user).await?;
-    // Of all: the store's rows have numbers, and people have names.
+    // Rows identify their owner by account number, but the output shows JIDs.
     let mut names: HashMap<AccountNumber, BareJid> = HashMap::new();
     match &owner {
         Some((number, jid)) => _ = names.insert(*number, jid.clone()),
@@ -219,7 +219,7 @@ fn describe(admin: &Admin, file: &File, names: &HashMap<AccountNumber, BareJid>)
 }
 
 async fn remove_one(admin: &Admin, name: &str) -> Answer {
-    // Of a URL's path, the part that is the name.
+    // Accept a URL path too: its first segment is the name.
     let name = name.split('/').next().unwrap_or_default();
     match admin.node.uploads.remove_file(name).await? {
         true => done(Removed {

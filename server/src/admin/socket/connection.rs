@@ -1,4 +1,5 @@
-//! One connection of the control socket: requests in, answers out, each with a bound in bytes and time.
+//! Serves one connection of the control socket, with size and time limits on requests and
+//! responses.
 
 use std::io;
 use std::sync::Arc;
@@ -14,24 +15,25 @@ use tokio::time::timeout;
 use super::protocol::{Code, Line, MAX_LINE_BYTES, Refusal, Request, VERSION, Versioned};
 use crate::admin::{Admin, Answer};
 
-/// How long a connection may be silent before its next request is whole.
+/// Timeout for receiving the next complete request.
 const REQUEST_TIME: Duration = Duration::from_secs(60);
-/// How long the other side may take none of an answer. A person may page through a list.
+/// Timeout for a client that reads none of the response. It is long because an operator may be
+/// paging through a list.
 const ANSWER_TIME: Duration = Duration::from_secs(600);
-/// Lines are gathered up to this size before they are written.
+/// Lines are buffered up to this size before they are written.
 const GATHERED_BYTES: usize = 16 * 1024;
-/// A list that is kept in memory ends at this size.
+/// A list that is collected in memory is truncated at this size.
 const IN_MEMORY_BYTES: usize = 128 * 1024;
 
-/// Where a command's answer goes while it runs.
+/// The sink for the response of a running command.
 pub struct Output {
-    /// `None`: all is gathered, for one stanza.
+    /// `None` if the whole response is buffered, to be returned in one stanza.
     stream: Option<OwnedWriteHalf>,
     gathered: Vec<u8>,
     items: u64,
 }
 
-/// Serves a connection until it ends or breaks the protocol.
+/// Serves a connection until it closes or violates the protocol.
 pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
     let (reading, stream) = stream.into_split();
     let mut reading = BufReader::new(reading);
@@ -43,7 +45,7 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
             Ok(Ok(false)) | Err(_) => return Ok(()),
             Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => Err(Refusal::new(
                 Code::BadRequest,
-                format!("a request has at most {MAX_LINE_BYTES} bytes"),
+                format!("a request must be at most {MAX_LINE_BYTES} bytes"),
             )),
             Ok(Err(error)) => return Err(error),
         };
@@ -55,24 +57,25 @@ pub async fn serve(admin: Arc<Admin>, stream: UnixStream) -> io::Result<()> {
                 output.finish(answer).await?;
                 if stops || admin.node.begins_anew() {
                     admin.node.ask_to_stop();
-                    // The connection ends with the process: that is what the other side waits for.
+                    // Keep the connection open until the process exits: `meerkatctl` waits for it
+                    // to close.
                     std::future::pending::<()>().await;
                 }
             }
-            // What follows cannot be told apart from the rest of this one.
+            // After an invalid request, the start of the next one cannot be determined.
             Err(refusal) => return output.finish(Err(refusal)).await,
         }
     }
 }
 
-/// Tells somebody who came while too many were there.
+/// Rejects a connection that exceeds the connection limit.
 pub async fn refuse(stream: UnixStream) -> io::Result<()> {
     let (_, stream) = stream.into_split();
-    let busy = Refusal::new(Code::Busy, "too many commands are under way; try again");
+    let busy = Refusal::new(Code::Busy, "too many concurrent commands; try again");
     Output::new(stream).finish(Err(busy)).await
 }
 
-/// False at the end of the stream. An unfinished last line is not a line.
+/// Reads one line. Returns false at the end of the stream, and ignores an unterminated last line.
 async fn read_line(reading: &mut BufReader<OwnedReadHalf>, line: &mut Vec<u8>) -> io::Result<bool> {
     line.clear();
     let mut limited = reading.take(MAX_LINE_BYTES as u64);
@@ -85,7 +88,7 @@ async fn read_line(reading: &mut BufReader<OwnedReadHalf>, line: &mut Vec<u8>) -
 }
 
 fn parse(line: &[u8]) -> Result<Request, Refusal> {
-    // Serde's own words may repeat an argument, and an argument may be a password: its place must do.
+    // Serde's message may quote an argument, which may be a password, so report only the position.
     let bad = |error: serde_json::Error| {
         let what = format!(
             "not a request of version {VERSION} (column {})",
@@ -96,7 +99,7 @@ fn parse(line: &[u8]) -> Result<Request, Refusal> {
     let Versioned { version } = serde_json::from_slice(line).map_err(bad)?;
     if version != VERSION {
         let what =
-            format!("this server speaks version {VERSION} of the control protocol, not {version}");
+            format!("this server supports version {VERSION} of the control protocol, not {version}");
         return Err(Refusal::new(Code::BadVersion, what));
     }
     serde_json::from_slice(line).map_err(bad)
@@ -131,15 +134,16 @@ impl Output {
             .collect()
     }
 
-    /// One item of a list. Fails when nobody reads any more; then the command has no further use.
+    /// Sends one item of a list. Fails if the client has stopped reading, so that the command can
+    /// abort.
     pub async fn item(&mut self, item: impl Serialize) -> Result<(), Refusal> {
-        let gone = |_| Refusal::new(Code::Unavailable, "nobody reads the answer");
+        let gone = |_| Refusal::new(Code::Unavailable, "the client stopped reading the response");
         let item = serde_json::to_value(item)
             .map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
         if self.stream.is_none() && self.gathered.len() >= IN_MEMORY_BYTES {
             return Err(Refusal::new(
                 Code::Limit,
-                "the list goes on; meerkatctl prints all of it",
+                "the list is truncated; use meerkatctl to see all of it",
             ));
         }
         self.items += 1;
@@ -162,7 +166,7 @@ impl Output {
     }
 
     fn line(&mut self, line: &Line) {
-        // A line is made of values, numbers and texts: there is nothing in it that JSON cannot say.
+        // A line consists of JSON values, numbers and strings, so serialization cannot fail.
         let text =
             serde_json::to_vec(line).unwrap_or_else(|_| Value::Null.to_string().into_bytes());
         self.gathered.extend_from_slice(&text);

@@ -1,4 +1,4 @@
-//! The control socket: a file that only its owner may open, and that stands for one running server.
+//! The control socket: a Unix socket that only its owner can open. Each running server has one.
 
 pub mod connection;
 pub mod protocol;
@@ -11,29 +11,29 @@ use std::{fmt, io};
 use socket2::{Domain, SockAddr, Socket, Type};
 use tokio::net::UnixListener;
 
-/// Connections that the operating system holds until they are accepted.
+/// The listen backlog.
 const BACKLOG: i32 = 64;
 
-/// The socket, listening. The file goes with it.
+/// The listening socket. Dropping it deletes the socket file.
 pub struct ControlSocket {
     pub listener: UnixListener,
     file: Owned,
 }
 
-/// Why there is no control socket. Each is a sentence that says what to do.
+/// An error in creating the control socket. Its message explains how to fix it.
 #[derive(Debug)]
 pub enum SocketError {
-    /// Another server answers there.
+    /// Another server is listening on the path.
     Taken(PathBuf),
-    /// Something else has that name.
+    /// The path exists and is not a socket.
     NoSocket(PathBuf),
-    /// The path is longer than an address of the operating system holds.
+    /// The path is too long for a Unix socket address.
     TooLong(PathBuf),
     Io(PathBuf, io::Error),
 }
 
 impl ControlSocket {
-    /// Listens on `path`, in place of what a server left there that is gone.
+    /// Listens on `path`, replacing the stale socket of a dead server.
     pub fn bind(path: &Path) -> Result<ControlSocket, SocketError> {
         let failed = |error| SocketError::Io(path.to_owned(), error);
         let address = SockAddr::unix(path).map_err(|_| SocketError::TooLong(path.to_owned()))?;
@@ -41,7 +41,8 @@ impl ControlSocket {
         let socket = Socket::new(Domain::UNIX, Type::STREAM, None).map_err(failed)?;
         socket.bind(&address).map_err(failed)?;
         let file = Owned::new(path).map_err(failed)?;
-        // Before it listens: until then nobody can connect, whatever the process's umask is.
+        // Set the mode before listening, so that no other user can ever connect, whatever the
+        // umask.
         std::fs::set_permissions(path, PermissionsExt::from_mode(0o600)).map_err(failed)?;
         socket.listen(BACKLOG).map_err(failed)?;
         socket.set_nonblocking(true).map_err(failed)?;
@@ -57,7 +58,7 @@ impl ControlSocket {
     }
 }
 
-/// Removes a socket on which nobody listens.
+/// Removes a stale socket, which no process listens on.
 fn clear(path: &Path) -> Result<(), SocketError> {
     let metadata = match path.symlink_metadata() {
         Ok(metadata) => metadata,
@@ -76,8 +77,8 @@ fn clear(path: &Path) -> Result<(), SocketError> {
     }
 }
 
-/// A file that this process made, by its inode: one of the same name that another process made since is
-/// left alone.
+/// A file that this process created, identified by its inode. It is deleted on drop, unless another
+/// process has replaced it.
 struct Owned {
     path: PathBuf,
     inode: u64,
@@ -109,24 +110,24 @@ impl fmt::Display for SocketError {
         match self {
             SocketError::Taken(path) => write!(
                 f,
-                "a server answers on {} already: stop that one, or give this one another folder by --data",
+                "a server is already listening on {}: stop it, or use --data to give this server another data directory",
                 path.display()
             ),
             SocketError::NoSocket(path) => write!(
                 f,
-                "{} is the place of the control socket, and something else is there: move it away",
+                "{} is the path of the control socket, but another file exists there: move that file",
                 path.display()
             ),
             SocketError::TooLong(path) => write!(
                 f,
-                "{} is too long for the control socket (107 bytes at most): choose a data folder with a shorter \
+                "{} is too long for the control socket (107 bytes at most): choose a data directory with a shorter \
                  path",
                 path.display()
             ),
             SocketError::Io(path, error) => {
                 write!(
                     f,
-                    "the control socket {} cannot be made: {error}",
+                    "failed to create the control socket {}: {error}",
                     path.display()
                 )
             }
@@ -141,7 +142,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn only_its_owner_may_open_it_and_the_file_goes_with_it() {
+    async fn socket_is_owner_only_and_deleted_on_drop() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ctl.sock");
         let socket = ControlSocket::bind(&path).unwrap();
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_a_dead_server_left_is_replaced() {
+    async fn stale_socket_is_replaced() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("ctl.sock");
         drop(std::os::unix::net::UnixListener::bind(&path).unwrap());
@@ -164,7 +165,7 @@ mod tests {
         let socket = ControlSocket::bind(&path).unwrap();
         assert!(UnixStream::connect(&path).is_ok());
 
-        // Another server took the place meanwhile: its socket is not ours to remove.
+        // Another server has replaced the socket, so dropping ours must not delete the file.
         std::fs::remove_file(&path).unwrap();
         let _other = std::os::unix::net::UnixListener::bind(&path).unwrap();
         drop(socket);
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_path_that_is_too_long_is_named() {
+    async fn too_long_path_is_reported() {
         let path = Path::new("/tmp").join("a".repeat(120));
         let error = ControlSocket::bind(&path).err().unwrap();
         assert!(matches!(error, SocketError::TooLong(_)), "{error}");

@@ -1,29 +1,30 @@
-//! What passes through the control socket: a line of JSON for each request, and for each of them lines of
-//! JSON in answer, of which the last says how it ended.
+//! The control protocol. Each request is one line of JSON. Its response is one or more lines of
+//! JSON, the last of which gives the outcome.
 //!
 //! ```text
 //! -> {"version":1,"command":{"account":{"listUsers":{"domain":"localhost"}}}}
 //! <- {"item":"juliet@localhost"}
 //! <- {"item":"romeo@localhost"}
-//! <- {"end":2}                                    a list, of so many items
+//! <- {"end":2}                                    end of a list, with its length
 //! -> {"version":1,"command":{"account":{"countUsers":{"domain":"localhost"}}}}
-//! <- {"done":2}                                   one answer
+//! <- {"done":2}                                   a single result
 //! -> {"version":1,"command":{"account":{"countUsers":{"domain":"nowhere"}}}}
 //! <- {"refused":{"code":"notServed","message":"this server does not serve the domain nowhere"}}
 //! ```
 //!
-//! Requests of a connection are answered one after the other. A request that is too long or no request at
-//! all is refused, and the connection ends.
+//! The requests of a connection are handled in order. An oversized or malformed request is
+//! rejected, and the connection is closed.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::admin::Command;
 
-/// Grows when an older tool would misunderstand a newer server, or the other way round.
+/// The protocol version. Increase it for any change that makes `meerkatctl` and a server of
+/// different releases incompatible.
 pub const VERSION: u32 = 1;
 
-/// The longest line, its line break included.
+/// Maximum length of a line, including the line break.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 
 #[derive(Serialize, Deserialize)]
@@ -33,61 +34,62 @@ pub struct Request {
     pub command: Command,
 }
 
-/// What is read of a request first: a request of another version need not make sense here.
+/// The version field of a request. It is parsed first, because the rest may have another version's
+/// format.
 #[derive(Deserialize)]
 pub struct Versioned {
     pub version: u32,
 }
 
-/// One line of an answer.
+/// One line of a response.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Line {
-    /// One of a list; more lines follow.
+    /// One item of a list; more lines follow.
     Item(Value),
-    /// The list is complete, with so many items.
+    /// The end of a list, with its number of items.
     End(u64),
-    /// Done, with this result.
+    /// The command succeeded with this result.
     Done(Value),
-    /// Not done, for this reason.
+    /// The command failed.
     Refused(Refusal),
 }
 
-/// Why something was not done.
+/// The error of a failed command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refusal {
     pub code: Code,
-    /// For a person; several lines where there are several reasons.
+    /// A human-readable message, with one line per reason.
     pub message: String,
 }
 
-/// The kinds of reasons, for scripts.
+/// Error codes, for scripts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Code {
-    /// The request is none that this server understands.
+    /// The request is invalid or unknown to this server.
     BadRequest,
-    /// The request is of another version of the protocol.
+    /// The request uses another protocol version.
     BadVersion,
-    /// An argument is no address, or not an address of the kind that is wanted.
+    /// An argument is not a JID, or is the wrong kind of JID.
     BadAddress,
     /// An empty password, or one with control characters.
     BadPassword,
-    /// Not a stanza, or one that cannot be sent.
+    /// The stanza is invalid or cannot be sent.
     BadStanza,
-    /// The configuration has faults.
+    /// The configuration has errors.
     BadConfiguration,
-    /// The domain is none of this server's.
+    /// The domain is not hosted by this server.
     NotServed,
-    /// It is there already.
+    /// The object already exists.
     Exists,
-    /// It is not there.
+    /// The object does not exist.
     NotFound,
-    /// A bound is reached.
+    /// A limit was reached.
     Limit,
-    /// Too much is under way; it may go better later.
+    /// The server is busy; a retry may succeed.
     Busy,
-    /// The server or its store cannot do it now.
+    /// The server or its store is currently unavailable.
     Unavailable,
 }
 

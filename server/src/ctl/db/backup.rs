@@ -1,4 +1,4 @@
-//! `meerkatctl db backup` and `db restore`: what is said of them.
+//! `meerkatctl db backup` and `db restore`, and their output.
 
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter};
@@ -34,7 +34,7 @@ pub async fn save(
         ),
     };
     let message = format!(
-        "{name} has all of it, after {:.1} s",
+        "The backup was written to {name} in {:.1} s",
         begun.elapsed().as_secs_f64()
     );
     Ok(outcome(&saved.map_err(sentence)?, files, message))
@@ -75,7 +75,7 @@ pub async fn restore(
         &restored,
         true,
         format!(
-            "{} has the data of {name}: start the server",
+            "Restored {} from {name}. Start the server.",
             data_dir.display()
         ),
     ))
@@ -89,7 +89,7 @@ fn refuse_others(config: &Config) -> Result<(), String> {
              backup of SQLite, set storage.main = \"sqlite\""
                 .to_owned())
         }
-        MainStore::Memory => Err("storage.main = \"memory\" keeps nothing that could be saved".to_owned()),
+        MainStore::Memory => Err("storage.main = \"memory\" has no persistent data to back up or restore".to_owned()),
     }
 }
 
@@ -108,7 +108,7 @@ fn outcome(contents: &Contents, files: bool, message: String) -> Outcome {
         lines.push(line("cold archive", count(&contents.cold)));
         lines.push(line(
             "certificates",
-            format!("{} files that the server made", contents.tls.files),
+            format!("{} files created by the server", contents.tls.files),
         ));
     }
     lines.push(message.clone());
@@ -125,12 +125,12 @@ fn count(files: &Files) -> String {
     let mut text = format!("{} files, {}", files.files, megabytes(files.bytes));
     if files.in_s3 > 0 {
         text += &format!(
-            "; {} more are in the bucket of storage.s3, and not here",
+            "; {} more are in the storage.s3 bucket and not included",
             files.in_s3
         );
     }
     if files.gone > 0 {
-        text += &format!("; {} were not there any more", files.gone);
+        text += &format!("; {} no longer existed", files.gone);
     }
     text
 }

@@ -1,4 +1,4 @@
-//! `meerkatctl cluster bootstrap` of a server that is stopped.
+//! `meerkatctl cluster bootstrap` for a stopped server.
 
 use std::sync::Arc;
 
@@ -8,9 +8,9 @@ use super::Place;
 use crate::data_lock::DataLock;
 use crate::membership;
 
-/// A sentence: what was done, or why not.
+/// Re-creates the cluster. Returns a description of the result, or an error message.
 pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
-    // The one TLS provider; whoever asks for the default gets this one.
+    // Install the process-wide default TLS provider.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let (mut config, data_dir) = place.read()?;
     let _exclusive = DataLock::for_offline_command(&data_dir).map_err(|error| error.to_string())?;
@@ -27,7 +27,7 @@ pub fn force_new_cluster(place: &Place, force: bool) -> Result<String, String> {
             true => membership::force_new_cluster(&plan, &data_dir, &*store, force).await,
             false => {
                 return Err(format!(
-                    "{} keeps its accounts for itself: it has no cluster",
+                    "{} does not use a shared database, so it has no cluster",
                     plan.name
                 ));
             }

@@ -1,5 +1,5 @@
-//! The operator's commands to the store's database that need no server: `meerkatctl db ...`. They read the
-//! configuration that a server would read.
+//! `meerkatctl db ...`: database commands that need no running server. They read the same
+//! configuration as the server.
 
 #[cfg(feature = "sqlite")]
 mod backup;
@@ -24,44 +24,49 @@ pub use force_new_cluster::force_new_cluster;
 
 #[derive(clap::Subcommand)]
 pub enum DatabaseCommand {
-    /// What the database is, where, its schema, and how much is in it
+    /// Show the database's type, location, schema version and size
     Status(Place),
-    /// Add to its schema what this version needs, as a starting server does; older servers can still use it
+    /// Apply this version's schema migrations, as the server does at start-up; older servers can
+    /// still use the database
     Migrate {
-        /// Finish the upgrade too: no server of an earlier release can use the database any more
+        /// Also finish the upgrade; earlier releases cannot use the database afterwards
         #[arg(long)]
         finish: bool,
         #[command(flatten)]
         place: Place,
     },
-    /// Look for what contradicts itself: 0 when there is nothing, 1 with what was found
+    /// Check database consistency. Exit code: 0 if there are no problems, 1 otherwise
     Check(Place),
-    /// Accept a PostgreSQL database that replaced the previous one on purpose, as after pg_upgrade or a restore
+    /// Accept a PostgreSQL database that intentionally replaced the previous one, for example after
+    /// pg_upgrade or a restore
     Accept(Place),
-    /// Copy everything into an empty database of another kind; run again, it goes on where it was cut off
+    /// Copy all data into an empty database of another type; an interrupted copy resumes when run
+    /// again
     Copy {
-        /// The store to read: storage.sqlite.path
+        /// The source store, at storage.sqlite.path
         #[arg(long)]
         from: From,
-        /// The store to fill: storage.postgres.url
+        /// The destination store, at storage.postgres.url
         #[arg(long)]
         to: To,
         #[command(flatten)]
         place: Place,
     },
-    /// Save a server on SQLite into a new folder, while it runs or not: database, uploads, old messages in files
+    /// Back up a running or stopped SQLite server to a new directory: database, uploads and cold
+    /// archive
     Backup {
-        /// The folder to create, with its parents; or - to write a tar archive to standard output
+        /// The directory to create, with its parents; or - to write a tar archive to standard
+        /// output
         folder: PathBuf,
-        /// Only the database
+        /// Back up only the database
         #[arg(long)]
         without_files: bool,
         #[command(flatten)]
         place: Place,
     },
-    /// Restore a backup of SQLite while the server is stopped
+    /// Restore an SQLite backup while the server is stopped
     Restore {
-        /// The folder that `db backup` created; or - to read a tar archive from standard input
+        /// The directory that `db backup` created; or - to read a tar archive from standard input
         folder: PathBuf,
         /// Restore over existing data; the old database is kept with the suffix .replaced
         #[arg(long)]
@@ -69,35 +74,36 @@ pub enum DatabaseCommand {
         #[command(flatten)]
         place: Place,
     },
-    /// Delete the cluster state of this stopped node, as a restore of PostgreSQL requires; it rejoins as a new node
+    /// Delete this stopped node's cluster state, as required after restoring PostgreSQL; it rejoins
+    /// as a new node
     #[command(name = "forgetCluster", alias = "forget-cluster")]
     ForgetCluster(Place),
 }
 
-/// What can be copied.
+/// The source of `db copy`.
 #[derive(Clone, Copy, clap::ValueEnum)]
 pub enum From {
     Sqlite,
 }
 
-/// And where to.
+/// The destination of `db copy`.
 #[derive(Clone, Copy, clap::ValueEnum)]
 pub enum To {
     Postgres,
 }
 
-/// Which configuration says where the database is.
+/// The options that locate the configuration and the data directory.
 #[derive(Default, Clone, clap::Args)]
 pub struct Place {
-    /// The configuration file [default: the one that a server would read]
+    /// The configuration file [default: the same as the server's]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// The data folder [default: the one that a server would use]
+    /// The data directory [default: the same as the server's]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
 }
 
-/// What came of it: for machines, for people, and whether it is bad news.
+/// The result of a command: as JSON, as text, and whether the exit code reports a failure.
 pub struct Outcome {
     pub result: Value,
     pub lines: Vec<String>,
@@ -140,7 +146,8 @@ impl DatabaseCommand {
         matches!(self, DatabaseCommand::Restore { folder, .. } if is_stream(folder))
     }
 
-    /// Is it the end of an upgrade, of a file that one server has for itself?
+    /// Returns whether this command finishes the upgrade of an SQLite file, which a running server
+    /// holds exclusively.
     pub fn finishes_a_file(&self) -> bool {
         let DatabaseCommand::Migrate {
             finish: true,
@@ -154,14 +161,14 @@ impl DatabaseCommand {
             .is_ok_and(|(config, _)| config.storage.main == MainStore::Sqlite)
     }
 
-    /// How the same database is.
+    /// Returns the `db status` command for the same database.
     pub fn to_status(&self) -> DatabaseCommand {
         DatabaseCommand::Status(self.place().clone())
     }
 
-    /// The error is a sentence.
+    /// Runs the command. The error is a message for the operator.
     pub fn run(self) -> Result<Outcome, String> {
-        // The one TLS provider; whoever asks for the default gets this one.
+        // Install the process-wide default TLS provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
@@ -171,7 +178,8 @@ impl DatabaseCommand {
         runtime
             .block_on(self.perform(&config, &data_dir))
             .map_err(|error| {
-                // Commands to PostgreSQL may run on any machine, and a message of several lines has its explanation.
+                // File permissions are irrelevant to PostgreSQL commands, which may run on any
+                // machine. A multi-line message already has its explanation.
                 let denied = permissions::audit(&config, &data_dir);
                 let is_relevant = config.storage.main == MainStore::Sqlite && !error.contains('\n');
                 permissions::explain(&error, denied.filter(|_| is_relevant))
@@ -275,22 +283,23 @@ fn forget_cluster(data_dir: &Path) -> Result<Outcome, String> {
 }
 
 impl Place {
-    /// What `--config` said.
+    /// Returns the value of `--config`.
     pub fn config_option(&self) -> Option<&Path> {
         self.config.as_deref()
     }
 
-    /// What `--data` said.
+    /// Returns the value of `--data`.
     pub fn data_option(&self) -> Option<&Path> {
         self.data.as_deref()
     }
 
-    /// The data folder that a server with this configuration would have.
+    /// Returns the data directory that a server with this configuration would use.
     pub fn data_dir(&self, config: &Config) -> PathBuf {
         meerkat_config::data_dir(self.data.as_deref(), &meerkat_config::environment(), config)
     }
 
-    /// Where a server would have its control socket that is started so; `None` where the options say nothing of it.
+    /// Returns the control socket of a server started with these options, or `None` if neither
+    /// option is given.
     pub fn socket(&self) -> Option<PathBuf> {
         let named = self.config.is_some() || self.data.is_some();
         let environment = meerkat_config::environment();
@@ -320,7 +329,7 @@ impl Place {
     }
 }
 
-/// How far a copy is, on standard error.
+/// Shows the progress of a copy on standard error.
 #[derive(Default)]
 struct Bar {
     told: Option<Instant>,
@@ -351,7 +360,7 @@ impl Bar {
     }
 }
 
-/// Where it is no terminal that is told.
+/// Interval between progress lines when standard error is not a terminal.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
 fn shown(status: &Status) -> Outcome {
@@ -359,7 +368,7 @@ fn shown(status: &Status) -> Outcome {
     let schema = match schema.version {
         0 => {
             format!(
-                "none yet: `meerkatctl db migrate`, or a starting server, makes schema {}",
+                "none yet: run `meerkatctl db migrate` or start the server to create schema {}",
                 schema.newest
             )
         }
@@ -377,8 +386,8 @@ fn shown(status: &Status) -> Outcome {
     ];
     if status.schema_status().can_be_finished() {
         let by_itself = match status.finishes {
-            Some(time) => format!("from {} on by itself, or at once by", format_utc(time)),
-            None => "by".to_owned(),
+            Some(time) => format!("automatically from {}, or now with", format_utc(time)),
+            None => "with".to_owned(),
         };
         lines.push(line(
             "finish",
@@ -387,7 +396,7 @@ fn shown(status: &Status) -> Outcome {
     }
     lines.extend(status.servers.iter().map(|server| {
         let older = if i64::from(server.knows) < status.newest_schema {
-            ", and is to be upgraded"
+            ", and must be upgraded"
         } else {
             ""
         };
@@ -397,10 +406,10 @@ fn shown(status: &Status) -> Outcome {
         )
     }));
     lines.extend(status.unindexed.map(|messages| match messages {
-        0 => line("words", "of all messages can be found"),
+        0 => line("words", "of all messages are indexed"),
         _ => line(
             "words",
-            &format!("of {messages} messages cannot be found yet"),
+            &format!("of {messages} messages are not indexed yet"),
         ),
     }));
     lines.extend(status.leases.iter().map(|held| {
@@ -445,9 +454,9 @@ fn found(findings: Vec<String>, schema: SchemaStatus) -> Outcome {
     let mut lines = if is_bad {
         findings.clone()
     } else {
-        vec!["nothing contradicts itself".to_owned()]
+        vec!["no inconsistencies found".to_owned()]
     };
-    // An upgrade that is under way is no fault.
+    // An upgrade in progress is not an error.
     lines.extend(
         schema
             .can_be_finished()

@@ -1,4 +1,4 @@
-//! Commands to the database itself, for which as a rule no server is asked.
+//! Runs the database commands and prints their results. Most of them do not contact a server.
 
 use std::io::{self, IsTerminal, Write};
 use std::path::Path as FilePath;
@@ -13,7 +13,7 @@ use crate::ctl::db::{self, DatabaseCommand};
 use crate::ctl::failure::{self, Failure};
 use crate::ctl::json::{self, Path};
 
-/// `cluster bootstrap` of a server that does not run.
+/// Runs `cluster bootstrap` for a stopped server.
 pub fn begin_anew(
     arguments: &Bootstrap,
     as_json: bool,
@@ -30,8 +30,8 @@ pub fn begin_anew(
     Ok(ExitCode::SUCCESS)
 }
 
-/// Whoever has an SQLite file has it for himself: a server that runs finishes the upgrade of its own. Without one it is
-/// left to this tool.
+/// Has a running server finish the upgrade, because it holds its SQLite file exclusively. Returns
+/// false if no server is running, in which case the caller finishes it.
 fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(false);
@@ -42,7 +42,7 @@ fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
             code: Code::BadRequest,
             ..
         }) => {
-            let why = "the server that runs is of an earlier release, which cannot use a finished database: upgrade it first";
+            let why = "the running server is an earlier release, which cannot use the database once the upgrade is finished: upgrade the server first";
             Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
         }
         Line::Refused(refusal) => Err(Failure::Refused(refusal)),
@@ -50,8 +50,9 @@ fn finish_by_server(socket: &FilePath) -> Result<bool, Failure> {
     }
 }
 
-/// A server knows for a moment longer than its database which messages have arrived: a backup is to know it too. One of an
-/// earlier release has no such command, and its backup may have the last of them waiting.
+/// Has a running server flush its acknowledgements, which reach the database with a short delay, so
+/// that the backup includes them. An earlier release lacks this command, so its backup may list the
+/// most recently delivered messages as pending.
 fn flush_server(socket: &FilePath) -> Result<(), Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(());
@@ -79,12 +80,12 @@ fn check_streams(command: &DatabaseCommand, as_json: bool) -> Result<(), Failure
     Err(Failure::Usage(why.to_owned()))
 }
 
-/// A running node would go on with the state that it has in memory.
+/// Fails if the server is running, because it would keep using its in-memory cluster state.
 fn require_stopped(socket: &FilePath) -> Result<(), Failure> {
     match Connection::open(socket) {
         Ok(_) => {
             let why = format!(
-                "a server answers on {}: stop it, then run this command again",
+                "a server is running on {}: stop it, then run this command again",
                 socket.display()
             );
             Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))

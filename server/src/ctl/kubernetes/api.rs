@@ -1,4 +1,4 @@
-//! What a pod asks of the API server of its Kubernetes: whether its StatefulSet wants it.
+//! Queries the Kubernetes API server for whether this pod's StatefulSet will re-create it.
 
 use std::path::Path;
 use std::time::Duration;
@@ -9,13 +9,14 @@ use hyper::header::{ACCEPT, AUTHORIZATION};
 use meerkat_net::http_client::HttpClient;
 use serde::Deserialize;
 
-/// How long the API server may take.
+/// Timeout for the API request.
 const ANSWER: Duration = Duration::from_secs(4);
-/// What every pod is given that has a service account.
+/// The directory in which Kubernetes mounts a pod's service account credentials.
 const ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// Whether the StatefulSet has a pod of this name once this one has ended. Zero replicas is a stop, after which all pods
-/// are expected back: if they all left at once, an arbitrary one would remain as the only member.
+/// Returns whether the StatefulSet will re-create this pod after it terminates. Zero replicas
+/// counts as a temporary stop, after which all pods return: if they all left at once, an arbitrary
+/// one would remain as the only member.
 pub fn is_wanted() -> Result<bool, String> {
     let host =
         std::fs::read_to_string("/proc/sys/kernel/hostname").map_err(|error| error.to_string())?;
@@ -23,7 +24,7 @@ pub fn is_wanted() -> Result<bool, String> {
     let (name, ordinal) = host
         .rsplit_once('-')
         .and_then(|(name, ordinal)| Some((name, ordinal.parse().ok()?)))
-        .ok_or_else(|| format!("{host} is no pod of a StatefulSet"))?;
+        .ok_or_else(|| format!("{host} is not a pod of a StatefulSet"))?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build();
@@ -71,7 +72,7 @@ async fn stateful_set(name: &str) -> Result<StatefulSet, String> {
     let (namespace, token) = (file("namespace")?, file("token")?);
     let port: u16 = port
         .parse()
-        .map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is no port"))?;
+        .map_err(|_| format!("KUBERNETES_SERVICE_PORT: {port:?} is not a valid port"))?;
     let (address, namespace) = (meerkat_config::address(&server, port), namespace.trim());
     let url = format!("https://{address}/apis/apps/v1/namespaces/{namespace}/statefulsets/{name}");
     let failed = |error: &dyn std::fmt::Display| format!("{url}: {error}");
@@ -92,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pod_is_wanted_whose_ordinal_is_one_of_the_replicas() {
+    fn pod_is_kept_if_its_ordinal_is_within_the_replicas() {
         let set = |spec: &str| {
             serde_json::from_str::<StatefulSet>(&format!("{{\"spec\":{spec}}}"))
                 .unwrap()

@@ -1,5 +1,5 @@
-//! `cluster drain --kubernetes`, the `preStop` of a pod: a node that is restarted stays in its cluster, and one that its
-//! StatefulSet does not want any more leaves it.
+//! `cluster drain --kubernetes`, a pod's `preStop` hook. A node that is being restarted stays in
+//! the cluster. A node that is removed by scaling down its StatefulSet leaves it.
 
 pub mod api;
 
@@ -14,14 +14,15 @@ use crate::admin::Command;
 use crate::admin::commands::cluster::{ClusterCommand, DrainNode};
 use api::is_wanted;
 
-/// Balancers learn that a pod ends while its `preStop` runs, and send clients until then.
+/// Time for load balancers to stop sending clients. They learn of the termination only while
+/// `preStop` is running.
 const BALANCERS: Duration = Duration::from_secs(5);
 
 pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<ExitCode, Failure> {
     let begun = Instant::now();
     let is_wanted = is_wanted().unwrap_or_else(|why| {
         eprintln!(
-            "whether this pod is wanted again is not known ({why}): the node stays in its cluster"
+            "failed to determine whether this pod will be re-created ({why}): the node stays in the cluster"
         );
         true
     });
@@ -37,7 +38,8 @@ pub fn before_stop(socket: &Path, json: bool, out: &mut impl Write) -> Result<Ex
         json,
         out,
     ) {
-        // A node alone has nobody to send its clients to: they wait for it. That is no failure of the pod's.
+        // A single node cannot move its clients, which reconnect after the restart. This must not
+        // fail the hook.
         Err(Failure::Refused(refusal)) => {
             eprintln!("{}", refusal.message);
             Ok(ExitCode::SUCCESS)

@@ -1,10 +1,10 @@
-//! Devices and invitations for a person.
+//! Text output for devices and invitations.
 
 use serde_json::Value;
 
 use super::text;
 
-/// Its id, and then what is set of the rest.
+/// Formats an entry as its id, followed by the other fields that are set.
 pub fn line(listed: &Value) -> String {
     let facts = listed
         .as_object()
@@ -15,7 +15,7 @@ pub fn line(listed: &Value) -> String {
             _ => (key != "id" && !value.is_null() && value != "")
                 .then(|| format!("{key} {}", text(value))),
         });
-    // Clients choose the names of their devices, which must not pass for further lines.
+    // Clients choose their device names, which must not be able to forge further lines.
     format!(
         "{}  {}",
         text(&listed["id"]),

@@ -1,10 +1,10 @@
-//! Streams and domains for a person.
+//! Text output for federation streams and domains.
 
 use super::duration;
 use crate::admin::commands::domain::DomainReport;
 use crate::admin::commands::s2s::StreamReport;
 
-/// One line.
+/// Formats a stream as one line.
 pub fn stream(report: StreamReport) -> String {
     let mut parts = vec![heading(&report)];
     parts.extend(report.tls.into_iter().chain(report.authentication));

@@ -1,4 +1,5 @@
-//! Answers for a person: a line for each thing, its name first.
+//! Text output: one line per item, starting with its name. Scripts parse the layout and the field
+//! names.
 
 mod clients;
 mod federation;
@@ -30,7 +31,7 @@ use crate::admin::commands::upload::{UploadCommand, Uploaded, Usage};
 use crate::banner::{how, place, reached, url};
 use crate::membership::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
-/// One of a list.
+/// Prints one item of a list.
 pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result<()> {
     let line = match command {
         Command::Session(SessionCommand::ListSessions(_)) => typed(item, session),
@@ -54,7 +55,7 @@ pub fn item(out: &mut impl Write, command: &Command, item: &Value) -> io::Result
     writeln!(out, "{}", escape(&line))
 }
 
-/// The result of what is not a list.
+/// Prints a result that is not a list.
 pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Result<()> {
     match command {
         Command::Server(ServerCommand::Status {}) => write!(out, "{}", typed(result, status)),
@@ -77,7 +78,7 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
         }
         Command::Stanza(_) => writeln!(out, "{}", sent(result)),
         Command::Cluster(ClusterCommand::Status {}) => write!(out, "{}", typed(result, here)),
-        // It has its line break.
+        // The result already ends with a line break.
         Command::Mnesia(MnesiaCommand::RunningDbNodes {}) => write!(out, "{}", text(result)),
         _ => match result {
             Value::Array(several) => several
@@ -91,7 +92,7 @@ pub fn done(out: &mut impl Write, command: &Command, result: &Value) -> io::Resu
     }
 }
 
-/// An answer that says no: why. It is the exit code that scripts look at.
+/// Returns the reason if the result is negative. Scripts detect a negative result by the exit code.
 pub fn says_no(command: &Command, result: &Value) -> Option<String> {
     let no = match command {
         Command::Account(AccountCommand::CheckPassword(_)) => result["correct"] == false,
@@ -122,7 +123,7 @@ pub fn says_no(command: &Command, result: &Value) -> Option<String> {
     no.then(|| text(&result["message"]))
 }
 
-/// Is there more to say than why not?
+/// Returns whether the command prints its result in addition to the reason for a failure.
 pub fn says_both(command: &Command) -> bool {
     matches!(
         command,
@@ -184,7 +185,7 @@ fn looked_at(looked: LookedAt) -> String {
         format!("{files} files, {bytes} bytes, {messages} messages, {entries} entries in archives");
     let mut lines = vec![seen];
     lines.extend(findings);
-    // The reason of an exit code that says no is told apart.
+    // On failure, the message goes to standard error instead.
     lines.extend((faults == 0).then_some(message));
     lines.push(String::new());
     lines.join("\n")
@@ -204,18 +205,18 @@ fn looked(
     let found = [
         (
             verified.without_message,
-            "entries whose message is not there",
+            "entries whose message is missing",
         ),
-        (verified.without_entry, "messages that no entry needs"),
+        (verified.without_entry, "messages that no entry references"),
         (
             verified.not_named,
-            "entries that their message does not name",
+            "entries that their message does not reference",
         ),
         (verified.unreadable, "messages that cannot be read"),
         (verified.wrong_ids, "ids that do not increase"),
         (
             verified.out_of_order,
-            "messages out of the order of time, which is no fault",
+            "messages out of chronological order (not an error)",
         ),
     ];
     let found = found.iter().filter(|(count, _)| *count > 0);
@@ -315,7 +316,7 @@ fn here(here: ClusterReport) -> String {
             if here.quorum {
                 "yes"
             } else {
-                "no: nobody can log in"
+                "no: logins are unavailable"
             }
             .to_owned(),
         );
@@ -354,7 +355,8 @@ fn here(here: ClusterReport) -> String {
     lines.join("\n") + "\n"
 }
 
-/// The cluster's version, and what each member reads: in short where that is the same.
+/// Formats the cluster version and the version that each member reads, abbreviated if they are all
+/// equal.
 fn versions(version: u8, members: &[MemberReport]) -> String {
     if members.iter().all(|member| member.reads == version) {
         return format!("{version}, which all members read");
@@ -487,7 +489,7 @@ fn reloaded(reloaded: Reloaded) -> String {
         ("Needs a restart:", &reloaded.need_restart),
     ];
     if groups.iter().all(|(_, changes)| changes.is_empty()) {
-        return "The configuration was read again; nothing in it has changed\n".to_owned();
+        return "The configuration was reloaded; nothing has changed\n".to_owned();
     }
     let mut lines = Vec::new();
     for (title, changes) in groups {
@@ -514,7 +516,7 @@ fn sent(result: &Value) -> String {
     }
 }
 
-/// In its largest unit.
+/// Formats a duration in the largest suitable unit.
 fn duration(seconds: u64) -> String {
     match seconds {
         0..120 => format!("{seconds} s"),
@@ -524,7 +526,8 @@ fn duration(seconds: u64) -> String {
     }
 }
 
-/// A value that a newer server shapes in another way is shown as it is.
+/// Deserializes and formats a value. A value in an unknown format, from a newer server, is printed
+/// as JSON.
 fn typed<'de, T: Deserialize<'de>>(value: &'de Value, show: impl FnOnce(T) -> String) -> String {
     T::deserialize(value).map_or_else(|_| format!("{value}\n"), show)
 }

@@ -1,4 +1,4 @@
-//! Rooms, occupants and affiliations for a person.
+//! Text output for rooms, occupants and affiliations.
 
 use serde_json::Value;
 
@@ -7,7 +7,7 @@ use crate::admin::commands::muc::Listed;
 pub fn line(Listed { jid, fields }: Listed) -> String {
     let word = |(name, value): (String, Value)| match value {
         Value::Bool(true) => Some(name),
-        // A title is anybody's text, and this is a terminal.
+        // Titles are untrusted, so keep control characters away from the terminal.
         Value::String(text) if !text.is_empty() => {
             Some(format!("{name} {}", text.replace(char::is_control, " ")))
         }

@@ -1,9 +1,9 @@
-//! Nodes and items for a person.
+//! Text output for PubSub nodes and items.
 
 use serde_json::Value;
 
 pub fn line(listed: &Value) -> String {
-    // These are anybody's texts, and this is a terminal.
+    // These values are untrusted, so keep control characters away from the terminal.
     let text = |value: &Value| {
         value
             .as_str()

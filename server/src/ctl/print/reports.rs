@@ -1,8 +1,9 @@
-//! Spam reports as text.
+//! Text output for spam reports.
 
 use serde_json::Value;
 
-/// Quotes the reporter's words, so that they cannot pass for further fields or reports.
+/// Formats a report. The reporter's text is quoted, so that it cannot forge further fields or
+/// reports.
 pub fn line(report: &Value) -> String {
     let field = |key: &str| report[key].as_str().unwrap_or_default();
     let mut line = format!(

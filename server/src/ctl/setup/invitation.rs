@@ -23,7 +23,7 @@ pub(super) fn invite(
 ) -> Result<Option<Value>, Failure> {
     let Some(admin) = &plan.admin else {
         console.say(&format!(
-            "general.admins names no account of {}, so there is no invitation",
+            "general.admins has no account in {}, so no invitation was created",
             plan.domain
         ))?;
         return Ok(None);
@@ -33,7 +33,7 @@ pub(super) fn invite(
     })))?["exist"]
         == true
     {
-        console.say(&format!("The administrator {admin} has an account already"))?;
+        console.say(&format!("The administrator {admin} already has an account"))?;
         return Ok(None);
     }
     let (domain, username) = (
@@ -65,7 +65,7 @@ pub(super) fn invite(
         };
         console.say(&format!(
             "\nOpen this link or scan the code to create the administrator {admin}.\n\
-             It works once, until {}. Keep it secret.\n\n  {}\n",
+             It can be used once, until {}. Keep it secret.\n\n  {}\n",
             text("expires"),
             text("message").replace('\n', "\n  ")
         ))?;

@@ -1,6 +1,7 @@
 //! `meerkatctl setup`: from a fresh installation to the first administrator's invitation.
 //!
-//! Every step checks whether it is done already, so the command can be run again after a timeout or an interruption.
+//! Every step checks whether it is already done, so the command can be run again after a timeout or
+//! an interruption.
 
 mod invitation;
 mod server;
@@ -44,7 +45,7 @@ pub fn run(
         console.say(&format!("Wrote {}", plan.file.display()))?;
     } else {
         console.say(&format!(
-            "{} is set up for {} already",
+            "{} is already set up for {}",
             plan.file.display(),
             plan.domain
         ))?;
@@ -86,7 +87,7 @@ pub fn run(
 struct Console<'a>(&'a mut dyn Write);
 
 impl Console<'_> {
-    /// The text may quote the CA or DNS.
+    /// Prints a line. The text is escaped, because it may quote the CA or DNS.
     fn say(&mut self, text: &str) -> Result<(), Failure> {
         self.write(&format!("{}\n", escape(text)))
     }
@@ -123,11 +124,11 @@ fn accept_terms(
         return Err(SetupError::NeedsTerms(escape(&terms)).into());
     }
     console.say(&format!(
-        "The certificate is ordered from {directory}\nThe CA's terms of service: {terms}"
+        "The certificate will be ordered from {directory}\nThe CA's terms of service: {terms}"
     ))?;
     console.write("Do you accept them? [y/N] ")?;
     let mut answer = String::new();
-    // An unreadable answer is no consent.
+    // A read error counts as "no".
     let _ = io::stdin().read_line(&mut answer);
     match answer.trim().to_lowercase().as_str() {
         "y" | "yes" => Ok(()),
@@ -158,7 +159,7 @@ fn instructions(
     );
     if addresses.needs_ipv4 {
         lines.push(
-            "\nThis machine does not know its public IPv4 address. Use the one that is forwarded to it."
+            "\nThe public IPv4 address of this machine could not be determined. Use the address that is forwarded to it."
                 .to_owned(),
         );
     }
@@ -182,7 +183,7 @@ fn instructions(
     }
     if plan.has_other_host() && plan.config.tls.acme.dns_hook.is_none() {
         lines.push(format!(
-            "\nThe CA validates {domain} at its own address. Let that web site redirect\n  \
+            "\nThe CA validates {domain} at its own address. Configure that web site to redirect\n  \
              http://{domain}/.well-known/acme-challenge/* to http://{host}/.well-known/acme-challenge/*",
             domain = plan.domain,
             host = plan.host
@@ -243,7 +244,7 @@ fn await_certificate(
                 status.names.join(", ")
             ))?;
             for (name, reason) in &status.omitted {
-                console.say(&format!("Warning: it lacks {name}: {reason}"))?;
+                console.say(&format!("Warning: the certificate lacks {name}: {reason}"))?;
             }
             return Ok(Some(status));
         }
@@ -252,7 +253,8 @@ fn await_certificate(
             return Err(SetupError::CertificateTimeout(status.summary()).into());
         }
         if !has_requested && !status.is_ordering {
-            // Once: the CA limits failed validations, and the server's own schedule respects that.
+            // Order only once: the CA rate-limits failed validations, and the server's own retry
+            // schedule respects that limit.
             has_requested = true;
             console.say("Ordering the certificate")?;
             server.order(&plan.domain, left);

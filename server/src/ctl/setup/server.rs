@@ -1,4 +1,4 @@
-//! The server of this machine, as setup starts it and talks to it.
+//! Starts and controls the local server during setup.
 
 use std::fs::{self, File};
 use std::io;
@@ -28,14 +28,14 @@ use crate::setup::{Options, Plan, SetupError};
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const START_POLL: Duration = Duration::from_millis(100);
-/// A container's server needs this long at most to open its control socket.
+/// Maximum time for the server in a container to open its control socket.
 const CONTAINER_START: Duration = Duration::from_secs(20);
 const PACKAGE_FILE: &str = "/etc/meerkat/meerkat.toml";
 const UNIT: &str = "meerkat.service";
 
 pub struct Server<'a> {
     socket: &'a Path,
-    /// As it was before setup; `None` if no server ran.
+    /// The server's status before setup; `None` if it was not running.
     running: Option<Status>,
 }
 
@@ -76,7 +76,7 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// The file that the server reads when it starts.
+    /// Returns the configuration file that the server reads at start-up.
     pub fn config_file(&self, options: &Options) -> PathBuf {
         if let Some(file) = self
             .running
@@ -144,7 +144,7 @@ impl<'a> Server<'a> {
                 let spawned = spawn(plan, options, &log)
                     .map_err(|error| SetupError::Start(error.to_string()))?;
                 console.say(&format!(
-                    "Started the server as process {}, with its log in {}. No service manager restarts it (docs/install/debian.md)",
+                    "Started the server as process {}, with its log in {}. No service manager will restart it (docs/install/debian.md)",
                     spawned.id(),
                     log.display()
                 ))?;
@@ -172,7 +172,7 @@ impl<'a> Server<'a> {
             }))
     }
 
-    /// The result is in the certificate's status.
+    /// Orders the domain's certificate. The result is reported in the certificate's status.
     pub fn order(&self, domain: &str, timeout: Duration) {
         let renew = Command::Certificate(CertificateCommand::Renew(Renew {
             domain: domain.to_owned(),
@@ -248,7 +248,8 @@ impl<'a> Server<'a> {
     }
 }
 
-/// Whether systemd runs this machine's server. A server in another directory is not the unit's.
+/// Returns whether systemd manages this server. A server with a custom configuration or data
+/// directory is not the unit's.
 fn has_unit(options: &Options) -> bool {
     let is_elsewhere = options.place.socket().is_some()
         || ["MEERKAT_CONFIG", "MEERKAT_DATA"]
@@ -265,7 +266,7 @@ fn has_unit(options: &Options) -> bool {
     !is_elsewhere && Path::new("/run/systemd/system").exists() && is_installed()
 }
 
-/// In the image, process 1 is `tini -- meerkat`.
+/// Returns whether this is the server's container, in which process 1 is `tini -- meerkat`.
 fn is_starting_in_container() -> bool {
     let command = fs::read("/proc/1/cmdline").unwrap_or_default();
     command
@@ -274,7 +275,7 @@ fn is_starting_in_container() -> bool {
         .any(|word| word == b"meerkat" || word.ends_with(b"/meerkat"))
 }
 
-/// Starts the server in the background, where no service manager does.
+/// Starts the server in the background, without a service manager.
 fn spawn(plan: &Plan, options: &Options, log: &Path) -> io::Result<Child> {
     let data_dir = options.place.data_dir(&plan.config);
     fs::create_dir_all(&data_dir)?;

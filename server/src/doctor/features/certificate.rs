@@ -1,4 +1,5 @@
-//! Judges the certificate chain of a handshake, whether it came from a file or from ACME.
+//! Validates the certificate chain presented in a handshake, whether it came from a file or from
+//! ACME.
 
 use meerkat_config::Config;
 use meerkat_net::tls::{Distrust, Trust, ascii};
@@ -8,7 +9,7 @@ use rustls::server::ParsedCertificate;
 
 use super::Problem;
 
-/// The problem that a peer has with this chain when it connects to `name`.
+/// Returns the problem that a peer would have with this chain when it connects to `name`.
 pub fn judge(
     config: &Config,
     trust: &Trust,
@@ -30,7 +31,7 @@ pub fn judge(
             "obtain a certificate that includes {name} (docs/configure/tls.md); with ACME, `meerkatctl certificate list` shows why there is none"
         ),
     };
-    // An untrusted chain hides a wrong name, which is the worse error.
+    // Check the name first: an untrusted chain would hide a wrong name, which is the worse error.
     if !has_name(chain, name) {
         return Some(Problem::failure(
             format!("the certificate lacks the name {name}: it is {description}"),
@@ -42,10 +43,10 @@ pub fn judge(
         Distrust::SelfSigned => Problem::warning(seen, obtain),
         Distrust::UnknownAuthority(_) => Problem::warning(
             seen,
-            "serve the whole chain; a private CA must be installed on every peer",
+            "serve the full chain; a private CA must be installed on every peer",
         ),
         Distrust::Expired(_) | Distrust::NotYetValid(_) => {
-            Problem::failure(seen, "check the clock, and renew it")
+            Problem::failure(seen, "check the system clock, and renew the certificate")
         }
         Distrust::Missing | Distrust::OtherName(_) | Distrust::Invalid(_) => {
             Problem::warning(seen, obtain)

@@ -1,4 +1,5 @@
-//! Checks each domain the way its users reach it: by DNS name, through whatever stands in front of the server.
+//! Checks each domain the way its users reach it: by DNS name, through any proxy or NAT in front of
+//! the server.
 //!
 //! A check fails only on evidence. A connection that cannot be made from this machine is a warning, because NAT without
 //! hairpinning and egress filters look the same from here as a closed port.
@@ -22,7 +23,7 @@ use super::Subject;
 use crate::node::Listening;
 use names::Names;
 
-/// These three limits keep the checks within the time for which `meerkatctl doctor` waits.
+/// These three limits keep the checks within the timeout of `meerkatctl doctor`.
 const MAX_DOMAINS: usize = 16;
 const CONCURRENT_DOMAINS: usize = 8;
 const DOMAIN_TIMEOUT: Duration = Duration::from_secs(35);
@@ -30,9 +31,9 @@ const DOMAIN_TIMEOUT: Duration = Duration::from_secs(35);
 struct Context<'a> {
     config: &'a Config,
     names: Names,
-    /// The system's CAs, which stand for those of clients.
+    /// The system's CAs, which stand in for those of clients.
     trust: Trust,
-    /// `None` without a running server: then only DNS and the configuration are checked.
+    /// `None` without a running server, in which case only DNS and the configuration are checked.
     running: Option<Running<'a>>,
 }
 
@@ -51,7 +52,7 @@ struct Problem {
 
 pub async fn examine(subject: &Subject<'_>) -> Vec<Finding> {
     let config = subject.config;
-    // The check `dns` reports a missing resolver.
+    // The `dns` check reports a missing resolver.
     let (Ok(names), Ok(trust)) = (Names::new(config), Trust::new(None)) else {
         return Vec::new();
     };
@@ -149,7 +150,7 @@ impl Problem {
     }
 }
 
-/// One finding for each distinct problem, or else the finding that all is well.
+/// Returns one finding for each distinct problem, or a single OK finding if there are none.
 fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for Problem {
@@ -172,8 +173,8 @@ fn findings(check: &str, problems: Vec<Problem>, well: impl Into<String>) -> Vec
     findings
 }
 
-/// The failed attempts that are worth a report. A container often lacks IPv6 although its host has it, so a missing
-/// route counts only if no attempt succeeded.
+/// Returns the failed attempts that should be reported. A container often lacks IPv6 although its
+/// host has it, so a missing route counts only if no attempt succeeded.
 fn errors<T>(attempts: &[(SocketAddr, io::Result<T>)]) -> Vec<(SocketAddr, &io::Error)> {
     let any_succeeded = attempts.iter().any(|(_, result)| result.is_ok());
     let has_no_route = |error: &io::Error| {

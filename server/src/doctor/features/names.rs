@@ -21,11 +21,11 @@ pub struct Names {
 
 pub struct Resolved {
     pub addresses: Vec<IpAddr>,
-    /// DNS has no address, and these come from /etc/hosts.
+    /// Whether the addresses come from /etc/hosts because DNS has none.
     pub is_from_hosts_file: bool,
 }
 
-/// A host and port to which DNS sends the peers of a domain. It has at least one address.
+/// A host and port that DNS lists for a domain. It has at least one address.
 pub struct Endpoint {
     pub host: String,
     pub port: u16,
@@ -66,7 +66,7 @@ impl Names {
         })
     }
 
-    /// The endpoints with STARTTLS come first.
+    /// Returns a domain's endpoints, with the STARTTLS ones first.
     pub async fn endpoints(&self, peer: Peer, domain: &str) -> Result<Vec<Endpoint>, Problem> {
         let domain = ascii(domain).into_owned();
         let (starttls, direct, default_port) = match peer {

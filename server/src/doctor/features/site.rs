@@ -19,10 +19,11 @@ use crate::doctor::probe_client::{self, Chain, Peer, Response};
 pub struct Site<'a> {
     context: &'a Context<'a>,
     domain: &'a str,
-    /// The key that sets the URL. `None`: the URL is derived from the domain and the listeners.
+    /// The configuration key that sets the URL; `None` if the URL is derived from the domain and
+    /// the listeners.
     key: Option<&'static str>,
     place: PublicUrl,
-    /// Without a final slash.
+    /// The base URL, without a trailing slash.
     pub base: String,
     is_https: bool,
     authority: String,
@@ -34,9 +35,9 @@ pub struct Site<'a> {
 
 pub struct Visit {
     pub problems: Vec<Problem>,
-    /// Follows the URL in the finding when there is no problem.
+    /// The text that follows the URL in the finding when there is no problem.
     pub summary: &'static str,
-    /// An address at which this server answered.
+    /// An address at which this server responded.
     reached: Option<SocketAddr>,
 }
 
@@ -116,7 +117,7 @@ impl<'a> Site<'a> {
         let Site { base, host, .. } = self;
         if resolved.addresses.is_empty() {
             let problem = Problem::failure(
-                format!("{base} is dead: {host} has no address"),
+                format!("{base} is unreachable: {host} has no address"),
                 self.advice(&chat),
             );
             return Visit {
@@ -189,7 +190,8 @@ impl<'a> Site<'a> {
         visit
     }
 
-    /// The problems of the visit, and those of these pages. A reverse proxy may forward only some paths.
+    /// Returns the problems of the visit and those of fetching `paths`. A reverse proxy may forward
+    /// only some paths.
     pub async fn problems_with(&self, visit: &Visit, paths: &[&str]) -> Vec<Problem> {
         let mut problems = visit.problems.clone();
         let Some(address) = visit.reached else {
@@ -226,7 +228,7 @@ impl<'a> Site<'a> {
         )
     }
 
-    /// The problem with a response that is not this server's.
+    /// Returns the problem for a response that did not come from this server.
     fn foreign(&self, address: SocketAddr, response: &Response, chat: &[Endpoint]) -> Problem {
         let (base, status, ip) = (&self.base, response.status, address.ip());
         if response.header(probe::HEADER).is_some() {
@@ -237,12 +239,12 @@ impl<'a> Site<'a> {
             let seen = format!("{base} leads to an earlier release of Meerkat at {address}");
             return Problem::warning(
                 seen,
-                "finish the rolling upgrade; if there is none, correct the DNS records",
+                "finish the rolling upgrade; if none is in progress, correct the DNS records",
             );
         }
         if matches!(status, 401 | 403 | 429) && self.key.is_some() {
             let seen = format!("{base} refuses requests from this machine with status {status}");
-            return Problem::warning(seen, "check that the reverse proxy admits clients");
+            return Problem::warning(seen, "check that the reverse proxy allows requests from clients");
         }
         let seen = format!("{base} leads to another web server at {address} (status {status})");
         // Without hairpinning, a router answers requests for its public address itself.
@@ -259,7 +261,8 @@ impl<'a> Site<'a> {
         Problem::failure(seen, self.advice(chat))
     }
 
-    /// Only a derived URL can be shown to be wrong: a configured one may name a proxy that this machine cannot reach.
+    /// Returns the problem for failed connections. Only a derived URL can be proven wrong: a
+    /// configured one may point to a proxy that this machine cannot reach.
     fn unreachable(
         &self,
         errors: &[(SocketAddr, &io::Error)],
@@ -286,7 +289,7 @@ impl<'a> Site<'a> {
         (!errors.is_empty()).then(|| Problem::unreachable(base, errors))
     }
 
-    /// The chain that this node presents on the URL's port, if it listens there with TLS.
+    /// Returns the chain that this node presents on the URL's port, if it listens there with TLS.
     async fn own_chain(&self) -> Option<Chain> {
         let listeners = &self.context.running.as_ref()?.listening.http;
         let (address, _) = listeners
@@ -308,7 +311,7 @@ impl<'a> Site<'a> {
         })
     }
 
-    /// How to make the URL lead to this server.
+    /// Returns advice on how to point the URL at this server.
     fn advice(&self, chat: &[Endpoint]) -> String {
         let host = &self.host;
         match (
@@ -335,13 +338,13 @@ impl<'a> Site<'a> {
     }
 }
 
-/// Whether DNS sends XMPP clients to this address.
+/// Returns whether DNS sends XMPP clients to this address.
 fn serves_chat(ip: IpAddr, chat: &[Endpoint]) -> bool {
     chat.iter().any(|endpoint| endpoint.addresses.contains(&ip))
 }
 
-/// Whether DNS sends XMPP clients to a different machine. Addresses of different families cannot be compared, nor can a
-/// public address and a private one from split-horizon DNS.
+/// Returns whether DNS sends XMPP clients to a different machine. Addresses of different families
+/// cannot be compared, nor can a public address and a private one from split-horizon DNS.
 fn is_elsewhere(ip: IpAddr, chat: &[Endpoint]) -> bool {
     let is_private = |ip: IpAddr| !is_public(ip) && !ip.is_loopback();
     let is_comparable =
@@ -353,7 +356,7 @@ fn is_elsewhere(ip: IpAddr, chat: &[Endpoint]) -> bool {
             .any(is_comparable)
 }
 
-/// Whether an interface of this machine has the address.
+/// Returns whether an interface of this machine has the address.
 fn is_own(ip: IpAddr) -> bool {
     UdpSocket::bind((ip, 0)).is_ok()
 }

@@ -1,4 +1,4 @@
-//! The checks `uploads`, `invitations` and `web client`.
+//! The `uploads`, `invitations` and `web client` checks.
 
 use meerkat_base::finding::Finding;
 use meerkat_config::Uri;
@@ -96,7 +96,7 @@ async fn web_client_problems(
                 "modules.web_client.path: {} has no converse.min.js",
                 path.display()
             ),
-            None => "its files are not installed".to_owned(),
+            None => "the web client's files are not installed".to_owned(),
         };
         let advice = "run `docker/fetch-web-client DIRECTORY` in a checkout and set modules.web_client.path, \
             or set modules.web_client.enabled = false";
@@ -107,7 +107,7 @@ async fn web_client_problems(
         .await;
     if !modules.websocket.enabled && !modules.bosh.enabled {
         problems.push(Problem::warning(
-            "it cannot connect: WebSocket and BOSH are both disabled",
+            "the web client cannot connect: WebSocket and BOSH are both disabled",
             "set modules.websocket.enabled = true, or modules.web_client.enabled = false",
         ));
     }

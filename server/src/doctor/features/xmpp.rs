@@ -1,4 +1,5 @@
-//! The checks `chat`, `federation`, `rooms` and `pubsub`: DNS leads to this server, and its certificate has the name.
+//! The `chat`, `federation`, `rooms` and `pubsub` checks: DNS must point to this server, and its
+//! certificate must cover the name.
 
 use std::net::SocketAddr;
 
@@ -15,7 +16,7 @@ use crate::doctor::probe_client::{self, Chain, Peer};
 
 pub async fn examine(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     let modules = &context.config.modules;
-    // The check `s2s` reports an unusable `s2s.ca`.
+    // The `s2s` check reports an unusable `s2s.ca`.
     let partners = context
         .config
         .s2s
@@ -49,12 +50,12 @@ async fn chat(context: &Context<'_>, domain: &str) -> Vec<Finding> {
     if is_local_name(domain) {
         return vec![Finding::ok(
             check,
-            "a name for tests: clients connect without DNS",
+            "a local name for testing: clients connect without DNS",
         )];
     }
     let unlisted = Problem::failure(
-        "DNS leads clients to no address",
-        format!("add the records that `dns {domain}` names"),
+        "DNS has no address for clients",
+        format!("add the records listed under `dns {domain}`"),
     );
     let (problems, well) = reach(context, &context.trust, Peer::Client, domain, unlisted).await;
     findings(&check, problems, well)
@@ -66,16 +67,16 @@ async fn federation(context: &Context<'_>, trust: &Trust, domain: &str) -> Vec<F
         return vec![Finding::ok(check, reason)];
     }
     let unlisted = Problem::warning(
-        "DNS leads other servers to no address",
+        "DNS has no address for other servers",
         format!(
-            "add the records that `dns {domain}` names, or disable federation with listen.s2s = []"
+            "add the records listed under `dns {domain}`, or disable federation with listen.s2s = []"
         ),
     );
     let (problems, well) = reach(context, trust, Peer::Server, domain, unlisted).await;
     findings(&check, as_warnings(problems), well)
 }
 
-/// A service on a subdomain. Local users need neither DNS records nor a certificate for it.
+/// Checks a service on a subdomain. Local users need neither DNS records nor a certificate for it.
 async fn service(
     context: &Context<'_>,
     trust: &Trust,
@@ -104,7 +105,7 @@ async fn service(
     findings(&check, as_warnings(problems), well)
 }
 
-/// The record that sends other servers to the same endpoint as for the parent domain.
+/// Returns the DNS record that sends other servers to the same endpoint as for the parent domain.
 fn record(name: &str, parent: Option<&Endpoint>) -> String {
     match parent {
         Some(Endpoint {
@@ -135,7 +136,8 @@ fn why_not_federated(context: &Context<'_>, domain: &str) -> Option<String> {
     is_local_name(domain).then(|| format!("{domain} does not federate"))
 }
 
-/// A server that does not federate still serves its own users.
+/// Downgrades problems to warnings, because a server that cannot federate still serves its own
+/// users.
 fn as_warnings(problems: Vec<Problem>) -> Vec<Problem> {
     problems
         .into_iter()
@@ -146,7 +148,8 @@ fn as_warnings(problems: Vec<Problem>) -> Vec<Problem> {
         .collect()
 }
 
-/// Opens a stream to every endpoint of `name`. Returns the problems, and the description for the case that there is none.
+/// Opens a stream to every endpoint of `name`. Returns the problems, and the description to use if
+/// there are none.
 async fn reach(
     context: &Context<'_>,
     trust: &Trust,
@@ -211,7 +214,7 @@ async fn reach(
     )
 }
 
-/// The chain that this node presents. The checks of the listeners report a failed handshake.
+/// Returns the chain that this node presents. The listener checks report a failed handshake.
 async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chain> {
     let (address, is_direct_tls) = own_listener(context, peer)?;
     probe_client::xmpp_chain(address, peer, is_direct_tls, name)
@@ -219,7 +222,8 @@ async fn own_chain(context: &Context<'_>, peer: Peer, name: &str) -> Option<Chai
         .ok()
 }
 
-/// The first listener with TLS that expects no PROXY header from this machine, and whether it uses direct TLS.
+/// Returns the first TLS listener that expects no PROXY header from this machine, and whether it
+/// uses direct TLS.
 fn own_listener(context: &Context<'_>, peer: Peer) -> Option<(SocketAddr, bool)> {
     let (listening, listen) = (context.running.as_ref()?.listening, &context.config.listen);
     let usable = |address: SocketAddr, proxies: &[Network], is_direct_tls: bool| {
