@@ -1,5 +1,5 @@
-//! Lists and changes of roles and affiliations (sections 8.2 to 8.5, 9.1 to 9.8, 10.3 to 10.8). A request is carried out
-//! whole, or not at all.
+//! Listing and changing roles and affiliations (sections 8.2 to 8.5, 9.1 to 9.8, 10.3 to 10.8). A
+//! request is applied atomically.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::muc::record::{Member, Record};
 use crate::muc::wire::{Audience, Entry, Request};
 use crate::muc::{is_light, nick};
 
-/// Items of one answer. The rest of a longer list is asked for by pages (XEP-0059).
+/// Maximum number of items in one reply. Clients page through longer lists (XEP-0059).
 const PAGE: usize = 2_000;
 const VOICES_REMEMBERED: usize = 4_096;
 
@@ -74,7 +74,7 @@ impl Room {
             }
             _ => {
                 return Err(StanzaError::bad_request()
-                    .with_text("ask for the list of one affiliation, or of one role"));
+                    .with_text("specify exactly one affiliation or one role to list"));
             }
         };
         let page = Page::within(query, PAGE)?;
@@ -92,13 +92,13 @@ impl Room {
     ) -> Result<(), StanzaError> {
         if !actor.is_moderator() {
             return Err(
-                StanzaError::forbidden().with_text("this is for moderators, admins and owners")
+                StanzaError::forbidden().with_text("only moderators, admins and owners may do this")
             );
         }
         let (mut members, mut roles) = (BTreeMap::new(), Vec::new());
         let bad = || {
             StanzaError::bad_request()
-                .with_text("an item has an affiliation and an address, or a role and a nick")
+                .with_text("each item must have an affiliation and a JID, or a role and a nick")
         };
         for item in query.elements().filter(|item| item.name() == "item") {
             let (nick, reason) = (item.attribute("nick"), reason_in(item)?);
@@ -164,8 +164,9 @@ impl Room {
         Ok(())
     }
 
-    /// A localpart that PRECIS rejects is not normalised. A ban replaces the entry of another spelling, which would
-    /// override it, and lifting a ban finds it in any spelling.
+    /// Returns the spelling under which a JID is listed. A localpart that PRECIS rejects is not
+    /// normalised. A ban therefore replaces the entry for another spelling, which would override
+    /// the ban, and lifting a ban finds it in any spelling.
     fn listed_spelling(&self, jid: BareJid, wanted: Affiliation) -> BareJid {
         if wanted > Affiliation::None || jid.as_str().is_ascii() || self.members.contains_key(&jid)
         {
@@ -212,7 +213,7 @@ impl Room {
         );
     }
 
-    /// The actor's rights are the caller's to check.
+    /// Validates and commits affiliation changes. The caller must check the actor's permissions.
     pub(super) async fn change_members(
         &mut self,
         mut changes: MemberChanges,
@@ -233,7 +234,7 @@ impl Room {
             .await
     }
 
-    /// An owner is left, and no two have one nick.
+    /// Checks that an owner remains and that no two members reserve the same nick.
     pub(super) fn check_members(&self, changes: &MemberChanges) -> Result<(), StanzaError> {
         let mut owners = self
             .with_affiliation(Affiliation::Owner)
@@ -250,16 +251,17 @@ impl Room {
             let Some(nick) = &member.nick else { continue };
             self.check_nick(jid, &nick::address(&self.jid, nick)?)?;
             if !nicks.insert(nick::key(nick)) {
-                return Err(StanzaError::conflict().with_text("two addresses are given one nick"));
+                return Err(StanzaError::conflict().with_text("the same nick is assigned to two JIDs"));
             }
         }
         match had_owner && owners.is_empty() {
-            true => Err(StanzaError::conflict().with_text("a room keeps at least one owner")),
+            true => Err(StanzaError::conflict().with_text("a room must have at least one owner")),
             false => Ok(()),
         }
     }
 
-    /// Stores the changes with the record, and shows each: in presence, or to those who may read the lists.
+    /// Stores the changes together with the record. Announces each change in presence, or to the
+    /// occupants that may read the affiliation lists.
     pub(super) async fn commit_members(
         &mut self,
         mut record: Record,
@@ -327,7 +329,7 @@ impl Room {
     fn follow_affiliation(&mut self, mut occupant: Occupant, note: Note) {
         let affiliation = self.affiliation_of(&occupant.account());
         let config = &self.record.config;
-        // A moderator who becomes a member stays one.
+        // A moderator who becomes a member keeps the moderator role.
         let least = if affiliation >= occupant.affiliation {
             occupant.role
         } else {
@@ -365,7 +367,8 @@ impl Room {
         }
     }
 
-    /// The account is being removed. A room that it alone owned has no owner until the operator names one.
+    /// Removes the entry of an account that is being deleted. If it was the only owner, the room
+    /// has no owner until the operator assigns one.
     pub(super) async fn forget(
         &mut self,
         account: BareJid,

@@ -79,8 +79,9 @@ impl Room {
         Ok(())
     }
 
-    /// XEP-0486 discourages presence from the room's bare JID, but Monal, Dino and Siskin learn of an avatar in no other
-    /// way, and Prosody and ejabberd send it.
+    /// Returns the presence that announces the room's avatar. XEP-0486 discourages presence from
+    /// the room's bare JID, but Monal, Dino and Siskin detect an avatar in no other way, and
+    /// Prosody and ejabberd send it.
     pub(super) fn avatar_presence(&self) -> Stanza {
         let hash = self.record.avatar_hashes.first().map_or("", String::as_str);
         Stanza::presence(Type::None)
@@ -88,8 +89,9 @@ impl Room {
             .with_child(&avatar_update(hash))
     }
 
-    /// The occupant's account has changed its avatar. All sessions of the nick are updated at once and keep their order, so
-    /// that the others receive one presence in which only the hash differs.
+    /// Applies an account's new avatar to its occupant. All sessions of the nick are updated at
+    /// once and keep their order, so that other occupants receive one presence in which only the
+    /// hash differs.
     pub(super) fn change_occupant_avatar(&mut self, actor: &Actor, update: &Stanza) {
         let (Some(own), Some(hash)) = (&actor.occupant, avatar_hash(update)) else {
             return;

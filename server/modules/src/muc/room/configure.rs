@@ -1,4 +1,4 @@
-//! An owner configures the room (sections 10.1 and 10.2), or destroys it (section 10.9).
+//! Room configuration (sections 10.1 and 10.2) and destruction (section 10.9) by an owner.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ const LISTS: [(&str, &str, Affiliation); 2] = [
     ("roomadmins", "Admins", Affiliation::Admin),
     ("roomowners", "Owners", Affiliation::Owner),
 ];
-/// Whoever joins a destroyed room is told so for this long.
+/// How long joins to a destroyed room are answered with `gone`.
 const REMEMBERED: Millis = 30 * DAY;
 
 impl Room {
@@ -91,7 +91,8 @@ impl Room {
         Ok(())
     }
 
-    /// Section 10.2.1.
+    /// Announces a configuration change (section 10.2.1), and publishes the new state to the
+    /// replicas.
     pub(super) fn announce_change(&mut self, before: Option<&RoomState>, was_logged: bool) {
         let logging = [was_logged, self.is_logged()];
         let codes = self
@@ -108,7 +109,8 @@ impl Room {
         self.publish_state();
     }
 
-    /// The form has whole lists. Whoever is dropped from one goes down a step.
+    /// Returns the affiliation changes in a form, which contains the complete admin and owner
+    /// lists. A JID that is removed from a list is demoted by one level.
     fn listed_in(&self, form: Submitted) -> Result<MemberChanges, StanzaError> {
         let (mut dropped, mut named) = (BTreeMap::new(), BTreeMap::new());
         for ((name, _, affiliation), lower) in LISTS
@@ -168,7 +170,7 @@ impl Room {
                 alternate,
                 reason,
             });
-            // The room is gone all the same.
+            // The room is destroyed even if its tombstone cannot be stored.
             let _ = self
                 .create(
                     Record {

@@ -15,20 +15,21 @@ use super::Room;
 use crate::muc::log::{Mark, Message};
 use crate::muc::store_away;
 
-/// The sender's messages that are read at a time.
+/// Number of the sender's messages read per page.
 const PAGE: usize = 200;
-/// Pages that are read in each direction. The room decides nothing else meanwhile.
+/// Maximum number of pages read in each direction. The room processes no other request meanwhile.
 const PAGES: usize = 25;
-/// A longer ID does not link messages, so that the search needs little memory and a tombstone has no room for text.
+/// A longer ID does not link messages, so that the search needs little memory and a tombstone
+/// cannot carry text in an ID.
 const ID_BYTES: usize = 256;
 
 pub struct Version {
     /// The message without its content. It keeps the links to the other versions, so that a retraction that was interrupted
     /// can be repeated.
     pub emptied: Message,
-    /// The message is a tombstone or a retraction without a fallback body.
+    /// Whether the message is a tombstone, or a retraction without a fallback body.
     pub is_retraction: bool,
-    /// The IDs by which a correction may name it.
+    /// The IDs by which a correction may refer to this message.
     ids: Vec<String>,
     replaces: Option<String>,
 }
@@ -37,7 +38,7 @@ pub struct Version {
 type Candidates = BTreeMap<Mark, Version>;
 
 impl Room {
-    /// The message itself, its original and all corrections by the same account, oldest first.
+    /// Returns the message, its original and all corrections by the same account, oldest first.
     pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
         let (mark, sender) = (message.mark, message.sender.bare());
         let mut candidates = self.candidates_in_memory(&sender);
@@ -75,7 +76,8 @@ impl Room {
         Ok(linked_versions(candidates, mark))
     }
 
-    /// The account's latest message that has this ID, origin ID or stanza ID, without its content.
+    /// Returns the account's latest message with this ID, origin ID or stanza ID, without its
+    /// content.
     pub(super) async fn find_own(
         &self,
         sender: &BareJid,
@@ -188,7 +190,8 @@ fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
     (oldest, wanted.is_none())
 }
 
-/// Some clients count their IDs from 1 in every session, so a correction belongs to the latest message with the ID it names.
+/// Returns the versions linked to the message at `mark`. Some clients restart their IDs at 1 in
+/// every session, so a correction belongs to the latest message with the ID that it names.
 fn linked_versions(mut candidates: Candidates, mark: Mark) -> Vec<Version> {
     let (oldest, _) = oldest_version(&candidates, mark);
     let (mut versions, mut ids) = (Vec::new(), HashSet::<String>::default());

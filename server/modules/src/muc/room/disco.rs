@@ -1,4 +1,4 @@
-//! What a room says of itself (sections 6.4, 6.5 and 7.12).
+//! Service discovery for a room (sections 6.4, 6.5 and 7.12).
 
 use meerkat_router::storable::FORWARDED_MENTIONS;
 use xmpp_core::forms::{self, boolean_field, field, text_field, value};
@@ -31,7 +31,7 @@ const FEATURES: [&str; 20] = [
     ns::VCARD,
     ns::PING,
 ];
-/// Occupants in the list of a room's items.
+/// Maximum number of occupants in a disco#items result.
 const ITEMS: usize = 1_000;
 
 impl Room {
@@ -49,7 +49,8 @@ impl Room {
                         .map(identity),
                 ));
             }
-            // Section 18.1.1: nothing is discarded.
+            // Section 18.1.1: the room does not restrict traffic, so there is no list of allowed
+            // namespaces.
             Some("http://jabber.org/protocol/muc#traffic") => {
                 return Err(StanzaError::service_unavailable());
             }
@@ -79,7 +80,8 @@ impl Room {
             .child(self.info_form(actor)))
     }
 
-    /// The identity and these features, with those of the archive.
+    /// Returns a disco#info result with the room's identity, the given features and the MAM
+    /// features.
     pub(super) fn described(
         &self,
         name: &str,
@@ -132,7 +134,7 @@ impl Room {
             ))
             .child(text_field(
                 "muc#maxhistoryfetch",
-                "Messages shown to whoever joins",
+                "Maximum number of history messages sent on join",
                 config.history,
             ))
             .child(boolean_field(
@@ -157,7 +159,8 @@ impl Room {
             )
     }
 
-    /// Section 6.5: the nicks of a listed room are no secret to whoever may enter it.
+    /// Answers disco#items (section 6.5). The nicks in a public room are visible to anyone who may
+    /// enter it.
     pub(super) fn items(&self, actor: &Actor, query: &Element) -> Result<Element, StanzaError> {
         let answer =
             Element::new("query", ns::DISCO_ITEMS).attr_opt("node", query.attribute("node"));

@@ -1,5 +1,5 @@
-//! Requests that come twice: from a replica that attaches again, or from a client that sends its unacknowledged
-//! messages again on a new session (delivery: room-survives, client-retry).
+//! Detects duplicate requests. They come from a replica that reattaches, or from a client that
+//! resends its unacknowledged messages on a new session (delivery: room-survives, client-retry).
 
 use ahash::{HashMap, HashSet};
 use meerkat_base::time::Millis;
@@ -13,14 +13,15 @@ use crate::muc::log::{Message, RequestId};
 use crate::muc::store_away;
 use crate::muc::wire::{Action, Request};
 
-/// Twice as many messages as one session can have unacknowledged by default.
+/// Messages searched for a client's retry: twice as many as one session can have unacknowledged by
+/// default.
 const RETRIED: usize = 128;
-/// More than one sender can have under way.
+/// Messages searched for a replica's retry: more than one sender can have in flight.
 const REPEATED: usize = 2_048;
-/// For the sender's other sessions, on nodes with other clocks.
+/// Allows for the sender's other sessions, on nodes whose clocks differ.
 const MARGIN: Millis = 15_000;
 
-/// The latest messages of each sender in the archive, for the requests of one commit.
+/// The latest archived messages of each sender, cached for the requests of one commit.
 pub type Archived = HashMap<BareJid, Latest>;
 
 #[derive(Default)]
@@ -30,8 +31,9 @@ pub struct Latest {
 }
 
 impl Room {
-    /// Whether a repeated request was carried out, here or on the room's last owner node. If the archive cannot be read,
-    /// the request must not be refused: the task ends, and its successor gets the request again.
+    /// Returns whether a retried request was already executed, here or on the room's previous owner
+    /// node. If the archive cannot be read, the request must not be rejected: the task exits, and
+    /// its successor receives the request again.
     pub(super) async fn was_said(
         &mut self,
         request: &Request,

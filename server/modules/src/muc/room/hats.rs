@@ -1,4 +1,5 @@
-//! Hats (XEP-0317): titles that admins give, shown in presence. Each command is one form, and needs no session.
+//! Hats (XEP-0317): titles that admins assign, and that appear in presence. Each command is a
+//! single form and keeps no session state.
 
 use meerkat_base::random::random_id;
 use meerkat_storage::records::encode;
@@ -13,23 +14,23 @@ use crate::muc::record::Hat;
 
 const FORM_TYPE: &str = "urn:xmpp:hats:commands";
 const COMMANDS: [(&str, &str, Affiliation); 6] = [
-    ("list", "List the hats", Affiliation::None),
+    ("list", "List hats", Affiliation::None),
     (
         "list-assigned",
-        "List who wears which hat",
+        "List hat assignments",
         Affiliation::Admin,
     ),
-    ("create", "Make or change a hat", Affiliation::Admin),
+    ("create", "Create or update a hat", Affiliation::Admin),
     ("destroy", "Destroy a hat", Affiliation::Admin),
-    ("assign", "Give a hat", Affiliation::Admin),
-    ("unassign", "Take a hat away", Affiliation::Admin),
+    ("assign", "Assign a hat", Affiliation::Admin),
+    ("unassign", "Unassign a hat", Affiliation::Admin),
 ];
 const HATS: usize = 32;
 const URI_BYTES: usize = 1_023;
 const TITLE_BYTES: usize = 128;
 const ROWS: usize = 1_000;
 
-/// The nodes and names of the commands that the actor may use.
+/// Returns the nodes and names of the commands that the actor may use.
 pub fn commands(actor: &Actor) -> impl Iterator<Item = (String, &'static str)> {
     COMMANDS
         .into_iter()
@@ -195,7 +196,7 @@ impl Room {
         }
         if record.hats.len() > HATS {
             return Err(
-                StanzaError::not_acceptable().with_text(format!("a room has at most {HATS} hats"))
+                StanzaError::not_acceptable().with_text(format!("a room may have at most {HATS} hats"))
             );
         }
         for (_, member) in &mut wearers {

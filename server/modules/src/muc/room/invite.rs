@@ -1,4 +1,5 @@
-//! Mediated invitations (section 7.8.2). A direct one (XEP-0249) is a plain message between two accounts.
+//! Mediated invitations (section 7.8.2). A direct invitation (XEP-0249) is an ordinary message
+//! between two accounts.
 
 use std::sync::Arc;
 
@@ -13,7 +14,7 @@ use crate::muc::affiliation::Affiliation;
 use crate::muc::occupant::Note;
 use crate::muc::store_away;
 
-/// Invitations that a room remembers, to recognize duplicates and bounces.
+/// Number of invitations that a room remembers in order to recognize duplicates and bounces.
 const REMEMBERED: usize = 256;
 /// A longer stanza ID is replaced, since the room keeps it in memory.
 const ID_BYTES: usize = 128;
@@ -32,12 +33,14 @@ pub struct SentInvitation {
 enum InvitationCause {
     /// An admin granted membership, and the room sent the invitation automatically.
     NewMember,
-    /// The inviter requested it. If it made the invitee a member, this has the version of that change.
+    /// The inviter requested the invitation. If it made the invitee a member, this holds the
+    /// version of that change.
     Request(Option<u64>),
 }
 
 impl Room {
-    /// All invitations of a message are checked before the first is sent, so that a refused message changes nothing.
+    /// Relays the invitations and declines in a message. All are validated before the first is
+    /// sent, so that a rejected message changes nothing.
     pub(super) async fn mediate(
         &mut self,
         actor: &Actor,
@@ -85,7 +88,8 @@ impl Room {
         Ok(())
     }
 
-    /// A user has sent a direct invitation to this room, which the invitee must then be able to join.
+    /// Unlocks the room when an owner sends a direct invitation to it, so that the invitee can
+    /// join.
     pub(super) async fn note_direct_invitation(&mut self, inviter: &BareJid) {
         if self.affiliation_of(inviter) == Affiliation::Owner {
             self.unlock().await;
@@ -97,17 +101,18 @@ impl Room {
             actor.inside()?;
             if self.record.config.members_only && !self.record.config.members_invite {
                 return Err(StanzaError::forbidden()
-                    .with_text("only admins and owners invite to this room"));
+                    .with_text("only admins and owners may invite users to this room"));
             }
         }
         Ok(())
     }
 
-    /// A missing account and one that blocks the inviter get the same error.
+    /// Checks that the invitee can be invited. A nonexistent account and an account that blocks the
+    /// inviter yield the same error.
     async fn check_invitee(&self, actor: &Actor, to: &Jid) -> Result<(), StanzaError> {
-        // A domain's membership would be that of all its accounts.
+        // Making a domain a member would grant membership to all its accounts.
         if to.local().is_none() || self.router.has_rooms_at(to.domain()) {
-            return Err(StanzaError::bad_request().with_text("only accounts are invited"));
+            return Err(StanzaError::bad_request().with_text("only user accounts can be invited"));
         }
         if !self.router.is_served(to.domain()) {
             return self
@@ -130,7 +135,7 @@ impl Room {
         }
     }
 
-    /// The membership that an invitation grants, if the invitee needs one to join.
+    /// Returns the membership that an invitation grants, if the invitee needs one to join.
     fn membership_for(&self, invitee: &Jid) -> MemberChanges {
         let invitee = invitee.bare();
         match self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None
@@ -143,8 +148,9 @@ impl Room {
         }
     }
 
-    /// Membership is granted only after the invitation was accepted for delivery. The invitee's join cannot overtake it,
-    /// because the room decides one request at a time.
+    /// Sends an invitation. Membership is granted only after the invitation is accepted for
+    /// delivery. The invitee's join cannot overtake the grant, because the room processes one
+    /// request at a time.
     async fn invite(
         &mut self,
         actor: &Actor,
@@ -169,8 +175,9 @@ impl Room {
         Ok(())
     }
 
-    /// Conversations grants membership and then invites, which would notify the invitee twice. An invitation with a reason
-    /// or a thread is not a duplicate.
+    /// Returns whether an invitation duplicates the automatic one. The Conversations client grants
+    /// membership and then invites, which would notify the invitee twice. An invitation with a
+    /// reason or a thread is not a duplicate.
     fn take_duplicate(&mut self, actor: &Actor, to: &Jid, invite: &Element) -> bool {
         let now = self.router.now();
         let automatic = self.invitations.iter_mut().find(|sent| {
@@ -186,7 +193,7 @@ impl Room {
         invite.elements().next().is_none()
     }
 
-    /// Section 9.5.
+    /// Invites users who have just become members of a members-only room (section 9.5).
     pub(super) async fn invite_new_members(&mut self, actor: &Actor, mut newcomers: Vec<BareJid>) {
         newcomers.retain(|jid| {
             self.record.config.members_only
@@ -218,7 +225,8 @@ impl Room {
             .await
     }
 
-    /// The invitation is saved like any message, and queued for an account that is offline.
+    /// Routes an invitation. It is saved like any other message, and queued if the account is
+    /// offline.
     async fn send_invitation(
         &self,
         actor: &Actor,
@@ -257,8 +265,8 @@ impl Room {
         self.invitations.push_front(sent);
     }
 
-    /// Another server reports a mistyped address only later. The membership that the invitation granted is then revoked,
-    /// and the inviter receives the error.
+    /// Handles a bounced invitation: revokes the membership that it granted, and forwards the error
+    /// to the inviter. A remote server reports a mistyped JID only after the invitation was sent.
     pub(super) async fn undo_bounced_invitation(&mut self, actor: &Actor, bounce: &Stanza) {
         let place = self.invitations.iter().position(|sent| {
             bounce.kind == Kind::Message
@@ -272,7 +280,7 @@ impl Room {
             return;
         };
         let invitee = sent.invitee.bare();
-        // A later change of the affiliation stands.
+        // Keep any later change to the affiliation.
         if self
             .members
             .get(&invitee)
@@ -290,8 +298,9 @@ impl Room {
         Box::pin(self.router.send(reply)).await;
     }
 
-    /// Only to those who could have invited: else the room would pass on anybody's words to anybody. The sender is not told,
-    /// who would learn by that who is in the room.
+    /// Forwards a decline, but only to users who could have sent an invitation. Otherwise the room
+    /// would relay arbitrary text to arbitrary JIDs. The sender gets no error, because that would
+    /// reveal who is in the room.
     async fn decline(&mut self, actor: &Actor, to: &Jid, message: Stanza, decline: Element) {
         let message = message.with_child(
             &Element::new("x", ns::MUC_USER).child(decline.attr("from", actor.jid.bare_str())),
@@ -309,7 +318,7 @@ impl Room {
     }
 }
 
-/// The error for the inviter.
+/// Converts a delivery error into the error for the inviter.
 fn not_invited(invitee: &Jid, error: StanzaError) -> StanzaError {
     match error.condition {
         Condition::ServiceUnavailable => {

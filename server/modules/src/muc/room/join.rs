@@ -1,4 +1,4 @@
-//! Entering a room (section 7.2), and making one by entering it (section 10.1).
+//! Joining a room (section 7.2), and creating a room by joining it (section 10.1).
 
 use std::sync::Arc;
 
@@ -20,12 +20,14 @@ use crate::muc::occupant::{Note, Occupant, Seat};
 use crate::muc::record::Record;
 use crate::muc::wire::Joiner;
 
-/// A new room that its owner does not configure has the defaults after so long (section 10.1.1).
+/// Time after which a new room that its owner has not configured is unlocked with the default
+/// configuration (section 10.1.1).
 const LOCKED: Millis = 300_000;
-/// Admins and owners that a full room still admits (section 7.2.9).
+/// Number of admins and owners that may join beyond the occupant limit (section 7.2.9).
 const ADMINS_BEYOND: usize = 20;
 const SESSIONS_OF_A_NICK: usize = 32;
-/// Markers and reactions stand between the messages of the history: so many times more are read.
+/// Multiple of the history length that is read from the archive, where markers and reactions are
+/// interleaved with the messages.
 const HISTORY_READ: usize = 4;
 
 impl Room {
@@ -41,7 +43,7 @@ impl Room {
         if seat.session().is_none() {
             if self.router.is_served(account.domain()) || seat.jid.as_str().len() > KEY_BYTES {
                 return Err(
-                    StanzaError::not_acceptable().with_text("only a session can enter a room")
+                    StanzaError::not_acceptable().with_text("only a client session can join a room")
                 );
             }
             self.call(&[self.router.node()], true).await;
@@ -57,7 +59,7 @@ impl Room {
             self.check_newcomer(&account, &address, x)?;
         }
         let history = self.history_for(child_named(x, "history")).await;
-        // An earlier session of this address, whose end has not come yet.
+        // Remove an earlier session with the same JID whose end has not been reported yet.
         if self
             .occupant_of(&seat.jid)
             .is_some_and(|earlier| nick::key_of(&earlier.address) != nick::key_of(&address))
@@ -125,8 +127,9 @@ impl Room {
             .await
     }
 
-    /// Opens a new room with its default configuration. Dino and most bots never submit the form of section 10.1, so the
-    /// owner's first message, subject or invitation does this too. After a failure the lock's timeout opens the room.
+    /// Unlocks a new room with its default configuration. Dino and most bots never submit the form
+    /// of section 10.1, so the owner's first message, subject or invitation also unlocks the room.
+    /// If the write fails, the lock's timeout unlocks it.
     pub(super) async fn unlock(&mut self) {
         if self.record.locked_until > 0 {
             let _ = self.change_record(|record| record.locked_until = 0).await;
@@ -136,7 +139,7 @@ impl Room {
     pub(super) async fn create_for_operator(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
         if self.exists() {
             return Err(
-                StanzaError::conflict().with_text(format!("the room {} exists already", self.jid))
+                StanzaError::conflict().with_text(format!("the room {} already exists", self.jid))
             );
         }
         let config = RoomConfig {
@@ -158,13 +161,13 @@ impl Room {
         vec![(owner.clone(), self.member_as(owner, Affiliation::Owner))]
     }
 
-    /// The conditions that hold for as long as somebody is in.
+    /// Checks the conditions that apply on joining and for as long as the user stays in the room.
     fn check_entry(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
         match self.affiliation_of(account) {
             Affiliation::Owner => {}
             _ if self.record.locked_until > 0 => {
                 return Err(StanzaError::item_not_found()
-                    .with_text("the room's owner has not opened it yet"));
+                    .with_text("the room is locked until its owner configures it"));
             }
             Affiliation::Outcast => {
                 return Err(StanzaError::forbidden().with_text("you are banned from the room"));
@@ -179,7 +182,7 @@ impl Room {
         self.check_nick(account, address)
     }
 
-    /// Section 7.2.8.
+    /// Checks that no other account uses or has reserved the nick (section 7.2.8).
     pub(super) fn check_nick(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
         let key = nick::key_of(address);
         let holder = self
@@ -190,7 +193,7 @@ impl Room {
         match holder.is_none_or(|holder| holder == *account) {
             true => Ok(()),
             false => Err(StanzaError::conflict()
-                .with_text("somebody else has this nick, or one that looks like it")),
+                .with_text("this nick, or one that looks like it, belongs to another user")),
         }
     }
 
@@ -214,7 +217,7 @@ impl Room {
         self.check_capacity(account, address)
     }
 
-    /// Section 7.2.9: is there a place for one more session under this nick?
+    /// Checks that one more session may join under this nick (section 7.2.9).
     pub(super) fn check_capacity(
         &self,
         account: &BareJid,
@@ -239,7 +242,8 @@ impl Room {
         Ok(())
     }
 
-    /// Seats a session that was in the room under its last owner node, or before a cut, unless it may not be any more.
+    /// Restores a session that was in the room on its previous owner node or before a network
+    /// partition, unless it is no longer allowed in.
     pub(super) fn restore(
         &mut self,
         seat: &Seat,
@@ -272,7 +276,8 @@ impl Room {
         self.put_occupant(occupant, None, None);
     }
 
-    /// Sections 7.2.13 and 7.2.14. A store that is away keeps nobody out.
+    /// Returns the discussion history (sections 7.2.13 and 7.2.14). An unavailable store does not
+    /// prevent the join.
     async fn history_for(&mut self, limits: Option<&Element>) -> Vec<Stanza> {
         let number = |name| limits?.attribute(name)?.trim().parse::<u64>().ok();
         let count = number("maxstanzas").unwrap_or(u64::MAX);
@@ -333,7 +338,8 @@ impl Room {
     }
 }
 
-/// RFC 5122 section 2.2. Room names such as `#help` or `why?` have characters with a meaning in a URI.
+/// Returns the `xmpp:` URI for joining a room (RFC 5122 section 2.2). Room names such as `#help` or
+/// `why?` contain characters that are reserved in URIs.
 fn join_uri(room: &Jid) -> String {
     let local = room
         .local()

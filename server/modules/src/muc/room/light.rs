@@ -1,5 +1,5 @@
-//! A room of MUC Light (`urn:xmpp:muclight:0`, as MongooseIM documents it): members instead of occupants, no presence, one
-//! owner. Section numbers are those of that document.
+//! MUC Light rooms (`urn:xmpp:muclight:0`, as documented by MongooseIM). They have members instead
+//! of occupants, no presence, and one owner. Section numbers refer to that document.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -58,7 +58,7 @@ impl Room {
             }
             (DESTROY, Type::Set) if actor.affiliation != Affiliation::Owner => {
                 return Err(
-                    StanzaError::not_allowed().with_text("only the owner destroys the room")
+                    StanzaError::not_allowed().with_text("only the owner may destroy the room")
                 );
             }
             (DESTROY, Type::Set) => {
@@ -88,13 +88,14 @@ impl Room {
                     .await?
             }
             _ => {
-                return Err(StanzaError::bad_request().with_text("this is no request of MUC Light"));
+                return Err(StanzaError::bad_request().with_text("not a valid MUC Light request"));
             }
         }
         Ok(Reply::Done)
     }
 
-    /// The address that a member speaks from. For others there is no room (section 7.1).
+    /// Returns the JID from which a member's messages are sent. To non-members the room appears not
+    /// to exist (section 7.1).
     pub(super) fn light_address(&self, actor: &Actor) -> Result<Jid, StanzaError> {
         let address = self
             .jid
@@ -102,11 +103,12 @@ impl Room {
             .ok()
             .filter(|_| self.exists() && actor.affiliation >= Affiliation::Member);
         address.ok_or_else(|| {
-            StanzaError::item_not_found().with_text(format!("there is no room {}", self.jid))
+            StanzaError::item_not_found().with_text(format!("the room {} does not exist", self.jid))
         })
     }
 
-    /// A member as replicas know it: an occupant that nobody sees, with the bare address as its session.
+    /// Returns a member as represented on replicas: an invisible occupant whose only session is its
+    /// bare JID.
     pub(super) fn light_member(&self, account: &BareJid) -> Option<Arc<Occupant>> {
         let mut member = self.new_occupant(
             self.jid
@@ -128,7 +130,7 @@ impl Room {
             .filter_map(|account| self.light_member(account))
     }
 
-    /// Section 4.3.
+    /// Answers a query for the configuration, the members, or both (section 4.3).
     fn light_info(&self, query: &Element) -> Reply {
         let of = query.ns();
         let version = self.record.version_text(self.number());
@@ -157,7 +159,7 @@ impl Room {
         })
     }
 
-    /// Section 5.1.
+    /// Creates the room (section 5.1).
     async fn create_light(
         &mut self,
         actor: &Actor,
@@ -166,7 +168,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         if self.exists() {
             return Err(
-                StanzaError::conflict().with_text(format!("the room {} exists already", self.jid))
+                StanzaError::conflict().with_text(format!("the room {} already exists", self.jid))
             );
         }
         let (creator, config) = (actor.jid.bare(), self.config());
@@ -193,7 +195,7 @@ impl Room {
         };
         if changes.insert(creator.clone(), own).is_some() {
             return Err(StanzaError::bad_request()
-                .with_text("the creator is not among the occupants that it names"));
+                .with_text("the creator must not be listed among the occupants"));
         }
         let config = RoomConfig {
             persistent: true,
@@ -215,7 +217,7 @@ impl Room {
         Ok(())
     }
 
-    /// Sections 4.2 and 5.3.
+    /// Changes the subject or the configuration (sections 4.2 and 5.3).
     async fn configure_light(
         &mut self,
         actor: &Actor,
@@ -264,7 +266,7 @@ impl Room {
                 Ok((name.to_owned(), within(name, field.content(), TEXT_BYTES)?))
             }
             name => {
-                Err(StanzaError::bad_request().with_text(format!("a room has no field {name}")))
+                Err(StanzaError::bad_request().with_text(format!("unknown configuration field {name}")))
             }
         };
         parent
@@ -274,7 +276,8 @@ impl Room {
             .collect()
     }
 
-    /// Section 5.4. Those who do not want to be added are passed over (section 4.5).
+    /// Validates requested membership changes (section 5.4). Users who have blocked the room or the
+    /// actor are skipped (section 4.5).
     async fn allowed_changes(
         &self,
         actor: &Actor,
@@ -308,7 +311,7 @@ impl Room {
                 self.affiliation_of(jid) != *given && !is_second_owner(*given)
             }) else {
                 return Err(StanzaError::bad_request().with_text(
-                    "each user is named once and changed, and one at most becomes the owner",
+                    "each user must be listed once with a new affiliation, and at most one may become the owner",
                 ));
             };
             let is_new = !self.members.contains_key(&jid);
@@ -321,7 +324,7 @@ impl Room {
                 && (&jid, given) != (&own, Affiliation::None)
             {
                 return Err(StanzaError::not_allowed()
-                    .with_text("only the owner may make this change of members"));
+                    .with_text("only the owner may make this membership change"));
             }
             if !is_new
                 || may_be_added(&jid, &self.jid, &own, &self.router)
@@ -363,7 +366,7 @@ impl Room {
                         return self.destroy_light(None, request).await;
                     }
                     None => {
-                        return Err(StanzaError::bad_request().with_text("a room keeps an owner"));
+                        return Err(StanzaError::bad_request().with_text("a room must have an owner"));
                     }
                 }
             }
@@ -386,7 +389,8 @@ impl Room {
         Ok(())
     }
 
-    /// Those who stay get all changes; those who go or come, their own alone.
+    /// Announces membership changes. Remaining members receive all changes. Added and removed
+    /// members receive only their own.
     async fn announce_members(
         &mut self,
         changes: &Changes,
@@ -415,7 +419,7 @@ impl Room {
                 request,
             )
         });
-        // The change stands, also where its note cannot be archived (section 6.2.2).
+        // The change remains in effect even if its notification cannot be archived (section 6.2.2).
         let drafts = self.is_archived().then(|| self.draft(&archived));
         let id = self
             .save(drafts.into_iter().collect())
@@ -439,7 +443,7 @@ impl Room {
         }
     }
 
-    /// Section 5.2.
+    /// Destroys the room and notifies its members (section 5.2).
     async fn destroy_light(
         &mut self,
         destroy: Option<Element>,
@@ -473,7 +477,7 @@ impl Room {
         })));
     }
 
-    /// With the id of the request that it comes of.
+    /// Builds a notification with the stanza ID of the request that caused it.
     fn notification(
         &self,
         children: impl IntoIterator<Item = Element>,

@@ -17,9 +17,10 @@ use crate::muc::record::Member;
 use crate::muc::{is_light, nick};
 use crate::xmpp_uri;
 
-/// Of one message.
+/// Maximum number of mentions processed per message.
 const MENTIONED: usize = 16;
-/// Limits the search of an offline queue. In a room with an archive the copy is on the first page.
+/// Limits the search of an offline queue. If the room has an archive, the copy is on the first
+/// page.
 const QUEUE_PAGE: usize = 128;
 const QUEUE_PAGES: usize = 8;
 
@@ -56,7 +57,8 @@ impl Room {
         }
     }
 
-    /// MUC Light adds members without asking them. To their devices that is an invitation.
+    /// Notifies the devices of new MUC Light members. MUC Light adds members without their consent,
+    /// so the push notification presents this as an invitation.
     pub(super) fn notify_added(&self, added: &[BareJid], by: &BareJid) {
         let added: Vec<BareJid> = added.iter().filter(|jid| *jid != by).cloned().collect();
         if added.is_empty() {
@@ -71,7 +73,7 @@ impl Room {
         }
     }
 
-    /// True if the member gets a push notification for every message while not in the room.
+    /// Returns whether the member gets a push notification for every message while not in the room.
     fn is_notified(&self, member: &Member) -> bool {
         member.affiliation >= Affiliation::Member
             && member
@@ -196,7 +198,8 @@ impl Room {
             .collect()
     }
 
-    /// By a reference (XEP-0372) to an account or a nick, or as XEP-0513 names an account.
+    /// Resolves a mention to an account. It is either a reference (XEP-0372) to an account or nick,
+    /// or an explicit mention of an account (XEP-0513).
     fn mentioned(&self, mention: &Element) -> Option<BareJid> {
         let uri = mention
             .attribute("uri")

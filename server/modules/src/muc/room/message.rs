@@ -1,5 +1,5 @@
-//! Messages to all occupants (section 7.4), and the subject (section 8.1). A message is saved, then gets its place in the
-//! log, then is acknowledged (delivery: saved-first, room-order).
+//! Messages to all occupants (section 7.4), and the subject (section 8.1). A message is saved, then
+//! appended to the log, then acknowledged (delivery: saved-first, room-order).
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use crate::muc::is_light;
 use crate::muc::log::{self, Mark, Message};
 use crate::muc::wire::{Action, Audience, Entry, Reply, Request};
 
-/// Messages of one commit.
+/// Maximum number of messages in one commit.
 pub const BATCH: usize = 512;
 
-/// A message that changes nothing but the log.
+/// Returns whether the request is a message that only appends to the log.
 pub fn is_plain(request: &Request) -> bool {
     let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
         return false;
@@ -35,7 +35,8 @@ pub fn is_plain(request: &Request) -> bool {
     !is_retraction(stanza) && (!is_subject(stanza) || is_light(&room.bare()))
 }
 
-/// Includes malformed ones, which `retract` rejects.
+/// Returns whether the stanza is a retraction. This includes malformed ones, which `retract`
+/// rejects.
 fn is_retraction(stanza: &Stanza) -> bool {
     stanza.payload.has_ns(ns::RETRACTION) || reference::is_retraction(stanza)
 }
@@ -94,7 +95,7 @@ impl Room {
         }
     }
 
-    /// One message in a commit of its own.
+    /// Saves one message in its own commit, and appends it to the log.
     pub(super) async fn say(&mut self, message: Message) -> Result<(), StanzaError> {
         let drafts = self.is_saved(&message.stanza).then(|| self.draft(&message));
         let id = self.save(drafts.into_iter().collect()).await?.pop();
@@ -102,7 +103,7 @@ impl Room {
         Ok(())
     }
 
-    /// The stored form of a message, with its sender's current affiliation and role.
+    /// Returns the stored form of a message, with its sender's current affiliation and role.
     pub(super) fn draft(&self, message: &Message) -> Draft {
         let (affiliation, role) = match self.occupant_of(&message.sender) {
             Some(sender) => (sender.affiliation, sender.role),
@@ -128,7 +129,7 @@ impl Room {
             .map_err(|error| self.refusal(error))
     }
 
-    /// The room's form of a message, if its sender may speak.
+    /// Checks that the sender may speak, and returns the message as the room broadcasts it.
     pub(super) fn accept(&self, actor: &Actor, request: &Request) -> Result<Message, StanzaError> {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &request.action else {
             return Err(StanzaError::bad_request());
@@ -139,7 +140,7 @@ impl Room {
             _ if is_light(&self.jid) => stanza.with_from(self.light_address(actor)?),
             None if actor.is_operator => stanza.with_from(self.jid.jid()),
             _ if actor.role == Role::Visitor => {
-                return Err(StanzaError::forbidden().with_text("visitors need to be given voice"));
+                return Err(StanzaError::forbidden().with_text("visitors must be granted voice before they can send messages"));
             }
             _ => actor.inside().map(|own| {
                 stanza
@@ -150,7 +151,8 @@ impl Room {
         Ok(unplaced(stanza, request))
     }
 
-    /// Without `to`, and without what only the room may say (XEP-0359 section 5, XEP-0421 section 4).
+    /// Returns a copy without `to`, and without the elements that only the room may add (XEP-0359
+    /// section 5, XEP-0421 section 4).
     pub(super) fn without_forged(&self, stanza: &Stanza) -> Stanza {
         let is_room =
             |jid: &str| Jid::parse(jid).is_ok_and(|jid| jid.domain() == self.jid.domain());
@@ -173,7 +175,7 @@ impl Room {
         self.is_archived() && is_worth_archiving(stanza)
     }
 
-    /// Gives a message its place, and sends it to the replicas.
+    /// Assigns a message its position in the log, and sends it to the replicas.
     pub(super) fn append(&mut self, mut message: Message, saved: Option<MessageId>) {
         self.router.metrics.rooms.messages.add(1);
         let is_fleeting = |child: ChildRef| {
@@ -193,7 +195,8 @@ impl Room {
             },
             Mark::of,
         );
-        // Without an archive reactions and retractions still need an id. With one, each id is to be found there.
+        // Without an archive, reactions and retractions still need an ID to refer to. With an
+        // archive, every stanza ID must be found in it.
         if saved.is_some() || !self.is_archived() {
             message.stanza = self.router.with_stanza_id(
                 &message.stanza,
@@ -230,7 +233,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let live = self.accept(actor, request)?.stanza;
         if !actor.is_moderator() && !self.record.config.participants_change_subject {
-            return Err(StanzaError::forbidden().with_text("only moderators change the subject"));
+            return Err(StanzaError::forbidden().with_text("only moderators may change the subject"));
         }
         within(
             "a subject",
@@ -256,7 +259,7 @@ impl Room {
     }
 }
 
-/// A message that has no mark yet.
+/// Returns a message that has no mark yet.
 pub fn unplaced(stanza: Stanza, request: &Request) -> Message {
     Message {
         mark: Mark::default(),

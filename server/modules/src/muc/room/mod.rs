@@ -1,6 +1,9 @@
-//! A room on its owner node: one task that decides one request after the other. This file has its state, and brings each
-//! request to its place. `task.rs` is its life, `homes.rs` its replicas, `stored.rs` its claim and its writes; each other
-//! file is a part of the protocol. Bare section numbers are those of XEP-0045.
+//! A room on its owner node: one task that processes requests sequentially.
+//!
+//! This file defines the room's state and dispatches requests. `task.rs` runs the task,
+//! `replicas.rs` tracks the replicas, and `stored.rs` claims the room and writes to the store. Each
+//! other file implements a part of the protocol. Section numbers refer to XEP-0045 unless stated
+//! otherwise.
 
 mod admin;
 mod avatar;
@@ -58,34 +61,36 @@ struct Room {
     jid: BareJid,
     inbox: Arc<RoomInbox>,
     tenure: Tenure,
-    /// Of this node when the task began. Under a later one, another node may have had the room meanwhile.
+    /// This node's boot when the task started. If it has changed, another node may have owned the
+    /// room in the meantime.
     boot: Option<Boot>,
-    /// [`Rooms::reloads`] when the task began.
+    /// The value of [`Rooms::reloads`] when the task started.
     reloads: u64,
-    /// `None`: the store has no such room.
+    /// `None` if the room does not exist in the store.
     fence: Option<Fence>,
     record: Record,
     members: BTreeMap<BareJid, Member>,
-    /// The holders of reserved nicks, by `nick::key`.
+    /// The accounts that have reserved nicks, by `nick::key`.
     reserved: HashMap<String, BareJid>,
-    /// By `nick::key`.
+    /// The occupants, by `nick::key`.
     occupants: HashMap<String, Arc<Occupant>>,
-    /// The key of each session's occupant.
+    /// The key in `occupants` for each session's real JID.
     seats: HashMap<Jid, String>,
     log: Log,
-    /// The messages that joiners are shown. `None`: not read yet.
+    /// The discussion history sent on join. `None` if not loaded yet.
     history: Option<Log>,
     homes: Vec<Home>,
-    /// Nodes that were asked to attach and have not, each with where its new followers are to begin.
+    /// Nodes that were requested to attach and have not done so, each with the starting position
+    /// for its new followers.
     called: Vec<(NodeId, Option<Position>)>,
     requests: VecDeque<(Origin, Box<Request>)>,
-    /// Guests whose item in the store is out of date.
+    /// Remote occupants whose item in the store is out of date.
     changed_guests: HashSet<Jid>,
-    /// The newest presence of sessions that changed theirs too often.
+    /// The newest presence of each session that has exceeded the presence rate limit.
     postponed: HashMap<Jid, Stanza>,
-    /// Voice that was given or taken outlasts a visit (section 5.1).
+    /// Voice that was granted or revoked, which persists across visits (section 5.1).
     voices: HashMap<BareJid, Role>,
-    /// The nicks and addresses of those who wait for an admin's approval.
+    /// The nicks and JIDs of users whose registration awaits an admin's approval.
     applicants: VecDeque<(String, BareJid)>,
     /// The most recent invitations, newest first.
     invitations: VecDeque<SentInvitation>,
@@ -93,7 +98,7 @@ struct Room {
     cleared_avatars: HashSet<Jid>,
     presence_rate: RateLimit,
     invitation_rate: RateLimit,
-    /// Since when nobody is in it, if nobody is.
+    /// When a session last left the room. Meaningful only while the room is empty.
     emptied: Instant,
 }
 
@@ -101,14 +106,15 @@ struct Room {
 enum Tenure {
     Unclaimed,
     Held,
-    /// Another node has the room, or the database may differ from this task's state. Nothing more is decided here.
+    /// Another node owns the room, or the database may differ from this task's state. This task
+    /// processes no further requests.
     Over,
 }
 
-/// The attachment that a request came by.
+/// The attachment on which a request arrived.
 type Origin = (NodeId, Token);
 
-/// The sender of a request, with its rights.
+/// The sender of a request, with its privileges.
 struct Actor {
     jid: Jid,
     affiliation: Affiliation,
@@ -118,7 +124,7 @@ struct Actor {
 }
 
 impl Room {
-    /// Any request but for the messages that share a commit.
+    /// Processes any request other than the plain messages, which are committed in batches.
     async fn decide(&mut self, request: &Request) -> Outcome {
         let (from, actor) = (&request.from, self.actor(request));
         match &request.action {
@@ -205,7 +211,7 @@ impl Room {
             (_, Some(form), Some(voice::FORM_TYPE)) => self.voice(actor, form),
             (_, Some(form), Some(register::FORM_TYPE)) => self.approve(actor, form).await,
             _ => Err(StanzaError::bad_request()
-                .with_text("a message to all occupants has the type groupchat")),
+                .with_text("a message to all occupants must have the type groupchat")),
         }
     }
 
@@ -238,14 +244,16 @@ impl Room {
         }
     }
 
-    /// XEP-0313 section 5.1.2: who may enter may read. Nobody gives a password here.
+    /// Authorizes a MAM query. Anyone who may enter the room may read its archive (XEP-0313
+    /// section 5.1.2). A query carries no password, so a password-protected room requires
+    /// membership or a prior join.
     fn open_archive(&self, actor: &Actor) -> Outcome {
         if !self.config().modules.mam.enabled {
             return Err(StanzaError::service_unavailable());
         }
         if !self.may_look_inside(actor) {
             return Err(StanzaError::forbidden()
-                .with_text("the archive is for those who may enter the room"));
+                .with_text("only users who may enter the room may read its archive"));
         }
         Ok(Reply::Archive {
             room: self.number(),
@@ -285,7 +293,8 @@ impl Room {
         }
     }
 
-    /// Section 9.2: a ban may be a whole domain's, and so may a membership.
+    /// Returns an account's effective affiliation. A ban (section 9.2) or a membership may apply to
+    /// a whole domain.
     fn affiliation_of(&self, account: &BareJid) -> Affiliation {
         let of = |jid: &BareJid| {
             self.members
@@ -297,7 +306,8 @@ impl Room {
             of(&BareJid::new(None, account.domain()).ok()?)
                 .filter(|found| *found <= Affiliation::Member && !is_light(&self.jid))
         };
-        // A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+        // A localpart that PRECIS rejects is not normalised, so a ban also covers its other
+        // spellings. Such a localpart is never ASCII.
         let is_banned = || {
             !account.as_str().is_ascii()
                 && self
@@ -325,7 +335,7 @@ impl Room {
 
     fn occupant_named(&self, nick: &str) -> Result<&Arc<Occupant>, StanzaError> {
         self.occupants.get(&nick::key(nick)).ok_or_else(|| {
-            StanzaError::item_not_found().with_text("nobody in the room has that nick")
+            StanzaError::item_not_found().with_text("no occupant has that nick")
         })
     }
 
@@ -333,7 +343,8 @@ impl Room {
         self.fence.is_some() && self.record.destroyed.is_none()
     }
 
-    /// Section 7.2.10: a locked room is there for its owners alone.
+    /// Checks that the room exists for the actor. A locked room is visible only to its owners
+    /// (section 7.2.10).
     fn check_exists(&self, actor: &Actor) -> Result<(), StanzaError> {
         match self.exists()
             && (self.record.locked_until == 0 || actor.affiliation == Affiliation::Owner)
@@ -341,21 +352,22 @@ impl Room {
             true => Ok(()),
             false => {
                 Err(StanzaError::item_not_found()
-                    .with_text(format!("there is no room {}", self.jid)))
+                    .with_text(format!("the room {} does not exist", self.jid)))
             }
         }
     }
 
-    /// The store's fence does not cover what is not saved.
+    /// Fails if this node has lost contact with the quorum. Needed because the store's fencing does
+    /// not cover changes that are not saved.
     fn check_majority(&self) -> Result<(), StanzaError> {
         if self.rooms.is_cut_off() {
-            Err(busy("this node is cut off from the others"))
+            Err(busy("this node has lost contact with the cluster"))
         } else {
             Ok(())
         }
     }
 
-    /// Counts a stanza that the room sends to others for the actor.
+    /// Applies the rate limit to a stanza that the room sends to others on the actor's behalf.
     fn count_invitation(&mut self, actor: &Actor) -> Result<(), StanzaError> {
         let most = self.config().modules.muc.invitations_per_minute
             * if actor.affiliation >= Affiliation::Admin {
@@ -368,7 +380,7 @@ impl Room {
         }
         self.router.metrics.refused(Bound::InvitationsPerMinute);
         Err(busy(&format!(
-            "at most {most} invitations and requests in a minute"
+            "rate limit exceeded: at most {most} invitations and requests per minute"
         )))
     }
 
@@ -384,7 +396,7 @@ impl Room {
         self.record.config.archived && self.router.modules().has_archives
     }
 
-    /// Whether occupants are warned with status 170 (section 14.3).
+    /// Returns whether occupants are warned with status 170 (section 14.3).
     fn is_logged(&self) -> bool {
         self.record
             .config
@@ -411,7 +423,7 @@ impl Actor {
     fn require(&self, least: Affiliation) -> Result<(), StanzaError> {
         let refusal = || {
             StanzaError::new(Condition::Forbidden)
-                .with_text(format!("this takes the affiliation {}", least.as_str()))
+                .with_text(format!("this requires at least the affiliation {}", least.as_str()))
         };
         if self.affiliation >= least {
             Ok(())
@@ -429,14 +441,15 @@ impl Actor {
     }
 }
 
-/// Matches the local name only, because XML libraries write `xmlns=''` on children that were created without a namespace.
+/// Finds a child by its local name only, because XML libraries write `xmlns=''` on children that
+/// were created without a namespace.
 fn child_named<'a>(parent: &'a Element, name: &str) -> Option<&'a Element> {
     parent
         .find(name, parent.ns())
         .or_else(|| parent.elements().find(|child| child.name() == name))
 }
 
-/// The `<reason/>` in an element.
+/// Returns the text of an element's `<reason/>` child. Fails if it is too long.
 fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
     let reason = child_named(parent, "reason")
         .map(Element::content)
@@ -448,5 +461,5 @@ fn reason_in(parent: &Element) -> Result<Option<String>, StanzaError> {
 
 fn parse_jid(text: &str) -> Result<Jid, StanzaError> {
     Jid::parse(text.trim())
-        .map_err(|error| StanzaError::jid_malformed().with_text(format!("not an address: {error}")))
+        .map_err(|error| StanzaError::jid_malformed().with_text(format!("invalid JID: {error}")))
 }

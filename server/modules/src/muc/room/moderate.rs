@@ -1,5 +1,6 @@
-//! A moderator retracts another's message (XEP-0425). Many clients in use know only its version 0.2, which wraps everything
-//! in `<apply-to/>`: either request is taken, and the announcement has both forms.
+//! Moderated message retraction (XEP-0425). Many deployed clients support only version 0.2, which
+//! wraps everything in `<apply-to/>`. Requests of either version are accepted, and the announcement
+//! contains both forms.
 
 use meerkat_base::random::random_id;
 use meerkat_services::archive::reference::FASTENING;
@@ -21,7 +22,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         if !actor.is_moderator() {
             return Err(StanzaError::forbidden()
-                .with_text("only moderators retract the messages of others"));
+                .with_text("only moderators may retract other users' messages"));
         }
         let asked = query.find("moderate", MODERATION_0).unwrap_or(query);
         if asked

@@ -1,4 +1,4 @@
-//! Occupants as they come, change and go (sections 7.6, 7.7, 7.14 and 11).
+//! Adding, updating and removing occupants (sections 7.6, 7.7, 7.14 and 11).
 
 use std::sync::Arc;
 
@@ -14,13 +14,14 @@ use crate::muc::nick;
 use crate::muc::occupant::{Note, Occupant, Seat, without_forged};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
 
-/// Changes of one session's presence that are shown at once within ten seconds. Then the newest is, once a second.
+/// Number of presence changes per session that are broadcast immediately within ten seconds. Beyond
+/// that, only the newest is broadcast, once per second.
 pub(super) const PRESENCE_BURST: u32 = 20;
-/// A session's last words.
+/// Maximum payload size of an unavailable presence. A larger payload is not relayed.
 const FAREWELL_BYTES: usize = 2_048;
 
 impl Room {
-    /// The occupant of this nick as it is with this session as its newest.
+    /// Returns the occupant for this nick, with the given session added as its newest.
     pub(super) fn with_session(&self, address: &Jid, seat: &Seat, presence: &Stanza) -> Occupant {
         let mut occupant = match self.occupants.get(&nick::key_of(address)) {
             Some(known) => Occupant::clone(known),
@@ -33,7 +34,7 @@ impl Room {
         occupant
     }
 
-    /// Without a session yet.
+    /// Returns a new occupant that has no session yet.
     pub(super) fn new_occupant(&self, address: Jid, account: &BareJid) -> Occupant {
         let affiliation = self.affiliation_of(account);
         let role = self
@@ -54,7 +55,8 @@ impl Room {
         }
     }
 
-    /// XEP-0421: the same for as long as the room exists, and in no other room.
+    /// Returns an account's occupant ID (XEP-0421). It is stable for the lifetime of the room, and
+    /// differs between rooms.
     pub(super) fn occupant_id(&self, account: &BareJid) -> String {
         let tag = hmac::sign(
             &self.rooms.key,
@@ -70,7 +72,7 @@ impl Room {
         has_place && self.record.config.broadcast.contains(&role)
     }
 
-    /// Adds or replaces an occupant, and tells everybody.
+    /// Adds or replaces an occupant, and broadcasts its presence.
     pub(super) fn put_occupant(
         &mut self,
         occupant: Occupant,
@@ -102,7 +104,7 @@ impl Room {
         });
     }
 
-    /// Takes the sessions out that `leaving` names, and the occupant with the last of them.
+    /// Removes the sessions listed in `leaving`, and the occupant if it has no session left.
     pub(super) fn remove_sessions(&mut self, mut leaving: Occupant, note: Note) {
         let Some(before) = self.occupants.remove(&nick::key_of(&leaving.address)) else {
             return;
@@ -130,7 +132,7 @@ impl Room {
         }
     }
 
-    /// One session, with its unavailable presence if it sent one.
+    /// Removes one session, and relays its unavailable presence if it sent one.
     pub(super) fn unseat(&mut self, session: &Jid, presence: Option<&Stanza>, note: Note) {
         let Some(mut leaving) = self
             .occupant_of(session)
@@ -147,7 +149,7 @@ impl Room {
         self.remove_sessions(leaving, note);
     }
 
-    /// Everybody goes, and is told of nobody else's going (sections 10.9 and 11.2).
+    /// Removes all occupants. Each is notified only of its own removal (sections 10.9 and 11.2).
     pub(super) fn evacuate(&mut self, note: Note) {
         let all: Vec<_> = self.occupants.values().cloned().collect();
         for occupant in &all {
@@ -161,7 +163,7 @@ impl Room {
                 note.clone(),
             );
         }
-        // For the replicas' views; no follower is left to get it.
+        // Update the replicas' views. No follower is left to receive these presences.
         all.into_iter()
             .filter(|occupant| occupant.is_visible)
             .for_each(|occupant| {
@@ -176,15 +178,17 @@ impl Room {
         if actor.occupant.is_none() {
             return;
         }
-        // A locked room goes with its owner, but without the `<destroy/>` of section 10.1.3: Smack's `leave` hangs on it.
+        // A locked room is deleted when its owner leaves. The `<destroy/>` of section 10.1.3 is
+        // omitted, because it makes Smack's `leave` hang.
         self.unseat(&actor.jid, Some(presence), Note::answering(presence));
         if self.is_abandoned() && self.called.is_empty() && !self.rooms.is_cut_off() {
-            // Else it goes when the room is tidied.
+            // If this fails, `tidy` removes the room later.
             let _ = self.remove().await;
         }
     }
 
-    /// Section 18.1.2: an error that says that nobody is there, or that a stanza for a guest was lost.
+    /// Removes an occupant after an error that shows that it is unreachable, or that a stanza for a
+    /// remote occupant was lost (section 18.1.2).
     pub(super) fn bounced(&mut self, actor: &Actor, stanza: &Stanza) {
         use Condition::*;
         let is_gone = |error: StanzaError| {
@@ -199,7 +203,8 @@ impl Room {
                     | ResourceConstraint
             )
         };
-        // The guest's server rejects one stanza, usually for the nick of its sender. The guest is still there.
+        // The remote server rejected one stanza, usually because of its sender's nick. The remote
+        // occupant is still reachable.
         let is_rejected = |error: StanzaError| matches!(error.condition, BadRequest | JidMalformed);
         let is_presence_lost =
             stanza.kind == Kind::Presence && !stanza.error().is_some_and(is_rejected);
@@ -229,7 +234,8 @@ impl Room {
         self.put_occupant(self.with_session(&own.address, seat, presence), note, None);
     }
 
-    /// The session changes alone, unless the new nick is only another spelling of the one that it shares.
+    /// Changes the nick of one session. If the new nick is only another spelling of the current
+    /// one, all sessions that share it are renamed.
     pub(super) fn change_nick(
         &mut self,
         seat: &Seat,
@@ -239,7 +245,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         self.check_majority()?;
         self.check_nick(&own.account(), &address)?;
-        // Only a session that is alone in both nicks takes its place along.
+        // The change needs no extra capacity only if the session is the sole user of both nicks.
         let key = nick::key_of(&address);
         if key != nick::key_of(&own.address)
             && (own.sessions.len() > 1 || self.occupants.contains_key(&key))
@@ -268,7 +274,7 @@ impl Room {
         Ok(())
     }
 
-    /// The session of an address goes on on another node. Nobody is told.
+    /// Moves a seat to the session that resumed it on another node. No presence is broadcast.
     pub(super) fn resume(&mut self, seat: &Seat) -> Outcome {
         let account = seat.jid.bare();
         let Some(occupant) = self

@@ -8,7 +8,8 @@ use crate::muc::store_away;
 use crate::muc::wire::{Direct, Outcome, Reply, Request};
 
 impl Room {
-    /// The two accounts archive it, and never the room. It overtakes nothing, and all sessions of the nick get it.
+    /// Delivers a private message to all sessions of the nick, in order with the room's other
+    /// stanzas. The two accounts archive it, but the room never does.
     pub(super) async fn private_message(
         &mut self,
         actor: &Actor,
@@ -18,7 +19,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         if stanza.type_ == Type::Groupchat {
             return Err(StanzaError::bad_request()
-                .with_text("a private message does not have the type groupchat"));
+                .with_text("a private message must not have the type groupchat"));
         }
         let sender = actor.inside()?;
         if self
@@ -76,7 +77,8 @@ impl Room {
                     text: error.text,
                     ..StanzaError::bad_request()
                 },
-                // Also where the room is gone: to a client `item-not-found` means that it is still in (XEP-0410 section 3.2).
+                // Also if the room no longer exists: a client interprets `item-not-found` as still
+                // being joined (XEP-0410 section 3.2).
                 false => error.with_type(ErrorType::Cancel),
             }
         })?;

@@ -1,4 +1,5 @@
-//! Registering with a room, which reserves a nick (section 7.10), and an admin's approval (section 9.9).
+//! Registration with a room, which reserves a nick (section 7.10), and its approval by an admin
+//! (section 9.9).
 
 use xmpp_core::forms::{self, Submitted, boolean_field, field, required, text_field, value};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};
@@ -12,9 +13,10 @@ pub const FORM_TYPE: &str = "http://jabber.org/protocol/muc#register";
 const NICK: &str = "muc#register_roomnick";
 /// Siskin's switch for push notifications from a room that the user is not in.
 const OFFLINE: &str = "{http://tigase.org/protocol/muc}offline";
-/// Applications that are remembered for clients whose approval names only the nick.
+/// Number of registration requests remembered, for clients whose approval contains only the nick.
 const APPLICANTS: usize = 64;
-/// Admins and owners who are sent an application while none is in the room.
+/// Maximum number of admins and owners that receive a registration request while none of them is in
+/// the room.
 const ASKED_ADMINS: usize = 8;
 
 impl Room {
@@ -25,7 +27,8 @@ impl Room {
         let nick = member.and_then(|member| member.nick.as_ref());
         // Siskin turns the switch off with `<remove/>`, so it is shown as on only where that keeps the membership.
         let is_on = member.is_some_and(|member| member.offline == Some(true));
-        // Siskin submits a form with the switch whenever it joins, which must not send an application to the admins.
+        // Siskin submits a form with the switch on every join, which must not send a registration
+        // request to the admins.
         let switch = self
             .registers_without_approval(actor)
             .then(|| boolean_field(OFFLINE, "Notify me of messages while I am offline", is_on));
@@ -42,7 +45,8 @@ impl Room {
         Ok(element("query").children(registered).child(form))
     }
 
-    /// Membership brings entry, voice and the lists; a domain's brings them to all its accounts.
+    /// Returns whether registration needs no approval. Membership grants entry, voice and access to
+    /// the lists, and a domain's membership grants them to all its accounts.
     fn registers_without_approval(&self, actor: &Actor) -> bool {
         let account = actor.jid.bare();
         let is_silenced =
@@ -112,7 +116,7 @@ impl Room {
             return Ok(());
         }
         let nick = form.require(NICK, |nick| Some(nick.to_owned()))?;
-        // The first who asked for the nick.
+        // The first user who requested the nick.
         let remembered = self
             .applicants
             .iter()
@@ -122,14 +126,15 @@ impl Room {
             .read("muc#jid", |jid| BareJid::parse(jid).ok())?
             .or(remembered);
         let account = account.ok_or_else(|| {
-            StanzaError::item_not_found().with_text("nobody has asked for that nick")
+            StanzaError::item_not_found().with_text("no registration request is pending for that nick")
         })?;
         self.reserve(actor, account, nick.clone(), None).await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);
         Ok(())
     }
 
-    /// Siskin unregisters to turn its switch off, which must not cost the user a private group or a rank.
+    /// Returns the account's entry after it unregisters. Siskin unregisters to turn its switch off,
+    /// which must not remove the user from a private group or revoke a higher affiliation.
     fn unregistered(&self, account: &BareJid) -> Member {
         match self
             .members
@@ -160,7 +165,7 @@ impl Room {
             &account,
             self.affiliation_of(&account).max(Affiliation::Member),
         );
-        // A form that comes back with the switch as it was shown changes nothing.
+        // Submitting the switch with the value that the form displayed changes nothing.
         let offline = offline
             .filter(|is_on| *is_on || known.offline.is_some())
             .or(known.offline);

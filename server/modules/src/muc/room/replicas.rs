@@ -1,4 +1,5 @@
-//! The nodes that have replicas of the room: their reports, their snapshots, and the entries that go to them.
+//! Tracks the nodes that have a replica of the room: receives their reports, and sends them
+//! snapshots and entries.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,9 +18,11 @@ use crate::muc::wire::{
     Direct, Entry, Item, Outcome, PeerMessage, Position, RoomState, ToOwner, ToReplica,
 };
 
-/// Nodes that were called are awaited for so long. The occupants of a later one are seen to go and to come back.
+/// How long the room waits for the reports of the nodes that it called. The occupants of a node
+/// that reports later appear to leave and rejoin.
 const REPORTS: Duration = Duration::from_millis(500);
-/// A node whose link takes nothing is detached when so much waits for it besides its snapshot.
+/// A node whose link is stalled is detached when this many bytes are queued for it in addition to
+/// its snapshot.
 const UNSENT_BYTES: usize = 8 << 20;
 /// Keeps an entry smaller than a slice, even with the longest JIDs.
 const RECIPIENTS_PER_ENTRY: usize = 64;
@@ -28,7 +31,8 @@ pub struct Home {
     pub link: Link<Entry>,
     stage: Stage,
     report: Report,
-    /// The room has known this node's sessions without a break: one that it lacks was put out.
+    /// Whether the room has tracked this node's sessions without interruption. If so, a reported
+    /// session that the room lacks was removed, and is not restored.
     is_known: bool,
     snapshot_bytes: usize,
 }
@@ -36,10 +40,10 @@ pub struct Home {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Reporting,
-    /// It waits for the claim.
+    /// The report is complete, and the replica is waiting for the room to be claimed.
     Reported,
     Synced,
-    /// It is told to attach anew. Its occupants stay in.
+    /// The replica was instructed to reattach. Its occupants stay in the room.
     Detached,
 }
 
@@ -81,7 +85,8 @@ impl Room {
         }
     }
 
-    /// False: it is over. This does not wait for the signal of a change, which may come after other nodes' reports.
+    /// Returns false if this task no longer owns the room. Checks the cluster directly, because the
+    /// change signal may arrive after other nodes' reports.
     pub(super) fn check_tenure(&mut self) -> bool {
         let (router, own) = (&self.router, self.router.node());
         if self.rooms.is_stopped()
@@ -145,13 +150,14 @@ impl Room {
                 }
                 Item::Request(request) => self.requests.push_back((origin, request)),
                 Item::Ping => home.link.push(Entry::Pong),
-                // A guest may have joined since, whom the replica will have when it attaches anew.
+                // A remote occupant may have joined in the meantime. The replica receives it when
+                // it reattaches.
                 Item::Idle => return self.remove_homes(|home| home.link.node == node),
             }
         }
     }
 
-    /// Their occupants go with them.
+    /// Detaches the matching replicas, and removes their occupants.
     fn remove_homes(&mut self, which: impl Fn(&Home) -> bool) {
         let gone: Vec<Home> = self.homes.extract_if(.., |home| which(home)).collect();
         for Home { link, .. } in gone {
@@ -180,7 +186,8 @@ impl Room {
             .for_each(|session| self.unseat(session, None, Note::with_code(333)));
     }
 
-    /// Has those of these nodes attach that have not, and waits for them. With `is_needed` also those without a replica.
+    /// Requests those of `nodes` that are not attached to attach, and waits for their reports. With
+    /// `is_needed`, nodes without a replica create one.
     pub(super) async fn call(&mut self, nodes: &[NodeId], is_needed: bool) {
         self.receive();
         let is_called =
@@ -223,7 +230,7 @@ impl Room {
         );
     }
 
-    /// The position of a follower that has all messages, and knows no occupant.
+    /// Returns the position of a follower that has received all messages but no presence.
     fn start(&self) -> Option<Position> {
         Some(Position {
             mark: self.log.newest(),
@@ -232,7 +239,8 @@ impl Room {
         })
     }
 
-    /// The claim is made: the room goes on from its replica that came furthest, and its guests from the one that is last.
+    /// Takes over the room after a successful claim. The log continues from the most advanced
+    /// replica, and remote occupants catch up from the least advanced one.
     pub(super) fn take_over(&mut self) {
         let (router, number) = (self.router.clone(), self.number());
         let reports = self
@@ -257,7 +265,8 @@ impl Room {
         }
         let start = reports
             .map(|(_, position)| position)
-            // A replica of an earlier epoch was away while another node served the guests.
+            // A replica with an earlier epoch was detached while another node served the remote
+            // occupants.
             .min_by_key(|position| (std::cmp::Reverse(position.state.fence.epoch), position.mark))
             .cloned()
             .or_else(|| self.start());
@@ -273,7 +282,7 @@ impl Room {
         self.admit();
     }
 
-    /// Takes the reports in, all of them before the first snapshot.
+    /// Applies all complete reports, and only then sends the snapshots.
     fn admit(&mut self) {
         let reported = self
             .homes
@@ -380,7 +389,7 @@ impl Room {
         self.homes.iter_mut().find(|home| home.link.node == node)
     }
 
-    /// The owner node serves the guests.
+    /// Returns the node that serves a seat. The owner node serves remote occupants.
     pub(super) fn home_of(&self, seat: &Seat) -> NodeId {
         seat.node().unwrap_or(self.router.node())
     }
@@ -407,7 +416,7 @@ impl Room {
         }
     }
 
-    /// To all sessions of an occupant.
+    /// Sends a stanza to all sessions of an occupant.
     pub(super) fn send_direct(&mut self, occupant: &Occupant, direct: &Direct) {
         let seats: Vec<_> = occupant
             .seats()
@@ -428,7 +437,8 @@ impl Room {
         });
     }
 
-    /// Unlike a notice, this also reaches a follower that is catching up, such as a phone that has hibernated for long.
+    /// Sends a stanza to every session in the room. Unlike a notice, it also reaches a follower
+    /// that is catching up, such as a phone that has been hibernating for a long time.
     pub(super) fn send_to_all(&mut self, stanza: &Stanza) {
         let seats = self
             .occupants
@@ -455,7 +465,7 @@ impl Room {
         }
     }
 
-    /// False: there is no such occupant.
+    /// Sends a stanza to the matching occupants. Returns false if there are none.
     pub(super) fn send_to_those(
         &mut self,
         which: impl Fn(&Occupant) -> bool,
@@ -479,7 +489,8 @@ impl Room {
         !chosen.is_empty()
     }
 
-    /// A request that has no answer when the tenure ends goes to the next owner node.
+    /// Sends the outcome of a request to its replica. A request that is unanswered when the tenure
+    /// ends is retried on the next owner node.
     pub(super) fn answer(&mut self, (node, token): Origin, outcome: Outcome) {
         if self.tenure != Tenure::Over
             && let Some(home) = self
@@ -490,7 +501,7 @@ impl Room {
         }
     }
 
-    /// False: a link has not taken all.
+    /// Flushes all links. Returns false if a link did not accept everything.
     pub(super) fn flush(&mut self) -> bool {
         for home in &mut self.homes {
             home.link.flush(|node, slice| {

@@ -1,4 +1,4 @@
-//! A message is taken back by its author (XEP-0424): a tombstone takes its place and its id.
+//! Message retraction by the author (XEP-0424). A tombstone with the same ID replaces the message.
 
 use std::sync::Arc;
 
@@ -49,18 +49,18 @@ impl Room {
             }
             _ => {
                 return Err(StanzaError::bad_request()
-                    .with_text("a message retracts one message, and only the room moderates"));
+                    .with_text("a retraction must name exactly one message and must not contain <moderated/>"));
             }
         };
         let original = match (self.find_message(retract).await?, retract.attribute("id")) {
-            // Some clients name their own id, as they do in a one-to-one chat.
+            // Some clients refer to the ID that they assigned, as in a one-to-one chat.
             (None, Some(id)) => self.find_own(&actor.jid.bare(), id).await?,
             (found, _) => found,
         };
         if let Some(original) = original {
             if original.sender.bare() != actor.jid.bare() {
                 return Err(
-                    StanzaError::forbidden().with_text("only its author retracts a message")
+                    StanzaError::forbidden().with_text("only the author may retract a message")
                 );
             }
             self.bury(original, retracted).await?;
@@ -68,7 +68,7 @@ impl Room {
         self.say(message).await
     }
 
-    /// The message whose stanza id is the element's `id`.
+    /// Returns the message whose stanza ID is the element's `id`.
     pub(super) async fn find_message(
         &self,
         naming: &Element,
@@ -116,7 +116,8 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
         for version in self.versions_of(message).await? {
-            // An author does not cover a moderator's tombstone, nor anybody a retraction.
+            // Never overwrite a retraction or a tombstone: an author must not replace a moderator's
+            // tombstone.
             if version.is_retraction {
                 continue;
             }

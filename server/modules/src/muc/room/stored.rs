@@ -1,4 +1,5 @@
-//! The room and the store: its claim, and its writes. A change is committed, then applied, then told, then answered.
+//! Claiming a room and writing its state to the store. A change is committed, then applied, then
+//! broadcast, then answered.
 
 use std::sync::Arc;
 
@@ -19,15 +20,15 @@ use crate::muc::occupant::Seat;
 use crate::muc::record::{Guest, Member, Record};
 use crate::muc::{busy, nick, store_away};
 
-/// Rooms of one claim.
+/// Maximum number of rooms claimed in one batch.
 const CLAIMED_AT_ONCE: usize = 1_024;
 
 type Claimed = Result<Option<ClaimedRoom>, StoreError>;
 
-/// Each address with its new entry; one without an affiliation or a hat is removed.
+/// JIDs with their new entries. An entry without an affiliation or a hat is removed.
 pub type MemberChanges = Vec<(BareJid, Member)>;
 
-/// Gathers the claims of many rooms: a node's death leaves thousands at once.
+/// Batches the claims of many rooms. After a node failure, thousands of rooms are claimed at once.
 pub struct Claims(mpsc::Sender<(BareJid, oneshot::Sender<Claimed>)>);
 
 impl Claims {
@@ -68,7 +69,8 @@ impl Claims {
 impl Room {
     pub(super) async fn claim(&mut self) -> Result<(), StoreError> {
         let claimed = self.rooms.claims.claim(&self.jid).await?;
-        // An account without a record is a user's, of a time when this domain was a served one.
+        // An account without a room record belongs to a user, from a time when this domain hosted
+        // user accounts.
         if let Some(claimed) = claimed.filter(|claimed| {
             claimed
                 .items
@@ -107,7 +109,7 @@ impl Room {
     pub(super) fn check_may_create(&self, creator: &BareJid) -> Result<(), StanzaError> {
         if self.config().modules.muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
             return Err(StanzaError::not_allowed()
-                .with_text("there is no such room, and you may not make one here"));
+                .with_text("the room does not exist, and you may not create rooms here"));
         }
         Ok(())
     }
@@ -117,13 +119,14 @@ impl Room {
         if !self.rooms.creations.lock().take(creator, most) {
             self.router.metrics.refused(Bound::RoomsPerDay);
             return Err(busy(&format!(
-                "an account makes at most {most} rooms in a day"
+                "an account may create at most {most} rooms per day"
             )));
         }
         Ok(())
     }
 
-    /// Also replaces a destroyed room. Only a request that passes all checks counts against its creator's daily limit.
+    /// Creates the room, replacing the tombstone of a destroyed one. Only a request that passes all
+    /// checks counts against its creator's daily limit.
     pub(super) async fn create(
         &mut self,
         record: Record,
@@ -134,7 +137,7 @@ impl Room {
         self.check_count(&members)?;
         if !self.jid.is_strict() {
             return Err(StanzaError::jid_malformed()
-                .with_text("the room's name has a character that is not allowed"));
+                .with_text("the room's name contains a character that is not allowed"));
         }
         let store = self.router.store.clone();
         let alike = BareJid::new(
@@ -145,7 +148,7 @@ impl Room {
             && store.account(&alike).await.map_err(store_away)?.is_some()
         {
             return Err(StanzaError::not_allowed()
-                .with_text(format!("the name looks like that of the room {alike}")));
+                .with_text(format!("the name is too similar to that of the room {alike}")));
         }
         creator.map_or(Ok(()), |creator| self.count_creation(creator))?;
         self.remove().await?;
@@ -160,7 +163,7 @@ impl Room {
                 let secrets = store.secrets(&self.jid).await.map_err(store_away)?;
                 return Err(
                     match secrets.is_some_and(|secrets| !secrets.by_hash.is_empty()) {
-                        true => StanzaError::not_allowed().with_text("an account has this address"),
+                        true => StanzaError::not_allowed().with_text("this JID belongs to a user account"),
                         false => self.refusal(conflict),
                     },
                 );
@@ -177,7 +180,7 @@ impl Room {
         Ok(())
     }
 
-    /// With its archive. Its occupants are the caller's to tell.
+    /// Deletes the room and its archive. The caller must notify the occupants.
     pub(super) async fn remove(&mut self) -> Result<(), StanzaError> {
         if self.fence.is_some() {
             let jid = self.jid.clone();
@@ -220,7 +223,7 @@ impl Room {
         Ok(())
     }
 
-    /// The entry of an address as it would be with this affiliation.
+    /// Returns the entry that a JID would have with this affiliation.
     pub(super) fn member_as(&self, jid: &BareJid, affiliation: Affiliation) -> Member {
         let known = self.members.get(jid);
         Member {
@@ -242,7 +245,8 @@ impl Room {
         }
     }
 
-    /// The next owner node has nobody to report guests. After a failure they are written later.
+    /// Stores the changed remote occupants, which no replica would report to the next owner node. A
+    /// failed write is retried later.
     pub(super) async fn store_guests(&mut self) {
         let item = |jid: &Jid| {
             let guest = self.occupant_of(jid).and_then(|occupant| {
@@ -283,8 +287,9 @@ impl Room {
             .map_err(|error| self.refusal(error))
     }
 
-    /// After a conflict or an in-doubt commit the store may know more of the room than this task does. The task ends
-    /// without an answer; the next one claims the room, which fences that commit, and gets the request again.
+    /// Converts a store error into a stanza error. After a conflict or an in-doubt commit, the
+    /// store may be ahead of this task, so the task exits without replying. The next task claims
+    /// the room, which fences that commit, and receives the request again.
     pub(super) fn refusal(&mut self, error: StoreError) -> StanzaError {
         if let StoreError::Conflict(_) | StoreError::InDoubt(_) = &error {
             tracing::info!(room = %self.jid, reason = error.reason(), "releasing a room: its stored state may have changed");
@@ -302,7 +307,7 @@ impl Room {
         if added > 0 && self.members.len() + added > most as usize {
             self.router.metrics.refused(Bound::Affiliations);
             return Err(StanzaError::not_acceptable()
-                .with_text(format!("a room has at most {most} affiliations")));
+                .with_text(format!("a room may have at most {most} affiliations")));
         }
         Ok(())
     }

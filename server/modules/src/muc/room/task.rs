@@ -1,9 +1,9 @@
-//! The life of a room's task.
+//! The lifecycle of a room's task.
 //!
 //! ```text
-//!  a replica attaches -> the other nodes are called -> the claim -> snapshots -> requests, one after the other
-//!                                                                                  |
-//!                        no replica is left, the owner node is another, or the fence is passed -> the end
+//!  a replica attaches -> call the other nodes -> claim -> send snapshots -> process requests
+//!                                                                                 |
+//!  exit <- no replica is left, the owner node has changed, or the task is fenced -'
 //! ```
 
 use std::sync::Arc;
@@ -20,9 +20,10 @@ use crate::muc::wire::{Entry, PeerMessage, Request};
 use crate::muc::{IDLE, RoomInbox, Rooms, is_light, store_away};
 
 const TIDY_EVERY: Duration = Duration::from_secs(30);
-/// The pause after a claim or a write of guests that failed, and between two postponed presences.
+/// Delay after a failed claim or a failed write of remote occupants, and between two postponed
+/// presences.
 const SOON: Duration = Duration::from_secs(1);
-/// The pause after a claim that failed while requests wait for it.
+/// Delay after a failed claim while requests are queued.
 const CLAIM_AGAIN: Duration = Duration::from_millis(200);
 const PRESENCE_WINDOW: Duration = Duration::from_secs(10);
 
@@ -65,7 +66,8 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
 }
 
 impl Room {
-    /// Each room that is awake carries this future: all but the wait is boxed.
+    /// Runs the room. Every loaded room holds this future in memory, so everything except the wait
+    /// is boxed.
     async fn run(mut self: Box<Self>) {
         self.router.metrics.rooms.rooms.add(1);
         let mut tidy_due = Instant::now() + TIDY_EVERY;
@@ -115,7 +117,8 @@ impl Room {
         }
     }
 
-    /// A node that hears no leader may be wrong about whose the room is: its requests wait.
+    /// Claims the room, and rejects the queued requests if the claim fails. A node without contact
+    /// with a leader may be wrong about the room's owner, so it leaves the requests queued.
     async fn claim_or_refuse(&mut self) {
         if !self.router.cluster.hears_leader() {
             return;
@@ -126,8 +129,9 @@ impl Room {
         if self.check_tenure()
             && let Err(error) = self.claim().await
         {
-            tracing::debug!(room = %self.jid, %error, "a room cannot be claimed now");
-            // A request that may have been carried out waits for the database, and so do those of its node that follow it.
+            tracing::debug!(room = %self.jid, %error, "failed to claim a room");
+            // A request that may have taken effect must wait for the database, and so must later
+            // requests from the same node.
             let mut waiting = Vec::new();
             for (origin, request) in std::mem::take(&mut self.requests) {
                 if request.may_have_taken_effect() && !waiting.contains(&origin) {
@@ -165,13 +169,14 @@ impl Room {
             let outcome = Box::pin(self.decide(&request)).await;
             self.answer(origin, outcome);
         }
-        // The next request may wait for the store.
+        // Flush first, because the next request may block on the store.
         if self.changed_guests.is_empty() {
             self.flush();
         }
     }
 
-    /// A client's retry must not share a commit with its original, which it could not find in the archive.
+    /// Returns whether the request may be a client's retry of an earlier one in the batch. The two
+    /// must not share a commit, because the original would not be found in the archive.
     fn may_repeat_earlier(&self, place: usize, request: &Request) -> bool {
         let is_of_other_session = |earlier: &Request| {
             earlier.from != request.from
@@ -200,7 +205,7 @@ impl Room {
             self.show_presence(&session, &presence);
         }
         self.store_guests().await;
-        // Either is tried again in the next round.
+        // If either write fails, the next round retries it.
         if self.is_abandoned() && self.emptied.elapsed() >= IDLE && !self.rooms.is_cut_off() {
             let _ = self.remove().await;
         } else if (1..now).contains(&self.record.locked_until) {
@@ -208,7 +213,7 @@ impl Room {
         }
     }
 
-    /// Is it to be removed, unless somebody comes back soon?
+    /// Returns whether the room should be deleted unless an occupant returns soon.
     pub(super) fn is_abandoned(&self) -> bool {
         match &self.record.destroyed {
             Some(destroyed) => destroyed.until < self.router.now(),

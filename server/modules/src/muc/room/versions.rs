@@ -1,4 +1,5 @@
-//! Versions of the affiliations (XEP-0463): a joiner is sent those that changed since it was there.
+//! Affiliation versioning (XEP-0463): a joining client receives the affiliations that changed since
+//! its last visit.
 
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, Type, ns};
 
@@ -6,7 +7,7 @@ use super::Room;
 use crate::muc::affiliation::Affiliation;
 use crate::muc::record::{Member, version_text};
 
-/// Items of one message.
+/// Maximum number of items per message.
 const ITEMS: usize = 500;
 
 impl Room {
@@ -17,8 +18,9 @@ impl Room {
             .attr("until", text(until))
     }
 
-    /// The messages for a joiner whose `<x/>` asks for them. After a removal they have the whole list, so that nobody learns
-    /// who was on it before.
+    /// Returns the affiliation messages for a joining client whose `<x/>` requests them. After a
+    /// removal they contain the full list instead of a delta, so that they do not reveal former
+    /// entries.
     pub(super) fn affiliations_since(&self, x: &Element, reader: Affiliation) -> Vec<Stanza> {
         let Some(asked) = x.find("mav", ns::MUC_VERSIONS) else {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! A visitor asks for voice (section 7.13), and a moderator grants it (section 8.6).
+//! Voice requests by visitors (section 7.13), and their approval by a moderator (section 8.6).
 
 use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
 use xmpp_core::{StanzaError, Type};
@@ -13,11 +13,11 @@ impl Room {
         let own = actor.inside()?;
         match form.boolean("muc#request_allow")? {
             Some(_) if !actor.is_moderator() => {
-                return Err(StanzaError::forbidden().with_text("only moderators grant voice"));
+                return Err(StanzaError::forbidden().with_text("only moderators may grant voice"));
             }
             Some(true) if !form.is_cancelled() => {
                 self.check_majority()?;
-                // The nick may be another's by now.
+                // Prefer the JID, because the nick may belong to another occupant by now.
                 let visitor = match form.parse::<String>("muc#jid")? {
                     Some(jid) => {
                         let missing = || {
