@@ -1,4 +1,4 @@
-//! A room's configuration, and its form (XEP-0045 section 16.5.3).
+//! Room configuration and its data form (XEP-0045 section 16.5.3).
 
 use meerkat_config::Muc;
 use serde::{Deserialize, Serialize};
@@ -10,11 +10,11 @@ use super::affiliation::Role;
 const FORM_TYPE: &str = "http://jabber.org/protocol/muc#roomconfig";
 const HISTORY: &str = "muc#maxhistoryfetch";
 const MAX_HISTORY: u32 = 100;
-/// Of a subject, a description, a reason.
+/// Maximum length of a subject, description or reason.
 pub const TEXT_BYTES: usize = 4_096;
 const NAME_BYTES: usize = 256;
 const URI_BYTES: usize = 4_096;
-/// The lowest role that may send private messages.
+/// The values of `allowpm`, each with the lowest role that may send private messages.
 const PRIVATE_MESSAGES: [(&str, Option<Role>); 4] = [
     ("anyone", Some(Role::Visitor)),
     ("participants", Some(Role::Participant)),
@@ -28,7 +28,8 @@ pub struct RoomConfig {
     pub name: String,
     pub description: String,
     pub language: String,
-    /// The `xmpp:` URI of an associated PubSub node, such as a Movim community. Empty: none.
+    /// The `xmpp:` URI of an associated PubSub node, such as a Movim community. Empty if there is
+    /// none.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub pubsub: String,
     pub persistent: bool,
@@ -37,10 +38,12 @@ pub struct RoomConfig {
     pub moderated: bool,
     pub non_anonymous: bool,
     pub archived: bool,
-    /// `enablelogging`, which only decides about status 170 and 171. `None`: it follows `archived`.
+    /// The `enablelogging` field, which only controls status codes 170 and 171. If `None`,
+    /// `archived` applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logged: Option<bool>,
-    /// Empty: none. Invitations and the owner's form have it as it is.
+    /// Empty if the room has no password. Stored in plain text, because invitations and the owner's
+    /// form include it.
     pub password: String,
     pub participants_change_subject: bool,
     pub members_invite: bool,
@@ -48,13 +51,14 @@ pub struct RoomConfig {
     pub private_messages: Option<Role>,
     pub max_occupants: Option<u32>,
     pub history: u32,
-    /// The roles whose presence others get.
+    /// The roles whose presence is broadcast to other occupants.
     pub broadcast: Vec<Role>,
-    /// The roles that may read the list of members, whatever their affiliation.
+    /// The roles that may read the member list, regardless of affiliation.
     pub member_list_readers: Vec<Role>,
 }
 
-/// The name of a field behind `muc#roomconfig_`, its label, and its place.
+/// A form field: its name without the `muc#roomconfig_` prefix, its label, and an accessor for its
+/// value.
 type Field<T> = (&'static str, &'static str, fn(&mut RoomConfig) -> &mut T);
 
 const TEXTS: [(Field<String>, usize); 4] = [
@@ -83,7 +87,7 @@ const SWITCHES: [Field<bool>; 8] = [
         "Keep the room when it is empty",
         |config| &mut config.persistent,
     ),
-    ("publicroom", "List the room", |config| &mut config.public),
+    ("publicroom", "List the room publicly", |config| &mut config.public),
     ("membersonly", "Admit members only", |config| {
         &mut config.members_only
     }),
@@ -94,7 +98,7 @@ const SWITCHES: [Field<bool>; 8] = [
     ),
     (
         "moderatedroom",
-        "Newcomers need to be given voice",
+        "Moderated: new occupants must be granted voice",
         |config| &mut config.moderated,
     ),
     (
@@ -107,7 +111,7 @@ const SWITCHES: [Field<bool>; 8] = [
     }),
     (
         "forwardmentions",
-        "Tell absent members when they are mentioned",
+        "Notify absent members when they are mentioned",
         |config| &mut config.forwards_mentions,
     ),
 ];
@@ -115,12 +119,12 @@ const SWITCHES: [Field<bool>; 8] = [
 const ROLES: [Field<Vec<Role>>; 2] = [
     (
         "presencebroadcast",
-        "Roles whose presence is shown",
+        "Roles whose presence is broadcast",
         |config| &mut config.broadcast,
     ),
     (
         "getmemberlist",
-        "Roles that may read the list of members, with their addresses",
+        "Roles that may read the member list, including real JIDs",
         |config| &mut config.member_list_readers,
     ),
 ];
@@ -186,7 +190,7 @@ impl RoomConfig {
             .children(switches)
             .child(boolean_field(
                 &var("passwordprotectedroom"),
-                "Ask for a password",
+                "Require a password",
                 !self.password.is_empty(),
             ))
             .child(
@@ -194,7 +198,7 @@ impl RoomConfig {
             )
             .child(list(
                 "whois",
-                "Real addresses are shown to",
+                "Real JIDs are visible to",
                 whois,
                 &["moderators", "anyone"],
             ))
@@ -204,16 +208,17 @@ impl RoomConfig {
                 private,
                 &PRIVATE_MESSAGES.map(|(word, _)| word),
             ))
-            .child(list("maxusers", "Occupants at most", &most, &sizes))
+            .child(list("maxusers", "Maximum number of occupants", &most, &sizes))
             .children(roles)
             .child(text_field(
                 HISTORY,
-                "Messages shown to whoever joins",
+                "Maximum number of history messages sent on join",
                 self.history,
             ))
     }
 
-    /// Fields that are absent stay as they are, and unknown ones are ignored (XEP-0004 sections 3.2 and 3.5).
+    /// Applies a submitted form. Omitted fields keep their value, and unknown fields are ignored
+    /// (XEP-0004 sections 3.2 and 3.5).
     pub fn changed_by(self, form: Submitted) -> Result<RoomConfig, StanzaError> {
         form.normalized()?;
         if form
@@ -221,7 +226,7 @@ impl RoomConfig {
             .is_some_and(|form_type| form_type != FORM_TYPE)
         {
             return Err(StanzaError::bad_request()
-                .with_text(format!("the form's FORM_TYPE is {FORM_TYPE}")));
+                .with_text(format!("the form's FORM_TYPE must be {FORM_TYPE}")));
         }
         let mut new = self.clone();
         for ((name, _, place), most) in TEXTS {
@@ -242,7 +247,8 @@ impl RoomConfig {
                 *place(&mut new) = is_set;
             }
         }
-        // Apps mean a public log on the web, and turn it off for every private group while they rely on the archive.
+        // Clients treat `enablelogging` as a public web log. They turn it off for every private
+        // group, but still rely on the archive.
         if let Some(is_set) = form
             .boolean(&var("enablelogging"))?
             .filter(|is_set| *is_set != self.is_logged())
@@ -261,7 +267,7 @@ impl RoomConfig {
             Some(true) if new.password.is_empty() => {
                 return Err(StanzaError::not_acceptable().with_text("the password is empty"));
             }
-            // A client that only fills in the password leaves the switch as it was.
+            // A client that only fills in the password submits `passwordprotectedroom` unchanged.
             Some(false) if !self.password.is_empty() => new.password.clear(),
             _ => {}
         }
@@ -321,7 +327,7 @@ pub fn within(what: &str, text: String, most: usize) -> Result<String, StanzaErr
     match text.len() <= most {
         true => Ok(text),
         false => {
-            Err(StanzaError::not_acceptable().with_text(format!("{what} has at most {most} bytes")))
+            Err(StanzaError::not_acceptable().with_text(format!("{what} must not exceed {most} bytes")))
         }
     }
 }

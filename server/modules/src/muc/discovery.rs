@@ -1,5 +1,5 @@
-//! The service `conference.DOMAIN` itself: discovery (XEP-0045 sections 6.2 and 6.3) and search (XEP-0433). It reads the
-//! store, and wakes no room.
+//! Requests to the `conference.DOMAIN` service itself: service discovery (XEP-0045 sections 6.2 and
+//! 6.3) and channel search (XEP-0433). They read the store directly and do not load any room.
 
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Identity, info};
@@ -16,10 +16,11 @@ use super::{archive_features, store_away};
 pub const STABLE_ID: &str = "http://jabber.org/protocol/muc#stable_id";
 const BY_ADDRESS: &str = "{urn:xmpp:channel-search:0:order}address";
 const PAGE: usize = 250;
-/// A search's items have descriptions.
+/// Smaller than `PAGE`, because search results include descriptions.
 const SEARCH_PAGE: usize = 50;
-/// Rooms that are read at a time, and for one request.
+/// Rooms read from the store per query.
 const CHUNK: usize = 1_000;
+/// Maximum number of rooms scanned for one request.
 const LOOKED_AT: usize = 20_000;
 
 pub async fn answer(
@@ -81,7 +82,8 @@ pub async fn answer(
     }
 }
 
-/// The items of a page, and its `<set/>` where one was asked for or there is more.
+/// Returns the items of a page, followed by a `<set/>` if the client requested paging or there are
+/// more results.
 async fn list(
     domain: &str,
     page: Page,
@@ -117,7 +119,8 @@ async fn list(
     let count = found.len();
     let (mut items, mut set) = page.cut(found);
     if !has_ended || page.after.is_some() {
-        // Neither the count nor the index is known. Without a match the client goes on from where reading stopped.
+        // Neither the count nor the index is known. If nothing matched, the client continues from
+        // where the scan stopped.
         let edge = |name| {
             set.find(name, ns::RSM)
                 .map(Element::content)
@@ -162,7 +165,7 @@ async fn search(
         return refuse(
             StanzaError::feature_not_implemented().with_type(ErrorType::Modify),
             "invalid-sort-key",
-            "rooms are sorted by address",
+            "rooms can only be sorted by address",
         );
     }
     let text = form.parse::<String>("q")?;
@@ -171,16 +174,16 @@ async fn search(
         .collect();
     let bad = StanzaError::bad_request();
     match (&text, form.boolean("all")?.unwrap_or(false)) {
-        (Some(_), true) => return refuse(bad, "conflicting-fields", "give q or all, not both"),
+        (Some(_), true) => return refuse(bad, "conflicting-fields", "specify either q or all, not both"),
         (None, false) => {
             return refuse(
                 bad.with_type(ErrorType::Cancel),
                 "no-search-conditions",
-                "give q or all",
+                "specify either q or all",
             );
         }
         (Some(_), false) if wanted.is_empty() => {
-            return refuse(bad, "invalid-search-terms", "q has no letter or digit");
+            return refuse(bad, "invalid-search-terms", "q must contain a letter or digit");
         }
         _ => {}
     }

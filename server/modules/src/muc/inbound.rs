@@ -1,4 +1,5 @@
-//! A stanza for a room, on the node where it came in: it becomes a request, and the outcome its answer.
+//! Handles a stanza for a room on the node that received it: converts the stanza into a request,
+//! and the outcome into a reply.
 
 use std::sync::Arc;
 
@@ -21,7 +22,7 @@ use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, busy, discovery, is_light, log};
 
-/// Each replica keeps an occupant's presence.
+/// Maximum size of an occupant's presence, which every replica keeps in memory.
 pub(super) const PRESENCE_BYTES: usize = 8 << 10;
 
 impl OnRooms for Rooms {
@@ -33,13 +34,14 @@ impl OnRooms for Rooms {
         match postcard::from_bytes::<(BareJid, _)>(message) {
             Ok((room, message)) => self.receive(from, &room, message, router),
             Err(error) => {
-                tracing::error!(node = from.0, %error, "a message about a room cannot be read")
+                tracing::error!(node = from.0, %error, "failed to decode a MUC peer message")
             }
         }
     }
 }
 
-/// A direct invitation (XEP-0249) does not pass through its room, which may still be locked.
+/// Notifies the room of a direct invitation (XEP-0249). The invitation does not pass through the
+/// room, which may still be locked.
 impl OnSent for Rooms {
     fn on_sent<'a>(
         &'a self,
@@ -122,7 +124,7 @@ impl Rooms {
         if routed.stanza.bytes() > most as usize {
             router.metrics.refused(Bound::MessageBytes);
             let error = StanzaError::policy_violation()
-                .with_text(format!("a message to a room has at most {most} bytes"));
+                .with_text(format!("a message to a room must not exceed {most} bytes"));
             return router.finish(routed, Some(error)).await;
         }
         while let Some(rate) = rate
@@ -132,7 +134,8 @@ impl Rooms {
             let next = self.messages.lock().ends;
             tokio::time::sleep_until(next).await;
         }
-        // Many of these may be under way, and share a commit. The server's own stanzas come from tasks that must not wait.
+        // Many of these may be in flight at once, and share a commit. The server's own stanzas come
+        // from tasks that must not block.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
             let request = Request::new(seat, Action::Stanza(routed.stanza.clone()), router);
             let request = Request {
@@ -168,11 +171,11 @@ impl Rooms {
                 .with_text(format!("the room's name is missing: join NAME@{room}/NICK")))
         } else if stanza.type_ == Type::None && stanza.bytes() > PRESENCE_BYTES {
             Err(StanzaError::policy_violation().with_text(format!(
-                "presence in a room has at most {PRESENCE_BYTES} bytes"
+                "presence in a room must not exceed {PRESENCE_BYTES} bytes"
             )))
         } else if is_join(stanza) && self.other_rooms_of(&seat, &room) >= most as usize {
             router.metrics.refused(Bound::RoomsPerSession);
-            Err(busy(&format!("a session is in at most {most} rooms")))
+            Err(busy(&format!("a session may join at most {most} rooms")))
         } else if matches!(routed.sender, Sender::Server) {
             return self.submit(
                 &room,
@@ -192,7 +195,7 @@ impl Rooms {
                 router.finish(routed, Some(error)).await;
                 return;
             }
-            // Clients know the answer to a join by its `<x/>` (XEP-0045 section 7.2.5).
+            // Clients recognize the reply to a join by its `<x/>` (XEP-0045 section 7.2.5).
             (Err(error), _) if stanza.type_ == Type::None => {
                 router.metrics.stanza_error(error.condition);
                 stanza
@@ -267,7 +270,8 @@ impl Rooms {
         }
     }
 
-    /// XEP-0410: a client joins anew upon any error but those that say "unknown".
+    /// Answers a self-ping (XEP-0410). A client rejoins on any error except those that leave its
+    /// state unknown, so temporary errors are mapped to `remote-server-timeout`.
     async fn ping(
         &self,
         stanza: &Stanza,
@@ -280,7 +284,7 @@ impl Rooms {
             .is_some_and(|replica| replica.state.lock().address_of(&seat) == stanza.to.as_ref());
         let outcome = match (is_own, self.is_cut_off()) {
             (true, false) => Ok(Reply::Done),
-            (true, true) => Err(busy("this node is cut off from the others")),
+            (true, true) => Err(busy("this node has lost contact with the cluster")),
             (false, _) => {
                 self.ask(room, seat, Action::Stanza(stanza.clone()), router)
                     .await
@@ -295,7 +299,8 @@ impl Rooms {
         })
     }
 
-    /// A stanza of the operator's, with the rights of an owner. `from` is shown where a sender is.
+    /// Sends a stanza to the room on behalf of the operator, with owner privileges. `from` appears
+    /// wherever the room reports a sender.
     pub async fn command(
         &self,
         room: &BareJid,
@@ -314,7 +319,7 @@ impl Rooms {
         )
     }
 
-    /// Makes a persistent room.
+    /// Creates a persistent room.
     pub async fn create(&self, room: &BareJid, owner: &BareJid, router: &Arc<Router>) -> IqResult {
         result(
             self.ask(room, Seat::new(owner.jid(), None), Action::Create, router)
@@ -327,7 +332,7 @@ fn is_join(presence: &Stanza) -> bool {
     presence.type_ == Type::None && presence.payload.has("x", ns::MUC)
 }
 
-/// A stanza in the name of a session counts as the session's.
+/// Returns the seat for a JID. A stanza sent on behalf of a session is attributed to that session.
 fn seat_at(jid: &Jid, router: &Router) -> Seat {
     Seat::new(
         jid.clone(),

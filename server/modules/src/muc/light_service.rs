@@ -1,4 +1,5 @@
-//! The service `muclight.DOMAIN` itself: an account's rooms, those that may not add it, and rooms that the server names.
+//! Requests to the `muclight.DOMAIN` service itself: listing an account's rooms, its MUC Light
+//! block list, and creating a room with a server-generated name.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,7 +24,7 @@ use super::{Rooms, archive_features, store_away};
 pub const LIGHT: &str = "urn:xmpp:muclight:0";
 pub const CREATE: &str = "urn:xmpp:muclight:0#create";
 const BLOCKING: &str = "urn:xmpp:muclight:0#blocking";
-/// An account's items `room JID` and `user JID`.
+/// The account collection that holds the block list. Its keys are `room JID` and `user JID`.
 const BLOCKED: &str = "muclight blocking";
 const BLOCKED_BYTES: u64 = 64 << 10;
 const PAGE: usize = 500;
@@ -46,7 +47,8 @@ impl Rooms {
         };
         match (query.ns(), routed.stanza.type_) {
             (ns::DISCO_INFO, Type::Get) => {
-                // Pidgin and Movim take every `conference/text` service for XEP-0045. MUC Light apps look for the feature.
+                // Pidgin and Movim assume that every `conference/text` service implements XEP-0045.
+                // MUC Light clients check the feature instead.
                 let identity = Identity {
                     category: "conference",
                     type_: "muclight",
@@ -101,7 +103,7 @@ impl Rooms {
     }
 }
 
-/// The answer to a XEP-0045 join, which names the service that the client should use.
+/// Returns the error for a XEP-0045 join, which names the service that the client should use.
 pub fn join_refusal(room: &BareJid, router: &Router) -> StanzaError {
     let service = room.domain();
     let muc = service
@@ -116,7 +118,7 @@ pub fn join_refusal(room: &BareJid, router: &Router) -> StanzaError {
     ))
 }
 
-/// False where the account has blocked the room, or the one who adds it.
+/// Returns false if the account has blocked the room or the user who is adding it.
 pub async fn may_be_added(
     account: &BareJid,
     room: &BareJid,
@@ -167,7 +169,8 @@ async fn own_rooms(
     Ok(Reply::Element(query.children(has_set.then_some(set))))
 }
 
-/// The whole request is checked first, so that a refused one changes nothing.
+/// Updates the block list. The whole request is validated first, so that a rejected request changes
+/// nothing.
 async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcome {
     let change = |item: &Element| {
         let key = format!(
@@ -182,7 +185,7 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
     };
     let changes: Option<BTreeMap<String, bool>> = query.elements().map(change).collect();
     let changes = changes.ok_or_else(|| {
-        StanzaError::bad_request().with_text("an item is a room or a user, to deny or to allow")
+        StanzaError::bad_request().with_text("each item must be a room or user with the action deny or allow")
     })?;
     let (denied, allowed): (Vec<_>, Vec<_>) =
         changes.iter().partition(|(_, is_denied)| **is_denied);
@@ -201,9 +204,9 @@ async fn block(owner: AccountNumber, query: &Element, router: &Router) -> Outcom
         .sum();
     if bytes as u64 > BLOCKED_BYTES {
         return Err(StanzaError::not_acceptable()
-            .with_text(format!("the block list has at most {BLOCKED_BYTES} bytes")));
+            .with_text(format!("the block list must not exceed {BLOCKED_BYTES} bytes")));
     }
-    // Removals come first, since they make room for the additions.
+    // Apply removals first, because they free up quota for the additions.
     let writes: Vec<Write> = allowed
         .into_iter()
         .chain(denied)

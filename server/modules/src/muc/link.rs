@@ -1,5 +1,6 @@
-//! The attachment of a replica to its room: numbered slices in both directions. Whatever goes wrong with one has the same
-//! cure: the replica attaches anew, reports, and is sent a snapshot.
+//! The attachment of a replica to its room: a stream of numbered slices in each direction. Every
+//! failure is recovered from in the same way: the replica reattaches, sends its report, and
+//! receives a snapshot.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,12 +13,13 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 const SLICE_BYTES: usize = 256 << 10;
-/// Messages that wait for a task. One more is dropped, which the next one's number shows.
+/// Maximum number of peer messages queued for a task. Further messages are dropped, which the
+/// receiver detects from the gap in slice numbers.
 const INBOX: usize = 8_192;
-/// The pause before a link that took nothing is tried again.
+/// Delay before sending is retried on a link that rejected a slice.
 pub const RETRY: Duration = Duration::from_millis(50);
 
-/// Names one attachment of a node's replica.
+/// Identifies one attachment of a node's replica.
 pub type Token = u64;
 
 #[derive(Serialize, Deserialize)]
@@ -35,7 +37,8 @@ pub trait Weighed {
 pub struct Link<T> {
     pub node: NodeId,
     pub token: Token,
-    /// Of this node and the other. Peer messages are lost only when one of them changes.
+    /// The boots of this node and of the peer. Peer messages can be lost only when one of them
+    /// changes.
     boots: [Option<Boot>; 2],
     sent: u64,
     received: u64,
@@ -56,12 +59,12 @@ impl<T: Weighed> Link<T> {
         }
     }
 
-    /// Have both nodes been up since it began?
+    /// Returns whether both nodes have been up since the link was created.
     pub fn is_unbroken(&self, router: &Router) -> bool {
         self.boots == boots(self.node, router)
     }
 
-    /// False: a slice before this one is missing.
+    /// Accepts the number of a received slice. Returns false if an earlier slice is missing.
     pub fn accept(&mut self, number: u64) -> bool {
         let is_next = self.received == number;
         self.received += u64::from(is_next);
@@ -77,7 +80,8 @@ impl<T: Weighed> Link<T> {
         (self.unsent, self.unsent_bytes) = (VecDeque::new(), 0);
     }
 
-    /// `send` gives back a slice that it cannot send now.
+    /// Sends the queued items in slices. `send` returns the slice if it cannot be sent yet, and its
+    /// items stay queued.
     pub fn flush(&mut self, mut send: impl FnMut(NodeId, Slice<T>) -> Option<Slice<T>>) {
         while !self.unsent.is_empty() {
             let (mut content, mut bytes) = (Vec::new(), 0);
@@ -120,7 +124,7 @@ fn boots(other: NodeId, router: &Router) -> [Option<Boot>; 2] {
     [router.node(), other].map(|node| boot_of(node, router))
 }
 
-/// The mail of a task. Unlike a channel it has no memory while it is empty.
+/// A task's message queue. Unlike a channel, it holds no allocation while empty.
 pub struct Inbox<T> {
     waiting: Mutex<Vec<T>>,
     has_cluster_changed: AtomicBool,
@@ -136,7 +140,7 @@ impl<T> Inbox<T> {
         }
     }
 
-    /// For senders that have a bound of their own.
+    /// Enqueues without checking the limit. For senders that enforce their own.
     pub fn push(&self, mail: T) {
         self.waiting.lock().push(mail);
         self.wake.notify_one();

@@ -1,8 +1,12 @@
-//! A room's messages: their order, the recent ones in memory, and their form in the archive.
+//! A room's messages: their order, the in-memory log of recent messages, and their archive format.
 //!
-//! A stored message is addressed to the room, and ends with its sender as XEP-0313 section 5.1.2 shows it and the request
-//! that it came of: `<x xmlns='…muc#user'><item affiliation='…' role='…' jid='JID'/></x>` and
-//! `<request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>`.
+//! A stored message is addressed to the room. Two elements are appended to it: the sender, as in
+//! XEP-0313 section 5.1.2, and the ID of the request that produced it.
+//!
+//! ```text
+//! <x xmlns='…muc#user'><item affiliation='…' role='…' jid='JID'/></x>
+//! <request xmlns='urn:meerkat:room' id='NODE-NUMBER'/>
+//! ```
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -20,18 +24,20 @@ use super::occupant;
 pub(super) const STORED: &str = "urn:meerkat:room";
 const LOG_MESSAGES: usize = 1_000;
 const LOG_BYTES: usize = 1 << 20;
-/// Longer than a request may be repeated.
+/// How long a message counts as recent. Exceeds the period in which a request can be retried.
 const RECENT: Millis = 30_000;
 
-/// A node's id, and a number that it gives once.
+/// A node ID and a number that is unique on that node.
 pub type RequestId = (u32, u64);
 
-/// The place of a message in its room's order. Ids cannot fork, whichever node owned the room (delivery: room-order).
+/// The position of a message in its room's order. IDs cannot diverge, regardless of which node
+/// owned the room (delivery: room-order).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Mark {
-    /// The newest saved message up to here.
+    /// The newest saved message at or before this position.
     pub saved: MessageId,
-    /// 0 for that one. For those behind it that were not saved, a time in microseconds that always rises.
+    /// 0 for the saved message itself. For unsaved messages after it, a strictly increasing time in
+    /// microseconds.
     pub unsaved: u64,
 }
 
@@ -39,14 +45,14 @@ pub struct Mark {
 pub struct Message {
     pub mark: Mark,
     pub request: RequestId,
-    /// The real address.
+    /// The sender's real JID.
     pub sender: Jid,
     pub time: Millis,
-    /// As occupants get it, without `to`.
+    /// The stanza as delivered to occupants, without `to`.
     pub stanza: Stanza,
 }
 
-/// All messages behind `floor`.
+/// The in-memory log, which holds every message after `floor`.
 #[derive(Default)]
 pub(super) struct Log {
     pub floor: Mark,
@@ -59,7 +65,8 @@ impl Mark {
         Mark { saved, unsaved: 0 }
     }
 
-    /// The number of which the message's stanza id is made. No store gives one with the highest bit.
+    /// Returns the number from which the message's stanza ID is derived. Unsaved messages have the
+    /// highest bit set, which IDs from the store never have.
     pub fn id(self) -> MessageId {
         if self.unsaved == 0 {
             self.saved
@@ -106,7 +113,7 @@ impl Message {
         }
     }
 
-    /// A message of the archive, as it was sent.
+    /// Restores an archived message to the form in which it was sent.
     pub fn read(saved: &Saved, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
         let sender = Jid::parse(
@@ -143,7 +150,8 @@ pub(super) fn delay(room: &BareJid, time: Millis) -> Element {
         .attr("stamp", date::format_utc(time))
 }
 
-/// Makes a stored message fit for a reader.
+/// Prepares a stored message for a client: removes `to`, internal elements and, unless
+/// `sees_real_jids`, the sender's real JID.
 pub(super) fn strip(stanza: &mut Stanza, sees_real_jids: bool) {
     stanza.to = None;
     stanza
@@ -193,7 +201,7 @@ impl Log {
         self.drop_while(|log, _| log.messages.len() > count as usize);
     }
 
-    /// Keeps the recent messages, and at least so many.
+    /// Drops messages older than `RECENT`, but keeps at least `count` messages.
     pub fn trim(&mut self, count: u32, now: Millis) {
         self.drop_while(|log, oldest| {
             log.messages.len() > count as usize && oldest.time + RECENT < now

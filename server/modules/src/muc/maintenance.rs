@@ -1,4 +1,4 @@
-//! What a node does for all its rooms: it watches the cluster, clears away, and stops.
+//! Operations on all rooms of a node: monitoring the cluster, cleanup and shutdown.
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
@@ -19,12 +19,12 @@ use super::wire::Action;
 use super::{IDLE, Rooms, is_light};
 
 const WATCH_EVERY: Duration = Duration::from_millis(100);
-/// Rooms may take so long to tell their occupants that the server stops.
+/// Time that rooms get to notify their occupants of a shutdown.
 const FAREWELL: Duration = Duration::from_secs(2);
-/// The limit of the search for rooms that have remote occupants and are not loaded.
+/// Timeout for finding the rooms that have remote occupants and are not loaded.
 const WAKE_WITHIN: Duration = Duration::from_secs(5);
 
-/// Tells every room and replica when a node comes, goes or drains.
+/// Notifies every room and replica when a node joins, leaves or starts draining.
 pub async fn watch_cluster(rooms: Weak<Rooms>, router: Weak<Router>) {
     let (mut known, mut leader_heard) = (None, Instant::now());
     while let Some((rooms, router)) = rooms.upgrade().zip(router.upgrade()) {
@@ -67,12 +67,13 @@ impl Rooms {
             .for_each(|replica| replica.inbox.signal_cluster_change());
     }
 
-    /// The last node stops: all occupants are told (XEP-0045 section 11.2).
+    /// Notifies all occupants that the last node is shutting down (XEP-0045 section 11.2).
     pub async fn shut_down(&self, router: &Arc<Router>) {
         self.shut_down_where(|_| true, router).await;
     }
 
-    /// The domains are no longer served. Returns whether this node had a room to notify.
+    /// Shuts down the rooms of domains that are no longer served. Returns whether this node had a
+    /// room to notify.
     pub async fn close_hosts(&self, hosts: &[String], router: &Arc<Router>) -> bool {
         let woken = timeout(WAKE_WITHIN, self.wake_rooms_with_guests(hosts, router)).await;
         if let Err(error) =
@@ -84,7 +85,8 @@ impl Rooms {
             .await
     }
 
-    /// Remote occupants stay in a room through a crash, after which it is not loaded until its next use.
+    /// Loads the rooms that have remote occupants. These occupants stay in a room across a crash,
+    /// after which the room is not loaded until its next use.
     async fn wake_rooms_with_guests(
         &self,
         hosts: &[String],
@@ -129,19 +131,21 @@ impl Rooms {
         !rooms.is_empty()
     }
 
-    /// The database may have lost commits. Every room ends, and is claimed and read again when its replicas attach.
+    /// Reloads all rooms because the database may have lost commits. Every room task exits, and the
+    /// room is claimed and read again when its replicas attach.
     pub fn reload(&self) {
         self.reloads.fetch_add(1, Ordering::Relaxed);
         self.signal_cluster_change();
     }
 
-    /// Ends all tasks.
+    /// Stops all room and replica tasks.
     pub fn stop(&self) {
         self.is_stopped.store(true, Ordering::Relaxed);
         self.signal_cluster_change();
     }
 
-    /// Takes an account's affiliations, nicks and hats away. Its bans stay.
+    /// Removes an account's affiliations, reserved nicks and hats from all rooms. Its bans are
+    /// kept.
     pub(super) async fn forget(
         &self,
         account: &BareJid,
@@ -159,14 +163,15 @@ impl Rooms {
             });
             if let Some(error) = join_all(asked).await.into_iter().find_map(Result::err) {
                 return Err(StoreError::Unavailable(format!(
-                    "{account} is still in a room: {}",
+                    "failed to remove {account} from a room: {}",
                     error.text.unwrap_or_default()
                 )));
             }
         }
     }
 
-    /// Wakes the temporary rooms that a stop or a crash has left, and destroyed ones whose time is over.
+    /// Loads the temporary rooms left behind by a shutdown or crash, and destroyed rooms whose
+    /// record has expired, so that they remove themselves.
     pub async fn sweep(&self, router: &Arc<Router>) -> Result<(), StoreError> {
         let config = self.config.load_full();
         let domains: Vec<String> = config

@@ -1,11 +1,12 @@
-//! Rooms: XEP-0045 and MUC Light (docs/development/design/rooms.md).
+//! Multi-User Chat (XEP-0045) and MUC Light (docs/development/design/rooms.md).
 //!
 //! ```text
-//!  entrance.rs -> replica/ --- requests ---> room/ on the owner node: decides, saves
+//!  inbound.rs --> replica/ --- requests ---> room/ on the owner node: decides, saves
 //!  mailboxes <--- replica/ <--- entries ----'
 //! ```
 //!
-//! A room has one task on its owner node, and a replica on each node that has a use for it. This file finds those tasks.
+//! A room has one task on its owner node, and a replica on each node that uses it. This file routes
+//! requests and peer messages to those tasks.
 
 pub mod affiliation;
 mod config;
@@ -49,22 +50,23 @@ use replica::{Event, ReplicaHandle, Waiter};
 use room::Claims;
 use wire::{Action, Outcome, PeerMessage, Request, ToOwner, ToReplica};
 
-/// A room that nobody is in is kept in memory for so long after its last use.
+/// How long an empty room stays in memory after its last use.
 const IDLE: Duration = Duration::from_secs(60);
-/// Rooms of which one node has replicas.
+/// Maximum number of replicas on one node.
 const REPLICAS: usize = 500_000;
-/// IQs that wait for the answers of occupants.
+/// Maximum number of relayed IQs that await an occupant's reply.
 const RELAYED_IQS: usize = 16_384;
 
 type RoomInbox = Inbox<(NodeId, ToOwner)>;
 
-/// The rooms of one node.
+/// The room tasks and replicas on one node.
 pub struct Rooms {
     this: Weak<Rooms>,
     config: Arc<ArcSwap<Config>>,
-    /// Of occupant ids (XEP-0421); all nodes share it.
+    /// The key for occupant IDs (XEP-0421), shared by all nodes.
     key: hmac::Key,
-    /// Mail is put under the lock of its map, so that none is left with a task that has ended.
+    /// Inboxes of the rooms that this node owns. Here and in `replicas`, messages are enqueued
+    /// while the map is locked, so that none is left with a task that has exited.
     owned: Mutex<HashMap<BareJid, Arc<RoomInbox>>>,
     replicas: Mutex<HashMap<BareJid, Arc<ReplicaHandle>>>,
     /// The rooms that each session follows.
@@ -74,16 +76,19 @@ pub struct Rooms {
     creations: Mutex<RateLimit>,
     messages: Mutex<RateLimit>,
     relays: Arc<Semaphore>,
-    /// Has `upkeep.rs` look at the cluster now.
+    /// Wakes the cluster watcher in `muc/maintenance.rs` immediately.
     cluster_changed: Arc<Notify>,
-    /// The node has heard no leader for so long that others may have its rooms.
+    /// Set when this node has had no contact with a leader for so long that other nodes may own its
+    /// rooms.
     is_cut_off: AtomicBool,
     is_stopped: AtomicBool,
-    /// Counts the times at which all rooms had to be read again.
+    /// Number of times that all rooms had to be reloaded from the store.
     reloads: AtomicU64,
 }
 
 impl Rooms {
+    /// Creates the MUC state of this node and starts its background tasks. `key` is the
+    /// cluster-wide secret for occupant IDs (XEP-0421).
     pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>, key: &[u8]) -> Arc<Rooms> {
         let rooms = Arc::new_cyclic(|this| Rooms {
             this: this.clone(),
@@ -110,7 +115,7 @@ impl Rooms {
     }
 
     fn shared(&self) -> Arc<Rooms> {
-        self.this.upgrade().expect("whoever calls has it")
+        self.this.upgrade().expect("the caller holds a strong reference")
     }
 
     fn is_cut_off(&self) -> bool {
@@ -125,13 +130,13 @@ impl Rooms {
         self.is_stopped.load(Ordering::Relaxed)
     }
 
-    /// Has the room decide. The waiter gets an outcome within twenty seconds.
+    /// Submits a request to the room. The waiter receives an outcome within twenty seconds.
     fn submit(&self, room: &BareJid, request: Request, waiter: Waiter, router: &Arc<Router>) {
         let mut replicas = self.replicas.lock();
         let refusal = match () {
-            _ if self.is_stopped() => "the server stops",
+            _ if self.is_stopped() => "the server is shutting down",
             _ if router.cluster.version() < WIRE_VERSION => {
-                "there are rooms once the server's upgrade is finished"
+                "rooms are unavailable until the server's upgrade is finished"
             }
             _ if replicas.len() >= REPLICAS && !replicas.contains_key(room) => {
                 "too many rooms are in use"
@@ -163,10 +168,10 @@ impl Rooms {
         );
         outcome
             .await
-            .unwrap_or_else(|_| Err(busy("the server stops")))
+            .unwrap_or_else(|_| Err(busy("the server is shutting down")))
     }
 
-    /// It is begun if it is not there.
+    /// Returns the room's replica on this node, and starts it if necessary.
     fn replica<'a>(
         &self,
         all: &'a mut HashMap<BareJid, Arc<ReplicaHandle>>,
@@ -180,7 +185,7 @@ impl Rooms {
             .or_insert_with(|| replica::spawn(self.shared(), router.clone(), room.clone()))
     }
 
-    /// Gives the message back if the node's link does not take it.
+    /// Sends a peer message. Returns the message if the link to the node does not accept it.
     fn send(
         &self,
         node: NodeId,
@@ -270,7 +275,8 @@ impl Rooms {
     }
 }
 
-/// Behind a cut a node speaks before it learns that it was declared down. It is heard once it is up again.
+/// Returns whether the node is up. After a network partition a node may send messages before it
+/// learns that it was declared down. They are not accepted until it is up again.
 fn is_up(node: NodeId, router: &Router) -> bool {
     router.cluster.nodes().contains(&node)
 }
@@ -279,7 +285,8 @@ fn is_light(room: &BareJid) -> bool {
     room.domain().split('.').next() == Some(MUC_LIGHT_LABEL)
 }
 
-/// Clients look for these at the service as well as at each room, and ejabberd and MongooseIM list them there.
+/// Returns the MAM features. Clients look for them on the service as well as on each room, and
+/// ejabberd and MongooseIM list them there.
 fn archive_features(has_archive: bool) -> &'static [&'static str] {
     if has_archive {
         &[ns::MAM, meerkat_services::archive::MAM_1, ns::MAM_EXTENDED]
@@ -288,11 +295,12 @@ fn archive_features(has_archive: bool) -> &'static [&'static str] {
     }
 }
 
-/// With a text, since a server's stream would stand still for a plain [`wait`].
+/// Returns a temporary error with a text. A plain [`wait`] error would stall an inbound
+/// server-to-server stream, which defers and retries the stanza.
 fn busy(why: &str) -> StanzaError {
     wait().with_text(why)
 }
 
 fn store_away<E>(_: E) -> StanzaError {
-    busy("the server's database cannot be used now")
+    busy("the server's database is temporarily unavailable")
 }

@@ -1,4 +1,5 @@
-//! Names that a reader could not tell apart count as one (XEP-0045 section 14.6, RFC 8266, UTS 39).
+//! Nick comparison and validation. Visually confusable nicks are treated as equal (XEP-0045
+//! section 14.6, RFC 8266, UTS 39).
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
@@ -7,7 +8,8 @@ use xmpp_core::{BareJid, Jid, StanzaError};
 
 const NICK_BYTES: usize = 128;
 
-/// The form in which names are compared. ASCII stays as it is, so that `user1` and `userl` are two.
+/// Returns the normalized form in which names are compared. ASCII characters are not mapped to
+/// look-alikes, so `user1` and `userl` remain distinct.
 pub fn key(name: &str) -> String {
     let mut folded = String::with_capacity(name.len());
     let name = conform_resource(name);
@@ -24,7 +26,8 @@ pub fn key(name: &str) -> String {
     folded.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// A Cyrillic `м` looks like no Latin letter, but its capital does.
+/// Returns the confusable skeleton of a letter. Both cases are checked: Cyrillic `м` resembles no
+/// Latin letter, but its capital does.
 fn look_of(letter: char) -> String {
     let [small, capital] = [letter.to_string(), letter.to_uppercase().to_string()]
         .map(|form| String::from_iter(skeleton(&form)));
@@ -36,27 +39,29 @@ fn look_of(letter: char) -> String {
     .to_ascii_lowercase()
 }
 
+/// Returns the comparison key of the nick in an occupant JID.
 pub fn key_of(address: &Jid) -> String {
     key(address.resource().unwrap_or_default())
 }
 
-/// The address of an occupant with this nick. Characters that PRECIS rejects are removed, since strict clients drop every
-/// stanza from an address that has one. The room reports the change with status 210 (XEP-0045 section 7.2.2).
+/// Returns the occupant JID for a nick. Characters that PRECIS rejects are removed, because strict
+/// clients drop every stanza from a JID that contains one. The room reports the change with status
+/// 210 (XEP-0045 section 7.2.2).
 pub fn address(room: &BareJid, nick: &str) -> Result<Jid, StanzaError> {
     if nick.len() > NICK_BYTES {
         return Err(StanzaError::not_acceptable()
-            .with_text(format!("a nick has at most {NICK_BYTES} bytes")));
+            .with_text(format!("a nick must not exceed {NICK_BYTES} bytes")));
     }
     let address = room
         .with_resource(&conform_resource(nick))
         .ok()
         .filter(|_| !key(nick).is_empty());
     address.ok_or_else(|| {
-        StanzaError::jid_malformed().with_text("a nick is needed, of characters that can be seen")
+        StanzaError::jid_malformed().with_text("a nick with at least one visible character is required")
     })
 }
 
-/// Default_Ignorable_Code_Point, and the blank of Braille.
+/// Returns true for a Default_Ignorable_Code_Point and for the blank Braille pattern.
 fn is_invisible(letter: char) -> bool {
     matches!(u32::from(letter),
         0xAD | 0x34F | 0x61C | 0x115F..=0x1160 | 0x17B4..=0x17B5 | 0x180B..=0x180F | 0x200B..=0x200F | 0x202A..=0x202E
@@ -68,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_look_alike_are_one() {
+    fn confusable_names_have_the_same_key() {
         for name in [
             "ROMEO",
             " romeo\u{a0}",

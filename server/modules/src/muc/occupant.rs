@@ -1,4 +1,4 @@
-//! An occupant with its sessions, and the presence that shows it.
+//! An occupant, its sessions, and the presence stanzas that represent it.
 
 use std::sync::{Arc, OnceLock};
 
@@ -14,54 +14,58 @@ use super::affiliation::{Affiliation, Role};
 /// The status code for a nick that the room has changed. Only the occupant itself receives it.
 const NICK_CHANGED: u16 = 210;
 
-/// A real address, and the session that has it: the late end of an old session never removes its successor.
+/// A real JID and the session bound to it. The session ID ensures that an old session that ends
+/// late never removes its successor.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seat {
     pub jid: Jid,
-    /// Node and number. A guest from another server or a component has none.
+    /// Node ID and session number. `None` for a remote occupant, from another server or a
+    /// component.
     session: Option<(u32, u64)>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Occupant {
-    /// `room@service/nick`.
+    /// The occupant JID, `room@service/nick`.
     pub address: Jid,
-    /// XEP-0421.
+    /// The occupant ID (XEP-0421).
     pub id: String,
     pub affiliation: Affiliation,
     pub role: Role,
-    /// Others are shown its presence.
+    /// Whether its presence is broadcast to other occupants.
     pub is_visible: bool,
-    /// Never empty. Each with its presence; the last is the newest, and is shown.
+    /// The sessions, each with its presence. Never empty. The last has the newest presence, which
+    /// is the one broadcast.
     pub sessions: SmallVec<[(Seat, Stanza); 1]>,
-    /// XEP-0317.
+    /// The `<hats/>` element (XEP-0317).
     pub hats: Option<Box<Element>>,
     #[serde(skip)]
     pub cache: Cache,
 }
 
-/// Made of an occupant when first needed. A clone is for a change, and has none of it.
+/// Values derived lazily from an occupant. A clone is empty, because an occupant is cloned in order
+/// to be modified.
 #[derive(Default)]
 pub struct Cache {
-    /// With whether it has the real address.
+    /// The presence for other occupants, and whether it includes the real JID.
     shown: Mutex<Option<(bool, Arc<Delivery>)>>,
     hash: OnceLock<u64>,
 }
 
-/// What one presence tells besides the occupant's state.
+/// Details that one presence carries in addition to the occupant's state.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Note {
-    /// Of the stanza that the occupant sent, for its own sessions.
+    /// The ID of the stanza that the occupant sent. Echoed only to its own sessions.
     pub id: Option<String>,
     pub codes: Vec<u16>,
     pub actor: Option<String>,
     pub reason: Option<String>,
     pub new_nick: Option<String>,
-    /// Another child of `<x/>`.
+    /// An additional child of `<x/>`.
     pub more: Option<Element>,
 }
 
-/// The reader of a presence.
+/// The recipient of a presence.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reader {
     Other { sees_real_jids: bool },
@@ -113,10 +117,10 @@ impl Note {
         }
     }
 
-    /// Answers an available presence, with status 210 unless the occupant got exactly the nick that it requested (XEP-0045
-    /// sections 7.2.2 and 7.6).
+    /// Returns the note for the reply to an available presence. It has status 210 unless the
+    /// occupant got exactly the requested nick (XEP-0045 sections 7.2.2 and 7.6).
     pub fn confirming(presence: &Stanza, address: &Jid) -> Note {
-        // The client's reader marks a nick that was changed when its JID was parsed.
+        // The c2s reader marks a nick that was changed when the JID was parsed.
         let is_changed = presence
             .to
             .as_ref()
@@ -150,7 +154,7 @@ impl Occupant {
         Element::new("occupant-id", ns::OCCUPANT_ID).attr("id", &self.id)
     }
 
-    /// Its presence for others.
+    /// Returns the presence that other occupants receive.
     pub fn shown(&self, sees_real_jids: bool) -> Arc<Delivery> {
         delivery(self.presence(
             Type::None,
@@ -172,7 +176,7 @@ impl Occupant {
         self.cache.shown.lock().take();
     }
 
-    /// The same on every node for the same presence.
+    /// Returns a hash of the occupant's presence. All nodes compute the same value.
     pub fn presence_hash(&self) -> u64 {
         *self.cache.hash.get_or_init(|| {
             let (seat, presence) = self.newest();
@@ -219,7 +223,8 @@ impl Occupant {
             .child(item)
             .children(codes.map(status))
             .children(note.more.clone());
-        // The status with which somebody came is not the one with which they are put out.
+        // The status text of an available presence must not be repeated when the occupant is
+        // removed.
         let mut stanza = if presence.type_ == type_ {
             presence.clone()
         } else {
@@ -237,7 +242,7 @@ impl Occupant {
     }
 }
 
-/// A stanza of a room that says nothing of when it came.
+/// Wraps a room's stanza in a shared delivery without a timestamp.
 pub fn delivery(stanza: Stanza) -> Arc<Delivery> {
     Arc::new(Delivery::shared(stanza, 0, Addressing::FullJid))
 }
@@ -263,7 +268,7 @@ pub fn has_status(presence: &Stanza, code: u16) -> bool {
         .is_some_and(|x| x.elements().any(is_code))
 }
 
-/// The end of an occupant of whom only the address is known.
+/// Returns the unavailable presence of an occupant of which only the occupant JID is known.
 pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).child(item(Affiliation::None, Role::None));
     Stanza::presence(Type::Unavailable)
@@ -271,7 +276,7 @@ pub fn absence(address: Jid, codes: &[u16]) -> Stanza {
         .with_child(&x.children(codes.iter().copied().map(status)))
 }
 
-/// XEP-0045 section 10.2.1.
+/// Returns the message that announces a configuration change (XEP-0045 section 10.2.1).
 pub fn status_message(room: &BareJid, codes: Vec<u16>) -> Stanza {
     let x = Element::new("x", ns::MUC_USER).children(codes.into_iter().map(status));
     Stanza::message(Type::Groupchat)
@@ -279,7 +284,8 @@ pub fn status_message(room: &BareJid, codes: Vec<u16>) -> Stanza {
         .with_child(&x)
 }
 
-/// XEP-0153 section 3.1. An empty hash means that there is no avatar.
+/// Returns the avatar update element (XEP-0153 section 3.1). An empty hash means that there is no
+/// avatar.
 pub fn avatar_update(hash: &str) -> Element {
     Element::new("x", ns::VCARD_UPDATE).child(Element::new("photo", ns::VCARD_UPDATE).text(hash))
 }
@@ -294,8 +300,9 @@ pub fn avatar_hash(presence: &Stanza) -> Option<String> {
     )
 }
 
-/// Puts a new hash into a presence, and returns whether that changed it. An empty `<photo/>` from the client is an opt-out
-/// and stays (XEP-0398 section 4). `was_cleared`: an empty one was set by the server.
+/// Sets the avatar hash in a presence, and returns whether the presence changed. An empty
+/// `<photo/>` from the client is an opt-out and is kept (XEP-0398 section 4). `was_cleared` means
+/// that the server set the empty one.
 pub fn replace_avatar(presence: &mut Stanza, hash: &str, was_cleared: bool) -> bool {
     let current = avatar_hash(presence);
     let has_opted_out = current.as_deref() == Some("") && !was_cleared;

@@ -1,4 +1,4 @@
-//! The values of a room's items in the store (`storage/rooms.rs`), as JSON.
+//! The JSON values of a room's items in the store (`server/storage/src/rooms.rs`).
 
 use std::collections::BTreeMap;
 
@@ -12,64 +12,80 @@ use xmpp_core::{BareJid, Jid, Stanza};
 use super::affiliation::{Affiliation, Role};
 use super::config::RoomConfig;
 
-/// Rooms of one account that are listed, in its inbox too.
+/// Maximum number of rooms listed for one account, including in its inbox.
 pub const ROOMS_PER_ACCOUNT: usize = 5_000;
 
+/// The stored state of a room, apart from its members, remote occupants, vCard and archive.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Record {
+    /// The XEP-0045 configuration.
     pub config: RoomConfig,
-    /// Counts changes of the configuration, the avatar and the hats.
+    /// Incremented on each change to the configuration, the avatar or the hats.
     pub configured: u64,
-    /// Counts changes of affiliations; in MUC Light, of the configuration too.
+    /// Incremented on each affiliation change and, in MUC Light, on each configuration change.
     pub version: u64,
-    /// The version of the last removal, before which no changes can be told (XEP-0463).
+    /// The version of the last removal from the affiliation lists. Changes since an earlier version
+    /// cannot be sent as a delta (XEP-0463).
     pub forgotten: u64,
+    /// The time at which a new room is unlocked automatically. 0 if the room is not locked.
     pub locked_until: Millis,
-    /// With its `<delay/>`.
+    /// The subject message, including its `<delay/>`.
     pub subject: Option<Stanza>,
+    /// The hex SHA-1 hashes of the photos in the room's vCard (XEP-0486).
     pub avatar_hashes: Vec<String>,
-    /// By URI.
+    /// The hats that the room defines, by URI.
     pub hats: BTreeMap<String, Hat>,
-    /// The configuration of a room of MUC Light.
+    /// The configuration of a MUC Light room.
     pub fields: BTreeMap<String, String>,
+    /// Set if the room was destroyed and this record is only its tombstone.
     pub destroyed: Option<Destroyed>,
 }
 
+/// A title that admins can assign to users (XEP-0317).
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Hat {
+    /// The text that clients display.
     pub title: String,
+    /// The hue of the hat's color, as a decimal number.
     pub hue: Option<String>,
 }
 
-/// Stands in the place of a destroyed room, so that bookmarks do not bring it back.
+/// The tombstone of a destroyed room, which keeps clients with a bookmark from re-creating it.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Destroyed {
+    /// The time at which the tombstone expires.
     pub until: Millis,
-    /// They may make it anew.
+    /// The former owners, who may re-create the room.
     pub owners: Vec<BareJid>,
+    /// The alternate venue (XEP-0045 section 10.9).
     pub alternate: Option<Jid>,
+    /// The reason that the owner gave.
     pub reason: Option<String>,
 }
 
-/// An address with an affiliation, or with hats.
+/// The room's entry for a JID that has an affiliation or hats.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Member {
+    /// `Affiliation::None` if the entry exists only for its hats.
     pub affiliation: Affiliation,
-    /// Reserved.
+    /// The reserved nick.
     pub nick: Option<String>,
+    /// The reason given for the affiliation, such as for a ban.
     pub reason: Option<String>,
+    /// The URIs of the assigned hats.
     pub hats: Vec<String>,
-    /// The room's version at the last change.
+    /// The room's version at the last change to this entry.
     pub changed: u64,
-    /// The room's newest message when this began: none up to there is unread.
+    /// The room's newest message when the membership began. No message up to this one counts as
+    /// unread.
     pub since: MessageId,
     /// The member's choice of push notifications while not in the room. Default: on in members-only rooms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
 }
 
-/// A session of another server in a room.
+/// A stored remote occupant: a session of another server that is in the room.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Guest {
     pub address: Jid,
@@ -77,7 +93,7 @@ pub(super) struct Guest {
     pub presence: Stanza,
 }
 
-/// A public room as lists and searches show it.
+/// A public room's entry in room lists and search results.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Listing {
@@ -104,7 +120,7 @@ impl Record {
         ]
     }
 
-    /// As clients get it. No other room of the same name has had it.
+    /// Returns the version as sent to clients. It is never reused by another room of the same name.
     pub(super) fn version_text(&self, room: AccountNumber) -> String {
         version_text(room, self.version)
     }
@@ -114,7 +130,7 @@ pub(super) fn version_text(room: AccountNumber, version: u64) -> String {
     format!("{}-{version}", room.0)
 }
 
-/// The rooms of which an account is a member, an admin or an owner.
+/// Returns the rooms in which an account is a member, admin or owner.
 pub async fn rooms_of(
     store: &dyn Store,
     account: &BareJid,
@@ -130,7 +146,7 @@ pub async fn rooms_of(
     Ok(rooms)
 }
 
-/// The rooms of a domain, one after the other.
+/// A cursor over the rooms of a domain, which reads them in pages.
 pub struct Records<'a> {
     store: &'a dyn Store,
     domain: &'a str,
@@ -139,6 +155,7 @@ pub struct Records<'a> {
 }
 
 impl<'a> Records<'a> {
+    /// Creates a cursor before the first room of `domain`.
     pub fn of(store: &'a dyn Store, domain: &'a str) -> Records<'a> {
         Records {
             store,
@@ -148,6 +165,7 @@ impl<'a> Records<'a> {
         }
     }
 
+    /// Returns the account number, JID and record of the next room, or `None` after the last.
     pub async fn next(&mut self) -> Result<Option<(AccountNumber, BareJid, Record)>, StoreError> {
         if self.page.len() == 0 {
             self.page = self

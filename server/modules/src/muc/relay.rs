@@ -1,4 +1,5 @@
-//! IQs to occupants, passed on so that neither side learns the other's real JID (XEP-0045 section 17.4).
+//! Relays IQs to occupants so that neither side learns the other's real JID (XEP-0045
+//! section 17.4).
 
 use std::sync::Arc;
 
@@ -10,7 +11,8 @@ use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 use super::{Rooms, busy};
 
 impl Rooms {
-    /// `from` is the requester's occupant JID, and `to` the real JID of the occupant that is asked.
+    /// Relays an IQ and its reply. `from` is the requester's occupant JID, and `to` is the real JID
+    /// of the target occupant.
     pub(super) async fn relay(
         &self,
         routed: RoutedStanza,
@@ -20,7 +22,7 @@ impl Rooms {
     ) {
         let Ok(permit) = self.relays.clone().try_acquire_owned() else {
             return router
-                .reply(&routed, Err(busy("too many requests wait for occupants")))
+                .reply(&routed, Err(busy("too many requests to occupants are pending")))
                 .await;
         };
         let is_pep = reads_pep(&routed.stanza);
@@ -50,8 +52,9 @@ impl Rooms {
     }
 }
 
-/// PEP items (XEP-0163) and the vCard4 (XEP-0292) belong to the account, not to its client. The request reaches the account
-/// from an occupant JID, which may read open nodes only.
+/// Returns whether the IQ requests PEP items (XEP-0163) or the vCard4 (XEP-0292), which belong to
+/// the account rather than its client. The request reaches the account from an occupant JID, which
+/// may read only open nodes.
 fn reads_pep(iq: &Stanza) -> bool {
     let asks_for_items = |pubsub: Element| pubsub.find("items", ns::PUBSUB).is_some();
     iq.type_ == Type::Get
@@ -75,8 +78,8 @@ fn result_of(answer: Stanza) -> IqResult {
     }
 }
 
-/// Removes the `publisher` of each item and the JID of a vCard, and withholds whatever still contains the account's JID,
-/// such as a post that names its author.
+/// Removes the `publisher` of each item and the JID in a vCard, and withholds anything that still
+/// contains the account's JID, such as a post that names its author.
 fn anonymized(answer: Element, account: &Jid) -> Result<Element, StanzaError> {
     let without_publisher = |item: &Element| {
         Element::new("item", ns::PUBSUB)
@@ -106,7 +109,8 @@ fn anonymized(answer: Element, account: &Jid) -> Result<Element, StanzaError> {
         .ok_or_else(StanzaError::service_unavailable)
 }
 
-/// A vCard loses only the properties that name the account, so that its photo and its nickname are still shown.
+/// Removes only the vCard properties that name the account, so that the photo and nickname are
+/// still returned.
 fn without_own_jid(payload: &Element, account: &Jid) -> Element {
     if ![ns::VCARD, ns::VCARD4].contains(&payload.ns()) {
         return payload.clone();
@@ -116,7 +120,8 @@ fn without_own_jid(payload: &Element, account: &Jid) -> Element {
     Element::new(payload.name(), payload.ns()).children(payload.elements().filter(is_kept).cloned())
 }
 
-/// Whether the JID occurs in the element in any case, also percent-encoded as in a URI (RFC 5122 section 2.2).
+/// Returns whether the JID occurs in the element, ignoring case, either literally or
+/// percent-encoded as in a URI (RFC 5122 section 2.2).
 fn reveals(element: &Element, account: &Jid) -> bool {
     let xml = element.to_xml();
     let is_in = |text: &str| text.to_lowercase().contains(account.as_str());

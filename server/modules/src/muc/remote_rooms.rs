@@ -1,5 +1,5 @@
-//! Local users in the rooms of other servers and of components. The server repeats a user's presence there when the
-//! avatar changes, because clients that rely on XEP-0398 do not.
+//! Tracks local users in rooms of other servers and components. The server resends a user's
+//! presence to those rooms when the avatar changes, because clients that rely on XEP-0398 do not.
 
 use std::sync::{Arc, Weak};
 
@@ -15,7 +15,7 @@ use super::inbound::PRESENCE_BYTES;
 use super::link::Weighed;
 use super::occupant::{avatar_hash, has_status, replace_avatar, without_forged};
 
-/// XEP-0045 section 7.2.2.
+/// The status code that marks self-presence (XEP-0045 section 7.2.2).
 const SELF_PRESENCE: u16 = 110;
 
 pub struct RemoteRooms {
@@ -26,7 +26,8 @@ pub struct RemoteRooms {
 struct Membership {
     /// The session's presence as the room last reflected it, addressed to the occupant JID.
     presence: Stanza,
-    /// Its empty `<photo/>` was set by the server, and therefore is not an opt-out by the client.
+    /// Whether the empty `<photo/>` was set by the server, and therefore is not an opt-out by the
+    /// client.
     was_cleared: bool,
 }
 
@@ -38,7 +39,8 @@ impl RemoteRooms {
         }
     }
 
-    /// Only the room's self-presence proves a join. Presence to a room that refused it could count as a new join.
+    /// Records a join or leave. Only the room's self-presence proves a join: presence resent to a
+    /// room that refused the user could count as a new join.
     pub fn record(&self, session: &Session, presence: &Stanza, most_rooms: usize) {
         let Some(address) = presence
             .from
@@ -48,7 +50,7 @@ impl RemoteRooms {
             return;
         };
         let room = address.bare();
-        // A room may assign another nick than the one to which the presence was directed.
+        // The room may assign a different nick from the one to which the presence was directed.
         let was_asked = || {
             session.has_directed(address)
                 || session

@@ -1,4 +1,4 @@
-//! The services `conference.DOMAIN` (XEP-0045) and `muclight.DOMAIN`. Their rooms are in `server/modules/src/muc`.
+//! Registers the `conference.DOMAIN` (XEP-0045) and `muclight.DOMAIN` services and their hooks.
 
 use std::sync::Arc;
 
@@ -17,7 +17,8 @@ impl Module for Muc {
         "muc"
     }
 
-    /// Also without a service: other nodes may have one, and a removed account is to leave the rooms of earlier days.
+    /// Installs the hooks even if both services are disabled: other nodes may have one enabled, and
+    /// a deleted account must be removed from existing rooms.
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.on_rooms(self.rooms.clone());
         host.on_account_removal(self.rooms.clone());

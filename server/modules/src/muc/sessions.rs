@@ -1,4 +1,4 @@
-//! A session's life, as the rooms see it that it follows.
+//! Session lifecycle hooks, which are forwarded to the rooms that the session follows.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use super::occupant::Seat;
 use super::replica::{Carried, Event, Replica};
 use super::{Rooms, is_light};
 
-/// A session takes so much about its rooms to its next node. It is put out of those that do not fit.
+/// Maximum size of the room state in a session transfer. The session is removed from the rooms that
+/// do not fit.
 const CARRIED_BYTES: usize = 2 << 20;
 
 /// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
@@ -99,7 +100,7 @@ impl Rooms {
         }
     }
 
-    /// How many rooms a session has joined besides this one.
+    /// Returns the number of rooms that a session has joined, excluding this one.
     pub(super) fn other_rooms_of(&self, seat: &Seat, room: &BareJid) -> usize {
         let all = self.followed.lock();
         let rooms = seat.session().and_then(|session| all.get(&session));
@@ -117,7 +118,7 @@ impl Rooms {
                 continue;
             };
             let mut replica = handle.state.lock();
-            // The session's arrival may still be in the inbox.
+            // The session's `Resume` event may still be in the inbox.
             replica.read(&handle.inbox);
             act(&mut replica);
             handle.inbox.wake.notify_one();

@@ -1,5 +1,6 @@
-//! What a room and its replicas say to each other. Between nodes it is written by postcard, which knows fields and variants
-//! by their places: any change here, or in a type that is named here, needs a new wire version (`cluster/src/wire.rs`).
+//! The protocol between a room and its replicas. Between nodes it is encoded with postcard, which
+//! identifies fields and variants by position. Any change here, or in a type used here, requires a
+//! new wire version (`cluster/src/wire.rs`).
 
 use std::sync::Arc;
 
@@ -21,38 +22,40 @@ pub enum PeerMessage {
 
 #[derive(Serialize, Deserialize)]
 pub enum ToOwner {
-    /// The first slice of a token attaches the replica.
+    /// The first slice with a new token attaches the replica.
     Slice(Slice<Item>),
-    /// The node has no replica: the answer to a call, or to a slice of this token.
+    /// The node has no replica. Sent in reply to a call, or to a slice with this token.
     Absent(Option<Token>),
 }
 
 #[derive(Serialize, Deserialize)]
 pub enum ToReplica {
-    /// The room asks the node's replica to attach. With `is_needed` a node without one makes one.
+    /// The room requests the node's replica to attach. With `is_needed`, a node without a replica
+    /// creates one.
     Call {
         is_needed: bool,
     },
     Slice(Slice<Entry>),
-    /// No room here knows the token.
+    /// No room on the sending node has an attachment with this token.
     Detached(Token),
 }
 
-/// From a replica: its report, and then requests.
+/// An item from a replica to the room: first the report, then requests.
 #[derive(Serialize, Deserialize)]
 pub enum Item {
     Seated(Seat, #[serde(with = "shared")] Arc<Occupant>),
     /// A recent message of a room without an archive.
     Message(#[serde(with = "shared")] Arc<Message>),
-    /// The end of the report: how far the replica has come, and the mark before its first recent message.
+    /// The end of the report: the replica's position, and the mark before its first recent message.
     Reported(Option<Position>, Mark),
     Request(Box<Request>),
     Ping,
-    /// It has no use for the room any more.
+    /// The replica no longer needs the room.
     Idle,
 }
 
-/// From the room: a snapshot that ends with `Synced`, and then all that happens, in one order for all replicas.
+/// An entry from the room to a replica: first a snapshot that ends with `Synced`, then every event,
+/// in the same order for all replicas.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Entry {
     State(#[serde(with = "shared")] Arc<RoomState>),
@@ -62,24 +65,25 @@ pub enum Entry {
         note: Option<Box<Note>>,
         joiner: Option<Box<Joiner>>,
     },
-    /// The sessions that it names are out, unless the note has their new nick.
+    /// The listed sessions have left the room, unless the note contains their new nick.
     Left {
         #[serde(with = "shared")]
         occupant: Arc<Occupant>,
         note: Box<Note>,
     },
     Message(#[serde(with = "shared")] Arc<Message>),
-    /// A tombstone for the message of the same mark.
+    /// A tombstone that replaces the message with the same mark.
     Retracted(#[serde(with = "shared")] Arc<Message>),
-    /// A stanza that nobody has to catch up on.
+    /// A stanza that is not replayed to followers that catch up.
     Notice(Audience, Box<Stanza>),
     Direct(Box<Direct>),
-    /// `floor` is the mark before the snapshot's first message. Followers that the replica is yet to make begin at `start`.
+    /// The end of the snapshot. `floor` is the mark before its first message. Followers that the
+    /// replica has yet to create begin at `start`.
     Synced {
         floor: Mark,
         start: Option<Box<Position>>,
     },
-    /// Of the replica's oldest request.
+    /// The outcome of the replica's oldest pending request.
     Decided(Box<Outcome>),
     Pong,
     Detached,
@@ -88,22 +92,22 @@ pub enum Entry {
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Audience {
     All,
-    /// Those who may read the lists of affiliations.
+    /// The occupants that may read the affiliation lists.
     ListReaders,
 }
 
-/// A stanza for some sessions; a bare address stands for all of a member of MUC Light.
+/// A stanza for specific sessions. A bare JID stands for all sessions of a MUC Light member.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Direct {
     pub to: Vec<Jid>,
     pub stanza: Stanza,
-    /// Its id with the recipient's account.
+    /// The message's ID in the recipient's account.
     pub saved: Option<MessageId>,
-    /// Of a private message, whose request may be decided twice.
+    /// Set for a private message, whose request may be processed twice.
     pub request: Option<RequestId>,
 }
 
-/// A session that begins to follow, and what it gets around the occupants' presence.
+/// A joining session, and the stanzas that it receives before and after the occupants' presence.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Joiner {
     pub seat: Seat,
@@ -112,24 +116,25 @@ pub struct Joiner {
     pub history: Vec<Stanza>,
 }
 
-/// As much of a room's record as its replicas need.
+/// The part of a room's record that replicas need.
 #[derive(Serialize, Deserialize)]
 pub struct RoomState {
     pub fence: Fence,
     pub is_non_anonymous: bool,
     pub is_archived: bool,
     pub history: u32,
-    /// Counts changes of the configuration.
+    /// Incremented on each configuration change.
     pub configured: u64,
-    /// As a joiner gets it.
+    /// The subject message that a joining session receives.
     pub subject: Stanza,
 }
 
-/// All that a follower has been given, in terms that hold on every node and under every owner node.
+/// A summary of everything delivered to a follower. It is valid on every node and across changes of
+/// the owner node.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Position {
     pub mark: Mark,
-    /// The addresses of the visible occupants in their order, each with a hash of its presence.
+    /// The sorted JIDs of the visible occupants, each with a hash of its presence.
     #[serde(with = "shared")]
     pub occupants: Arc<Vec<(Jid, u64)>>,
     #[serde(with = "shared")]
@@ -141,7 +146,8 @@ pub struct Request {
     pub id: RequestId,
     pub from: Seat,
     pub time: Millis,
-    /// It was sent before, by its replica or by its client, and may have been carried out.
+    /// Whether the request was sent before, by its replica or its client, and may have been
+    /// executed.
     pub is_repeated: bool,
     pub action: Action,
 }
@@ -149,21 +155,23 @@ pub struct Request {
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Action {
     Stanza(Stanza),
-    /// The operator's, with the rights of an owner. A presence is the server's own: it carries the requester's new avatar
-    /// hash, and is addressed to the room's bare JID, so that earlier releases ignore it. So is a message with a direct
-    /// invitation (XEP-0249), which the requester has sent to another user.
+    /// A stanza from the operator, with owner privileges.
+    ///
+    /// Two kinds come from the server itself. A presence carries the requester's new avatar hash,
+    /// and is addressed to the room's bare JID so that earlier releases ignore it. A message with a
+    /// direct invitation (XEP-0249) reports that the requester has invited another user.
     Command(Stanza),
-    /// The operator makes the room, with the requester as its owner.
+    /// The operator creates the room, with the requester as its owner.
     Create,
-    /// The session has come to this node from another.
+    /// The session was resumed on the requesting node after a transfer.
     Resume,
-    /// The session cannot be served any more.
+    /// The session can no longer be served.
     Drop,
     /// The requester's account is being removed.
     Forget,
-    /// Nothing: a room that is awake removes itself when its time is over.
+    /// Only loads the room. A loaded room deletes itself if it has expired.
     Wake,
-    /// The last node stops.
+    /// The last node is shutting down.
     Shutdown,
 }
 
@@ -173,14 +181,15 @@ pub type Outcome = Result<Reply, StanzaError>;
 pub enum Reply {
     Done,
     Element(Element),
-    /// Presence of a session that is not in the room, and is to be told so (XEP-0045 section 7.2.18).
+    /// The presence came from a session that is not in the room, which must be notified of that
+    /// (XEP-0045 section 7.2.18).
     NotIn,
-    /// The requester may read the archive, which its own node does for it.
+    /// The requester may read the archive. The requester's own node runs the query.
     Archive {
         room: AccountNumber,
         sees_real_jids: bool,
     },
-    /// The IQ is to be passed on with these addresses.
+    /// The IQ must be relayed with these JIDs.
     Relay {
         from: Jid,
         to: Jid,
@@ -200,8 +209,8 @@ impl Request {
         }
     }
 
-    /// Whether a temporary error could make its sender do the same twice (delivery: unanswered-commit). Presence and
-    /// queries are idempotent.
+    /// Returns whether a temporary error could cause the sender to repeat an action that was
+    /// already executed (delivery: unanswered-commit). Presence and queries are idempotent.
     pub fn may_have_taken_effect(&self) -> bool {
         let (Action::Stanza(stanza) | Action::Command(stanza)) = &self.action else {
             return false;
@@ -211,8 +220,9 @@ impl Request {
 }
 
 impl RoomState {
-    /// The status codes for a change from that state to this (XEP-0045 section 10.2.1). Replicas do not know the room's
-    /// `enablelogging`, so the caller passes its old and its new value.
+    /// Returns the status codes for a change from `before` to this state (XEP-0045 section 10.2.1).
+    /// Replicas do not have the room's `enablelogging` setting, so the caller passes its old and
+    /// new value.
     pub fn codes_since(&self, before: &RoomState, [was_logged, is_logged]: [bool; 2]) -> Vec<u16> {
         let changes = [
             (self.configured != before.configured, 104),
@@ -229,7 +239,7 @@ impl RoomState {
     }
 }
 
-/// About the bytes of anything besides the payloads in it.
+/// Approximate size of a stanza or entry without its payloads.
 const HEADER_BYTES: usize = 200;
 
 impl Weighed for Stanza {
@@ -302,7 +312,8 @@ impl Weighed for Entry {
     }
 }
 
-/// An `Arc` as its content: within a node a room and its replica share it.
+/// Serializes an `Arc` as its content. On the same node, a room and its replica share the
+/// allocation.
 pub mod shared {
     use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! The room's entries at a replica: each is given to the followers, and then changes the view.
+//! Applies the room's entries on a replica. Each entry is delivered to the followers, and then
+//! updates the view.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,9 +19,9 @@ use crate::muc::log::{Log, Mark, Message};
 use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
 use crate::muc::wire::{Action, Audience, Direct, Entry, Joiner, Position};
 
-/// Private messages that are remembered, so that a repeated request shows none twice.
+/// Number of private messages remembered, so that a retried request is not delivered twice.
 const PRIVATE_REMEMBERED: usize = 64;
-/// The replica of a room that does not exist is kept for so long.
+/// How long the replica of a nonexistent room is kept.
 const MISSING: Duration = Duration::from_secs(1);
 
 impl Replica {
@@ -38,7 +39,8 @@ impl Replica {
                 }
                 (entry, Some(snapshot)) => snapshot.push(entry),
                 (Entry::Message(first), _) => {
-                    // Messages that follow each other go into a mailbox together, and out in one write.
+                    // Consecutive messages enter a mailbox together, so that they are sent in one
+                    // write.
                     let mut run = vec![first];
                     while let Some(Entry::Message(next)) =
                         entries.next_if(|next| matches!(next, Entry::Message(_)))
@@ -104,7 +106,8 @@ impl Replica {
             OwnCopies::default(),
         );
         for (_, hook) in &self.router.modules().delivered {
-            // MUC Light has no occupants: the room notifies all devices that are not connected.
+            // MUC Light has no occupants, so the room itself notifies all devices that are not
+            // connected.
             let watched = self
                 .followers
                 .values()
@@ -229,7 +232,8 @@ impl Replica {
             .for_each(|joiner| self.welcome(&occupant, *joiner));
     }
 
-    /// XEP-0045 section 7.1: the others, oneself, the history, the subject.
+    /// Sends the join sequence of XEP-0045 section 7.1: presence of other occupants, self-presence,
+    /// history and subject.
     fn welcome(&mut self, own: &Arc<Occupant>, joiner: Joiner) {
         let sees_real_jids = self.view.shows_real_jids_to(own);
         let others = self
@@ -316,7 +320,8 @@ impl Replica {
         }
     }
 
-    /// Every follower falls behind at the old view, and catches up with the new one.
+    /// Replaces the view with a snapshot. Every follower opens a gap at the old view, and catches
+    /// up to the new one.
     fn apply_snapshot(&mut self, floor: Mark, start: Option<Position>) {
         let (before, mut seated) = (self.view.position(), HashMap::default());
         self.view = View::new(self.view.room.clone());
@@ -351,7 +356,7 @@ impl Replica {
         let epoch = |position: &Option<Position>| {
             position.as_ref().map(|position| position.state.fence.epoch)
         };
-        // Under a later epoch another node has served them since.
+        // A later epoch means that another node has served the remote occupants in the meantime.
         let keeps_guests = serves_guests && epoch(&start) <= epoch(&before);
         self.remove_followers(|follower| {
             follower.session.is_none() && !keeps_guests && !follower.is_out()
@@ -394,7 +399,8 @@ impl Replica {
             .is_some_and(|link| link.node == self.router.node())
     }
 
-    /// In MUC Light nobody joins: whoever is available when there is something to read follows from then on.
+    /// Adds the available sessions of MUC Light members as followers. MUC Light has no join, so a
+    /// session starts following when there is first something to deliver.
     fn seat_members(&mut self, start: Option<&Position>) {
         let members = std::mem::take(&mut self.members);
         members
@@ -422,7 +428,7 @@ impl Replica {
         seats
     }
 
-    /// Makes a follower unless there is one.
+    /// Adds a follower for the seat unless one exists.
     fn seat(&mut self, seat: &Seat, own: &Arc<Occupant>, start: Option<&Position>) {
         if self.address_of(seat).is_none()
             && let Some(follower) = self.add_follower(seat, own)
@@ -432,7 +438,8 @@ impl Replica {
         }
     }
 
-    /// It takes the place of an earlier one of its address. `None`: its session has ended.
+    /// Adds a follower, replacing any earlier one with the same JID. Returns `None` if the session
+    /// has ended.
     pub(super) fn add_follower(
         &mut self,
         seat: &Seat,
@@ -441,7 +448,8 @@ impl Replica {
         self.remove_follower(&seat.jid);
         let mut session = None;
         if let Some(id) = seat.session() {
-            // First, so that the session's end either finds the room or is seen here.
+            // Register first, so that a concurrent session end either finds the room or is detected
+            // below.
             self.rooms.set_followed(id, &self.view.room, true);
             session = self
                 .router
@@ -481,7 +489,7 @@ impl Replica {
         }
     }
 
-    /// Tells a follower that it is out for a technical reason (XEP-0045 section 11.1).
+    /// Notifies a follower that it was removed for a technical reason (XEP-0045 section 11.1).
     pub(super) fn put_out(&mut self, seat: &Seat) {
         if let Some(follower) = self
             .followers
@@ -493,7 +501,7 @@ impl Replica {
         }
     }
 
-    /// Tells the room too.
+    /// Removes a follower like `put_out`, and also notifies the room.
     pub(super) fn drop_follower(&mut self, seat: Seat) {
         self.put_out(&seat);
         self.request(seat, Action::Drop);

@@ -1,5 +1,6 @@
-//! Followers that are behind. One with a gap gets the state of the occupants rather than all that happened to them, and
-//! every message: from the log, or a page at a time from the archive. One that has missed too much is told that it is out.
+//! Catch-up for lagging followers. A follower with a gap receives the current state of the
+//! occupants rather than each change, and every missed message, from the log or page by page from
+//! the archive. A follower that has missed too much is removed from the room and notified.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,19 +21,19 @@ use super::{Event, Replica, ReplicaHandle};
 use crate::muc::log::{Mark, Message};
 use crate::muc::occupant::{Note, Occupant, Reader, absence, delivery, status_message};
 
-/// Followers that took nothing are tried again after a pause that doubles between these.
+/// Bounds of the exponential backoff for followers that accepted nothing.
 const SHORTEST_PAUSE: Duration = Duration::from_millis(2);
 const LONGEST_PAUSE: Duration = Duration::from_millis(500);
 const PAGE: usize = 64;
 const READ_AGAIN: Duration = Duration::from_secs(1);
-/// The news that a guest is out waits so long for its server.
+/// How long a remote occupant's removal notice stays queued while its server is unreachable.
 const GUEST_FAREWELL: Duration = Duration::from_secs(3_600);
-/// A message that is given later than this says when it came.
+/// A message delivered later than this gets a `<delay/>`.
 const DELAYED: Millis = 2_000;
 
 #[derive(Default)]
 pub struct CatchUp {
-    /// Some follower may have one.
+    /// Whether any follower may have a backlog.
     pub has_backlogs: bool,
     next: Option<Instant>,
     pause: Duration,
@@ -40,11 +41,11 @@ pub struct CatchUp {
     page: Option<Page>,
 }
 
-/// All archived messages behind `after`, up to `last`.
+/// All archived messages after `after`, up to and including `last`.
 pub struct Page {
     after: MessageId,
     last: MessageId,
-    /// `None`: more than `catch_up` messages are behind `after`.
+    /// `None` if more than `modules.muc.catch_up` messages follow `after`.
     messages: Option<Vec<Message>>,
 }
 
@@ -55,11 +56,13 @@ enum Filled {
     TooFarBehind,
 }
 
-/// After a break all followers have the same position: its changes are found once.
+/// Cached occupant changes since a position. After a link failure all followers share one position,
+/// so its changes are computed once.
 type KnownChanges = Option<(Arc<Vec<(Jid, u64)>>, Changes)>;
 
 impl Replica {
-    /// A follower may be able to take something now.
+    /// Schedules an immediate catch-up round, because a follower may be able to accept stanzas
+    /// again.
     pub fn hurry(&mut self) {
         (
             self.catch_up.has_backlogs,
@@ -73,7 +76,8 @@ impl Replica {
         self.hurry();
     }
 
-    /// Gives the time for the next round. Hibernating sessions need none: their return is an event.
+    /// Runs a catch-up round if one is due, and returns the time of the next. Hibernating sessions
+    /// need no polling, because their resumption triggers a round.
     pub(super) fn serve_backlogs(
         &mut self,
         handle: &Arc<ReplicaHandle>,
@@ -150,7 +154,7 @@ impl Replica {
         catch_up.next
     }
 
-    /// In a task of its own, so that live followers do not wait for the store.
+    /// Reads an archive page in a separate task, so that live followers do not wait for the store.
     fn read_page(&mut self, after: MessageId, handle: &Arc<ReplicaHandle>) {
         let Some(room) = self
             .view
@@ -228,7 +232,8 @@ fn fill(
     };
     let (mark, floor) = (gap.position.mark, view.log.floor);
     let late = |message: &Message| {
-        // A client takes its own echo with a date for history, and shows it a second time.
+        // A client treats a delayed reflection of its own message as history, and displays it
+        // twice.
         let is_dated = message.time + DELAYED < now && message.sender != session;
         let stanza = if is_dated {
             message.delayed(&view.room)
@@ -264,7 +269,8 @@ fn fill(
             (Mark::of(last), current.occupants, own);
         return Filled::Some;
     }
-    // In a room with an archive, what is missing between two saved messages asked not to be stored.
+    // In an archived room, the only messages missing between two saved ones were not meant to be
+    // stored.
     if mark < floor && !current.state.is_archived {
         return Filled::TooFarBehind;
     }
@@ -292,7 +298,8 @@ fn fill(
     Filled::Some
 }
 
-/// Those who went come first: another may have the nick by now.
+/// Returns the presence changes since the start of the gap. Departures come first, because another
+/// occupant may have taken the nick.
 fn presence_since(
     gap: &Gap,
     own: &Occupant,

@@ -1,10 +1,12 @@
-//! A reader of a room: a session of this node, or a guest. Nobody waits for it (delivery: room-followers).
+//! A follower: a local session or a remote occupant that receives a room's stanzas. A slow follower
+//! never blocks the room (delivery: room-followers).
 //!
 //! ```text
-//!        it takes no more             the queue has grown by QUEUE_BYTES
-//! Live -------------------> a queue ------------------------------------> a queue, and a gap behind it
-//!      <-------------------         <------------------------------------
-//!        the queue is empty           the queue is empty: what it missed becomes its queue (catch_up.rs)
+//!        recipient is full          queue has grown by QUEUE_BYTES
+//! Live -------------------> queue --------------------------------> queue, then a gap
+//!      <-------------------       <--------------------------------
+//!         queue is empty            queue is empty: refilled with
+//!                                   the missed stanzas (catch_up.rs)
 //! ```
 
 use std::collections::VecDeque;
@@ -22,14 +24,15 @@ use crate::muc::occupant::{Note, Occupant, Reader, Seat, delivery};
 use crate::muc::wire::{Position, shared};
 
 const QUEUE_BYTES: usize = 64 << 10;
-/// Stanzas for a follower alone cannot be caught up on. Beyond so many bytes of them it is put out.
+/// Limit on queued stanzas addressed to one follower, which catch-up cannot reconstruct. A follower
+/// that exceeds it is removed from the room.
 const DIRECT_BYTES: usize = 1 << 20;
-/// A route is given so many stanzas of one guest at a time.
+/// Maximum number of stanzas for one remote occupant that are handed to a route at a time.
 const GUEST_BURST: usize = 256;
 
 pub struct Follower {
     pub seat: Seat,
-    /// `None` for a guest.
+    /// `None` for a remote occupant.
     pub session: Option<Arc<Session>>,
     pub own: Arc<Occupant>,
     pub backlog: Option<Box<Backlog>>,
@@ -37,34 +40,36 @@ pub struct Follower {
 
 pub struct Backlog {
     pub queue: VecDeque<Arc<Delivery>>,
-    /// The bytes that have come, less those that have left.
+    /// Bytes enqueued minus bytes dequeued.
     growth: usize,
     pub gap: Option<Gap>,
-    /// Stanzas for it alone that came during the gap.
+    /// Stanzas addressed only to this follower that arrived during the gap.
     pub after_gap: Vec<Arc<Delivery>>,
     pub standing: Standing,
-    /// When it took something last.
+    /// When the follower last accepted a stanza.
     pub moved: Instant,
 }
 
-/// The beginning of what a follower has missed.
+/// The point from which a follower has missed stanzas.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Gap {
     pub position: Position,
     #[serde(with = "shared")]
     pub own: Arc<Occupant>,
-    /// It began with a break between the nodes: whoever is gone then did not choose to go.
+    /// Whether the gap began with a link failure between nodes. Occupants that are gone afterwards
+    /// did not leave voluntarily.
     pub is_of_break: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Standing {
     In,
-    /// It came from another node, whose replica may have been further than this one is.
+    /// The session was transferred from another node, whose replica may have been ahead of this
+    /// one.
     Resuming,
-    /// Its session's next node has its backlog.
+    /// The backlog was handed over to the session's new node.
     Carried,
-    /// Its queue ends with its last presence.
+    /// The follower has left the room. Its queue ends with its final presence.
     Out,
 }
 
@@ -103,7 +108,8 @@ impl Follower {
             .is_some_and(|session| session.ended().is_some())
     }
 
-    /// The room has its guests from the store.
+    /// Returns whether the replica's report includes this follower. Remote occupants are omitted,
+    /// because the room loads them from the store.
     pub fn is_reported(&self) -> bool {
         self.session.is_some() && !self.is_out() && !self.has_ended()
     }
@@ -114,7 +120,8 @@ impl Follower {
             .is_some_and(|session| session.control.is_hibernating())
     }
 
-    /// Gives it stanzas that it could catch up on. `view` is the room before them. True: it has a backlog.
+    /// Delivers stanzas that catch-up could reconstruct. `view` is the state of the room before
+    /// them. Returns whether the follower has a backlog.
     pub fn give(&mut self, deliveries: &[Arc<Delivery>], view: &View, router: &Router) -> bool {
         match &self.backlog {
             Some(backlog) if backlog.gap.is_some() || backlog.standing == Standing::Out => {}
@@ -137,7 +144,8 @@ impl Follower {
         );
     }
 
-    /// The follower as the *delivered* hooks see it. The next node answers for a session that has moved there.
+    /// Returns the follower as passed to the *delivered* hooks. After a session transfer, the new
+    /// node is responsible for the session.
     pub fn reader(&self) -> Option<RoomReader<'_>> {
         let session = self.session.as_ref()?;
         (!matches!(self.standing(), Standing::Out | Standing::Carried)).then(|| RoomReader {
@@ -169,7 +177,7 @@ impl Follower {
         })
     }
 
-    /// From here on it is given nothing that it can catch up on.
+    /// Opens a gap. Until it is closed, stanzas that catch-up can reconstruct are not queued.
     pub fn open_gap(&mut self, position: Option<Position>, is_of_break: bool) {
         if self.gap().is_none() && !self.is_out() {
             self.backlog().gap = position.map(|position| Gap {
@@ -180,7 +188,8 @@ impl Follower {
         }
     }
 
-    /// It gets what is queued for it, and then its end under the nick that it knows. MUC Light has no presence.
+    /// Queues the follower's final unavailable presence, under the nick that its client last saw.
+    /// MUC Light has no presence, so none is queued there.
     pub fn dismiss(&mut self, occupant: &Occupant, note: &Note, view: &View) {
         let address = self
             .gap()
@@ -197,7 +206,7 @@ impl Follower {
         backlog.standing = Standing::Out;
     }
 
-    /// Gives it as much of its queue as it takes. True: it took something.
+    /// Delivers as much of the queue as the follower accepts. Returns whether it accepted anything.
     pub fn drain(&mut self, router: &Router) -> bool {
         let Some(mut backlog) = self.backlog.take() else {
             return false;
@@ -217,7 +226,7 @@ impl Follower {
         taken > 0
     }
 
-    /// How many of the first it has taken.
+    /// Offers stanzas in order, and returns how many were accepted.
     fn offer(&self, deliveries: &[Arc<Delivery>], router: &Router) -> usize {
         let Some(session) = &self.session else {
             return self.offer_to_guest(deliveries, router);

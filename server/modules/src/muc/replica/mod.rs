@@ -1,5 +1,6 @@
-//! A room on a node that has a use for it. This file keeps it attached and brings requests to the room; `apply.rs` gives
-//! entries to the followers, and `catch_up.rs` serves those that are behind.
+//! The replica of a room on a node that uses the room. This file keeps the replica attached and
+//! forwards requests to the room. `apply.rs` delivers entries to the followers, and `catch_up.rs`
+//! serves lagging followers.
 
 mod apply;
 mod catch_up;
@@ -30,24 +31,25 @@ use follower::Follower;
 pub use transfer::Carried;
 use view::View;
 
-/// A request that is not decided within this time is refused.
+/// A request that is not decided within this time is rejected.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// A request that may have taken effect gets this much longer, which covers a commit's timeout and its lookup. Then its
-/// outcome is unknown (delivery: unanswered-commit).
+/// Additional time for a request that may have taken effect, which covers a commit's timeout and
+/// the lookup of its result. After that the outcome is unknown (delivery: unanswered-commit).
 const MORE_PATIENCE: Duration = Duration::from_secs(10);
-/// Requests that are with the room at one time. Others wait here, and so do their senders.
+/// Maximum number of requests in flight to the room. Further requests are queued here, which
+/// applies backpressure to their senders.
 const WINDOW: usize = 1_024;
 const WINDOW_BYTES: usize = 1 << 20;
-/// The room is asked this often whether it still knows the replica.
+/// Interval of the pings that check whether the replica is still attached.
 const PING_EVERY: Duration = Duration::from_secs(30);
 
 pub struct ReplicaHandle {
     pub inbox: Inbox<Event>,
-    /// Its task holds this while it works, and a session's hooks for a few lines.
+    /// Locked by the replica's task while it works, and briefly by session hooks.
     pub state: Mutex<Replica>,
 }
 
-#[allow(clippy::large_enum_variant, reason = "most are requests")]
+#[allow(clippy::large_enum_variant, reason = "most events are requests")]
 pub enum Event {
     Request(Request, Waiter),
     Owner(NodeId, ToReplica),
@@ -67,17 +69,19 @@ pub struct Replica {
     router: Arc<Router>,
     view: View,
     followers: HashMap<Jid, Follower>,
-    /// Of MUC Light, whose available sessions become followers when there is something to read.
+    /// The members of a MUC Light room. Their available sessions become followers when there is
+    /// something to deliver.
     members: HashMap<BareJid, Arc<Occupant>>,
-    /// The last private messages.
+    /// The request IDs of the most recent private messages.
     private: VecDeque<RequestId>,
     catch_up: CatchUp,
     link: Option<Link<Item>>,
-    /// The snapshot as far as it has come. `None` once it is applied.
+    /// The part of the snapshot received so far. `None` once it is applied.
     snapshot: Option<Vec<Entry>>,
-    /// The time to attach, to give an attempt up, or to ping.
+    /// When to attach, abandon the current attempt, or ping.
     link_due: Instant,
-    /// In their order, each with its deadline; the first `sent` are with the room.
+    /// Undecided requests in order, each with its deadline. The first `sent` are in flight to the
+    /// room.
     pending: VecDeque<(Request, Waiter, Instant)>,
     sent: usize,
     sent_bytes: usize,
@@ -147,7 +151,8 @@ impl Waiter {
 }
 
 impl Replica {
-    /// Does all that can be done now. Gives the time at which more is due; `None` when the replica has ended.
+    /// Does all work that is currently possible. Returns when more work is due, or `None` if the
+    /// replica has shut down.
     fn work(&mut self, handle: &Arc<ReplicaHandle>) -> Option<Instant> {
         self.read(&handle.inbox);
         let (now, router) = (Instant::now(), &self.router);
@@ -229,7 +234,7 @@ impl Replica {
             (Some(link), None) => {
                 link.push(if is_idle { Item::Idle } else { Item::Ping });
                 self.link_due = Instant::now() + PING_EVERY;
-                // Without an archive the log is all that a follower can catch up from.
+                // Without an archive, a follower can catch up only from the log.
                 if !self.catch_up.has_backlogs
                     || self
                         .view
@@ -243,7 +248,8 @@ impl Replica {
         }
     }
 
-    /// The report has all that the room would lack if it had just come to its node (delivery: room-survives).
+    /// Attaches to the owner node. The report contains all the state that the room would lack if it
+    /// had just moved to that node (delivery: room-survives).
     fn attach(&mut self) {
         let router = &self.router;
         let mut link = Link::new(
@@ -279,12 +285,13 @@ impl Replica {
             (Some(link), Some(Vec::new()), Instant::now() + PATIENCE);
     }
 
-    /// False: the link has not taken all.
+    /// Sends pending requests. Returns false if the link did not accept everything.
     fn send(&mut self) -> bool {
         let Some(link) = &mut self.link else {
             return true;
         };
-        // While the room recovers, new requests stay here: those can still be refused if it does not.
+        // Hold back new requests while the room recovers, so that they can still be rejected if
+        // recovery fails.
         let is_recovering = self.snapshot.is_some()
             && self
                 .pending
@@ -295,7 +302,7 @@ impl Replica {
             && let Some((request, waiter, _)) = self.pending.get_mut(self.sent)
             && (request.is_repeated || !is_recovering)
         {
-            // Its client's retry may have overtaken it.
+            // The client's retry may have overtaken this request.
             request.is_repeated |= waiter
                 .session()
                 .is_some_and(|session| self.router.is_superseded(session));
@@ -318,7 +325,7 @@ impl Replica {
         link.unsent_bytes == 0
     }
 
-    /// Ends the oldest request.
+    /// Completes the oldest pending request.
     fn decide(&mut self, outcome: Outcome) {
         let Some((request, waiter, _)) = self.pending.pop_front() else {
             return;
@@ -332,7 +339,7 @@ impl Replica {
         }
         match (&request.action, &outcome) {
             (Action::Resume, _) => self.finish_resume(&request.from, &outcome),
-            // A session can always leave: a new report lacks it.
+            // Leaving always succeeds: the report of the next attachment omits the session.
             (
                 Action::Stanza(Stanza {
                     type_: Type::Unavailable,
@@ -349,15 +356,17 @@ impl Replica {
         waiter.finish(outcome, &self.router);
     }
 
-    /// A new attachment makes the room forget the requests of the old one.
+    /// Fails the requests whose deadline has passed. Reattaching makes the room discard the
+    /// requests of the old attachment.
     fn refuse_overdue(&mut self, now: Instant) {
-        // A node that is cut off keeps nobody waiting for a room that it has not got.
+        // A partitioned node fails requests immediately if the replica is not in sync with its
+        // room.
         let is_hopeless = self.rooms.is_stopped()
             || (self.rooms.is_cut_off() && (self.link.is_none() || self.snapshot.is_some()));
         while let Some(((request, ..), deadline)) = self.pending.front().zip(self.next_deadline()) {
             let error = match request.may_have_taken_effect() {
                 true if deadline <= now || self.rooms.is_stopped() => in_doubt(),
-                false if deadline <= now || is_hopeless => busy("the room cannot be reached now"),
+                false if deadline <= now || is_hopeless => busy("the room is temporarily unreachable"),
                 _ => return,
             };
             if self.sent > 0 {
@@ -390,14 +399,14 @@ impl Replica {
             && (self.view.is_missing || self.used.elapsed() >= IDLE)
     }
 
-    /// False: more has come meanwhile.
+    /// Unregisters the replica. Returns false if new events have arrived in the meantime.
     fn end(&mut self, handle: &ReplicaHandle) -> bool {
         self.remove_followers(|_| true);
         let mut replicas = self.rooms.replicas.lock();
         handle.inbox.is_empty() && replicas.remove(&self.view.room).is_some()
     }
 
-    /// The session's address in the room.
+    /// Returns the session's occupant JID, if it is in the room.
     pub fn address_of(&self, seat: &Seat) -> Option<&Jid> {
         self.followers
             .get(&seat.jid)
@@ -412,7 +421,7 @@ impl Replica {
             .is_some_and(|state| state.is_non_anonymous)
     }
 
-    /// Asks the room to put a new avatar hash into the session's presence.
+    /// Requests that the room set a new avatar hash in the session's presence.
     pub fn change_avatar(&mut self, session: &Session, hash: &str) {
         let seat = Seat::of(session);
         if !self.view.is_light && self.address_of(&seat).is_some() {
@@ -423,7 +432,7 @@ impl Replica {
         }
     }
 
-    /// The session has become unavailable, or ends.
+    /// Leaves the room because the session has become unavailable or is ending.
     pub fn leave(&mut self, session: &Session, presence: &Stanza) {
         let seat = Seat::of(session);
         let Some(address) = self.address_of(&seat).cloned() else {
@@ -431,7 +440,7 @@ impl Replica {
         };
         match session.ended() {
             _ if is_light(&self.view.room) => self.forget(session),
-            // Its client will be back, and is to find a temporary room as it was.
+            // The client will reconnect, and should find a temporary room unchanged.
             Some(End::Shutdown) => self.request(seat, Action::Drop),
             _ => self.request(seat, Action::Stanza(presence.clone().with_to(address))),
         }

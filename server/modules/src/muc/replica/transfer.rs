@@ -1,4 +1,5 @@
-//! A follower whose session is resumed on another node (delivery: resume-whole). It takes its queue and its position along.
+//! Transfers a follower, with its queue and position, when its session is resumed on another node
+//! (delivery: resume-whole).
 
 use std::sync::Arc;
 
@@ -13,7 +14,7 @@ use super::follower::{Gap, Standing};
 use crate::muc::occupant::{Occupant, Seat};
 use crate::muc::wire::{Action, Outcome, Reply, shared};
 
-/// About what an occupant of a position takes.
+/// Approximate size of one occupant in a position.
 const OCCUPANT_BYTES: usize = 64;
 
 type Queued = (Stanza, Millis, Option<MessageId>);
@@ -23,7 +24,7 @@ pub struct Carried {
     #[serde(with = "shared")]
     pub own: Arc<Occupant>,
     queue: Vec<Queued>,
-    /// `None`: it is out, or its backlog did not fit.
+    /// `None` if the follower has left the room, or its backlog exceeded the size limit.
     gap: Option<Gap>,
     after_gap: Vec<Queued>,
     is_out: bool,
@@ -89,7 +90,7 @@ impl Replica {
             carried.after_gap.into_iter().map(unpack).collect(),
         );
         let seat = Seat::of(&session);
-        // The room learns of the new session in any case: only that one can leave it.
+        // Always inform the room of the new session, because only that session can leave the room.
         self.request(seat.clone(), Action::Resume);
         let Some(follower) = self.add_follower(&seat, &carried.own) else {
             return self.request(seat, Action::Drop);
@@ -107,7 +108,8 @@ impl Replica {
         self.hurry();
     }
 
-    /// The room's answer stands behind all that the session's former node had been sent.
+    /// Completes a resumption. The room's reply is ordered after everything that was sent to the
+    /// session's previous node.
     pub(super) fn finish_resume(&mut self, seat: &Seat, outcome: &Outcome) {
         let follower = self
             .followers
@@ -123,7 +125,8 @@ impl Replica {
         self.hurry();
     }
 
-    /// The session has ended, or goes on on another node: what came for it alone since it left is forwarded.
+    /// Removes the follower of a session that has ended or moved to another node. Stanzas addressed
+    /// only to it since the transfer are forwarded.
     pub fn forget(&mut self, session: &Session) {
         if self
             .followers

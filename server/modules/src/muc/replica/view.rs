@@ -1,4 +1,4 @@
-//! The room as a replica knows it.
+//! A replica's copy of the room state.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -13,23 +13,25 @@ use crate::muc::log::Log;
 use crate::muc::occupant::Occupant;
 use crate::muc::wire::{Position, RoomState};
 
-/// With fewer occupants, writing all their presences anew for each joiner costs little.
+/// Number of occupants from which presence is cached. In smaller rooms it is cheap to rebuild all
+/// presences for each join.
 const LARGE: usize = 128;
 
 pub struct View {
     pub room: BareJid,
     pub is_light: bool,
-    /// `None`: not known yet, or there is no such room.
+    /// `None` if the state has not been received yet, or the room does not exist.
     pub state: Option<Arc<RoomState>>,
-    /// The owner node has said that there is none.
+    /// Whether the owner node has reported that the room does not exist.
     pub is_missing: bool,
     pub log: Log,
     visible: BTreeMap<Jid, Arc<Occupant>>,
-    /// Shared by all who fall behind before the occupants change.
+    /// Presence hashes of the visible occupants. Shared by all followers that open a gap before the
+    /// occupants next change.
     hashes: OnceLock<Arc<Vec<(Jid, u64)>>>,
 }
 
-/// The way from the occupants of a position to those of now.
+/// The difference between the occupants at a position and the current occupants.
 #[derive(Default)]
 pub struct Changes {
     pub gone: Vec<Jid>,
@@ -51,7 +53,7 @@ impl View {
     }
 
     pub fn set_state(&mut self, state: Arc<RoomState>) {
-        // The room was destroyed, and another has its name.
+        // The room was destroyed, and a new room has the same name.
         if self
             .state
             .as_ref()
@@ -117,13 +119,14 @@ impl View {
             .is_some_and(|state| state.is_non_anonymous)
     }
 
-    /// XEP-0045 sections 7.2.3 and 7.2.4.
+    /// Returns whether an occupant may see real JIDs (XEP-0045 sections 7.2.3 and 7.2.4).
     pub fn shows_real_jids_to(&self, reader: &Occupant) -> bool {
         self.is_non_anonymous() || reader.role == Role::Moderator
     }
 
-    /// A cached presence nearly doubles an occupant's memory. So only large rooms cache, only the form that most readers
-    /// get, and only until the next `trim`.
+    /// Returns an occupant's presence for others. Caching it nearly doubles the occupant's memory
+    /// use, so it is cached only in large rooms, only in the form that most recipients get, and
+    /// only until the next `trim`.
     pub fn shown(&self, occupant: &Occupant, sees_real_jids: bool) -> Arc<Delivery> {
         match self.visible.len() >= LARGE && sees_real_jids == self.is_non_anonymous() {
             true => occupant.shown_cached(sees_real_jids),
@@ -131,7 +134,8 @@ impl View {
         }
     }
 
-    /// The others with their real addresses, for a reader that has become a moderator.
+    /// Returns the presence of the other occupants with their real JIDs, if `reader` has just
+    /// become a moderator.
     pub fn unveiled(&self, before: &Occupant, reader: &Occupant) -> Vec<Arc<Delivery>> {
         if self.shows_real_jids_to(before) || !self.shows_real_jids_to(reader) {
             return Vec::new();
@@ -155,7 +159,8 @@ impl View {
         )
     }
 
-    /// Without an archive the replicas have the history for the room's next owner node.
+    /// Frees old messages and caches. In a room without an archive, replicas keep the history for
+    /// the room's next owner node.
     pub fn trim(&mut self, now: Millis) {
         self.log.trim(
             self.state
