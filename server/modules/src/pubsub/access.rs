@@ -1,4 +1,4 @@
-//! The one place that says who may do what with a node (XEP-0060 sections 4.1 and 4.5).
+//! The access control rules for PubSub nodes (XEP-0060 sections 4.1 and 4.5).
 
 use meerkat_config::words;
 use xmpp_core::{Condition, StanzaError};
@@ -6,7 +6,7 @@ use xmpp_core::{Condition, StanzaError};
 use super::error;
 
 words! {
-    /// Section 4.1.
+    /// An entity's affiliation with a node (section 4.1).
     pub enum Affiliation {
         Owner = "owner",
         Publisher = "publisher",
@@ -18,7 +18,7 @@ words! {
 }
 
 words! {
-    /// Section 4.5. The last two are for the nodes of accounts.
+    /// A node's access model (section 4.5). The last two apply only to PEP nodes.
     pub enum AccessModel {
         Open = "open",
         Authorize = "authorize",
@@ -29,7 +29,7 @@ words! {
 }
 
 words! {
-    /// Those who may publish besides owners and publishers.
+    /// The entities that may publish in addition to owners and publishers.
     pub enum PublishModel {
         Publishers = "publishers",
         Subscribers = "subscribers",
@@ -37,7 +37,7 @@ words! {
     }
 }
 
-/// Somebody's standing with a node. Whoever is blocked by its account is an outcast.
+/// An entity's permissions on a node. An entity that the node's account has blocked is an outcast.
 #[derive(Debug, Clone, Copy)]
 pub struct Rights {
     pub access: AccessModel,
@@ -49,7 +49,7 @@ pub struct Rights {
 }
 
 impl Rights {
-    /// Items, events and metadata. The errors are those of section 6.5.9.
+    /// Checks read access to items, events and metadata. The errors are those of section 6.5.9.
     pub fn check_read(&self) -> Result<(), StanzaError> {
         let (passes, condition, specific) = match (self.affiliation, self.access) {
             (Affiliation::Outcast | Affiliation::PublishOnly, _) => {
@@ -85,7 +85,8 @@ impl Rights {
         self.check_read().is_ok()
     }
 
-    /// Whoever passes this and may not read needs an owner's approval.
+    /// Checks that the entity may request a subscription. If it passes this check but may not read,
+    /// it needs an owner's approval.
     pub fn check_subscribe(&self) -> Result<(), StanzaError> {
         Rights {
             is_subscribed: true,
@@ -94,7 +95,7 @@ impl Rights {
         .check_read()
     }
 
-    /// New items, and changes of one's own.
+    /// Returns whether the entity may publish new items and change its own.
     pub fn may_publish(&self) -> bool {
         match (self.affiliation, self.publish) {
             (Affiliation::Owner | Affiliation::Publisher | Affiliation::PublishOnly, _) => true,
@@ -104,7 +105,7 @@ impl Rights {
         }
     }
 
-    /// Replace and retract the items of others.
+    /// Returns whether the entity may replace and retract other publishers' items.
     pub fn may_moderate(&self) -> bool {
         matches!(
             self.affiliation,
@@ -117,9 +118,10 @@ impl Rights {
 mod tests {
     use super::*;
 
-    /// The letters of a cell: a stranger, a contact, a contact in an allowed group, a subscriber who is none of these.
+    /// Each cell lists the permitted entities: a stranger (x), a contact (c), a contact in an
+    /// allowed group (g), and a subscriber that is not a contact (s).
     #[test]
-    fn access_models_by_affiliations() {
+    fn permissions_follow_affiliation_and_access_model() {
         let table = "
             reads by      open  authorize  whitelist  presence  roster  publishes by publishers  subscribers  open
             owner         xcgs  xcgs       xcgs       xcgs      xcgs                 xcgs        xcgs         xcgs
@@ -130,7 +132,7 @@ mod tests {
             outcast       ----  ----       ----       ----      ----                 ----        ----         ----";
         for line in table.lines().skip(2) {
             let words: Vec<&str> = line.split_whitespace().collect();
-            let affiliation = words[0].parse().expect("an affiliation");
+            let affiliation = words[0].parse().expect("the row starts with an affiliation");
             let cell = |access, publish, may: fn(&Rights) -> bool| -> String {
                 let rights = |who| Rights {
                     access,

@@ -1,5 +1,6 @@
-//! The memory of a server. Nodes and subscribers are checked by their versions; last items are forgotten with each event of
-//! their account, since every server hears of all.
+//! The PubSub caches of one cluster node. Cached PubSub nodes and subscribers are validated by
+//! version. An account's last items are invalidated by each of its events, which every cluster node
+//! receives.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -18,28 +19,29 @@ use xmpp_core::{BareJid, Jid};
 use super::events::Notice;
 use super::node::{Node, SUBSCRIBED};
 
-/// Last items live no longer where other servers write, so that a lost event mends itself.
+/// Maximum age of cached last items if other cluster nodes can write, so that a lost event causes
+/// only temporary staleness.
 const LIFETIME: Duration = Duration::from_secs(60);
-/// Last items in one read for several accounts.
+/// Maximum number of last items in one read for several accounts.
 const ROWS: usize = 4_096;
-/// Events are counted apart for so many parts of all addresses.
+/// Number of hash buckets of JIDs for which invalidations are tracked separately.
 const PARTS: u64 = 4_096;
 
-/// By the names of their nodes.
+/// An account's last items, by node name.
 pub type LastItems = Arc<BTreeMap<String, LastItem>>;
 type Subscribers = Arc<[Jid]>;
 
 pub struct LastItem {
     pub node: Node,
     pub item: PubsubItem,
-    /// `None`: it is large, and is read for whoever asks for it.
+    /// `None` if the item is large, in which case it is read on demand.
     pub notice: Option<Notice>,
 }
 
 #[derive(Default)]
 pub struct Cache {
     nodes: Mutex<Weighed<(BareJid, String), Node, { 32 << 20 }>>,
-    /// By a node's number, with its `audience`.
+    /// Subscribers by node number, with the node's `audience` counter when they were read.
     subscribers: Mutex<Weighed<u64, (u64, Subscribers), { 64 << 20 }>>,
     last: Mutex<LastByAccount>,
 }
@@ -47,13 +49,14 @@ pub struct Cache {
 #[derive(Default)]
 struct LastByAccount {
     items: Weighed<BareJid, (LastItems, Instant), { 64 << 20 }>,
-    /// A read that began before an event is not kept behind it.
+    /// Counts invalidations, so that the result of a read that began before one is not cached after
+    /// it.
     events: u64,
     last_event: HashMap<u64, u64>,
     cleared: u64,
 }
 
-/// The least recently used go beyond so many bytes.
+/// An LRU cache whose total size is limited to `BYTES`.
 struct Weighed<K, V, const BYTES: usize> {
     entries: LruCache<K, (V, usize), RandomState>,
     bytes: usize,
@@ -72,7 +75,7 @@ impl Cache {
         );
     }
 
-    /// Those who are sent events.
+    /// Returns the subscribers that receive events.
     pub async fn subscribers(
         &self,
         node: &Node,
@@ -106,7 +109,7 @@ impl Cache {
         Ok(all)
     }
 
-    /// True: they are young enough to be sent.
+    /// Returns an account's cached last items, and whether they are fresh enough to be sent.
     pub fn last_items(&self, account: &BareJid, router: &Router) -> Option<(LastItems, bool)> {
         let (items, read) = self.last.lock().items.get(account)?;
         Some((
@@ -115,7 +118,8 @@ impl Cache {
         ))
     }
 
-    /// Of the first of these accounts, as many as one read holds, and at least one.
+    /// Reads the last items of a prefix of `accounts`: as many accounts as fit in one read, and at
+    /// least one.
     pub async fn read_last_items(
         &self,
         mut accounts: &[BareJid],

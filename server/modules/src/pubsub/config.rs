@@ -1,4 +1,5 @@
-//! A node's configuration (XEP-0060 section 16.4.4): its fields, their defaults by the node's name, and its form.
+//! Node configuration (XEP-0060 section 16.4.4): the fields, their defaults by node name, and the
+//! data form.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ pub const NEVER: &str = "never";
 pub const ON_PRESENCE: &str = "on_sub_and_presence";
 
 words! {
-    /// The names behind `pubsub#`.
+    /// A configuration field, named without the `pubsub#` prefix.
     pub enum Field {
         Title = "title",
         Description = "description",
@@ -46,7 +47,8 @@ words! {
     }
 }
 
-/// Registered fields that are not built, with the values that ask for nothing. An empty one always does.
+/// Registered fields that are not implemented, with the values that are accepted because they have
+/// no effect. An empty value is always accepted.
 const NOT_BUILT: [(&str, &[&str]); 12] = [
     ("node_type", &["leaf"]),
     ("collection", &[]),
@@ -59,7 +61,7 @@ const NOT_BUILT: [(&str, &[&str]); 12] = [
     ("publish_node_full", &["retract-oldest"]),
     ("purge_offline", &["0", "false"]),
     ("tempsub", &["0", "false"]),
-    // No event is kept for whoever is away.
+    // Events are never stored for offline subscribers.
     ("presence_based_delivery", &["0", "false", "1", "true"]),
 ];
 
@@ -68,41 +70,41 @@ enum Syntax {
     Texts,
     Jids,
     Boolean,
-    /// Above 0, or `max`.
+    /// A positive integer, or `max`.
     Number,
     Choice(&'static [&'static str]),
 }
 
-/// The values that differ from [`Field::about`], each in its one form, a line for each of several. Keys of a later release
-/// are kept.
+/// The values that differ from the defaults in [`Field::about`], in canonical form. A field with
+/// several values has one per line. Unknown keys from a later release are preserved.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NodeConfig {
     fields: BTreeMap<String, String>,
     pub creator: Option<String>,
     pub created: u64,
-    /// The node is deleted, and this URI is its successor's.
+    /// The redirect URI, if the node was deleted with a redirect.
     pub moved: Option<String>,
 }
 
 impl Field {
-    /// Syntax, default and label. Stored nodes rely on these defaults.
+    /// Returns the field's syntax, default and label. Stored nodes rely on these defaults.
     fn about(self) -> (Syntax, &'static str, &'static str) {
         use Syntax::*;
         match self {
             Field::Title => (Text, "", "Title"),
             Field::Description => (Text, "", "Description"),
-            Field::Type => (Text, "", "Kind of payloads"),
+            Field::Type => (Text, "", "Payload type"),
             Field::Language => (Text, "", "Language"),
-            Field::Contact => (Jids, "", "Whom to ask"),
+            Field::Contact => (Jids, "", "Contact JIDs"),
             Field::AccessModel => (Choice(AccessModel::WORDS), "presence", "Who may read"),
             Field::RosterGroups => (Texts, "", "Roster groups that may read"),
             Field::PublishModel => (Choice(PublishModel::WORDS), "publishers", "Who may publish"),
             Field::Subscribe => (Boolean, "1", "Allow subscriptions"),
-            Field::PersistItems => (Boolean, "1", "Keep items"),
-            Field::MaxItems => (Number, "1", "Most items"),
+            Field::PersistItems => (Boolean, "1", "Persist items"),
+            Field::MaxItems => (Number, "1", "Maximum number of items"),
             Field::ItemExpire => (Number, MAX, "Seconds until an item expires"),
-            Field::MaxPayloadSize => (Number, MAX, "Most bytes of a payload"),
+            Field::MaxPayloadSize => (Number, MAX, "Maximum payload size in bytes"),
             Field::SendLast => (
                 Choice(&[NEVER, "on_sub", ON_PRESENCE]),
                 ON_PRESENCE,
@@ -118,12 +120,12 @@ impl Field {
             Field::ItemReply => (
                 Choice(&["owner", "publisher", "none"]),
                 "owner",
-                "Whom an item names",
+                "Who is named as an item's publisher",
             ),
-            Field::NotifyConfig => (Boolean, "0", "Tell changes of the configuration"),
-            Field::NotifyDelete => (Boolean, "1", "Tell the node's deletion"),
-            Field::NotifyRetract => (Boolean, "0", "Tell retractions"),
-            Field::NotifySub => (Boolean, "0", "Tell owners of subscriptions"),
+            Field::NotifyConfig => (Boolean, "0", "Notify subscribers of configuration changes"),
+            Field::NotifyDelete => (Boolean, "1", "Notify subscribers when the node is deleted"),
+            Field::NotifyRetract => (Boolean, "0", "Notify subscribers when items are retracted"),
+            Field::NotifySub => (Boolean, "0", "Notify owners of subscription changes"),
         }
     }
 
@@ -165,8 +167,9 @@ impl Field {
 }
 
 impl NodeConfig {
-    /// Clients that name no options get what their protocol needs: nobody loses bookmarks to a node of one item, or shows
-    /// them to contacts.
+    /// Returns the default configuration for a node name. Clients that send no options get what
+    /// their protocol needs, so that bookmarks are neither lost in a single-item node nor exposed
+    /// to contacts.
     pub fn default_for(name: &str, is_personal: bool) -> NodeConfig {
         use Field::*;
         let open = (AccessModel, "open");
@@ -225,7 +228,7 @@ impl NodeConfig {
         self.text(field) == "1"
     }
 
-    /// `max` is the largest number.
+    /// Returns the value of a numeric field. `max` is returned as `u64::MAX`.
     pub fn number(&self, field: Field) -> u64 {
         self.text(field).parse().unwrap_or(u64::MAX)
     }
@@ -237,7 +240,8 @@ impl NodeConfig {
             .find(|field| self.text(*field) != other.text(*field))
     }
 
-    /// With the form inside this element over it. An unknown field is refused: it may have been meant to hide the node.
+    /// Applies the form inside `parent`. An unknown field is rejected, because it may have been
+    /// meant to restrict access to the node.
     pub fn with_form(
         mut self,
         parent: Option<&Element>,
@@ -267,7 +271,7 @@ impl NodeConfig {
                 let (_, taken) = NOT_BUILT
                     .iter()
                     .find(|(known, _)| *known == name)
-                    .ok_or_else(|| refusal("is no option of a node"))?;
+                    .ok_or_else(|| refusal("is not a node configuration option"))?;
                 match values
                     .iter()
                     .all(|value| value.is_empty() || taken.contains(&value.trim()))
@@ -285,21 +289,22 @@ impl NodeConfig {
                         .as_deref()
                         .is_none_or(|model| !access_models(is_personal).contains(&model)) =>
                 {
-                    let text = format!("{var} is one of {}", access_models(is_personal).join(", "));
+                    let text = format!("{var} must be one of {}", access_models(is_personal).join(", "));
                     return Err(
                         error(Condition::NotAcceptable, "unsupported-access-model").with_text(text)
                     );
                 }
                 (_, value) => self.with(
                     field,
-                    &value.ok_or_else(|| refusal("cannot have this value"))?,
+                    &value.ok_or_else(|| refusal("has an invalid value"))?,
                 ),
             };
         }
         Ok(self)
     }
 
-    /// `groups` are those of the account's roster. A node of the service has none.
+    /// Returns the owner's configuration form. `groups` are the account's roster groups, or `None`
+    /// for a node of the service.
     pub fn form(&self, groups: Option<&[String]>, limits: &Limits) -> Element {
         let fields = Field::ALL.iter().filter_map(|field| {
             let shown = self.field(*field);
@@ -308,7 +313,7 @@ impl NodeConfig {
                 (Field::AccessModel, _) => {
                     shown.children(access_models(groups.is_some()).iter().map(forms::option))
                 }
-                // The registry has no `max` for it.
+                // The registry does not define `max` for this field.
                 (Field::MaxPayloadSize, _) => forms::text_field(
                     "pubsub#max_payload_size",
                     field.about().2,
@@ -318,14 +323,14 @@ impl NodeConfig {
                 _ => shown,
             })
         });
-        // Smack sets no field that the form lacks.
+        // Smack cannot set a field that the form lacks.
         let leaf = forms::field("list-single", "pubsub#node_type", "Type")
             .child(forms::value("leaf"))
             .child(forms::option("leaf"));
         forms::form("form", FORM_TYPE).children(fields).child(leaf)
     }
 
-    /// For readers, who are not to learn the names of roster groups.
+    /// Returns the configuration form for readers, who must not learn the names of roster groups.
     pub fn public_form(&self) -> Element {
         let fields = Field::ALL
             .iter()

@@ -1,4 +1,4 @@
-//! The router's calls, and removals that no client asked for: of accounts, of domains, of expired items.
+//! Router hooks, and cleanup after deleted accounts, removed domains and expired items.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use super::events::{Owed, PeerMessage};
 use super::node::{Node, Nodes, affiliate, subscriber};
 use super::{Pubsub, Request};
 
-/// Expired items that go in one commit.
+/// Maximum number of expired items removed in one commit.
 const EXPIRED_AT_ONCE: u64 = 1_000;
 
 type Done = Result<(), StoreError>;
@@ -57,7 +57,8 @@ impl OnAccountRemoval for PubsubHooks {
 }
 
 impl Pubsub {
-    /// Its own nodes go with its row. Those of the service stay if they have another owner, and so do its bans.
+    /// Removes a deleted account from other PubSub nodes; its PEP nodes are deleted with its row.
+    /// Nodes of the service are kept if they have another owner. The account's bans are kept.
     async fn release(self: &Arc<Self>, jid: &BareJid, router: &Arc<Router>) -> Done {
         let (store, limits) = (&*router.store, self.limits());
         let Some(account) = store.account(jid).await? else {
@@ -122,7 +123,7 @@ impl Pubsub {
         Ok(())
     }
 
-    /// They have been hidden since they expired.
+    /// Deletes expired items, which have been hidden since they expired.
     pub async fn remove_expired(self: &Arc<Self>, now: Millis, router: &Arc<Router>) -> Done {
         let mut nodes = Nodes::of(&*router.store, NodeFilter::Expiring);
         while let Some(Node { at, .. }) = nodes.next().await? {
@@ -142,7 +143,7 @@ impl Pubsub {
                     expected_sequence: Some(node.counters.sequence),
                     ..node.change(&self.limits())
                 };
-                // A node that was published to meanwhile waits for the next day.
+                // A node that was published to in the meantime is left for the next daily run.
                 if change.retract.is_empty() || self.apply(&node, change, router).await.is_err() {
                     break;
                 }
@@ -166,7 +167,7 @@ impl Pubsub {
         );
         let failed = |_: StanzaError| {
             StoreError::Unavailable(format!(
-                "the node {} of {} cannot be changed now",
+                "failed to update the PubSub node {} of {}",
                 at.name, at.service
             ))
         };

@@ -1,7 +1,9 @@
-//! PubSub (XEP-0060) on every account (PEP, XEP-0163) and at `pubsub.DOMAIN`. A *node* is a PubSub node in this folder, and
-//! a machine of the cluster is a *server*. docs/development/design/pubsub.md follows one publish.
+//! Publish-Subscribe (XEP-0060), on every account (PEP, XEP-0163) and at `pubsub.DOMAIN`. In this
+//! directory, *node* alone means a PubSub node. A member of the cluster is a *cluster node*, or
+//! `server` in identifiers. docs/development/design/pubsub.md traces one publish request.
 //!
-//! `request` decides and commits, `events` tells, `views` shows nodes to clients that know older protocols.
+//! `request` validates and commits requests, `events` delivers notifications, and `views` exposes
+//! nodes to clients that use older protocols.
 
 mod access;
 mod cache;
@@ -27,11 +29,15 @@ use xmpp_core::{Condition, Element, StanzaError, ns};
 use crate::caps::cache::Capabilities;
 pub use request::{FEATURES, Request};
 
-/// Publishes are counted over so long: a client publishes its bookmarks all at once.
+/// Window of the publish rate limit. It is long because a client publishes all its bookmarks in one
+/// burst.
 const RATE_WINDOW: Duration = Duration::from_secs(25);
 
+/// The PubSub state of one cluster node, shared by PEP and the `pubsub.DOMAIN` service.
 pub struct Pubsub {
     config: Arc<ArcSwap<Config>>,
+    /// The entity capabilities (XEP-0115) of clients, which determine the nodes that they are
+    /// notified of.
     pub capabilities: Arc<Capabilities>,
     cache: cache::Cache,
     order: events::Order,
@@ -41,6 +47,7 @@ pub struct Pubsub {
 }
 
 impl Pubsub {
+    /// Creates the PubSub state, and starts the task that recovers missed events.
     pub fn start(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Arc<Pubsub> {
         let capabilities = Arc::new(Capabilities::new(
             config.load().modules.caps.cached_hashes as usize,
@@ -63,7 +70,8 @@ impl Pubsub {
         pubsub
     }
 
-    /// The database may have lost commits: cached nodes, and the events that were passed on for them, no longer hold.
+    /// Clears the cached nodes and the record of delivered events. Both are invalid if the database
+    /// may have lost commits.
     pub fn clear_caches(&self) {
         self.cache.clear();
         self.order.clear();
@@ -74,7 +82,7 @@ impl Pubsub {
     }
 }
 
-/// An error with one of the XEP's own conditions.
+/// Returns an error with a PubSub-specific condition.
 fn error(condition: Condition, specific: &str) -> StanzaError {
     StanzaError::new(condition).with_extra(Element::new(specific, ns::PUBSUB_ERRORS))
 }

@@ -1,4 +1,4 @@
-//! A node as it was read, and the reading of nodes and items.
+//! Snapshots of PubSub nodes, and reading nodes and items from the store.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,21 +16,24 @@ use super::config::{Field, NEVER, NodeConfig, ON_PRESENCE};
 
 const NODES_AT_ONCE: usize = 256;
 
-/// The states of a subscription. A paused one has the option `pubsub#deliver` off.
+/// Subscription states. A paused subscription has the `pubsub#deliver` option turned off.
 pub(super) const SUBSCRIBED: &str = "subscribed";
 pub(super) const PENDING: &str = "pending";
 pub(super) const PAUSED: &str = "paused";
 
+/// A snapshot of a PubSub node, without its items and subscriptions.
 #[derive(Clone)]
 pub struct Node {
+    /// The node's service, name and number. The number is 0 until the node is stored.
     pub at: NodeRef,
+    /// The node's counters when it was read.
     pub counters: NodeCounters,
     pub(super) config: Arc<NodeConfig>,
-    /// An account owns its nodes without being named here.
+    /// Explicit affiliations. An account owns its PEP nodes without an entry here.
     pub(super) affiliations: Arc<BTreeMap<BareJid, Affiliation>>,
 }
 
-/// All that a node's access model needs to know of anybody.
+/// The data needed to evaluate a node's access model for any entity.
 pub(super) struct Gate<'a> {
     node: &'a Node,
     owner: Option<&'a AccountInfo>,
@@ -38,16 +41,18 @@ pub(super) struct Gate<'a> {
     in_groups: HashSet<BareJid>,
 }
 
-/// The nodes that match, read in pages.
+/// A cursor over the nodes that match a filter, which reads them in pages.
 pub struct Nodes<'a> {
     store: &'a dyn Store,
     filter: NodeFilter<'a>,
+    /// The next page starts after this node. `None` starts at the beginning.
     pub after: Option<NodeRef>,
     page: std::vec::IntoIter<StoredNode>,
     is_last_page: bool,
 }
 
 impl Node {
+    /// Reads a node by service and name. The result may be a redirect; see [`Node::exists`].
     pub async fn find(
         store: &dyn Store,
         service: &BareJid,
@@ -84,14 +89,17 @@ impl Node {
         })
     }
 
+    /// Returns whether this is a PEP node, which belongs to an account.
     pub fn is_personal(&self) -> bool {
         !self.at.service.is_domain()
     }
 
+    /// Returns whether the node is stored and has not been deleted with a redirect.
     pub fn exists(&self) -> bool {
         self.at.number > 0 && self.config.moved.is_none()
     }
 
+    /// Returns a JID's affiliation. An account is the owner of its PEP nodes.
     pub fn affiliation_of(&self, jid: &BareJid) -> Affiliation {
         match *jid == self.at.service {
             true => Affiliation::Owner,
@@ -103,7 +111,8 @@ impl Node {
         }
     }
 
-    /// A localpart that PRECIS rejects is not normalised, so a ban covers its other spellings. It is never ASCII.
+    /// Returns whether another spelling of the JID is banned. A localpart that PRECIS rejects is
+    /// not normalised, so a ban also covers its other spellings. Such a localpart is never ASCII.
     fn bans_other_spelling_of(&self, jid: &BareJid) -> bool {
         !jid.as_str().is_ascii()
             && self.affiliations.iter().any(|(other, affiliation)| {
@@ -111,6 +120,7 @@ impl Node {
             })
     }
 
+    /// Returns all affiliations, including the implicit owner of a PEP node.
     pub fn all_affiliations(&self) -> impl Iterator<Item = (&BareJid, Affiliation)> {
         let own = self
             .is_personal()
@@ -122,20 +132,21 @@ impl Node {
         )
     }
 
+    /// Returns the JIDs of all owners.
     pub fn owners(&self) -> impl Iterator<Item = &BareJid> {
         self.all_affiliations()
             .filter(|(_, affiliation)| *affiliation == Affiliation::Owner)
             .map(|(jid, _)| jid)
     }
 
-    /// Each field of the configuration, by its name behind `pubsub#`.
+    /// Returns each configuration field's name, without the `pubsub#` prefix, and value.
     pub fn options(&self) -> impl Iterator<Item = (&'static str, &str)> {
         Field::ALL
             .iter()
             .map(|field| (field.as_str(), self.config.text(*field)))
     }
 
-    /// The rights of somebody of whom nothing is known.
+    /// Returns the rights of an entity with no affiliation, roster entry or subscription.
     pub(super) fn stranger(&self) -> Rights {
         Rights {
             access: self
@@ -183,7 +194,7 @@ impl Node {
         })
     }
 
-    /// The store is asked only where its answer matters.
+    /// Returns an entity's rights. Queries the store only if the result depends on it.
     pub(super) async fn rights_of(
         &self,
         jid: &Jid,
@@ -207,7 +218,8 @@ impl Node {
         Ok(rights)
     }
 
-    /// A node that keeps no items still has the last one to send (XEP-0060 section 6.5.5).
+    /// Returns how many items the node stores. A non-persistent node still stores the last item if
+    /// it must send it (XEP-0060 section 6.5.5).
     pub(super) fn max_items(&self) -> u64 {
         match self.config.is_set(Field::PersistItems) {
             true => self.config.number(Field::MaxItems),
@@ -215,7 +227,7 @@ impl Node {
         }
     }
 
-    /// A change that makes the node if it is new, and does nothing else yet.
+    /// Returns an empty change, which only creates the node if it is new.
     pub(super) fn change(&self, limits: &Limits) -> NodeChange {
         let mut change = NodeChange::of(
             self.at.clone(),
@@ -243,14 +255,14 @@ impl Node {
     fn stored_config(&self) -> StoredConfig {
         StoredConfig {
             json: serde_json::to_string(&*self.config).unwrap_or_default(),
-            // Presence has the avatar's hash from the last items.
+            // The avatar hash in presence is taken from the last items.
             sends_last: self.config.text(Field::SendLast) == ON_PRESENCE
                 || self.at.name == ns::AVATAR_METADATA,
             expires: self.config.number(Field::ItemExpire) < u64::MAX,
         }
     }
 
-    /// Those that have not expired.
+    /// Returns a filter for the items that have not expired.
     pub fn items(&self, now: Millis) -> ItemFilter<'static> {
         let since = now.saturating_sub(self.config.number(Field::ItemExpire).saturating_mul(1_000));
         ItemFilter {
@@ -275,7 +287,8 @@ impl Node {
             .pop())
     }
 
-    /// As many as fit into so many bytes, and at least one. True: some were left out for that.
+    /// Reads as many items as fit in `bytes`, and at least one. Also returns whether the size limit
+    /// cut the result short.
     pub async fn read_items(
         &self,
         mut filter: ItemFilter<'_>,
@@ -318,7 +331,7 @@ impl Node {
             .children(has_payload.then(|| payload_of(item)).flatten())
     }
 
-    /// About its memory.
+    /// Returns the approximate memory use in bytes.
     pub(super) fn weight(&self) -> usize {
         let texts = self
             .options()
@@ -357,6 +370,7 @@ impl Gate<'_> {
 }
 
 impl<'a> Nodes<'a> {
+    /// Creates a cursor before the first node that matches `filter`.
     pub fn of(store: &'a dyn Store, filter: NodeFilter<'a>) -> Nodes<'a> {
         Nodes {
             store,
@@ -367,6 +381,7 @@ impl<'a> Nodes<'a> {
         }
     }
 
+    /// Returns the next node, or `None` after the last.
     pub async fn next(&mut self) -> Result<Option<Node>, StoreError> {
         if self.page.len() == 0 && !self.is_last_page {
             let page = self

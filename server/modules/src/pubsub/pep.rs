@@ -1,5 +1,6 @@
-//! Personal eventing (XEP-0163, XEP-0222, XEP-0223): each account is a PubSub service, whose contacts are told what their
-//! clients ask for. Presence is given the avatar's hash (XEP-0398).
+//! Personal Eventing Protocol (XEP-0163, XEP-0222, XEP-0223). Each account is a PubSub service, and
+//! its contacts are notified of the nodes that their clients are interested in. Also adds the
+//! avatar hash to presence (XEP-0398).
 
 use std::sync::Arc;
 
@@ -31,7 +32,7 @@ impl Module for Pep {
     }
 
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
-        // Older clients look for it at the domain.
+        // Older clients look for this identity on the domain.
         host.identity(
             Identity {
                 category: "pubsub",

@@ -1,4 +1,4 @@
-//! The service `pubsub.DOMAIN` (XEP-0060). Its nodes are in `server/modules/src/pubsub`, as are those of accounts.
+//! Registers the `pubsub.DOMAIN` service (XEP-0060). It shares its implementation with PEP.
 
 use std::sync::Arc;
 
@@ -25,7 +25,8 @@ impl Module for PubsubService {
         "pubsub"
     }
 
-    /// The hooks are there without the service too: accounts have nodes, and other servers may have the service.
+    /// Installs the hooks even if the service is disabled: accounts have PEP nodes, and other
+    /// cluster nodes may have the service enabled.
     fn install(self: Arc<Self>, host: &mut RegistryBuilder) {
         host.on_pubsub(Box::new(PubsubHooks(self.pubsub.clone())));
         host.on_account_removal(Arc::new(PubsubHooks(self.pubsub.clone())));

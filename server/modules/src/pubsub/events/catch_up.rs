@@ -1,4 +1,5 @@
-//! Items that a listener is given by a read: the last ones when it comes (XEP-0163 section 4.3.3), and those that it missed.
+//! Reads items from the store for a listener: the last items when it becomes available (XEP-0163
+//! section 4.3.3), and the items that it missed.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,21 +21,23 @@ use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
 use crate::pubsub::node::{Node, Nodes, SUBSCRIBED};
 use crate::pubsub::{Pubsub, Request};
 
-/// Of one reading, and of one node in it. The client fetches the rest.
+/// Size limits for one catch-up, and for one node within it. The client must fetch the rest.
 const BYTES: u64 = 16 << 20;
 const NODE_BYTES: u64 = 4 << 20;
 const ACCOUNTS_AT_ONCE: usize = 1_000;
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Owed {
-    /// Of the nodes of these names, its own and its contacts'.
+    /// The last items of the nodes with these names, on the listener's own account and its
+    /// contacts.
     LastItems(BTreeSet<String>),
-    /// Of an account that shows it its presence from now on.
+    /// The last items of an account that has just granted the listener a presence subscription.
     LastItemsOf(BareJid),
-    /// Of a node that it has subscribed to, or was admitted to.
+    /// The last item of a node that the listener has subscribed to, or was granted access to.
     LastItem(NodeRef),
     Since(Millis),
-    /// Clients fetch their bookmarks right after the bind, when nobody knows yet what they ask for.
+    /// The items of the listener's own account since this time. Clients fetch their bookmarks right
+    /// after binding, before their capabilities are known.
     OwnSince(Millis),
 }
 
@@ -49,7 +52,7 @@ pub struct Reading<'a> {
 
 type Done = Result<(), StoreError>;
 
-/// The nodes that a client asks for.
+/// Returns the nodes for which a client advertises `+notify`.
 pub fn notified(info: &ClientFeatures) -> impl Iterator<Item = &str> {
     info.features()
         .filter_map(|feature| feature.strip_suffix("+notify"))
@@ -127,7 +130,8 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Those of this server whose presence it sees.
+    /// Returns the listener's own account and the local accounts to whose presence it is
+    /// subscribed.
     async fn accounts(&self) -> Result<Vec<BareJid>, StoreError> {
         if let Recipient::ContactOf(account) = &self.listener.recipient {
             return Ok(vec![account.clone()]);
@@ -151,7 +155,7 @@ impl<'a> Reading<'a> {
         let request = Request::new(self.pubsub, own.jid.clone(), Some(own), self.router);
         for name in [ns::AVATAR_METADATA, ns::BOOKMARKS_LEGACY] {
             if names.contains(name) {
-                // Else it is converted when it is met next.
+                // If this fails, the next access converts the data.
                 let _ = request.convert(name).await;
             }
         }
@@ -166,7 +170,8 @@ impl<'a> Reading<'a> {
         Ok(())
     }
 
-    /// One read for the last items that are not remembered, and one for what their accounts say of the listener.
+    /// Collects last items, with one read for those that are not cached and one for the accounts
+    /// that hide from the listener.
     async fn last_items(&mut self, accounts: &[BareJid], names: &BTreeSet<String>) -> Done {
         let cache = &self.pubsub.cache;
         let mut known = Vec::new();
@@ -262,7 +267,7 @@ impl<'a> Reading<'a> {
         Ok(())
     }
 
-    /// The newest of a node, if the listener is in its audience.
+    /// Collects the newest items of a node, if the listener is in its audience.
     async fn items(&mut self, node: &Node, since: Millis, limit: u64) -> Done {
         if self.bytes > BYTES || !node.config.is_set(Field::DeliverNotifications) {
             return Ok(());

@@ -1,4 +1,5 @@
-//! A commit's news as messages (XEP-0060 sections 7.1.2, 7.2.2, 8.2.5, 8.4.2 and 8.5.2).
+//! Builds the event notifications for a commit (XEP-0060 sections 7.1.2, 7.2.2, 8.2.5, 8.4.2 and
+//! 8.5.2).
 
 use std::sync::Arc;
 
@@ -25,19 +26,19 @@ pub struct Event {
 pub struct Change {
     pub subject: Subject,
     pub stamp: Stamp,
-    /// `None`: nobody is told, and yet nothing older may follow.
+    /// `None` if no notification is sent. The change still suppresses older events for its subject.
     pub message: Option<Stanza>,
 }
 
 #[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
 pub enum Subject {
     Item(String),
-    /// A purge, a deletion, or the item of a node that has one.
+    /// A purge, a deletion, or the item of a single-item node.
     AllItems,
     Configuration,
 }
 
-/// A change as this server gives it to all its listeners.
+/// A change in the form that this cluster node delivers to all its listeners.
 #[derive(Clone)]
 pub struct Notice {
     pub key: Key,
@@ -135,7 +136,7 @@ impl Event {
         );
     }
 
-    /// One that was read, and may be old.
+    /// Adds an item that was read from the store. It may be old, so it gets a `<delay/>`.
     pub fn add_stored(&mut self, node: &Node, item: &PubsubItem) {
         let message = node
             .config
@@ -199,7 +200,8 @@ fn named(name: &str, node: &Node) -> Element {
     Element::new(name, ns::PUBSUB_EVENT).attr("node", &node.at.name)
 }
 
-/// Section 4.3: a node without items and payloads only says that something has happened.
+/// Returns the `<items/>` element. A transient node without payloads only signals that an event
+/// occurred (section 4.3).
 fn items(node: &Node, item: &PubsubItem) -> Element {
     let has_item =
         node.config.is_set(Field::PersistItems) || node.config.is_set(Field::DeliverPayloads);

@@ -1,5 +1,6 @@
-//! Events are never saved. A server that may have missed some reads the items of that time, and passes on those that it has
-//! not heard of (delivery: item-catch-up).
+//! Recovery from missed events, which are never saved. A cluster node that may have missed events
+//! reads the items published in that period, and delivers those that it has not seen
+//! (delivery: item-catch-up).
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -24,20 +25,20 @@ use crate::pubsub::{Pubsub, Request};
 
 const WATCH_EVERY: Duration = Duration::from_secs(1);
 const WATCH_ALONE_EVERY: Duration = Duration::from_secs(60);
-/// A gap is read from so long before it was noticed.
+/// The read for a gap starts this long before the gap was detected.
 const BEFORE: Millis = 60_000;
-/// A gap is read once more after this: a commit may have been under way.
+/// A gap is read a second time after this delay, because a commit may have been in progress.
 const AGAIN: Millis = 10_000;
 const ITEMS_AT_ONCE: usize = 32;
-/// Routes get a pause to send so many probes.
+/// Number of presence probes after which sending pauses, so that routes can drain.
 const PROBES_AT_ONCE: usize = 256;
 
 #[derive(Default)]
 pub struct Gaps {
-    /// Each server that lacks events, and since when.
+    /// The cluster nodes that have missed events, each with the start of its gap.
     open: Mutex<HashMap<NodeId, Millis>>,
     opened: Arc<Notify>,
-    /// When this server was last known to hear the leader.
+    /// When this cluster node last had contact with the leader.
     in_touch: AtomicU64,
 }
 
@@ -71,7 +72,8 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
     while let Some((pubsub, router)) = pubsub.upgrade().zip(router.upgrade()) {
         let (now, own, gaps) = (router.now(), router.node(), &pubsub.gaps);
         if router.cluster.hears_leader() && router.cluster.nodes().contains(&own) {
-            // It was cut off, or stood still. Others may have missed its events, too.
+            // This cluster node was partitioned or stalled. The others may also have missed its
+            // events.
             let was_away = now > in_touch + pause.as_millis() as Millis + MARGIN
                 || boot != router.cluster.this_node().1;
             if was_away && !router.is_alone() {
@@ -97,7 +99,7 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
                 Ok(()) => again = first.map(|since| (since, now + AGAIN)),
                 Err(_) => gaps.open(own, since),
             }
-            // A long read is no absence.
+            // Do not mistake a long read for a loss of contact.
             in_touch += router.now().saturating_sub(now);
         }
         pause = if router.is_alone() && again.is_none() {
@@ -113,14 +115,17 @@ pub async fn close_gaps(pubsub: Weak<Pubsub>, router: Weak<Router>) {
 }
 
 impl Pubsub {
-    /// The others read for its items when they declare it down, and no more until it is back, which it may never be.
+    /// Returns whether this cluster node has lost contact with the leader. It must then stop
+    /// writing: the others catch up on its items when they declare it down, and not again until it
+    /// returns, which may never happen.
     pub(in crate::pubsub) fn is_cut_off(&self, router: &Router) -> bool {
         let patience = Millis::from(self.config.load().cluster.node_timeout_ms);
         !router.cluster.hears_leader()
             && router.now() > self.gaps.in_touch.load(Ordering::Relaxed) + patience
     }
 
-    /// A server has gone, perhaps between a commit and its event, and with the remote resources that it served.
+    /// Recovers from the failure of a cluster node. It may have failed between a commit and its
+    /// event, and its remote listeners are lost.
     pub fn recover(&self, router: &Arc<Router>) {
         self.gaps.open(
             router.node(),
@@ -140,7 +145,7 @@ impl Pubsub {
         let store = router.store.pubsub();
         let mut nodes = Nodes::of(&*router.store, NodeFilter::PublishedSince(since));
         while let Some(node) = nodes.next().await? {
-            // A later item may be under a stricter access model.
+            // A later item may be subject to a stricter access model.
             let living = ItemFilter {
                 before: node.counters.sequence + 1,
                 ..node.items(router.now())
@@ -197,7 +202,8 @@ impl Pubsub {
     }
 }
 
-/// Their answers make them listeners again, wherever those come in.
+/// Probes the remote contacts of local users. Their replies register them as listeners again, on
+/// whichever cluster node receives them.
 async fn probe_remote_contacts(router: Arc<Router>) {
     let (mut accounts, mut probes) = (HashSet::default(), 0);
     for session in router.sessions.all() {

@@ -1,11 +1,14 @@
-//! A session of this server, or a contact's resource on another, as the recipient of events. Nobody waits for it, and no
-//! event ends a session (delivery: item-catch-up).
+//! A listener receives events. It is a local session, or a resource of a contact on a remote
+//! server. A slow listener never blocks publishers, and no event ends a session
+//! (delivery: item-catch-up).
 //!
 //! ```text
-//!       it takes no more, or is owed a read          the queue has grown by QUEUE_BYTES
-//! live ------------------------------------> queue ------------------------------------> owed all since then
-//!      <------------------------------------       <------------------------------------
-//!               the queue is empty                        the queue is empty: a read
+//!        recipient is full,              queue has grown
+//!        or a read is due                by QUEUE_BYTES
+//! live ---------------------> queue ---------------------> later events are dropped
+//!      <---------------------       <---------------------
+//!          queue is empty             queue is empty: the
+//!                                     missed items are read
 //! ```
 
 use std::collections::VecDeque;
@@ -27,11 +30,11 @@ use crate::pubsub::Pubsub;
 use crate::pubsub::views::Shown;
 
 const QUEUE_BYTES: usize = 1 << 20;
-/// Reads that may be owed, and items that may be ahead of their events.
+/// Maximum number of pending reads, and of items tracked as delivered ahead of their events.
 const ENTRIES: usize = 4_096;
-/// No event is under way for longer.
+/// Upper bound on the time that an event is in flight.
 const UNDER_WAY: Millis = 600_000;
-/// An item is committed so long after its time, and clocks differ.
+/// Allows for the delay between an item's timestamp and its commit, and for clock skew.
 pub const MARGIN: Millis = 5_000;
 const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
@@ -44,29 +47,31 @@ pub struct Listener {
 
 pub enum Recipient {
     Session(Arc<Session>),
-    /// A remote resource that shows this account its presence.
+    /// A remote resource that sends its presence to this account.
     ContactOf(BareJid),
 }
 
 #[derive(Default)]
 pub struct ListenerState {
-    /// Its client's capabilities, while it is available.
+    /// The client's capabilities, while it is available.
     pub info: Option<Arc<ClientFeatures>>,
-    /// It had its last items on another server, and no event since then.
+    /// Set if the listener received its last items on another cluster node. It has received no
+    /// event since this time.
     pub resumed_since: Option<Millis>,
     pub shown: Shown,
-    /// There for as long as its task runs.
+    /// Present while the listener's task runs.
     pub backlog: Option<Box<Backlog>>,
-    /// Items that it has from a read, and whose events are still to come.
+    /// Items that were delivered from a read, and whose events have not arrived yet.
     ahead: HashMap<u64, Stamp>,
 }
 
 #[derive(Default)]
 pub struct Backlog {
     pub owed: Vec<Owed>,
-    /// The reads that filled the queue, or are under way.
+    /// The reads that are in progress, or that filled the queue.
     pub paying: Vec<Owed>,
-    /// The time of the oldest event that has been in the queue, and of the oldest that found no room there.
+    /// The time of the oldest event that has been queued. `missed_since` is the time of the oldest
+    /// event that did not fit in the queue.
     pub queued_since: Option<Millis>,
     pub missed_since: Option<Millis>,
     queue: VecDeque<Notice>,
@@ -96,7 +101,8 @@ impl Listener {
         }
     }
 
-    /// Only if its client has the feature. Gives the number of notices that are for it.
+    /// Delivers or queues notices. If `feature` is given, the client must advertise it. Returns the
+    /// number of notices that apply to this listener.
     pub fn give(
         self: &Arc<Self>,
         notices: &[Notice],
@@ -171,7 +177,8 @@ impl Listener {
         let Some(backlog) = state.backlog.as_mut().filter(|_| !self.is_gone()) else {
             return Step::End;
         };
-        // The first read comes before any event: it finds those out that are older than what another server gave.
+        // The first read precedes any event: it detects events older than those that another
+        // cluster node has delivered.
         if backlog.owed.is_empty() || !backlog.paying.is_empty() {
             let taken = backlog
                 .queue
@@ -203,7 +210,8 @@ impl Listener {
         Step::Read(backlog.paying.clone(), state.info.clone())
     }
 
-    /// A remote one is gone when only its task has it.
+    /// Returns whether the recipient is gone. A remote listener is gone when its task holds the
+    /// only reference.
     fn is_gone(self: &Arc<Self>) -> bool {
         self.session()
             .map_or(Arc::strong_count(self) == 1, |session| {
@@ -211,7 +219,7 @@ impl Listener {
             })
     }
 
-    /// Waits for a store that is away.
+    /// Performs the pending reads, and retries while the store is unavailable.
     async fn pay(
         self: &Arc<Self>,
         owed: &[Owed],
@@ -224,7 +232,7 @@ impl Listener {
             match Box::pin(Reading::new(self, info.as_deref(), pubsub, router).all(owed)).await {
                 Ok(read) => return self.merge(read, pubsub, router.now()),
                 Err(error) => {
-                    tracing::debug!(jid = %self.jid, %error, "items for a client cannot be read now")
+                    tracing::debug!(jid = %self.jid, %error, "failed to read PubSub items for a client; retrying")
                 }
             }
             drop(turn);
@@ -232,7 +240,8 @@ impl Listener {
         }
     }
 
-    /// Of an item that was read and also came as an event meanwhile, the newer stays.
+    /// Merges the result of a read into the queue. If an item also arrived as an event in the
+    /// meantime, the newer version is kept.
     fn merge(&self, read: Vec<Notice>, pubsub: &Pubsub, now: Millis) {
         let is_ahead = |notice: &Notice| {
             notice.delivery.time + UNDER_WAY > now
@@ -253,7 +262,7 @@ impl Listener {
             .collect();
         let (mut fresh, mut stamps) = (Vec::new(), HashMap::default());
         for (is_ahead, notice) in read {
-            // The same item may be owed once more, and an older one never.
+            // The same version of an item may be due again, but an older version never is.
             if covers(&known, &notice) || state.ahead.get(&notice.key.subject) > Some(&notice.stamp)
             {
                 continue;
@@ -268,14 +277,14 @@ impl Listener {
         }
         backlog.queue.retain(|notice| !covers(&stamps, notice));
         backlog.queue.extend(fresh);
-        // Each node's items come in their order.
+        // Deliver the items of each node in order.
         backlog
             .queue
             .make_contiguous()
             .sort_by_key(|notice| notice.stamp);
     }
 
-    /// False: it has no room now.
+    /// Offers a notice to the recipient. Returns false if the recipient is full.
     fn offer(&self, notice: &Notice, shown: &mut Shown, router: &Router) -> bool {
         let message = &notice.delivery.stanza;
         let session = match &self.recipient {

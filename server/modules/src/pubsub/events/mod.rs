@@ -1,7 +1,8 @@
-//! An event's way: once to every server, with those who may have it, and there to the sessions that ask for it.
+//! Event distribution. An event is sent once to every cluster node, together with its audience.
+//! Each cluster node delivers it to the interested sessions.
 //!
-//! It goes also where the session table shows nobody: that may be behind, and a client that has just read its last items
-//! would miss the next one.
+//! The event is also sent to cluster nodes for which the session table lists no recipient. The
+//! table may be stale, and a client that has just read its last items would miss the next item.
 
 mod catch_up;
 mod event;
@@ -30,27 +31,30 @@ pub use gaps::{Gaps, close_gaps};
 pub use order::Order;
 pub use sessions::Listeners;
 
-/// Of more subscribers another server is named only those who have a session there.
+/// With more subscribers than this, each cluster node is sent only the subscribers that have a
+/// session on it.
 const NAMED_SUBSCRIBERS: usize = 1_000;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Audience {
-    /// Their clients get it if they ask for the node (XEP-0163 section 4.2).
+    /// Accounts whose clients receive the event if they advertise `+notify` for the node (XEP-0163
+    /// section 4.2).
     pub contacts: Vec<BareJid>,
     pub subscribers: Vec<Jid>,
-    /// Single resources that the account blocks.
+    /// Individual resources that the account blocks.
     pub except: Vec<Jid>,
 }
 
 #[derive(Serialize, Deserialize)]
 pub enum PeerMessage {
-    /// The last items of an account are old.
+    /// Invalidates the cached last items of an account.
     Forget(BareJid),
-    /// An address is to be given something of a service.
+    /// Schedules a read for a JID's listeners, from the given service.
     Owe(Jid, BareJid, Owed),
-    /// Events since then were lost.
+    /// Events since this time were lost.
     CatchUp(Millis),
-    /// A remote resource has gone for an account, or the sender serves it now.
+    /// Removes a remote listener of an account: the resource has gone offline, or the sending
+    /// cluster node serves it from now on.
     Unlisten(Jid, BareJid),
 }
 
@@ -121,7 +125,7 @@ impl Pubsub {
         self.deliver(event, audience, true, router);
     }
 
-    /// To all servers, this one too.
+    /// Sends a message to all cluster nodes, including this one.
     pub(super) fn broadcast(self: &Arc<Self>, message: PeerMessage, router: &Arc<Router>) {
         let message = Wire::Other(message);
         for server in other_servers(router)
@@ -136,7 +140,7 @@ impl Pubsub {
     pub(super) fn receive(self: &Arc<Self>, bytes: &[u8], router: &Arc<Router>) {
         match postcard::from_bytes(bytes) {
             Ok(message) => self.handle(message, router),
-            Err(error) => tracing::warn!(%error, "a peer message of PubSub cannot be read"),
+            Err(error) => tracing::warn!(%error, "failed to decode a PubSub peer message"),
         }
     }
 
@@ -165,7 +169,8 @@ impl Pubsub {
         }
     }
 
-    /// One server, the origin, tells subscribers on other servers and components.
+    /// Delivers an event to the listeners on this cluster node. Only the origin also notifies
+    /// subscribers on remote servers and components.
     fn deliver(
         self: &Arc<Self>,
         event: &Event,
@@ -174,7 +179,7 @@ impl Pubsub {
         router: &Arc<Router>,
     ) {
         self.cache.forget_last_items(&event.service);
-        // Order is decided under the lock under which mailboxes are filled (delivery: item-order).
+        // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);
         let notices = order.admit(event, router.now());
         let (mut told, mut count) = (HashSet::default(), 0);

@@ -1,5 +1,7 @@
-//! The newest word that this server has passed on about each item. Events of several servers overtake each other: one that
-//! comes twice, or behind a newer one of its item, is dropped (delivery: item-order). Two items may change places.
+//! Tracks the newest change that this cluster node has delivered for each item. Events from
+//! different cluster nodes can overtake each other. A duplicate, or an event that arrives after a
+//! newer one for its item, is dropped (delivery: item-order). Events for different items may be
+//! reordered.
 
 use std::hash::Hash;
 use std::sync::LazyLock;
@@ -12,17 +14,18 @@ use xmpp_core::BareJid;
 use super::event::{Event, Notice, Subject};
 
 const SHARDS: usize = 16;
-/// A shard remembers so many entries at least, and twice as many at most.
+/// A shard remembers at least this many entries, and at most twice as many.
 const ENTRIES: usize = 28_000;
 
-/// A node's number and a sequence. A node that is made again begins its sequences anew, under a higher number.
+/// A node number and a sequence number. A re-created node restarts its sequence under a higher node
+/// number.
 pub type Stamp = (u64, u64);
 
-/// Hashes, which hold on this server alone.
+/// Hashes that identify a change's subject. They are valid only in this process.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Key {
     service: u64,
-    /// That of [`Subject::AllItems`].
+    /// The hash for [`Subject::AllItems`].
     pub node: u64,
     pub subject: u64,
 }
@@ -46,7 +49,7 @@ impl Key {
         }
     }
 
-    /// That of the node's newest change, whatever its subject.
+    /// Returns the key under which the node's newest change is recorded, regardless of subject.
     pub fn newest(self) -> u64 {
         !self.node
     }
@@ -73,12 +76,13 @@ impl Order {
 }
 
 impl Heard {
-    /// The notices of those changes that are news.
+    /// Records an event, and returns the notices for the changes that are neither duplicates nor
+    /// outdated.
     pub fn admit(&mut self, event: &Event, now: Millis) -> Vec<Notice> {
         let mut notices = Vec::new();
         for change in &event.changes {
             let key = Key::new(&event.service, &event.name, &change.subject);
-            // A late purge would take a newer item away.
+            // A late purge would remove a newer item.
             let is_overtaken = self.get(key.newest()) > Some(change.stamp);
             if self.has(key, change.stamp) || is_overtaken && change.subject == Subject::AllItems {
                 continue;
@@ -123,23 +127,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_word_on_an_item_is_its_newest() {
+    fn duplicate_and_outdated_events_are_dropped() {
         let mut heard = Heard::default();
         let item = |id: &str| Subject::Item(id.into());
         for (subject, stamp, is_told, why) in [
-            (item("a"), (1, 4), true, "the first"),
-            (item("a"), (1, 4), false, "twice"),
+            (item("a"), (1, 4), true, "first event"),
+            (item("a"), (1, 4), false, "duplicate"),
             (item("a"), (1, 2), false, "older"),
             (item("b"), (1, 3), true, "another item"),
             (
                 Subject::AllItems,
                 (1, 1),
                 false,
-                "a purge behind a newer item",
+                "a purge that arrives after a newer item",
             ),
             (Subject::AllItems, (1, 9), true, "a purge"),
             (item("c"), (1, 8), false, "purged"),
-            (item("a"), (2, 2), true, "the node was made again"),
+            (item("a"), (2, 2), true, "the node was re-created"),
         ] {
             let changes = vec![Change {
                 subject,
@@ -147,7 +151,7 @@ mod tests {
                 message: Some(Stanza::message(Type::Headline)),
             }];
             let event = Event {
-                service: BareJid::parse("juliet@localhost").expect("an address"),
+                service: BareJid::parse("juliet@localhost").expect("valid JID"),
                 name: "node".into(),
                 time: 0,
                 changes,

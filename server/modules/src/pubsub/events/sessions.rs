@@ -1,4 +1,5 @@
-//! The listeners of this server as they come, move and go. A session that asks for nothing has none.
+//! Registers, transfers and removes the listeners of this cluster node. A session that is not
+//! interested in any node has no listener.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,9 +22,10 @@ use super::listener::{Listener, MARGIN, Recipient};
 use crate::pubsub::Pubsub;
 use crate::pubsub::views::Shown;
 
-/// Listeners that read from the store at one time.
+/// Maximum number of listeners that read from the store concurrently.
 const READERS: usize = 8;
-/// Pairs of an account and a remote contact, and resources of one. Those heard of last stay.
+/// Maximum number of (account, remote contact) pairs, and of resources per pair. The most recently
+/// seen are kept.
 const REMOTE_CONTACTS: usize = 131_072;
 const REMOTE_RESOURCES: usize = 16;
 
@@ -31,12 +33,13 @@ type Resources = SmallVec<[Arc<Listener>; 2]>;
 
 pub struct Listeners {
     by_account: RwLock<HashMap<BareJid, Resources>>,
-    /// By account and contact. The server at which a resource's presence came in last has it.
+    /// Remote listeners, by account and contact. A resource is registered on the cluster node that
+    /// last received its presence.
     remote: RwLock<LruCache<(BareJid, BareJid), Resources, RandomState>>,
     pub readers: Semaphore,
 }
 
-/// A session takes this to its next server.
+/// The listener state that is transferred with a session to another cluster node.
 #[derive(Default, Serialize, Deserialize)]
 struct Carried {
     had_last_items: bool,
@@ -73,7 +76,8 @@ impl Listeners {
         }
     }
 
-    /// The session of a full address, or the available ones of a bare address.
+    /// Returns the listeners for a subscriber: the session of a full JID, or the available sessions
+    /// of a bare JID.
     pub fn of_subscriber(&self, jid: &Jid, router: &Router) -> Vec<Arc<Listener>> {
         let sessions = router.sessions_of(&jid.bare());
         sessions
@@ -131,7 +135,8 @@ fn find_in(all: &HashMap<BareJid, Resources>, session: &Session) -> Option<Arc<L
 }
 
 impl Pubsub {
-    /// The session has become available, or its capabilities are known.
+    /// Updates a session's listener when the session becomes available or its capabilities become
+    /// known.
     pub fn listen(self: &Arc<Self>, session: &Arc<Session>, router: &Arc<Router>) {
         if let Some(info) = self
             .capabilities
@@ -143,6 +148,8 @@ impl Pubsub {
         }
     }
 
+    /// Sets the capabilities of a remote contact's resource, if it is a listener of `account` on
+    /// this cluster node.
     pub fn listen_remote(
         self: &Arc<Self>,
         jid: &Jid,
@@ -155,7 +162,8 @@ impl Pubsub {
             .inspect(|listener| self.set_capabilities(listener, info.clone(), router));
     }
 
-    /// Last items come once for each name while it stays available.
+    /// Stores a listener's capabilities and schedules the reads that they require. Last items are
+    /// sent once per node name while the listener stays available.
     fn set_capabilities(
         self: &Arc<Self>,
         listener: &Arc<Listener>,
@@ -190,6 +198,7 @@ impl Pubsub {
         }
     }
 
+    /// Stops the `+notify` events for a session that has become unavailable.
     pub fn unlisten(&self, session: &Session) {
         if let Some(listener) = self.listeners.find(session) {
             let mut state = listener.state.lock();
@@ -197,6 +206,7 @@ impl Pubsub {
         }
     }
 
+    /// Removes the listener of a session that has ended.
     pub fn forget_session(&self, session: &Session) {
         let mut all = self.listeners.by_account.write();
         let account = session.jid.bare();
@@ -209,7 +219,8 @@ impl Pubsub {
         all.extend((!resources.is_empty()).then_some((account, resources)));
     }
 
-    /// A contact on another server shows an account its presence. The capabilities in it are told later.
+    /// Adds or removes a remote listener when a contact on a remote server sends presence to an
+    /// account. Its capabilities are reported later.
     pub fn hear_remote(
         self: &Arc<Self>,
         jid: &Jid,
@@ -235,6 +246,8 @@ impl Pubsub {
         }
     }
 
+    /// Returns the session's listener state as JSON for a session transfer, or `None` if the
+    /// session has no listener.
     pub fn carry(&self, session: &Session) -> Option<String> {
         let listener = self.listeners.find(session)?;
         let state = listener.state.lock();
@@ -258,7 +271,8 @@ impl Pubsub {
         serde_json::to_string(&carried).ok()
     }
 
-    /// Events of the seconds of its move may have found it on neither server.
+    /// Restores a listener after a session transfer, and schedules a catch-up. Events published
+    /// during the transfer may have missed it on both cluster nodes.
     pub fn resume(
         self: &Arc<Self>,
         session: &Arc<Session>,

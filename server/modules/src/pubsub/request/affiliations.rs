@@ -1,4 +1,5 @@
-//! Affiliations (section 8.9), and the lists of them and of subscriptions (sections 5.6, 5.7 and 8.8.1).
+//! Managing affiliations (section 8.9), and listing affiliations and subscriptions (sections 5.6,
+//! 5.7 and 8.8.1).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,13 +16,13 @@ use crate::pubsub::access::Affiliation;
 use crate::pubsub::events::{Owed, PeerMessage};
 use crate::pubsub::node::{Nodes, affiliate, subscriber};
 
-/// They are read with their node.
+/// Maximum number of affiliations per node. They are loaded together with the node.
 const AFFILIATIONS: usize = 5_000;
-/// Entries of a list that one request changes, and that one answer has.
+/// Maximum number of list entries that one request changes or one reply contains.
 pub(super) const ENTRIES: usize = 1_000;
 
 impl Request {
-    /// The sender's, with all nodes here or with one.
+    /// Lists the sender's affiliations or subscriptions, for one node or all nodes of this service.
     pub(super) async fn own_relations(&mut self, action: &Element) -> IqResult {
         let sender = self.from.bare();
         let name = action.attribute("node");
@@ -76,7 +77,7 @@ impl Request {
         ))
     }
 
-    /// A node's, for its owners.
+    /// Lists a node's affiliations or subscriptions for one of its owners.
     pub(super) async fn relations(
         &mut self,
         action: &Element,
@@ -121,7 +122,7 @@ impl Request {
             .children(has_set.then_some(set)))
     }
 
-    /// All or none.
+    /// Changes affiliations atomically.
     pub(super) async fn set_affiliations(&mut self, action: &Element) -> IqResult {
         let (before, mut wanted) = (self.owned(action).await?, BTreeMap::new());
         for entry in entries_of(action)? {
@@ -141,11 +142,11 @@ impl Request {
         all.retain(|_, its| *its != Affiliation::None);
         if all.len() > AFFILIATIONS {
             return Err(StanzaError::not_acceptable()
-                .with_text(format!("a node has at most {AFFILIATIONS} affiliations")));
+                .with_text(format!("a node may have at most {AFFILIATIONS} affiliations")));
         }
         if wanted.contains_key(&self.service) || node.owners().next().is_none() {
             return Err(StanzaError::not_acceptable()
-                .with_text("a node keeps its last owner, and an account its nodes"));
+                .with_text("a node must have an owner, and an account always owns its PEP nodes"));
         }
         let (store, mut admitted) = (&*self.router.store, Vec::new());
         let gate = before
@@ -204,7 +205,7 @@ pub(super) fn entries_of(list: &Element) -> Result<impl Iterator<Item = &Element
     match list.elements().count() <= ENTRIES {
         true => Ok(list.elements()),
         false => Err(StanzaError::not_acceptable()
-            .with_text(format!("a request changes at most {ENTRIES} entries"))),
+            .with_text(format!("a request may change at most {ENTRIES} entries"))),
     }
 }
 

@@ -1,4 +1,5 @@
-//! A request's write, and what is told behind its answer (delivery: item-saved-first).
+//! Commits a request's changes, and sends its notifications after the reply
+//! (delivery: item-saved-first).
 
 use meerkat_router::wait;
 use meerkat_storage::pubsub::{NodeChange, PubsubUsage, PubsubWrite, Relation, Removal};
@@ -13,14 +14,16 @@ use crate::pubsub::events::{Audience, Event, PeerMessage};
 use crate::pubsub::node::Node;
 
 pub enum Effect {
-    /// The audience is that of the node behind the change, unless it was found before.
+    /// An event to send. Unless the audience was determined before the change, it is that of the
+    /// changed node.
     Event(Box<Node>, Event, Option<Audience>),
     Broadcast(PeerMessage),
     Message(Stanza),
 }
 
 impl Request {
-    /// `node` has the configuration and the affiliations that the change gives it.
+    /// Commits one change. `node` must already have the configuration and affiliations that result
+    /// from it.
     pub(in crate::pubsub) async fn commit(
         &mut self,
         node: &Node,
@@ -29,17 +32,18 @@ impl Request {
         self.commit_all(vec![(node.clone(), change)], false).await
     }
 
-    /// With `notify` retractions are told whatever the configuration says.
+    /// Commits changes atomically. With `notify`, retractions are announced regardless of the node
+    /// configuration.
     pub(in crate::pubsub) async fn commit_all(
         &mut self,
         changes: Vec<(Node, NodeChange)>,
         notify: bool,
     ) -> Result<(), StanzaError> {
         if self.pubsub.is_cut_off(&self.router) {
-            return Err(wait().with_text("this server is cut off from its cluster"));
+            return Err(wait().with_text("this server has lost contact with its cluster"));
         }
         let (nodes, changes): (Vec<Node>, Vec<NodeChange>) = changes.into_iter().unzip();
-        // Subscribers go with their node.
+        // Determine the audience first, because subscriptions are deleted with their node.
         let mut audience = None;
         if changes[0].removal >= Removal::Contents {
             audience = Some(
@@ -60,7 +64,7 @@ impl Request {
             }))
             .await;
         self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
-        // Only a commit without an answer may have come about all the same.
+        // Only a commit with an unknown outcome may have succeeded despite the error.
         self.untold -= u32::from(!matches!(
             written,
             Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
@@ -93,7 +97,8 @@ impl Request {
                 && (change.config.is_some() || change.changes(Relation::Affiliation))
         };
         if self.owner.is_some() && changes.iter().any(changes_access) {
-            // No server gives a last item by the old rules once this is answered.
+            // Once the request is answered, no cluster node may deliver a last item under the old
+            // access rules.
             self.pubsub
                 .broadcast(PeerMessage::Forget(self.service.clone()), &self.router);
             self.router.until_peers_have_read().await;
@@ -101,7 +106,8 @@ impl Request {
         Ok(())
     }
 
-    /// Comments of strangers leave room for the owner's keys.
+    /// Returns the quota for a sender. Other users, such as commenters, may fill only half of it,
+    /// which leaves space for the owner's keys.
     fn quota(&self, node: &Node, sender: &BareJid) -> PubsubUsage {
         let is_trusted = matches!(
             node.affiliation_of(sender),
@@ -129,6 +135,8 @@ impl Request {
         refusal.with_type(ErrorType::Cancel).with_text(why)
     }
 
+    /// Sends the events and messages that the request's commits produced. Call this after the
+    /// reply.
     pub async fn tell(mut self) {
         for effect in std::mem::take(&mut self.effects) {
             match effect {
@@ -167,7 +175,8 @@ impl Request {
     }
 }
 
-/// The sender may have gone, or the store, between a commit and its events.
+/// Triggers a catch-up if events are unsent. The sender may disconnect, or the store may fail,
+/// between a commit and its events.
 impl Drop for Request {
     fn drop(&mut self) {
         if self.untold > 0 {

@@ -10,14 +10,15 @@ use super::{Request, away, name_in};
 use crate::pubsub::config::Field;
 use crate::pubsub::node::{Node, Nodes};
 
-/// One request looks at so many nodes at most.
+/// Maximum number of nodes scanned for one request.
 const SCANNED: usize = 20_000;
 
 macro_rules! features {
     ($($name:literal)*) => { &[ns::PUBSUB, ns::RSM, $(concat!("http://jabber.org/protocol/pubsub#", $name)),*] };
 }
 
-/// Of accounts and of the service (section 10). Clients do without PEP, and so without encryption, if they miss one.
+/// The features common to PEP and the service (section 10). If one is missing, clients disable PEP,
+/// and with it encryption.
 pub const FEATURES: &[&str] = features! {
     "access-authorize" "access-open" "access-whitelist" "auto-create" "config-node" "config-node-max" "create-and-configure"
     "create-nodes" "delete-items" "delete-nodes" "instant-nodes" "item-ids" "last-published" "manage-subscriptions"
@@ -47,7 +48,8 @@ impl Request {
         };
         let (node, rights) = self.existing(query).await?;
         if query.ns() == ns::DISCO_INFO {
-            // Libraries ask for a node's type before anything else, and a service's names are no secret to who can make nodes.
+            // Libraries query a node's type before anything else, and anyone who can create nodes
+            // on a service can discover their names anyway.
             if node.is_personal() && !rights.may_publish() {
                 rights.check_subscribe()?;
             }
@@ -75,7 +77,8 @@ impl Request {
             .children(set))
     }
 
-    /// Those that the sender may read or ask for, by their names. The count is known only where all were looked at.
+    /// Lists the nodes that the sender may read or request a subscription to, by name. The count is
+    /// included only if all nodes were scanned.
     async fn list_nodes(&mut self, page: Page) -> Result<Element, StanzaError> {
         let store = self.router.store.clone();
         let service = self.service.clone();

@@ -1,7 +1,7 @@
-//! Retrieving items (section 6.5), in pages (XEP-0059).
+//! Retrieving items (section 6.5), with paging (XEP-0059).
 //!
-//! A page's edges are sequences, which outlive retractions. They are written as `@17`: an item's id is taken too, and may
-//! be a number.
+//! Page boundaries are sequence numbers, which stay valid after retractions. They are written as
+//! `@17`, because an item ID is also accepted as a boundary and may be numeric.
 
 use meerkat_services::archive::rsm::{self, Page};
 use meerkat_storage::pubsub::{ItemFilter, PubsubItem};
@@ -11,7 +11,7 @@ use super::{Request, away};
 use crate::pubsub::node::Node;
 use crate::pubsub::unsupported;
 
-/// No more fit into an answer.
+/// Maximum number of items per page. More would not fit in a reply.
 const PAGE_ITEMS: usize = 10_000;
 
 impl Request {
@@ -49,7 +49,8 @@ impl Request {
             .children(set))
     }
 
-    /// Whoever asks for no page gets the newest that fit, and a `<set/>` if those are not all (section 6.5.4).
+    /// Reads a page of items. A request without paging gets the newest items that fit, and a
+    /// `<set/>` if there are more (section 6.5.4).
     pub(super) async fn page_of_items(
         &self,
         node: &Node,
@@ -119,6 +120,6 @@ impl Request {
         }
         let item = self.stored(node, std::slice::from_ref(edge)).await?.pop();
         item.map(|item| item.sequence)
-            .ok_or_else(|| StanzaError::item_not_found().with_text("the page begins at no item"))
+            .ok_or_else(|| StanzaError::item_not_found().with_text("the item given as the page boundary does not exist"))
     }
 }

@@ -1,6 +1,7 @@
-//! One request to an account or to the service: it is decided, committed, answered, and then told.
+//! One request to an account or to the service. It is validated, committed and answered, and then
+//! its events are sent.
 //!
-//! Numbers of sections in this folder are those of XEP-0060.
+//! Section numbers in this directory refer to XEP-0060.
 
 mod affiliations;
 mod commit;
@@ -30,36 +31,38 @@ use super::{Pubsub, error, unsupported};
 pub(super) use commit::Effect;
 pub use disco::FEATURES;
 
-/// The longest name of a node, and id of an item.
+/// Maximum length of a node name or item ID.
 pub(super) const NAME_BYTES: usize = 1_023;
-/// A request whose node keeps changing is decided so often, and then told to wait.
+/// Number of attempts for a request whose node keeps changing. The request then fails with a
+/// temporary error.
 const ATTEMPTS: u32 = 5;
-/// Other servers take stanzas of 256 KiB.
+/// Maximum reply size for remote senders. Other servers accept stanzas of 256 KiB.
 const REMOTE_ANSWER_BYTES: u64 = 200 << 10;
 
+/// The state of one PubSub request, from validation to the sending of its events.
 pub struct Request {
     pub(super) pubsub: Arc<Pubsub>,
     pub(super) router: Arc<Router>,
     pub(super) limits: Limits,
     pub(super) service: BareJid,
-    /// The account that the service is.
+    /// The account whose PEP service is addressed. `None` for `pubsub.DOMAIN`.
     pub(super) owner: Option<Arc<AccountInfo>>,
     pub(super) from: Jid,
     pub(super) session: Option<Arc<Session>>,
     pub(super) time: Millis,
     pub(super) effects: Vec<Effect>,
     attempt: u32,
-    /// This attempt went by a node that may have changed, so that its refusal is not final.
+    /// Whether this attempt used a node that may be stale, in which case an error is not final.
     may_be_stale: bool,
-    /// Its sender may know that the node exists.
+    /// Whether the sender is allowed to know that the node exists.
     knows_node: bool,
-    /// Commits that may have come about, and whose events are not sent.
+    /// Number of commits that may have succeeded and whose events have not been sent.
     untold: u32,
 }
 
-/// The store's failure, for the sender.
+/// Converts a store error into a stanza error for the sender.
 pub(super) fn away(error: StoreError) -> StanzaError {
-    tracing::debug!(%error, "a request of PubSub has to wait");
+    tracing::debug!(%error, "failed to access the store for a PubSub request");
     if matches!(error, StoreError::InDoubt(_)) {
         in_doubt()
     } else {
@@ -68,7 +71,7 @@ pub(super) fn away(error: StoreError) -> StanzaError {
 }
 
 impl Request {
-    /// In the service's own name, which has an owner's rights everywhere.
+    /// Creates a request on behalf of the service itself, which has owner rights on all its nodes.
     pub fn new(
         pubsub: &Arc<Pubsub>,
         service: BareJid,
@@ -92,6 +95,8 @@ impl Request {
         }
     }
 
+    /// Creates a request for an IQ. Fails with `service-unavailable` unless the IQ is addressed to
+    /// an account or a service.
     pub fn of_iq(
         pubsub: &Arc<Pubsub>,
         iq: &Iq,
@@ -111,7 +116,8 @@ impl Request {
         Ok(request)
     }
 
-    /// The events follow the answer, before the sender's next stanza.
+    /// Handles an IQ. The events are sent after the reply, and before the sender's next stanza is
+    /// processed.
     pub async fn answer_iq(pubsub: &Arc<Pubsub>, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         let mut request = Request::of_iq(pubsub, iq, router)?;
         let result = request.answer(&iq.query, iq.is_set).await;
@@ -119,6 +125,8 @@ impl Request {
         result
     }
 
+    /// Executes a query and returns the reply, retrying if the node changes concurrently. Call
+    /// [`Request::tell`] afterwards to send the events.
     pub async fn answer(&mut self, query: &Element, is_set: bool) -> IqResult {
         let result = loop {
             let result = self.decide(query, is_set).await;
@@ -126,7 +134,8 @@ impl Request {
                 break result;
             }
         };
-        // No account, no node and a closed node are one to a stranger (delivery: no-account-probing).
+        // A stranger must not be able to distinguish a missing account, a missing node and a closed
+        // node (delivery: no-account-probing).
         let is_stranger = !self.knows_node
             && self
                 .owner
@@ -158,7 +167,7 @@ impl Request {
             .min_by_key(is_addition);
         let action = action
             .filter(|_| query.name() == "pubsub")
-            .ok_or_else(|| StanzaError::bad_request().with_text("<pubsub/> has no request"))?;
+            .ok_or_else(|| StanzaError::bad_request().with_text("<pubsub/> contains no request"))?;
         if self.owner.is_some()
             && let Some(answer) = Box::pin(self.answer_for_view(action, is_set)).await?
         {
@@ -198,7 +207,7 @@ impl Request {
             (ns::PUBSUB_OWNER, "subscriptions", true) => self.set_subscriptions(action).await,
             (ns::PUBSUB_OWNER, "affiliations", true) => self.set_affiliations(action).await,
             (_, name, _) => Err(StanzaError::bad_request().with_text(format!(
-                "<{name:.100}/> is no request of this type and namespace"
+                "<{name:.100}/> is not a valid request for this IQ type and namespace"
             ))),
         };
         Ok(child?.map(|child| Element::new("pubsub", query.ns()).child(child)))
@@ -210,7 +219,7 @@ impl Request {
             .map_err(away)
     }
 
-    /// The node that an element names.
+    /// Returns the node that an element names, and the sender's rights on it.
     async fn existing(&mut self, action: &Element) -> Result<(Node, Rights), StanzaError> {
         let node = self.find(name_in(action)?).await?.ok_or_else(no_node)?;
         let rights = self.rights(&node).await?;
@@ -251,7 +260,8 @@ impl Request {
         Ok(rights)
     }
 
-    /// The node, or one with the defaults of its name that the next commit makes. `refusal` is for a sender who makes none.
+    /// Returns the node, or a new node with the defaults for its name, which the next commit
+    /// creates. `refusal` is the error for a sender that may not create nodes.
     pub(super) async fn found_or_new(
         &mut self,
         name: &str,
@@ -279,7 +289,7 @@ impl Request {
         );
         if name.len() > NAME_BYTES || name.len() + self.service.as_str().len() > KEY_BYTES {
             return Err(StanzaError::not_acceptable()
-                .with_text(format!("the name of a node has at most {NAME_BYTES} bytes")));
+                .with_text(format!("a node name must not exceed {NAME_BYTES} bytes")));
         }
         if let Some(moved) = found {
             self.commit(
@@ -307,7 +317,7 @@ impl Request {
         })
     }
 
-    /// Half a mailbox.
+    /// Returns the maximum reply size: half a mailbox for a local session.
     pub(super) fn answer_bytes(&self) -> u64 {
         if self.session.is_some() {
             u64::from(self.pubsub.config.load().limits.mailbox_bytes) / 2
@@ -334,7 +344,8 @@ fn jid_in(element: &Element) -> Result<Jid, StanzaError> {
         .ok_or_else(|| error(Condition::BadRequest, "invalid-jid"))
 }
 
-/// Profanity 0.13 publishes its first list of OMEMO devices only behind the number.
+/// Returns `item-not-found` with the legacy code 404. Profanity 0.13 publishes its first OMEMO
+/// device list only after receiving that code.
 pub(super) fn no_node() -> StanzaError {
     StanzaError {
         legacy_code: Some(404),

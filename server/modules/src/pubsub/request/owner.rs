@@ -1,4 +1,4 @@
-//! Making, configuring, purging and deleting nodes (sections 8.1 to 8.5).
+//! Creating, configuring, purging and deleting nodes (sections 8.1 to 8.5).
 
 use std::collections::BTreeSet;
 
@@ -23,11 +23,11 @@ impl Request {
         let name = name_in(create).map_or_else(|_| random_id(), str::to_owned);
         let mut node = self
             .found_or_new(&name, || {
-                StanzaError::forbidden().with_text("you may not make nodes here")
+                StanzaError::forbidden().with_text("you may not create nodes here")
             })
             .await?;
         if node.exists() {
-            return Err(StanzaError::conflict().with_text("the node exists already"));
+            return Err(StanzaError::conflict().with_text("the node already exists"));
         }
         let config = NodeConfig::clone(&node.config).with_form(
             configure,
@@ -39,7 +39,7 @@ impl Request {
         Ok(Some(Element::new("create", ns::PUBSUB).attr("node", name)))
     }
 
-    /// A node's form, or that of the defaults.
+    /// Returns the configuration form of a node, or the form with the defaults.
     pub(super) async fn configuration(&mut self, action: &Element) -> IqResult {
         let name = action.attribute("node");
         let is_own = self.from.bare() == self.service;

@@ -16,7 +16,8 @@ use crate::pubsub::node::Node;
 use crate::pubsub::{RATE_WINDOW, error, unsupported};
 
 impl Request {
-    /// A publish to a known node reads nothing: the write is refused if the node has changed.
+    /// Publishes an item. A cached node is not read again, because the store rejects the write if
+    /// the node has changed.
     pub(super) async fn publish(
         &mut self,
         publish: &Element,
@@ -95,10 +96,11 @@ impl Request {
             return Ok(());
         }
         self.router.metrics.refused(Bound::PublishesPerSecond);
-        Err(wait().with_text(format!("a sender publishes at most {rate} items a second")))
+        Err(wait().with_text(format!("rate limit exceeded: at most {rate} items per second")))
     }
 
-    /// Section 7.1.5: they configure a new node, and are preconditions for one that exists.
+    /// Applies publish options, which configure a new node and are preconditions for an existing
+    /// one (section 7.1.5).
     fn apply_options(&self, node: &mut Node, options: Option<&Element>) -> Result<(), StanzaError> {
         let not_met = |text| StanzaError {
             text,
@@ -112,14 +114,14 @@ impl Request {
             .filter(|_| node.exists())
         {
             return Err(not_met(Some(format!(
-                "the node has another pubsub#{field}"
+                "the node has a different value for pubsub#{field}"
             ))));
         }
         node.config = Arc::new(wanted);
         Ok(())
     }
 
-    /// Sections 4.3 and 7.1.3.
+    /// Validates and returns the item in a publish request (sections 4.3 and 7.1.3).
     fn item_in(&self, publish: &Element, node: &Node) -> Result<PubsubItem, StanzaError> {
         let bad = |specific| Err(error(Condition::BadRequest, specific));
         let needs_payload = node.config.is_set(Field::DeliverPayloads);
@@ -133,7 +135,7 @@ impl Request {
         match (item, node.config.is_set(Field::PersistItems)) {
             _ if items.next().is_some() => {
                 return Err(error(Condition::NotAllowed, "max-items-exceeded")
-                    .with_text("a request publishes one item"));
+                    .with_text("a request may publish only one item"));
             }
             (Some(item), _) if item.name() != "item" || payloads.next().is_some() => {
                 return bad("invalid-payload");
@@ -145,7 +147,7 @@ impl Request {
         }
         if id.is_some_and(|id| id.len() > NAME_BYTES) {
             return Err(StanzaError::not_acceptable()
-                .with_text(format!("the id of an item has at most {NAME_BYTES} bytes")));
+                .with_text(format!("an item id must not exceed {NAME_BYTES} bytes")));
         }
         let item = self.new_item(id.map_or_else(random_id, str::to_owned), payload);
         let most = node
@@ -155,7 +157,7 @@ impl Request {
         if item.payload.len() as u64 > most {
             self.router.metrics.refused(Bound::ItemBytes);
             return Err(error(Condition::NotAcceptable, "payload-too-big")
-                .with_text(format!("a payload has at most {most} bytes")));
+                .with_text(format!("a payload must not exceed {most} bytes")));
         }
         Ok(item)
     }
@@ -204,7 +206,7 @@ impl Request {
         Ok(None)
     }
 
-    /// Without their payloads.
+    /// Returns the stored items with these IDs, without their payloads.
     pub(super) async fn stored(
         &self,
         node: &Node,
@@ -228,7 +230,7 @@ impl Request {
             .all(|item| item.publisher == self.from.bare_str())
         {
             true => Ok(()),
-            false => Err(StanzaError::forbidden().with_text("the item is somebody else's")),
+            false => Err(StanzaError::forbidden().with_text("the item belongs to another publisher")),
         }
     }
 }

@@ -19,7 +19,7 @@ use crate::pubsub::{Pubsub, error, unsupported};
 
 const AUTHORIZATION: &str = "http://jabber.org/protocol/pubsub#subscribe_authorization";
 const OPTIONS: &str = "http://jabber.org/protocol/pubsub#subscribe_options";
-/// Subscriptions of one bare address and its resources to one node.
+/// Maximum number of subscriptions to one node by a bare JID and its resources.
 const RESOURCES: usize = 64;
 
 impl Request {
@@ -67,7 +67,7 @@ impl Request {
                     "Allow the subscription",
                     false,
                 ));
-            // It waits for an owner who is away.
+            // The hint queues the request for an owner who is offline.
             let children = [form, Element::new("store", ns::HINTS)];
             node.owners()
                 .for_each(|owner| self.notify(owner.jid(), Type::None, &children));
@@ -121,14 +121,15 @@ impl Request {
         let state = state.ok_or_else(|| {
             error(Condition::UnexpectedRequest, "not-subscribed").with_type(ErrorType::Cancel)
         })?;
-        // No subscription was given an id.
+        // Subscription IDs are never assigned, so any `subid` is invalid.
         match action.attribute("subid").is_some_and(|id| !id.is_empty()) {
             true => Err(error(Condition::NotAcceptable, "invalid-subid")),
             false => Ok((node, jid, state)),
         }
     }
 
-    /// And how many its bare address has.
+    /// Returns the state of a JID's subscription, and the number of subscriptions that its bare JID
+    /// has.
     async fn state_of(
         &self,
         node: &Node,
@@ -180,7 +181,8 @@ impl Request {
             .map(|()| None)
     }
 
-    /// Each address with its old state and its new one. Whom it concerns is told, and a new subscriber gets the last item.
+    /// Commits subscription changes, each given as a JID with its old and new state. Notifies the
+    /// affected entities, and sends the last item to new subscribers.
     async fn change_subscriptions(
         &mut self,
         node: &Node,
@@ -194,7 +196,7 @@ impl Request {
         if new > 0 && node.counters.subscribers + new > most.into() {
             self.router.metrics.refused(Bound::Subscribers);
             return Err(error(Condition::PolicyViolation, "too-many-subscriptions")
-                .with_text(format!("a node has at most {most} subscribers")));
+                .with_text(format!("a node may have at most {most} subscribers")));
         }
         let entities = changes
             .iter()
@@ -242,7 +244,8 @@ impl Request {
         Ok(())
     }
 
-    /// Section 8.6. `None`: the message is no owner's answer to a pending subscription.
+    /// Handles an owner's reply to a pending subscription (section 8.6). Returns `None` if the
+    /// message is not such a reply.
     pub fn answer_approval(
         pubsub: &Arc<Pubsub>,
         routed: &RoutedStanza,
@@ -271,7 +274,7 @@ impl Request {
         }))
     }
 
-    /// The first answer counts.
+    /// Approves or denies a pending subscription. Only the first reply takes effect.
     async fn approve(&mut self, form: Submitted<'_>) -> Result<(), StanzaError> {
         if form.is_cancelled() {
             return Ok(());

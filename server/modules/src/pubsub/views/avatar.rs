@@ -1,4 +1,5 @@
-//! The avatar of XEP-0084 as the photo of a vCard, and its hash in presence (XEP-0153, XEP-0398).
+//! Exposes the User Avatar (XEP-0084) as a vCard photo, and its hash in presence (XEP-0153,
+//! XEP-0398).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,18 +24,18 @@ use crate::pubsub::request::away;
 use crate::pubsub::{Pubsub, Request};
 
 pub const OLD_PLACE: OldPlace = ("vcard", "vCard");
-/// Presence waits so long for the store, and then goes without a hash.
+/// How long presence waits for the store before it is sent without a hash.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 impl Request {
-    /// With the photo for whoever may read both nodes.
+    /// Returns the account's vCard. It includes the photo if the sender may read both avatar nodes.
     pub async fn card(&mut self) -> Result<Option<Element>, StanzaError> {
         let mut card = None;
         if let Some((mut stored, is_converted)) = self.read_old(OLD_PLACE).await.map_err(away)? {
             if is_converted {
                 stored.remove("PHOTO", ns::VCARD);
             } else if has_photo(&stored) {
-                // It is shown from its old place, also where it cannot be converted now.
+                // Serve the photo from its legacy location, even if the conversion fails.
                 let _ = self.convert(ns::AVATAR_DATA).await;
                 self.with_shown(|shown| {
                     shown.photo = photo_in(&stored).map(|(_, image)| hash_of(&image).into())
@@ -74,6 +75,8 @@ impl Request {
         ))
     }
 
+    /// Stores the account's vCard, and publishes its photo as the avatar. Counts against the
+    /// publish rate limit.
     pub async fn set_card(&mut self, card: &Element) -> Result<(), StanzaError> {
         self.count_publish()?;
         self.convert(ns::AVATAR_DATA).await?;
@@ -95,7 +98,8 @@ impl Request {
         self.write_old(OLD_PLACE, card, Some(rest)).await
     }
 
-    /// Data and metadata are one commit. A card without a photo removes only the one that its session was shown.
+    /// Publishes the avatar's data and metadata in one commit. A vCard without a photo removes the
+    /// avatar only if its session has seen that avatar.
     async fn publish_photo(
         &mut self,
         photo: Option<&(String, Vec<u8>)>,
@@ -132,7 +136,7 @@ impl Request {
             let mut node = self.own_node(name).await?;
             let config = NodeConfig::clone(&node.config);
             let change = match node.max_items() {
-                // Everybody may read a vCard.
+                // A vCard is public, so a new node is open.
                 _ if !node.exists() => {
                     node.configure(config.with(Field::AccessModel, "open"), &self.limits)
                 }
@@ -159,7 +163,7 @@ impl Request {
         self.commit_all(changes, false).await
     }
 
-    /// The item of this id, or the last one.
+    /// Returns the item with this ID, or the last item, if the sender may read the node.
     async fn readable(
         &mut self,
         name: &str,
@@ -190,7 +194,8 @@ impl Request {
 }
 
 impl Pubsub {
-    /// At the bind, so that a first presence waits for no store: messages would pass its session by meanwhile.
+    /// Preloads the account's last items at bind, so that initial presence does not wait for the
+    /// store. Messages would bypass the session during that wait.
     pub fn load_avatar<'a>(&'a self, account: BareJid, router: &'a Router) -> Answer<'a, ()> {
         match self.cache.last_items(&account, router) {
             Some(_) => Answer::Now(()),
@@ -198,7 +203,7 @@ impl Pubsub {
         }
     }
 
-    /// Puts the hash into an account's available presence.
+    /// Adds the avatar hash to an account's available presence.
     pub fn stamp_presence<'a>(
         &'a self,
         presence: &'a mut Stanza,
@@ -223,20 +228,21 @@ impl Pubsub {
         }
     }
 
-    /// The account's sessions on this server send their presence anew.
+    /// Rebroadcasts the presence of the account's sessions on this cluster node with the new hash.
     pub(in crate::pubsub) async fn show_new_avatar(
         self: Arc<Self>,
         account: BareJid,
         router: Arc<Router>,
     ) {
-        // Of two at once the later one reads later.
+        // Serialize concurrent updates, so that the later one reads the newer avatar.
         let _turn = router.lock_accounts(std::slice::from_ref(&account)).await;
         let Some(items) = self.own_last_items(&account, &router).await else {
             return;
         };
         let (hash, public_hash) = (shown_hash(&items, true), shown_hash(&items, false));
         for session in router.sessions_of(&account) {
-            // Before the presence lock, which must not be held while a room's replica is locked.
+            // Call the hooks before taking the presence lock, which must not be held while a room's
+            // replica is locked.
             router
                 .modules()
                 .avatar
@@ -256,7 +262,7 @@ impl Pubsub {
             };
             set_hash(&mut presence, hash.as_deref().unwrap_or_default());
             router.broadcast(&presence, &session, session.info.load().as_deref());
-            // An empty photo that is kept would pass for the client's wish.
+            // Do not store the empty photo, which would be mistaken for the client's opt-out.
             presence
                 .payload
                 .retain(|child| hash.is_some() || child.ns != ns::VCARD_UPDATE);
@@ -284,7 +290,8 @@ pub fn has_photo(card: &Element) -> bool {
     photo_in(card).is_some()
 }
 
-/// Its media type and its bytes. A link, or one that cannot be decoded, stays in the card.
+/// Returns the media type and bytes of a vCard's photo. Returns `None` for a link or undecodable
+/// data, which stay in the vCard.
 fn photo_in(card: &Element) -> Option<(String, Vec<u8>)> {
     let photo = card.find("PHOTO", ns::VCARD)?;
     let encoded: String = photo
@@ -310,7 +317,7 @@ fn hash_of(image: &[u8]) -> String {
     hex::encode(Sha1::digest(image))
 }
 
-/// XEP-0398 section 3.1: of several, the one without a URL.
+/// Returns the `<info/>` that has no URL (XEP-0398 section 3.1).
 fn info_in(metadata: &PubsubItem) -> Option<Element> {
     payload_of(metadata)?
         .elements()
@@ -343,7 +350,7 @@ fn hash_in(presence: &Stanza) -> Option<String> {
     )
 }
 
-/// XEP-0398 section 4: a client's empty photo stays.
+/// Sets the avatar hash in a presence. A client's empty `<photo/>` is kept (XEP-0398 section 4).
 fn set_hash(presence: &mut Stanza, hash: &str) {
     if hash_in(presence).is_none_or(|own| !own.is_empty()) {
         presence

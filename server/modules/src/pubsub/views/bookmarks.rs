@@ -1,4 +1,5 @@
-//! The bookmarks of XEP-0402 as one list (XEP-0048), in private XML and in the node `storage:bookmarks`.
+//! Exposes PEP Native Bookmarks (XEP-0402) as a legacy list (XEP-0048), in private XML storage and
+//! in the `storage:bookmarks` node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,10 +18,11 @@ use crate::pubsub::{Request, error};
 
 pub const OLD_PLACE: OldPlace = ("private", "storage storage:bookmarks");
 const ITEM_ID: &str = "current";
-/// A list has the newest bookmarks that fit.
+/// Maximum size of a list. It contains the newest bookmarks that fit.
 const LIST_BYTES: u64 = 512 << 10;
 
 impl Request {
+    /// Returns the account's bookmarks as a XEP-0048 `<storage/>` list.
     pub async fn bookmarks(&mut self) -> Result<Element, StanzaError> {
         self.convert(ns::BOOKMARKS).await?;
         let list = self
@@ -31,13 +33,16 @@ impl Request {
         Ok(list)
     }
 
+    /// Merges a XEP-0048 `<storage/>` list into the account's bookmarks. Counts against the publish
+    /// rate limit.
     pub async fn set_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         self.count_publish()?;
         self.convert(ns::BOOKMARKS).await?;
         self.write_bookmarks(list).await
     }
 
-    /// The view has no configuration of its own, so that no precondition fails.
+    /// Handles a request to `storage:bookmarks`. The view has no configuration of its own, so
+    /// publish options never fail.
     pub(super) async fn answer_for_bookmarks(
         &mut self,
         action: &Element,
@@ -62,7 +67,7 @@ impl Request {
             ("create" | "configure", true) => return Ok(None),
             _ => {
                 return Err(StanzaError::not_allowed()
-                    .with_text("this node only shows urn:xmpp:bookmarks:1"));
+                    .with_text("this node is only a view of urn:xmpp:bookmarks:1"));
             }
         };
         let answer = Element::new(action.name(), action.ns())
@@ -71,7 +76,7 @@ impl Request {
         Ok(Some(Element::new("pubsub", action.ns()).child(answer)))
     }
 
-    /// The view as a node with its one item.
+    /// Returns the view as a node and its single item.
     pub(in crate::pubsub) async fn bookmarks_item(
         &self,
         node: &Node,
@@ -128,7 +133,8 @@ impl Request {
         let Some((old, is_converted)) = self.read_old(OLD_PLACE).await? else {
             return Ok(list);
         };
-        // A node has a room once. Its further entries, as with another nick, stay for as long as the first does.
+        // The node holds one entry per room. Further entries for a room, such as with another nick,
+        // are kept as long as the first exists.
         let (rooms, mut met): (BTreeSet<_>, _) = (
             list.elements().filter_map(room_of).collect(),
             BTreeSet::new(),
@@ -165,7 +171,8 @@ impl Request {
         .await
     }
 
-    /// A list changes only what differs from the last one of its session: another device's edit since then stays.
+    /// Applies only the differences from the last list that this session saw, so that later edits
+    /// by other devices are preserved.
     async fn merge_bookmarks(&mut self, list: &Element) -> Result<(), StanzaError> {
         let mut node = self.own_node(ns::BOOKMARKS).await?;
         let mut known = self.with_shown(|shown| shown.bookmarks.clone());
@@ -218,9 +225,9 @@ impl Request {
         let mut change = match count {
             _ if count > most.into() => {
                 return Err(StanzaError::not_acceptable()
-                    .with_text(format!("an account has at most {most} bookmarks")));
+                    .with_text(format!("an account may have at most {most} bookmarks")));
             }
-            // No bookmark evicts another.
+            // Raise the node's limit, so that no bookmark evicts another.
             _ if count > node.max_items() => node.configure(
                 NodeConfig::clone(&node.config)
                     .with(Field::MaxItems, "max")
@@ -265,7 +272,8 @@ fn key(room: &BareJid) -> u64 {
     cluster::rendezvous(room.as_str(), 0)
 }
 
-/// The same on every server, however a client spells the entry.
+/// Returns a hash of an entry. It is the same on every cluster node, regardless of how a client
+/// serializes the entry.
 fn digest(entry: &Element) -> u64 {
     let autojoin = entry
         .attribute("autojoin")
@@ -283,7 +291,7 @@ fn digest(entry: &Element) -> u64 {
     )
 }
 
-/// That which both protocols have.
+/// Returns a `<conference/>` with the fields that both protocols share.
 fn common(conference: &Element, namespace: &str) -> Element {
     let texts = ["nick", "password"].into_iter().filter_map(|name| {
         Some(Element::new(name, namespace).text(&conference.find(name, conference.ns())?.content()))
@@ -311,7 +319,8 @@ fn as_listed(item: &PubsubItem) -> Option<Element> {
     .filter(|entry| room_of(entry).is_some())
 }
 
-/// An entry's other children are extensions. Those that it lacks stay: its client may not know them.
+/// Converts a list entry to XEP-0402. Its other children become extensions. Existing extensions
+/// that the entry lacks are kept, because its client may not support them.
 fn as_native(entry: &Element, before: Option<Element>) -> Element {
     let own = entry
         .elements()

@@ -1,8 +1,10 @@
-//! Nodes as older protocols show them. The node is the one truth, whichever way a client writes it.
+//! Views of PEP nodes for older protocols. The node is the source of truth, regardless of the
+//! protocol that a client writes with.
 //!
-//! Bookmarks in private XML and photos in vCards, as earlier releases store them, are converted whenever they are met. Until
-//! an upgrade is finished they also stay in their old place, for the release that one may go back to. A value there that ends
-//! with a newline has been converted: no earlier release writes one, and all read it.
+//! Earlier releases store bookmarks in private XML and photos in vCards. These are converted on
+//! access. Until an upgrade is finished they are also kept in their legacy location, so that a
+//! rollback is possible. A legacy value that ends with a newline has been converted: no earlier
+//! release writes the newline, and all of them accept it.
 
 mod avatar;
 mod bookmarks;
@@ -18,19 +20,20 @@ use xmpp_core::{Element, ErrorType, StanzaError, ns};
 use super::Request;
 use super::request::{away, no_node};
 
-/// A collection and a key of an account's items.
+/// A legacy location: a collection and key among an account's items.
 type OldPlace = (&'static str, &'static str);
 
-/// The state that a session knows. It writes whole lists and cards, and takes away only what it was shown.
+/// The bookmarks and photo that a session has seen. A client writes whole lists and vCards, and an
+/// omission deletes only what its session has seen.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Shown {
-    /// Hashes of rooms, and of their bookmarks.
+    /// The hash of each bookmark, by the hash of its room JID.
     bookmarks: BTreeMap<u64, u64>,
     photo: Option<Box<str>>,
 }
 
 impl Request {
-    /// `None`: the request is for a real node.
+    /// Handles a request to a view. Returns `None` if the request is for a real node.
     pub(super) async fn answer_for_view(
         &mut self,
         action: &Element,
@@ -48,7 +51,8 @@ impl Request {
         }
     }
 
-    /// Brings what the node of this name has in its old place. If the quota has no room for it, it stays there.
+    /// Converts the legacy data for the node with this name. If the data exceeds the quota, it
+    /// stays in its legacy location.
     pub(super) async fn convert(&self, name: &str) -> Result<(), StanzaError> {
         let place = match name {
             ns::BOOKMARKS | ns::BOOKMARKS_LEGACY => bookmarks::OLD_PLACE,
@@ -79,7 +83,8 @@ impl Request {
         })
     }
 
-    /// True: it has been converted. Private XML may have several lists under one key, which become one.
+    /// Returns the legacy value, and whether it has been converted. Private XML may hold several
+    /// lists under one key, which are merged.
     async fn read_old(
         &self,
         (collection, key): OldPlace,
@@ -94,7 +99,7 @@ impl Request {
         };
         let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat());
         let all = all.map_err(|_| {
-            StoreError::Damaged(format!("{key} of {} cannot be read", self.service))
+            StoreError::Damaged(format!("failed to parse {key} of {}", self.service))
         })?;
         Ok(all
             .elements()
@@ -103,7 +108,8 @@ impl Request {
             .map(|old| (old, value.ends_with(b"\n"))))
     }
 
-    /// `rest` is what no node has of it. `None`: that cannot be told without the whole.
+    /// Writes the legacy value. `rest` is the part of `whole` that no node holds, or `None` if that
+    /// part cannot be separated from the whole.
     async fn write_old(
         &self,
         (collection, key): OldPlace,
@@ -137,7 +143,8 @@ impl Request {
             .map_or(AccountNumber(0), |owner| owner.number)
     }
 
-    /// Of the account's own session.
+    /// Calls `act` with the state of the requesting session if it belongs to the account, otherwise
+    /// with an empty state.
     fn with_shown<T>(&self, act: impl FnOnce(&mut Shown) -> T) -> T {
         match self
             .session

@@ -10,9 +10,9 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
     server.account("juliet@example.com").await;
     let account = server
         .store
-        .account(&BareJid::parse("juliet@example.com").expect("an address"))
+        .account(&BareJid::parse("juliet@example.com").expect("valid JID"))
         .await;
-    let owner = account.expect("a store").expect("an account").number;
+    let owner = account.expect("the store is available").expect("the account exists").number;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     for ((collection, key), old, node, moved, rest) in [
         (
@@ -30,7 +30,8 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
             "<FN>",
         ),
     ] {
-        // The first is as it is kept during an upgrade, after a client has removed it from its node.
+        // The first case is the value kept during an upgrade, after a client has removed the item
+        // from its node.
         for (end, is_converted) in [("\n", false), ("", true)] {
             let write = Write::SetItem {
                 owner,
@@ -39,7 +40,7 @@ async fn bookmarks_and_photos_of_earlier_releases_are_converted_once() {
                 value: format!("{old}{end}").into(),
                 limit_bytes: 999,
             };
-            server.store.write(write).await.expect("writes");
+            server.store.write(write).await.expect("the write succeeds");
             let items = juliet
                 .ask(
                     "get",
