@@ -1,5 +1,5 @@
-//! Keeps muted conversations silent: the inbox's mute, notification settings in bookmarks (XEP-0492), and Tigase's
-//! filters. A message must pass all of them.
+//! Suppresses notifications for muted conversations. A message must pass the inbox's mute setting,
+//! the notification settings in bookmarks (XEP-0492), and Tigase's filters.
 
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
@@ -93,7 +93,8 @@ impl Filter<'_> {
         }
     }
 
-    /// The result of Tigase's filters and the room's switch.
+    /// Returns the setting that results from Tigase's filters and the member's push switch in the
+    /// room.
     async fn setting_of_device(&self, news: &News, room: &BareJid) -> Result<Notify, StoreError> {
         let has_list = self.extensions.rooms.is_some();
         if !has_list && !self.extensions.ignores_unknown {
@@ -106,11 +107,12 @@ impl Filter<'_> {
             .as_ref()
             .is_some_and(|author| self.account.contact(&author.bare()).is_none());
         Ok(match (self.rule_for(room), switch) {
-            // The room itself leaves out an absent member who has switched it off, but not a hibernating occupant.
+            // The room itself skips an absent member who has turned the switch off, but not a
+            // hibernating occupant.
             (_, Some(false)) if has_list => Notify::Never,
             (Some(rule), Some(true)) if rule.until_switched_on => Notify::Always,
             (Some(rule), _) => rule.notify,
-            // Anybody can make the user a member of a room.
+            // Anyone can make the user a member of a room.
             (None, None) if self.extensions.ignores_unknown && is_from_stranger => Notify::Never,
             // An unlisted room is muted, unless the account has become its member since the list was sent.
             (None, _) if has_list && member.is_none() => Notify::Never,
@@ -126,7 +128,8 @@ impl Filter<'_> {
             .find(|rule| rule.room == *room)
     }
 
-    /// An occupant of one of the user's rooms is no stranger, although no roster has it.
+    /// Returns whether the sender is known. An occupant of one of the user's rooms counts as known,
+    /// although it is not in the roster.
     fn is_known(&self, news: &News, peer: &BareJid) -> bool {
         match &news.inviter {
             Some(inviter) => self.account.contact(inviter).is_some(),
@@ -169,7 +172,7 @@ impl Filter<'_> {
         Ok(own.muted_until > self.router.now())
     }
 
-    /// `None` also for a remote room.
+    /// Returns the account's membership in a local room. Always `None` for a remote room.
     async fn membership(&self, room: &BareJid) -> Result<Option<Member>, StoreError> {
         if !self.router.has_rooms_at(room.domain()) {
             return Ok(None);
@@ -181,7 +184,7 @@ impl Filter<'_> {
             .map(|(_, _, member)| member))
     }
 
-    /// The room's `<conference/>` (XEP-0402).
+    /// Returns the room's bookmark, a `<conference/>` element (XEP-0402).
     async fn bookmark(&self, room: &BareJid) -> Result<Option<Element>, StoreError> {
         let store = self.router.store.pubsub();
         let nodes = store
@@ -209,7 +212,8 @@ impl Filter<'_> {
     }
 }
 
-/// XEP-0492 section 3: the most specific setting applies. A device with push notifications is taken to be a phone.
+/// Returns the most specific setting in a bookmark (XEP-0492 section 3). A device with push
+/// notifications is assumed to be a phone.
 fn setting_in(bookmark: &Element) -> Option<Notify> {
     let extensions = bookmark.find("extensions", ns::BOOKMARKS)?;
     let settings = NOTIFICATION_SETTINGS
@@ -236,7 +240,8 @@ fn setting_in(bookmark: &Element) -> Option<Notify> {
     ranked.max().map(|(_, notify)| notify)
 }
 
-/// Ignores case. `Ann` is not found in `planned`, but scripts without spaces need no word boundary.
+/// Returns whether `text` contains `word`, ignoring case. `Ann` does not match `planned`, but
+/// scripts without spaces need no word boundary.
 fn has_word(text: &str, word: &str) -> bool {
     let (text, word) = (text.to_lowercase(), word.to_lowercase());
     let continues = |letter: char| letter.is_alphanumeric() && letter < '\u{E00}';

@@ -1,11 +1,12 @@
 //! Push notifications (XEP-0357; docs/development/design/clients.md) for devices that are offline or do not respond.
 //!
 //! ```text
-//! a delivered message, rooms/, or the store -> news.rs -> due.rs: waits, retries -> filter.rs -> send.rs
-//!                                                                          -> gateway/, or another service
+//! delivered message, rooms/ or store -> summary.rs -> pending.rs (delays, retries)
+//!     -> filter.rs -> send.rs -> gateway/ or an external push service
 //! ```
 //!
-//! There is no second queue. Wake-ups that go with a node are found again in the messages that wait (`recover.rs`).
+//! Pending notifications are not persisted. Those lost with a node are rebuilt from the offline
+//! queues (`recover.rs`).
 
 mod filter;
 pub mod gateway;
@@ -46,13 +47,17 @@ use retractions::Retractions;
 use rooms::RoomQueues;
 use summary::{News, Priority, Topic};
 
-/// Messages whose accounts are being looked up.
+/// Maximum number of messages whose accounts are being looked up concurrently.
 const LOOK_UPS: usize = 4_096;
 
+/// The push notification state of one node.
 pub struct Push {
     config: Arc<ArcSwap<Config>>,
+    /// The built-in gateway to WebPush, APNs and FCM.
     pub gateway: Gateway,
+    /// The pending notifications, by account and registration.
     pub due: AllDue,
+    /// Triggers the search for lost notifications.
     pub recovery: Recovery,
     rooms: RoomQueues,
     retractions: Retractions,
@@ -60,6 +65,7 @@ pub struct Push {
 }
 
 impl Push {
+    /// Creates the state with no pending notifications. The caller must spawn [`Push::recover`].
     pub fn new(config: Arc<ArcSwap<Config>>, gateway: Gateway) -> Push {
         Push {
             config,
@@ -72,8 +78,11 @@ impl Push {
         }
     }
 
-    /// Called on each node that has sessions of either side, and where the message came in. A device's own node answers for it.
-    /// For one without a session that of the account's first does, which sees the message being read.
+    /// Queues notifications for a delivered message. Called on each node that has sessions of the
+    /// sender or recipient, and on the node that received the message.
+    ///
+    /// The node with a device's session is responsible for that device. A device without a session
+    /// is handled by the node of the account's first session, which sees when the message is read.
     pub fn handle_delivered(self: &Arc<Self>, delivered: &Delivered<'_>, router: &Arc<Router>) {
         let stanza = delivered.stanza;
         let sessions = delivered.recipient.sessions;
@@ -91,7 +100,7 @@ impl Push {
         let local = |entry: &Entry| router.sessions.find(entry.session);
         for device in account.push.iter().filter(|device| is_for(device, stanza)) {
             let own = session_of(device, sessions);
-            // Only the sessions that were given such a message will ever see it.
+            // Only the sessions that received a no-store message will ever see it.
             if forbids_storing(stanza)
                 && !delivered
                     .given
@@ -109,7 +118,8 @@ impl Push {
                 continue;
             }
             if stanza.type_ == Type::Groupchat {
-                // A room of another server. The session's directed presence names its nick there.
+                // The room is on another server. The session's directed presence contains its nick
+                // there.
                 let directed = own
                     .and_then(local)
                     .map(|session| session.directed())
@@ -138,13 +148,14 @@ impl Push {
         }
     }
 
-    /// The sender may have read the conversation in which its other devices are about to be notified.
+    /// Cancels the pending notifications for the sender's other devices if the message shows that
+    /// the sender has read the conversation.
     fn cancel_if_read(&self, delivered: &Delivered<'_>, router: &Router) {
         let stanza = delivered.stanza;
         let Some(((id, reader), peer)) = delivered.sender.session.zip(stanza.to.as_ref()) else {
             return;
         };
-        // Spares the messages of accounts without push the lock.
+        // Avoid taking the lock for accounts without push registrations.
         let lacks_push = |session: Arc<Session>| {
             session
                 .info
@@ -164,7 +175,8 @@ impl Push {
         }
     }
 
-    /// This node answers for all devices of these accounts, wherever they are.
+    /// Queues notifications for a stanza for which no node calls `on_delivered`. This node is
+    /// responsible for all devices of these accounts, regardless of where their sessions are.
     pub fn handle_unattended(
         self: &Arc<Self>,
         message: &Stanza,
@@ -206,7 +218,7 @@ impl Push {
         });
     }
 
-    /// Asks the app of a hibernating session to resume it, by a silent notification.
+    /// Sends a silent notification that prompts the app to resume its hibernating session.
     pub fn keep_alive(self: &Arc<Self>, session: &Session, router: &Arc<Router>) {
         if let Ok(domain) = Jid::new(None, session.jid.domain(), None) {
             self.add_for_hibernating(
@@ -217,7 +229,8 @@ impl Push {
         }
     }
 
-    /// An IQ waits for a hibernating session, which its sender believes to be online.
+    /// Notifies the device of a hibernating session that an IQ is queued for it. The IQ's sender
+    /// assumes that the session is online.
     pub fn handle_held_iq(self: &Arc<Self>, session: &Session, iq: &Stanza, router: &Arc<Router>) {
         if let Some(news) = News::of(iq, None, router.now()) {
             self.add_for_hibernating(session, &news, router);
@@ -237,7 +250,8 @@ impl Push {
         }
     }
 
-    /// False: the device is connected to this node. A connection to another node is noticed before sending.
+    /// Queues a notification. Returns false instead if the device is connected to this node. A
+    /// connection to another node is detected before sending.
     fn add_unless_connected(
         self: &Arc<Self>,
         account: &AccountInfo,
@@ -247,7 +261,8 @@ impl Push {
     ) -> bool {
         let sessions = router.cluster.find(&account.jid);
         let grace = match session_of(device, &sessions).map(|entry| entry.session) {
-            // It may be connected now, and have left with the message when the grace period ends.
+            // The device may be connected at this point, and have received the message and
+            // disconnected by the end of a grace period.
             Some(own) if own.node != router.node() => 0,
             Some(own)
                 if router
@@ -272,7 +287,7 @@ impl Push {
         true
     }
 
-    /// The time that another active client of the account gets to show the message first.
+    /// Returns the time that another active client of the account gets to show the message first.
     fn grace(
         &self,
         news: &News,
@@ -307,7 +322,7 @@ impl Push {
         given: Option<Unacknowledged>,
         router: &Arc<Router>,
     ) {
-        // A local room has notified the member that it forwards a mention to.
+        // A local room has already notified the member to which it forwards a mention.
         let is_repeated =
             news.topic == Topic::ForwardedMention && router.has_rooms_at(news.from.domain());
         let is_denied = news.is_denied_by(account);
@@ -328,7 +343,8 @@ fn session_of<'a>(device: &PushDevice, sessions: &'a [Entry]) -> Option<&'a Entr
     sessions.iter().find(|entry| device.has_session(&entry.jid))
 }
 
-/// A room sends each session its own copy of a message, which concerns only that session's device.
+/// Returns whether a message concerns a device. A room sends each session its own copy, which
+/// concerns only that session's device.
 fn is_for(device: &PushDevice, message: &Stanza) -> bool {
     message.type_ != Type::Groupchat || message.to.as_ref().is_some_and(|to| device.has_session(to))
 }

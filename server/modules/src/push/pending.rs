@@ -1,4 +1,5 @@
-//! Registrations that are due. Each has one entry and one task, however many messages come.
+//! Registrations with pending notifications. Each has one entry and one task, regardless of how
+//! many messages arrive.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,17 +20,17 @@ use super::read::Read;
 use super::send::{FIRST_RETRY, TryAgain};
 use super::summary::{News, Priority, Topic};
 
-/// Conversations that one entry tells apart.
+/// Maximum number of conversations that one entry tracks separately.
 const CONVERSATIONS: usize = 32;
-/// A call waits no longer for a silent device.
+/// Maximum time that a call notification waits for an unresponsive device.
 const RINGING: Millis = 2_000;
-/// Between two wake-ups of a device, so that a flood makes few.
+/// Minimum interval between two notifications to a device, so that a flood of messages causes few.
 const BETWEEN: Duration = Duration::from_millis(100);
 const SILENT_EVERY: Duration = Duration::from_secs(900);
 const LONGEST_RETRY: Duration = Duration::from_secs(3_600);
 
 pub struct AllDue {
-    /// Its lock stands before that of a session's state.
+    /// Lock order: before a session's state.
     by_account: Mutex<HashMap<BareJid, Vec<Due>>>,
     silent: Mutex<RateLimit>,
 }
@@ -38,7 +39,7 @@ pub struct AllDue {
 struct Due {
     registration: u64,
     news: Vec<News>,
-    /// The newest message, if the device was connected when that came.
+    /// The newest message, if the device was connected when it arrived.
     given: Option<Unacknowledged>,
     changed: Arc<Notify>,
 }
@@ -89,7 +90,7 @@ pub fn add(
     }
     if let Some(due) = find(&mut all, account, registration) {
         due.forget_acknowledged();
-        // The task of a connected device looks up in its own time.
+        // For a connected device, the task checks again when its own timer expires.
         if given.is_none() || news.priority() == Priority::Call {
             due.changed.notify_one();
         }
@@ -123,7 +124,7 @@ async fn run(
                     continue;
                 };
                 push.due.put_back(&account, registration, news, given);
-                // A new message is worth an earlier try, but not earlier than the service allows.
+                // A new message triggers an earlier retry, but not earlier than the service allows.
                 pause = pause.max(shortest);
                 sleep(with_jitter(shortest)).await;
                 let _ = timeout(with_jitter(pause - shortest), changed.notified()).await;
@@ -143,7 +144,8 @@ impl Default for AllDue {
 }
 
 impl AllDue {
-    /// A session of the account has lost its connection: there is no acknowledgement to wait for any more.
+    /// Wakes the account's tasks after one of its sessions has lost its connection, so that they
+    /// stop waiting for an acknowledgement.
     pub fn hurry(&self, account: &BareJid) {
         self.by_account
             .lock()
@@ -247,7 +249,7 @@ impl Due {
         self.news.push(joined);
     }
 
-    /// A device that has the newest message is not woken for older ones.
+    /// Drops the pending notifications if the device has acknowledged the newest message.
     fn forget_acknowledged(&mut self) {
         if self.given.take_if(|given| !given.is_open()).is_some() {
             self.news.clear();
@@ -268,7 +270,7 @@ impl Unacknowledged {
     }
 }
 
-/// Adds up to a quarter, so that the devices of one outage are not all retried in the same moment.
+/// Adds up to 25%, so that the devices affected by one outage are not all retried at the same time.
 fn with_jitter(pause: Duration) -> Duration {
     pause.mul_f64(1.0 + rand::random::<f64>() / 4.0)
 }

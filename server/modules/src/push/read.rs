@@ -1,4 +1,5 @@
-//! How far a user has read a conversation on another device. A notification for read messages is not sent.
+//! Detects how far a user has read a conversation on another device. No notification is sent for
+//! messages that were read.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -43,7 +44,7 @@ impl MessageIds {
 }
 
 impl Read {
-    /// What a message proves about its own sender.
+    /// Returns how far a message shows its sender to have read the conversation.
     pub fn of(message: &Stanza) -> Option<Read> {
         match Topic::of(message) {
             Some(topic) if topic.priority() > Priority::Silent => Some(Read::All),
@@ -56,7 +57,7 @@ impl Read {
         }
     }
 
-    /// Whether the newest message that `news` stands for is read.
+    /// Returns whether the newest message that `news` represents has been read.
     pub fn covers(self, news: &News) -> bool {
         match self {
             Read::All => true,

@@ -1,4 +1,5 @@
-//! Wake-ups that went with a node, or found no room, are looked up once among the messages that wait.
+//! Recovers notifications that were lost with a node or dropped on overflow, by scanning the
+//! offline queues once.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -15,22 +16,24 @@ use xmpp_core::{BareJid, Stanza};
 use super::Push;
 use super::summary::{News, Priority};
 
-/// Older messages wake nobody any more.
+/// Older messages do not trigger a notification.
 const RECENT: Millis = 3_600_000;
-/// Accounts, and messages of one, that are read at a time.
+/// Number of accounts, and of messages per account, read at a time.
 const PAGE: usize = 100;
-/// Devices have so long to come back by themselves, and nodes to agree on owners.
+/// Time for devices to reconnect on their own, and for nodes to agree on owner nodes.
 const SETTLING: Duration = Duration::from_secs(2);
 const AFTER_TROUBLE: Duration = Duration::from_secs(60);
 
+/// Triggers a scan of the offline queues for lost notifications.
 #[derive(Default)]
 pub struct Recovery {
     wanted: Notify,
-    /// Then this node looks at all accounts, and not only at those whose owner node it is.
+    /// If set, this node scans all accounts, not only those for which it is the owner node.
     has_overflowed: AtomicBool,
 }
 
 impl Recovery {
+    /// Schedules a scan of the accounts that this node owns, after another node has failed.
     pub fn after_node_down(&self) {
         self.wanted.notify_one();
     }
@@ -42,18 +45,18 @@ impl Recovery {
 }
 
 impl Push {
-    /// At the start, and whenever it is wanted.
+    /// Runs a scan at startup and whenever one is requested. Never returns.
     pub async fn recover(self: Arc<Self>, router: Arc<Router>) {
         loop {
             let is_for_all = self.recovery.has_overflowed.swap(false, Ordering::Relaxed);
-            // Newer messages are in the hands of a node that lives.
+            // Newer messages are handled by a live node.
             let until = router.now();
             sleep(if is_for_all { AFTER_TROUBLE } else { SETTLING }).await;
             while !router.cluster.hears_leader() {
                 sleep(SETTLING).await;
             }
             while let Err(error) = self.recover_all(is_for_all, until, &router).await {
-                tracing::debug!(%error, "missed wake-ups are looked for later");
+                tracing::debug!(%error, "failed to recover missed push notifications; retrying");
                 sleep(AFTER_TROUBLE).await;
             }
             self.recovery.wanted.notified().await;

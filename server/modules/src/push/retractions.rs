@@ -1,7 +1,8 @@
 //! Keeps the text of retracted messages (XEP-0424) out of notifications that have not been sent yet.
 //!
-//! Such a text can be in a room's round, in a pending notification, or in one that waits for a retry. It is therefore
-//! removed at the last step. The check is by conversation: at worst a notification lacks the text of another message.
+//! Such a text can be in a room's round, in a pending notification, or in a notification that
+//! awaits a retry. It is therefore removed just before sending. The check is per conversation, so
+//! at worst a notification lacks the text of another message.
 
 use std::num::NonZeroUsize;
 
@@ -13,7 +14,7 @@ use xmpp_core::{BareJid, Stanza};
 
 use super::summary::News;
 
-/// Senders and rooms whose last retraction is remembered.
+/// Number of senders and rooms whose last retraction is remembered.
 const PEERS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");
 
 pub struct Retractions(Mutex<LruCache<BareJid, Millis>>);
@@ -28,7 +29,7 @@ impl Default for Retractions {
 }
 
 impl Retractions {
-    /// Does nothing unless the message may be a retraction.
+    /// Records the time of a retraction. Does nothing unless the message may be one.
     pub fn record(&self, message: &Stanza, now: Millis) {
         if let Some(from) = message.from.as_ref().filter(|_| may_be_retraction(message)) {
             self.0.lock().put(from.bare(), now);

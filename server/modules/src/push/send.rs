@@ -1,4 +1,4 @@
-//! One attempt to notify a device, and the consequences of the push service's answer.
+//! One attempt to notify a device, and the handling of the push service's response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,9 +22,10 @@ use super::{Push, session_of, tigase};
 
 /// Some push services treat a notification without a body as unimportant, and deliver it late or silently.
 const NEW_MESSAGE: &str = "New message";
-/// With a sender and as JSON they stay within one record of WebPush (RFC 8291 section 4).
+/// Maximum length of the body, so that the JSON with the sender fits in one WebPush record
+/// (RFC 8291 section 4).
 const BODY_CHARACTERS: usize = 300;
-/// A call whose notification is this late does not ring any more.
+/// A call whose notification is this late is reported as missed.
 const CALL_LIFETIME: Millis = 60_000;
 pub const FIRST_RETRY: Duration = Duration::from_secs(5);
 
@@ -47,13 +48,13 @@ pub struct Outcome {
     pub why: String,
     /// The HTTP status, if the service answered with one.
     pub status: Option<u16>,
-    /// The shortest pause before another attempt.
+    /// The minimum delay before another attempt.
     pub retry_after: Duration,
-    /// An XMPP push service returned an error that is not of type `wait`.
+    /// Whether an XMPP push service returned an error that is not of type `wait`.
     pub is_rejection: bool,
 }
 
-/// The attempt is to be repeated, but not before this time has passed.
+/// The attempt must be retried, no earlier than after this delay.
 pub struct TryAgain(pub Duration);
 
 impl Outcome {
@@ -89,7 +90,7 @@ impl Push {
         let Some(device) = account.push.iter().find(|device| device.registration == id) else {
             return Ok(());
         };
-        // A phone that is back, on whatever node, is left alone.
+        // Do not notify a device that has reconnected, on any node.
         if let Some(session) =
             session_of(device, &router.cluster.find(jid)).map(|entry| entry.session)
             && given.is_none_or(|silent| silent.session.id != session)
@@ -131,7 +132,7 @@ impl Push {
         conclude(outcome, &account, registration, newest, patience, router).await
     }
 
-    /// Returns the message to show, and the summary of all. `None`: all of them are muted.
+    /// Returns the message to show and the summary of all messages, or `None` if all are muted.
     async fn summarize(
         &self,
         filter: &Filter<'_>,
@@ -196,8 +197,8 @@ impl Summary {
     }
 }
 
-/// Counts the outcome, and records it in the registration. That ends if its service has rejected every notification
-/// for as long as `patience` (XEP-0357 section 7.1).
+/// Counts the outcome and records it in the registration. The registration is deleted if its
+/// service has rejected every notification for the duration `patience` (XEP-0357 section 7.1).
 async fn conclude(
     outcome: Outcome,
     account: &AccountInfo,
@@ -240,17 +241,18 @@ async fn conclude(
                 (known.woken, known.rejected_since) = (known.woken.max(woken), rejected_since);
             }
         };
-        // If this fails, a crash notifies the device once more, or a dead registration ends later.
+        // If this fails, the device may be notified again after a crash, or a dead registration is
+        // deleted later.
         let _ = PushRecord::update(&*router.store, account.number, &update).await;
     }
     match result {
         WakeUp::Sent => {}
         WakeUp::Gone => {
-            tracing::info!(%jid, %service, why, "a push service knows a device no more");
+            tracing::info!(%jid, %service, why, "removing a push registration: the push service no longer accepts the device");
             change(router, jid, account.number, &|record| record.remove(is_it)).await?;
         }
         WakeUp::Refused => {
-            tracing::warn!(%jid, %service, why, "a push service refuses this server")
+            tracing::warn!(%jid, %service, why, "failed to send a push notification: the push service refused this server")
         }
         WakeUp::Failed => {
             tracing::debug!(%jid, %service, why, "failed to send a push notification; retrying");
@@ -260,7 +262,8 @@ async fn conclude(
     Ok(())
 }
 
-/// XEP-0357 section 7. The request comes from the domain, and does not name the account.
+/// Publishes a notification to an XMPP push service (XEP-0357 section 7). The request is sent from
+/// the domain and does not name the account.
 async fn publish(
     registration: &Registration,
     content: Vec<Element>,
@@ -290,11 +293,12 @@ async fn publish(
         .await
         .map(|answer| answer.error())
     {
-        None => return Outcome::new(WakeUp::Failed, "no answer"),
+        None => return Outcome::new(WakeUp::Failed, "no response"),
         Some(None) => return Outcome::new(WakeUp::Sent, ""),
         Some(Some(error)) => error,
     };
-    // The operator's federation policy can change, and says nothing about the device.
+    // The operator's federation policy can change, and does not indicate that the registration is
+    // invalid.
     if error.text == refused_by_policy(registration.service.domain()).text {
         return Outcome::new(WakeUp::Failed, "refused by this server's federation policy");
     }
@@ -306,7 +310,7 @@ async fn publish(
         Condition::Forbidden | Condition::NotAuthorized => WakeUp::Refused,
         _ => WakeUp::Failed,
     };
-    // An unreachable service has said nothing about the device.
+    // An unreachable service has not rejected the device.
     let is_rejection = error.type_ != ErrorType::Wait
         && !matches!(
             error.condition,

@@ -1,4 +1,5 @@
-//! Decides which stanzas deserve a push notification, and extracts what the notification and its filters need.
+//! Determines which stanzas warrant a push notification, and extracts the data that the
+//! notification and its filters need.
 
 use std::sync::Arc;
 
@@ -13,11 +14,11 @@ use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 use super::read::MessageIds;
 use crate::xmpp_uri;
 
-/// The start of a body that is kept, and searched for a nick.
+/// Length of the body prefix that is kept and searched for a nick.
 const BODY_CHARACTERS: usize = 1_000;
-/// Messages of one conversation that are kept for the mention filter.
+/// Maximum number of messages per conversation that are kept for the mention filter.
 pub const EXCERPTS: usize = 64;
-/// Mentions that are read of one message.
+/// Maximum number of mentions read per message.
 const MENTIONS: usize = 16;
 /// A call with a longer id is announced, but does not ring.
 const CALL_ID_BYTES: usize = 256;
@@ -38,7 +39,7 @@ const SHOWN_WITHOUT_BODY: [(&str, &str); 7] = [
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Priority {
-    /// The app may catch up, and shows nothing.
+    /// The app may synchronize in the background, but displays nothing.
     Silent,
     High,
     Call,
@@ -63,11 +64,12 @@ pub enum Topic {
     Call,
 }
 
-/// The newest message of a conversation, which stands for those before it.
+/// The data for a notification: the newest message of a conversation, which also represents the
+/// earlier ones.
 #[derive(Clone)]
 pub struct News {
     pub from: Jid,
-    /// The real JID of a room message's sender, which only the room's owner node knows.
+    /// The real JID of a room message's sender. Available only on the room's owner node.
     pub author: Option<Jid>,
     pub ids: MessageIds,
     pub topic: Topic,
@@ -76,18 +78,19 @@ pub struct News {
     /// The sender of a mediated invitation.
     pub inviter: Option<BareJid>,
     pub call: Option<Arc<Call>>,
-    /// The room messages that it stands for, oldest first.
+    /// The room messages that this represents, oldest first.
     pub excerpts: Vec<Arc<Excerpt>>,
     /// The recipient's nick and occupant id in the room, where known.
     pub nick: Option<String>,
     pub occupant_id: Option<String>,
-    /// It stands for several conversations, so that no conversation's filter may drop it.
+    /// Whether this represents several conversations, in which case no per-conversation filter may
+    /// drop it.
     pub is_mixed: bool,
     pub messages: u64,
     pub id: MessageId,
     /// The time of the first message.
     pub time: Millis,
-    /// Another client of the account has this long to show it.
+    /// The time that another client of the account gets to show the message first.
     pub grace: Millis,
 }
 
@@ -98,13 +101,14 @@ pub struct Call {
     pub time: Millis,
 }
 
-/// The parts of a room message that can mention somebody.
+/// The parts of a room message that can contain a mention.
 pub struct Excerpt {
     pub from: Jid,
     pub body: Option<Arc<str>>,
     /// JIDs and occupant ids.
     pub mentioned: Vec<String>,
-    /// It mentions the whole room, or is encrypted, so that only the app can tell.
+    /// Whether the message mentions the whole room, or is encrypted so that only the app can detect
+    /// a mention.
     pub may_mention_all: bool,
 }
 
@@ -138,7 +142,8 @@ impl Topic {
             );
         let topic = if is_update { Topic::Update } else { topic };
         match stanza.type_ {
-            // Markers and reactions of a whole room are not worth waking an app, and a room rings nobody.
+            // Markers and reactions in a room do not justify a notification, and a room message
+            // never rings a device.
             Type::Groupchat => (topic > Topic::Update).then_some(Topic::Groupchat),
             _ => Some(topic),
         }
@@ -229,7 +234,8 @@ impl News {
         self.topic.priority()
     }
 
-    /// A private message comes from a room's JID too, but is another conversation.
+    /// Returns whether this is for a groupchat. A private message also comes from a room's JID, but
+    /// is a separate conversation.
     pub fn is_groupchat(&self) -> bool {
         matches!(
             self.topic,
@@ -262,7 +268,7 @@ impl News {
                 excerpts.iter().map(|excerpt| !excerpt.mentioned.is_empty()),
             ));
         }
-        // A call that was hung up must not ring any more.
+        // A call that was cancelled must not ring.
         let ends_call = is_same
             && newer.topic == Topic::MissedCall
             && self.call.as_ref().map(|call| &call.id) == newer.call.as_ref().map(|call| &call.id);
@@ -351,8 +357,8 @@ impl Excerpt {
     }
 }
 
-/// The index of the message to forget when too many are kept: the oldest without an explicit mention, else the oldest.
-/// The newest always stays.
+/// Returns the index of the message to drop when too many are kept: the oldest without an explicit
+/// mention, otherwise the oldest. The newest is always kept.
 pub fn least_important(has_mention: impl ExactSizeIterator<Item = bool>) -> usize {
     let older = has_mention.len().saturating_sub(1);
     has_mention

@@ -1,4 +1,4 @@
-//! The node that answers for a device. A client stands in for the push service.
+//! Tests which node is responsible for notifying a device. A client stands in for the push service.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::testing::{TestCluster, bare};
 const JULIET: &str = "juliet@example.com";
 
 #[tokio::test(start_paused = true)]
-async fn a_phone_that_has_just_left_is_woken_where_the_senders_table_is_behind() {
+async fn disconnected_device_is_notified_despite_stale_session_table() {
     for was_available in [true, false] {
         let cluster = TestCluster::new(3).await;
         for account in [JULIET, "romeo@example.com", "nurse@example.com"] {
@@ -34,13 +34,13 @@ async fn a_phone_that_has_just_left_is_woken_where_the_senders_table_is_behind()
                 .contains("id='enable' type='result'")
         );
 
-        // Romeo's node no longer hears the leader.
+        // Romeo's node stops receiving messages from the leader.
         cluster.network.cut_one_way(NodeId(1), NodeId(3));
         phone.end().await;
         assert_eq!(
             cluster.nodes[2].router.cluster.find(&bare(JULIET)).len(),
             1,
-            "the table is behind"
+            "the session table is stale"
         );
         romeo
             .send("<message to='juliet@example.com' type='chat'><body>But soft</body></message>")

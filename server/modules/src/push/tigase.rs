@@ -26,7 +26,7 @@ pub const FEATURES: [&str; 7] = [
     MUTED,
 ];
 
-/// The limit of the encrypted payload in base64 unless the app names one. APNs takes 4,096 bytes in all.
+/// Default size limit of the base64-encoded encrypted payload. APNs accepts 4,096 bytes in total.
 const PAYLOAD_BYTES: usize = 3_000;
 const TAG_BYTES: usize = 16;
 
@@ -57,7 +57,7 @@ pub fn read_extensions(enable: &Element) -> Result<Extensions, StanzaError> {
     })
 }
 
-/// The children of `<notification/>`. The encrypted payload takes the place of `summary`.
+/// Returns the children of `<notification/>`. An encrypted payload replaces `summary`.
 pub fn elements(
     extensions: &Extensions,
     news: &News,
@@ -73,7 +73,8 @@ pub fn elements(
         .filter(|_| extensions.has_calls && news.topic == Topic::Call);
     let mut elements = Vec::new();
     if let Some(encryption) = &extensions.encryption {
-        // Siskin crashes at any other `type` than these three, and shows nothing useful without a `message`.
+        // Siskin crashes on any `type` other than these three, and shows nothing useful without a
+        // `message`.
         let mut payload =
             json!({ "unread": unread, "sender": news.from.bare_str(), "type": "chat" });
         if let Some(call) = call {
@@ -154,7 +155,7 @@ fn read_jid(item: &Element) -> Result<BareJid, StanzaError> {
     })
 }
 
-/// The text for a stanza without a readable body.
+/// Returns the text for a stanza without a readable body.
 fn describe(topic: Topic) -> &'static str {
     match topic {
         Topic::Call => "Incoming call",
@@ -165,7 +166,8 @@ fn describe(topic: Topic) -> &'static str {
     }
 }
 
-/// Shortens `text` until the result fits. The authentication tag follows the ciphertext.
+/// Encrypts the payload, shortening `text` until the result fits. The authentication tag follows
+/// the ciphertext.
 fn encrypt(encryption: &Encryption, mut payload: Value, text: Option<&str>) -> Option<Element> {
     let limit = (encryption.max_bytes.unwrap_or(PAYLOAD_BYTES) / 4 * 3).saturating_sub(TAG_BYTES);
     let mut characters = text.map_or(0, |text| text.chars().count());

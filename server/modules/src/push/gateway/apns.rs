@@ -1,4 +1,5 @@
-//! Apple's push service: HTTP/2, with a token that the operator's key signs.
+//! Apple Push Notification service (APNs): HTTP/2, authenticated by a token signed with the
+//! operator's key.
 
 use hyper::Request;
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
@@ -11,7 +12,7 @@ use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, failed, pkcs8};
 pub struct Apns {
     settings: meerkat_config::Apns,
     key: EncodingKey,
-    /// With the time until which it is used.
+    /// The cached token, and its renewal time in Unix seconds.
     token: Mutex<(String, u64)>,
 }
 
@@ -22,7 +23,7 @@ impl Apns {
             key: EncodingKey::from_ec_der(pkcs8(pem)?.secret_pkcs8_der()),
             token: Mutex::default(),
         };
-        apns.token(0).map_err(|_| "it is no key of P-256")?;
+        apns.token(0).map_err(|_| "not a P-256 key")?;
         Ok(apns)
     }
 

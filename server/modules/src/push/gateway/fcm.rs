@@ -1,4 +1,5 @@
-//! Google's push service, version 1 of its API, with an access token that a service account is given (RFC 7523).
+//! Firebase Cloud Messaging (FCM), API version 1, authenticated by a service account's access token
+//! (RFC 7523).
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -14,14 +15,15 @@ use tokio::sync::Mutex;
 
 use super::{Outcome, Priority, Sender, Summary, TOKEN_SECONDS, WakeUp, failed, pkcs8};
 
-/// A token that could not be had is asked for again after so many seconds.
+/// Delay before a failed token request is retried.
 const AGAIN_SECONDS: u64 = 4;
 
 pub struct Fcm {
     account: ServiceAccount,
     key: RsaKeyPair,
     url: String,
-    /// With the time until which it is used. Held while it is fetched, so that many wake-ups make one request.
+    /// The cached token, and its renewal time in Unix seconds. The lock is held during a fetch, so
+    /// that concurrent notifications share one request.
     token: Mutex<(Result<String, Outcome>, u64)>,
     /// The earliest time at which a rejected token is replaced again.
     next_renewal: AtomicU64,
@@ -38,9 +40,9 @@ struct ServiceAccount {
 impl Fcm {
     pub(super) fn new(settings: &meerkat_config::Fcm, json: &str) -> Result<Fcm, String> {
         let account: ServiceAccount = serde_json::from_str(json)
-            .map_err(|error| format!("it is no service account: {error}"))?;
+            .map_err(|error| format!("not a valid service account file: {error}"))?;
         let key = RsaKeyPair::from_pkcs8(pkcs8(&account.private_key)?.secret_pkcs8_der())
-            .map_err(|_| "private_key is no key of RSA")?;
+            .map_err(|_| "private_key is not an RSA key")?;
         let base = settings
             .url
             .as_ref()
@@ -62,7 +64,7 @@ impl Fcm {
         summary: &Summary,
         now: u64,
     ) -> Result<(), Outcome> {
-        // All values of `data` are texts.
+        // All values in `data` must be strings.
         let mut data = json!(summary);
         (data["count"], data["account"]) = (summary.count.to_string().into(), node.into());
         let priority = if summary.priority == Priority::Silent {
@@ -100,7 +102,7 @@ impl Fcm {
                 format!("Bearer {}", self.token(sender, now).await?),
             )
             .header("content-type", "application/json");
-        // A wrong project is a 404 too, and is not to cost everybody's registration.
+        // A wrong project also yields 404, which must not delete every user's registration.
         sender
             .post(head, body.into(), |_, answer| {
                 answer.contains("UNREGISTERED")
@@ -109,7 +111,7 @@ impl Fcm {
             .map(drop)
     }
 
-    /// A burst of rejected requests causes one request for a token.
+    /// Expires the cached token. A burst of rejected requests causes only one token request.
     async fn discard_token(&self, now: u64) {
         let mut token = self.token.lock().await;
         if self.next_renewal.load(Ordering::Relaxed) <= now {
@@ -141,7 +143,8 @@ impl Fcm {
             ..
         } = &self.account;
         let claims = json!({ "iss": client_email, "scope": scope, "aud": token_uri, "iat": now, "exp": now + TOKEN_SECONDS });
-        // Signed here: without a parser of its own the library of the other tokens takes no RSA key in PKCS #8.
+        // Sign manually: without its PEM parser, `jsonwebtoken` does not accept RSA keys in PKCS
+        // #8.
         let signed = [json!({ "alg": "RS256", "typ": "JWT" }), claims]
             .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
             .join(".");
@@ -170,6 +173,6 @@ impl Fcm {
         answer["access_token"]
             .as_str()
             .map(str::to_owned)
-            .ok_or_else(|| failed("the answer has no access_token"))
+            .ok_or_else(|| failed("the token response has no access_token"))
     }
 }

@@ -1,4 +1,5 @@
-//! This server's own push service: WebPush, which UnifiedPush is too, and with the operator's keys APNs and FCM.
+//! The built-in push gateway. It supports WebPush, which includes UnifiedPush, and with the
+//! operator's keys also APNs and FCM.
 
 mod apns;
 mod fcm;
@@ -22,18 +23,25 @@ use super::send::{Outcome, Summary};
 use super::summary::Priority;
 
 const PATIENCE: Duration = Duration::from_secs(10);
-/// Google asks for these pauses before a retry: at least, and after status 429 without `Retry-After`.
+/// Retry delays that Google requires: the minimum, and the delay after status 429 without
+/// `Retry-After`.
 const SHORTEST_RETRY: Duration = Duration::from_secs(10);
 const THROTTLED_RETRY: Duration = Duration::from_secs(60);
 const ANSWER_BYTES: usize = 4_096;
-/// Requests under way to the endpoints that accounts name, and as many to Apple and Google.
+/// Maximum number of concurrent requests to user-supplied endpoints, and separately to Apple and
+/// Google.
 const REQUESTS: usize = 1_024;
-/// Their tokens last an hour, and Apple refuses new ones more often than every twenty minutes.
+/// How long an APNs or FCM token is used. Tokens are valid for an hour, and Apple rejects renewals
+/// more frequent than every twenty minutes.
 const TOKEN_SECONDS: u64 = 2_400;
 
+/// Sends push notifications directly to WebPush endpoints, APNs and FCM.
 pub struct Gateway {
+    /// The WebPush sender, which needs no configuration.
     pub web: webpush::WebPush,
+    /// `None` unless `modules.push.apns.key` is set.
     pub apns: Option<apns::Apns>,
+    /// `None` unless `modules.push.fcm.service_account` is set.
     pub fcm: Option<fcm::Fcm>,
     to_anybody: Sender,
     to_vendors: Sender,
@@ -46,13 +54,15 @@ struct Sender {
     new_client: NewClient,
     reach: Reach,
     clock: Clock,
-    /// With the system's authorities it is made at its first use: they take time and memory, and many servers wake nobody.
+    /// Created on first use if it trusts the system's CAs. Loading them takes time and memory, and
+    /// many servers never send a push notification.
     client: OnceLock<Option<HttpClient>>,
     turns: Semaphore,
 }
 
 impl Gateway {
-    /// The error names the key of the configuration.
+    /// Creates the gateway and loads the configured keys. An error in a file names its
+    /// configuration key.
     pub fn new(
         settings: &meerkat_config::Push,
         vapid_key: &[u8],
@@ -97,7 +107,8 @@ impl Gateway {
     ) -> Outcome {
         let now = self.clock.now() / 1000;
         let sent = match (endpoint, &self.apns, &self.fcm) {
-            // A browser must show something for each push.
+            // A browser must display a notification for each push message, so silent ones are
+            // skipped.
             (Endpoint::Web { .. }, ..) if summary.priority == Priority::Silent => Ok(()),
             (Endpoint::Web { url, p256dh, auth }, ..) => {
                 self.web
@@ -112,7 +123,7 @@ impl Gateway {
             }
             _ => Err(Outcome::new(
                 WakeUp::Refused,
-                "this node has no key for the device's service",
+                "no key for the device's push service is configured on this node",
             )),
         };
         sent.err().unwrap_or_else(|| Outcome::new(WakeUp::Sent, ""))
@@ -143,7 +154,8 @@ impl Sender {
         })
     }
 
-    /// `is_gone` reads the status and the body of a failure. No client learns of either.
+    /// Sends a request and returns the response body. `is_gone` determines from the status and body
+    /// of an error response whether the registration has expired. Neither is disclosed to clients.
     async fn post(
         &self,
         head: request::Builder,
@@ -156,7 +168,7 @@ impl Sender {
             .get_or_init(|| (self.new_client)(self.reach, None, PATIENCE).ok())
             .as_ref();
         let (response, answer) = client
-            .ok_or_else(|| failed("there is no TLS"))?
+            .ok_or_else(|| failed("failed to create the HTTPS client"))?
             .exchange_with_headers(head, body.into(), ANSWER_BYTES)
             .await
             .map_err(failed)?;
@@ -183,7 +195,7 @@ impl Sender {
 }
 
 impl Summary {
-    /// A push service keeps it for so many seconds.
+    /// Returns how long a push service should keep the notification, in seconds.
     fn lifetime(&self) -> u64 {
         if self.priority == Priority::Call {
             30
@@ -220,7 +232,7 @@ fn pkcs8(pem: &str) -> Result<PrivatePkcs8KeyDer<'static>, String> {
     {
         rustls_pki_types::PrivateKeyDer::Pkcs8(key) => Ok(key),
         _ => Err(
-            "its key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned(),
+            "the key is not PKCS #8; convert it with `openssl pkcs8 -topk8 -nocrypt`".to_owned(),
         ),
     }
 }

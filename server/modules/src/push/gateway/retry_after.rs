@@ -11,7 +11,8 @@ const MONTHS: [&str; 12] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
 ];
 
-/// The pause that the service asks for, in seconds or as a date. After a day the notification has expired anyway.
+/// Returns the delay that the header requests, in seconds or as a date. It is capped at a day,
+/// after which the notification has expired anyway.
 pub fn read(headers: &HeaderMap, now: Millis) -> Option<Duration> {
     let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
     let millis = match text.parse::<u64>() {
@@ -21,7 +22,7 @@ pub fn read(headers: &HeaderMap, now: Millis) -> Option<Duration> {
     Some(Duration::from_millis(millis.min(DAY)))
 }
 
-/// `Sun, 06 Nov 1994 08:49:37 GMT` (section 5.6.7).
+/// Parses an HTTP date such as `Sun, 06 Nov 1994 08:49:37 GMT` (section 5.6.7).
 fn parse_date(text: &str) -> Option<Millis> {
     let [_, day, month, year, time, "GMT"] = text.split(' ').collect::<Vec<_>>()[..] else {
         return None;

@@ -1,4 +1,5 @@
-//! WebPush (RFC 8030), encrypted (RFC 8291) and signed by a key that all nodes share (VAPID, RFC 8292). It needs no contract.
+//! WebPush (RFC 8030), encrypted (RFC 8291) and signed with a key that all nodes share (VAPID,
+//! RFC 8292). It requires no account with a push provider.
 
 use std::io::ErrorKind;
 
@@ -17,27 +18,28 @@ use serde_json::json;
 use super::{Outcome, PATIENCE, Sender, Summary, failed};
 
 const RECORD_BYTES: u32 = 4_096;
-/// Of a signature; 24 hours at most, by the service's clock.
+/// Validity of a VAPID token. It must not exceed 24 hours by the push service's clock.
 const SIGNED_SECONDS: u64 = 43_200;
 const PRIVATE: &str = "the endpoint has no public address";
 
+/// Encrypts, signs and sends WebPush messages.
 pub struct WebPush {
     key: EncodingKey,
-    /// A page's `applicationServerKey`.
+    /// The VAPID public key in base64url, which web clients pass as `applicationServerKey`.
     pub public_key: String,
     reach: Reach,
 }
 
-/// PKCS #8.
+/// Generates a P-256 VAPID key in PKCS #8 format.
 pub fn new_key() -> Vec<u8> {
     let key = EcdsaKeyPair::generate(&ES256).and_then(|pair| pair.to_pkcs8v1());
-    key.expect("the system gives chance").as_ref().to_vec()
+    key.expect("the system's random number generator works").as_ref().to_vec()
 }
 
 impl WebPush {
     pub(super) fn new(key: &[u8], reach: Reach) -> Result<WebPush, String> {
         let pair = EcdsaKeyPair::from_pkcs8(&ES256, key)
-            .map_err(|error| format!("the stored key of WebPush is none: {error}"))?;
+            .map_err(|error| format!("the stored WebPush key is invalid: {error}"))?;
         Ok(WebPush {
             key: EncodingKey::from_ec_der(key),
             public_key: URL_SAFE_NO_PAD.encode(pair.public_key()),
@@ -45,11 +47,12 @@ impl WebPush {
         })
     }
 
-    /// The error is a sentence for the client. A name that leads nowhere now may do so later.
+    /// Validates a subscription, and returns an error message for the client. A host name that does
+    /// not resolve is accepted, because it may resolve later.
     pub async fn check(&self, url: &str, p256dh: &str, auth: &str) -> Result<(), &'static str> {
         let url = self.endpoint(url)?;
         encrypt(b"", p256dh, auth)
-            .ok_or("p256dh is a point of P-256 and auth has 16 bytes, both in base64url")?;
+            .ok_or("p256dh must be a P-256 point and auth must be 16 bytes, both in base64url")?;
         match tokio::time::timeout(
             PATIENCE,
             self.reach.addresses(url.host().unwrap_or_default()),
@@ -72,7 +75,7 @@ impl WebPush {
             .parse()
             .ok()
             .filter(is_https)
-            .ok_or("the endpoint is a URL that begins with https://")?;
+            .ok_or("the endpoint must be a URL that begins with https://")?;
         match url
             .host()
             .unwrap_or_default()
@@ -85,7 +88,7 @@ impl WebPush {
                 .port_u16()
                 .is_some_and(|port| port < 1024 && port != 443) =>
             {
-                Err("the endpoint's port is that of another protocol")
+                Err("the endpoint's port is reserved for another protocol")
             }
             _ => Ok(url),
         }
@@ -109,7 +112,7 @@ impl WebPush {
         let token = jsonwebtoken::encode(&Header::new(Algorithm::ES256), &claims, &self.key)
             .map_err(failed)?;
         let body = encrypt(json!(summary).to_string().as_bytes(), p256dh, auth)
-            .ok_or_else(|| failed("the keys are none"))?;
+            .ok_or_else(|| failed("the subscription's keys are invalid"))?;
         let head = Request::post(url)
             .header(
                 "authorization",
@@ -137,7 +140,7 @@ fn encrypt(text: &[u8], p256dh: &str, auth: &str) -> Option<Vec<u8>> {
     )
 }
 
-/// Line by line RFC 8291 section 3.4, and one record of RFC 8188.
+/// Encrypts `text` as a single RFC 8188 record, following RFC 8291 section 3.4 step by step.
 fn seal(
     text: &[u8],
     theirs: &[u8],
@@ -189,7 +192,7 @@ fn seal(
     )
 }
 
-/// Pages often write the other alphabet.
+/// Decodes base64url. Also accepts standard base64, which web clients often send.
 fn decode(text: &str) -> Option<Vec<u8>> {
     URL_SAFE_NO_PAD
         .decode(
@@ -205,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_endpoint_is_public_and_has_tls() {
+    fn endpoint_must_be_public_and_use_https() {
         let web = WebPush::new(&new_key(), Reach::Public).unwrap();
         assert!(web.endpoint("https://push.example:8443/a").is_ok());
         for place in [

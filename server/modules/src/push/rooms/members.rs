@@ -16,7 +16,7 @@ use crate::push::summary::{News, Topic};
 use crate::push::{Push, session_of};
 
 impl Push {
-    /// Called on the room's task.
+    /// Records a message in the room's next round for members. Called on the room's task.
     pub fn handle_room_message(self: &Arc<Self>, message: &RoomMessage<'_>, router: &Arc<Router>) {
         self.retractions.record(message.stanza, router.now());
         let Some(read) = Read::of(message.stanza) else {

@@ -22,7 +22,7 @@ use super::Push;
 use pace::Pace;
 use round::Round;
 
-/// Rounds that a node works on at one time.
+/// Maximum number of rounds that a node processes concurrently.
 const ROUNDS: usize = 64;
 
 pub struct RoomQueues {
@@ -58,7 +58,7 @@ impl RoomQueues {
 }
 
 impl Push {
-    /// The room's next round. Starts the room's task if it has none.
+    /// Returns the room's next round, and starts the task that processes it if necessary.
     fn round<'a>(
         self: &Arc<Self>,
         rounds: &'a mut HashMap<BareJid, Round>,

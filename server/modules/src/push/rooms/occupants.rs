@@ -18,32 +18,35 @@ use crate::push::pending::Unacknowledged;
 use crate::push::read::Read;
 use crate::push::summary::{News, Priority};
 
-/// A message of a batch that deserves a notification, or a read marker. It is classified once for all readers.
+/// A message in a batch that warrants a notification, or a read marker. It is classified once for
+/// all readers.
 struct Relevant<'a> {
     index: usize,
     from: &'a Jid,
-    /// XEP-0421. It is the same for all nicks of an account.
+    /// The occupant ID (XEP-0421), which is the same for all nicks of an account.
     occupant_id: Option<String>,
-    /// `All` for a message that deserves a notification.
+    /// `All` for a message that warrants a notification.
     read: Read,
-    /// The notable messages of the batch up to and including this one.
+    /// Number of messages in the batch that warrant a notification, up to and including this one.
     notable_so_far: u64,
 }
 
-/// What a batch means for one session.
+/// The effect of a batch on one session.
 struct Reading<'a> {
     reader: RoomReader<'a>,
     /// How far the user has read, on any device.
     read: Option<Read>,
-    /// The notable messages of the batch up to the user's own last one.
+    /// Number of messages in the batch that warrant a notification, up to the user's own last
+    /// message.
     skipped: u64,
-    /// The index of the newest message to notify of.
+    /// The index of the newest message that triggers a notification.
     newest: Option<usize>,
     is_connected: bool,
 }
 
 impl Push {
-    /// Called on the replica's task, so the work per reader adds to the room's latency.
+    /// Records a batch in the room's next round for occupants. Called on the replica's task, so the
+    /// work per reader adds to the room's latency.
     pub fn handle_room_delivery<'a>(
         self: &Arc<Self>,
         batch: &RoomBatch<'_>,
@@ -126,7 +129,8 @@ impl Push {
         }
     }
 
-    /// Notifies a connected device that does not acknowledge it. The room has notified those that are not connected.
+    /// Notifies a connected device that does not acknowledge a private message. The room has
+    /// already notified the devices that are not connected.
     pub fn handle_private_message(
         self: &Arc<Self>,
         session: &Arc<Session>,
@@ -297,7 +301,8 @@ fn has_push(account: &AccountInfo, session: &Session) -> bool {
         .any(|device| device.has_session(&session.jid))
 }
 
-/// All sessions share a room's delivery, which therefore cannot tell who has acknowledged it.
+/// Copies a room's delivery for one session. The original is shared by all sessions, so it cannot
+/// track their acknowledgements.
 fn own_copy(shared: &Delivery) -> Arc<Delivery> {
     let mut own = Delivery::shared(shared.stanza.clone(), shared.time, shared.addressing);
     (own.saved, own.copy) = (shared.saved, shared.copy);

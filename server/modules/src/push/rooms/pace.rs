@@ -18,7 +18,7 @@ const SHORTEST_PAUSE: Duration = Duration::from_millis(20);
 /// In a busy room the pause between rounds is this many times as long as a round.
 const BUSY_PAUSE_FACTOR: u32 = 3;
 const LONGEST_BUSY_PAUSE: Duration = Duration::from_secs(15);
-/// A round waits this long in all for the database, or for room in the queue of due devices.
+/// Total time that a round waits for the database, or for space among the pending notifications.
 const TIMEOUT: Duration = Duration::from_secs(600);
 const RETRY: Duration = Duration::from_secs(1);
 
@@ -45,8 +45,9 @@ impl Pace {
         self.spend(PER_NOTIFICATION).await;
     }
 
-    /// Pauses before the next round. `is_busy`: messages arrive faster than rounds end. The devices know by now that
-    /// the room is active, and waking them without a break would only drain their batteries.
+    /// Pauses before the next round. `is_busy` means that messages arrive faster than rounds
+    /// complete. The devices have then already been notified of the room's activity, and continuous
+    /// notifications would only drain their batteries.
     pub async fn finish(self, is_busy: bool) {
         let busy = if is_busy {
             LONGEST_BUSY_PAUSE.min(self.spent * BUSY_PAUSE_FACTOR)
@@ -66,7 +67,7 @@ impl Pace {
         }
     }
 
-    /// The account, if it is local and has a registration.
+    /// Returns the account, if it is local and has a registration.
     pub async fn find(&mut self, jid: &BareJid, router: &Router) -> Option<Arc<AccountInfo>> {
         if !router.is_served(jid.domain()) {
             return None;
@@ -81,7 +82,8 @@ impl Pace {
         }
     }
 
-    /// Room messages are in no offline queue, where `recover.rs` would find them again: the round waits instead.
+    /// Waits until a notification can be queued, and returns false on timeout. Room messages are
+    /// not in an offline queue, so `recover.rs` could not recover a dropped notification.
     pub async fn wait_for_capacity(
         &mut self,
         push: &Push,
@@ -101,7 +103,8 @@ impl Pace {
         true
     }
 
-    /// False: the round has waited too long, and this recipient is dropped.
+    /// Sleeps before a retry. Returns false, and counts the recipient as dropped, if the round has
+    /// timed out.
     async fn wait(&mut self) -> bool {
         if Instant::now() >= self.deadline {
             self.dropped += 1;

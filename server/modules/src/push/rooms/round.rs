@@ -20,7 +20,8 @@ pub struct Round {
     messages: VecDeque<(u64, News)>,
     pub count: u64,
     pub members: Option<Snapshot>,
-    /// Members that have written or read since: the number of their first unread message.
+    /// The number of the first unread message, for each member that has sent or read a message in
+    /// this round.
     pub read: HashMap<BareJid, u64>,
     pub mentioned: HashMap<BareJid, News>,
     pub occupants: HashMap<SessionId, Occupant>,
@@ -29,7 +30,8 @@ pub struct Round {
 pub struct Snapshot {
     pub version: u64,
     pub members: RoomMembers,
-    /// Messages have come since, which a session that was in the room then may not have lived to see.
+    /// Whether messages have arrived since the snapshot. A session that was in the room then may
+    /// have ended before receiving them.
     pub is_stale: bool,
 }
 
@@ -38,7 +40,7 @@ pub struct Occupant {
     pub address: Jid,
     pub id: String,
     pub unread: std::ops::Range<u64>,
-    /// Its own copy of the newest message, if it was connected when that came.
+    /// The session's own copy of the newest message, if it was connected when that message arrived.
     pub given: Option<Arc<Delivery>>,
 }
 
@@ -76,7 +78,7 @@ impl Round {
             .map(|(number, _)| number + 1)
     }
 
-    /// These messages as one, without those of blocked senders.
+    /// Merges the unread messages into one, excluding those from blocked senders.
     pub fn news(&self, unread: &std::ops::Range<u64>, account: &AccountInfo) -> Option<News> {
         let kept = self
             .messages

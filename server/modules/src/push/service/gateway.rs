@@ -1,4 +1,5 @@
-//! The service `push.DOMAIN`, at which apps register by the commands that they know from other gateways.
+//! The `push.DOMAIN` service. Apps register with it through the same ad-hoc commands as with other
+//! push gateways.
 
 use std::sync::Arc;
 
@@ -41,7 +42,8 @@ impl AnswerIq for GatewayService {
             (ns::COMMANDS, _) => {
                 return Answer::later(async move { ad_hoc::execute(&[self], iq, router).await });
             }
-            // The nodes that there are are not published to: nobody but this server wakes its devices.
+            // Publishing is not supported, even to existing nodes: only this server may notify its
+            // devices.
             (ns::PUBSUB, _) => Err(StanzaError::item_not_found()),
             (_, Some(_)) => ad_hoc::disco(&[self], iq)
                 .map(Some)
@@ -145,7 +147,8 @@ impl Commands for GatewayService {
                     }
                 }
             };
-            // An app with several accounts works the same hash out, to know whose wake-up it is.
+            // An app with several accounts computes the same hash to identify the account that a
+            // notification is for.
             let node = hex::encode(Sha1::digest(format!("{}\0{device}", account.jid)));
             let register = |record: &mut PushRecord| {
                 self.0.replace(
@@ -160,7 +163,8 @@ impl Commands for GatewayService {
             PushRecord::update(&*router.store, account.number, &register)
                 .await
                 .map_err(|error| stanza_error(&error))?;
-            // Apps expect a secret. None is checked, since a node is found only among its own account's.
+            // Apps expect a secret. It is never checked, because a node is looked up only within
+            // its own account.
             let fields = [
                 ("jid", iq.to().to_owned()),
                 ("node", node),

@@ -1,4 +1,5 @@
-//! Push notifications (XEP-0357): a client enables and disables them here, and `server/modules/src/push` sends them.
+//! Handles a client's requests to enable and disable Push Notifications (XEP-0357), and installs
+//! the hooks that trigger them.
 
 mod gateway;
 
@@ -23,9 +24,9 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, ns};
 use crate::muc::record::rooms_of;
 use crate::push::{Push, tigase};
 
-/// Of a request that is kept.
+/// Maximum size of the stored part of a request.
 const REQUEST_BYTES: usize = 6_144;
-/// The same with filters, which list all of a user's rooms.
+/// Maximum size of a request including its filters, which list all of a user's rooms.
 const FILTERED_REQUEST_BYTES: usize = 65_536;
 
 #[derive(Clone)]
@@ -136,7 +137,8 @@ impl AnswerIq for PushModule {
                 .attribute("jid")
                 .ok_or_else(|| StanzaError::bad_request().with_text("jid is missing"))?;
             let service = Jid::parse(service).map_err(|_| StanzaError::jid_malformed())?;
-            // Section 6: without a node, all of that service.
+            // Section 6: without a node, the request applies to all registrations with that
+            // service.
             let is_named = |known: &Registration| {
                 known.service == service && (node.is_none() || known.node.as_deref() == node)
             };
@@ -158,14 +160,16 @@ impl AnswerIq for PushModule {
 }
 
 impl PushModule {
-    /// Section 5. Clients do so at each login, which mostly changes nothing.
+    /// Enables push notifications (section 5). Clients do this on every login, which usually
+    /// changes nothing.
     async fn enable(&self, iq: &Iq<'_>, service: Jid, router: &Router) -> IqResult {
         check_bytes(iq.stanza.payload.len_bytes(), FILTERED_REQUEST_BYTES)?;
         let mut extensions = tigase::read_extensions(&iq.query)?;
-        // The publish comes in the domain's name, which is not for every account to use here.
+        // Notifications are published from the domain's JID, which an account must not be able to
+        // use against local entities.
         if service.is_bare() && router.is_served(service.domain()) {
             return Err(
-                StanzaError::not_acceptable().with_text(format!("{service} is no push service"))
+                StanzaError::not_acceptable().with_text(format!("{service} is not a push service"))
             );
         }
         let account = iq.own(StanzaError::forbidden())?;
@@ -201,7 +205,7 @@ impl PushModule {
                 && known.device.resource == new.device.resource
                 && known.rejected_since.is_none()
         });
-        // First, so that a new registration is never without its filters.
+        // Write the filters first, so that a new registration never exists without them.
         let id = unchanged.unwrap_or(&new).device.registration;
         if unchanged.is_some() || extensions != Extensions::default() {
             extensions
@@ -220,7 +224,8 @@ impl PushModule {
             .map_err(|error| stanza_error(&error))
     }
 
-    /// The oldest makes room: apps that were removed say no goodbye.
+    /// Adds or replaces an entry. Beyond the limit the oldest entry is evicted, because uninstalled
+    /// apps do not unregister.
     fn replace<T>(&self, list: &mut Vec<T>, is_same: impl Fn(&T) -> bool, new: T) {
         list.retain(|known| !is_same(known));
         list.push(new);
@@ -232,7 +237,8 @@ impl PushModule {
     }
 }
 
-/// The form that is repeated to the push service, which often holds a secret. A well-formed one is kept as it came.
+/// Returns the form that is forwarded to the push service, which often contains a secret. A
+/// well-formed one is stored verbatim.
 fn publish_options(enable: &Element) -> Result<Option<Element>, StanzaError> {
     fn is_well_formed(element: &Element) -> bool {
         let is_misplaced =
@@ -253,14 +259,15 @@ fn check_size(iq: &Iq<'_>) -> Result<(), StanzaError> {
     check_bytes(iq.stanza.payload.len_bytes(), REQUEST_BYTES)
 }
 
-/// Siskin mutes a room by leaving it out of its list, but does not send the list again when it joins a room. So only
-/// those of its local rooms are muted to which the account belongs now.
+/// Adds a mute rule for each unlisted local room of the account. Siskin mutes a room by omitting it
+/// from its list, but does not resend the list when it joins a room. Therefore only the rooms to
+/// which the account currently belongs are muted.
 async fn mute_unlisted(
     rules: &mut Vec<RoomRule>,
     account: &BareJid,
     router: &Router,
 ) -> Result<(), StoreError> {
-    /// Further unlisted rooms notify.
+    /// Maximum number of mute rules added. Further unlisted rooms are not muted.
     const MUTED_ROOMS: usize = 200;
     let rooms = rooms_of(&*router.store, account).await?.into_iter();
     let unlisted = rooms
@@ -282,6 +289,6 @@ fn check_bytes(bytes: usize, limit: usize) -> Result<(), StanzaError> {
     match bytes <= limit {
         true => Ok(()),
         false => Err(StanzaError::not_acceptable()
-            .with_text(format!("a registration has at most {limit} bytes"))),
+            .with_text(format!("a registration must not exceed {limit} bytes"))),
     }
 }
