@@ -1,4 +1,5 @@
-//! Guests (XEP-0175 section 3): nothing is stored for them, and they reach only what the operator names.
+//! Restrictions for anonymous users (XEP-0175 section 3): nothing is stored for them, and they can
+//! reach only the domains that the operator allows.
 
 use std::sync::Arc;
 
@@ -55,16 +56,16 @@ impl Guests {
         };
         match (stanza.type_, stanza.payload.first().map(|query| query.ns)) {
             (Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed, _) => {
-                Some("guests have no contacts")
+                Some("anonymous users cannot have contacts")
             }
             (Type::Result, _) | (Type::Set, Some(ns::SESSION | ns::CARBONS | ns::MAM | MAM_1))
                 if is_for_server =>
             {
                 None
             }
-            (Type::Set, _) if is_for_server => Some("nothing is stored for guests"),
-            (Type::Get, Some(ns::UPLOAD)) => Some("guests upload no files"),
-            _ => (!is_for_server && !may_reach).then_some("guests cannot write to that domain"),
+            (Type::Set, _) if is_for_server => Some("anonymous users cannot store data"),
+            (Type::Get, Some(ns::UPLOAD)) => Some("anonymous users cannot upload files"),
+            _ => (!is_for_server && !may_reach).then_some("anonymous users cannot send to that domain"),
         }
     }
 }

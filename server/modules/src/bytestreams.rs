@@ -1,4 +1,5 @@
-//! The service `proxy.DOMAIN` (XEP-0065): it names the port of this node, and activates a stream on whatever node.
+//! The SOCKS5 Bytestreams service at `proxy.DOMAIN` (XEP-0065). It advertises this node's port, and
+//! activates streams on any node.
 
 use std::sync::Arc;
 
@@ -44,7 +45,7 @@ impl AnswerIq for Bytestreams {
         };
         Answer::Now(match (iq.query.ns(), iq.is_set) {
             (BYTESTREAMS, _) if iq.account().is_none() => {
-                Err(StanzaError::forbidden().with_text("only for accounts of this server"))
+                Err(StanzaError::forbidden().with_text("this service is available only to local accounts"))
             }
             (BYTESTREAMS, true) => return Answer::later(activate(iq, router)),
             (BYTESTREAMS, false) => self
@@ -73,7 +74,8 @@ impl AnswerIq for Bytestreams {
     }
 }
 
-/// Section 6.3.5. The requester may have learned the port in a session on another node.
+/// Activates a stream on the node that has its connections (section 6.3.5). The requester may have
+/// obtained the port in a session on another node.
 async fn activate(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let named = iq
         .query

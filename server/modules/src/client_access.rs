@@ -1,4 +1,4 @@
-//! Client access management (XEP-0494): an account lists its devices, and revokes one.
+//! Client Access Management (XEP-0494): an account can list its devices and revoke their access.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use meerkat_storage::device_mark::mark_in;
 use xmpp_core::{Element, StanzaError, date};
 
 const CAM: &str = "urn:xmpp:cam:0";
-/// With its resource behind it, the id of a session whose client has named no device.
+/// Id prefix for a session whose client has not identified a device. The resource follows it.
 const SESSION: &str = "session/";
 
 pub struct ClientAccess(pub Arc<Devices>);
@@ -79,7 +79,7 @@ impl ClientAccess {
             router
                 .kick(
                     entry.session,
-                    Some("another client of the account has ended this session"),
+                    Some("this session was closed by another client of the account"),
                 )
                 .await;
         } else {
@@ -97,7 +97,7 @@ impl ClientAccess {
             }
         }
         Err(StanzaError::service_unavailable()
-            .with_text("it is logged out, and knows the password")
+            .with_text("the client was logged out, but can log in again until the password is changed")
             .with_extra(Element::new("password-reset-required", CAM)))
     }
 }

@@ -1,4 +1,4 @@
-//! Ad-hoc commands of the domain (XEP-0050): those that modules have registered, and the operator's.
+//! Ad-Hoc Commands (XEP-0050) on the domain: those that modules register, and the admin commands.
 
 use std::sync::Arc;
 

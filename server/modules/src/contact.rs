@@ -1,4 +1,4 @@
-//! Addresses of the people who run the server (XEP-0157), in the domain's disco information.
+//! Contact addresses of the server's operators (XEP-0157), in the domain's disco#info.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ impl Module for Contact {
     }
 }
 
-/// The form of section 5.1, with the fields that have an address; no form without any.
+/// Builds the form of section 5.1 from the configured addresses. Returns `None` if there are none.
 fn form(contact: &meerkat_config::Contact) -> Option<Element> {
     let fields = [
         ("abuse-addresses", &contact.abuse),
@@ -62,12 +62,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn without_addresses_there_is_no_form() {
+    fn no_form_without_addresses() {
         assert_eq!(form(&meerkat_config::Contact::default()), None);
     }
 
     #[test]
-    fn only_what_is_configured_has_a_field() {
+    fn only_configured_addresses_have_fields() {
         let abuse = ["mailto:abuse@shakespeare.lit", "xmpp:abuse@shakespeare.lit"];
         let abuse = abuse
             .iter()

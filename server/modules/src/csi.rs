@@ -1,5 +1,5 @@
-//! Client state indication (XEP-0352): announced here. A client's `<active/>` and `<inactive/>` are no
-//! stanzas, so that they and what is held because of them are `c2s`'s.
+//! Advertises Client State Indication (XEP-0352). `<active/>` and `<inactive/>` are not stanzas, so
+//! `c2s` handles them and buffers stanzas for inactive clients.
 
 use std::sync::Arc;
 

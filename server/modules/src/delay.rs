@@ -1,5 +1,6 @@
-//! Delayed delivery (XEP-0203): only the server says in its own name for how long it kept something. The notes
-//! themselves are added where something was kept (`router/backlog.rs`, `transport/c2s/hibernation.rs`).
+//! Delayed Delivery (XEP-0203): removes `<delay/>` elements that are forged in the server's name.
+//! Genuine ones are added where stanzas are held (`router/src/backlog.rs`,
+//! `transport/src/c2s/hibernation.rs`).
 
 use std::sync::Arc;
 
@@ -21,7 +22,8 @@ impl Module for Delay {
     }
 }
 
-/// Section 6: a note in the name of a domain of ours is discarded. Others' stay, whatever they are worth.
+/// Removes a `<delay/>` that claims to be from a local domain (section 6). Others are passed on
+/// unverified.
 impl OnSent for Delay {
     fn on_sent<'a>(
         &'a self,

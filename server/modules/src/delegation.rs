@@ -1,4 +1,5 @@
-//! Namespace delegation (XEP-0355, admin mode): a component answers the IQs of some namespaces in place of the server.
+//! Namespace Delegation (XEP-0355, admin mode): a component handles the IQs of some namespaces in
+//! place of the server.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,10 +19,11 @@ use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 /// Sections 7.2.4 and 7.2.5: the disco nodes of accounts, and their items.
 const BARE_INFO: &str = "urn:xmpp:delegation:2:bare:disco#info:*";
 const BARE_ITEMS: &str = "urn:xmpp:delegation:2:bare:disco#items:*";
-/// A client's disco waits so long for a component's part of it.
+/// Timeout for a component's contribution to a client's disco request.
 const NESTED_WAIT: Duration = Duration::from_secs(2);
 
-/// The disco information of each component under each node of section 7.2, since it connected.
+/// Cached disco#info results by component and node (section 7.2), valid until the component
+/// reconnects.
 type Nested = HashMap<(Jid, String), Vec<Element>>;
 
 pub struct Delegation {
@@ -41,7 +43,7 @@ impl Module for Delegation {
 }
 
 impl OnRemote for Delegation {
-    /// Section 4.2.
+    /// Announces the delegated namespaces to a component that has connected (section 4.2).
     fn on_component(&self, component: &Component, instance: &Jid, router: &Arc<Router>) {
         if component.delegate.is_empty() {
             return;
@@ -81,7 +83,7 @@ impl OnReceived for Delegation {
 }
 
 impl Delegation {
-    /// `None`: the request is the server's.
+    /// Forwards a request in a delegated namespace. Returns `None` if the server must handle it.
     fn delegate<'a>(
         &'a self,
         routed: &'a RoutedStanza,
@@ -117,7 +119,7 @@ impl Delegation {
         let manager = config
             .components_of(to.domain())
             .find(|component| component.delegate.iter().any(is_for))?;
-        // Section 4.3.1: its own requests reach the server.
+        // Section 4.3.1: the managing component's own requests go to the server.
         if routed.instance().is_some() && config.component(from.domain()) == Some(manager) {
             return None;
         }
@@ -128,7 +130,8 @@ impl Delegation {
         )))
     }
 
-    /// Section 7.2: the features of a delegated namespace are the component's, and no longer the server's.
+    /// Answers disco#info. For a delegated namespace, the component's features replace the server's
+    /// (section 7.2).
     async fn answer_info(
         &self,
         request: &Stanza,
@@ -238,7 +241,8 @@ fn announcement(
         .children(filters)
 }
 
-/// Section 4.3. `None`: the component is away.
+/// Forwards a request to the managing component (section 4.3). Returns `None` if the component is
+/// unavailable.
 fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Option<()> {
     let expected = router.expect_answer(&manager)?;
     let payload = forwarded::wrap("delegation", ns::DELEGATION, &request);
@@ -279,7 +283,8 @@ fn forward(request: Stanza, host: Jid, manager: Jid, router: &Arc<Router>) -> Op
     Some(())
 }
 
-/// A component speaks in another's name only to answer what was asked.
+/// Returns whether `answer` matches `request`. A component may use another entity's JID only to
+/// answer a forwarded request.
 fn is_answer_to(request: &Stanza, answer: &Stanza) -> bool {
     let asked = request
         .to

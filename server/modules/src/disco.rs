@@ -1,5 +1,5 @@
-//! Service discovery (XEP-0030) for domains and accounts, with extended information (XEP-0128): what the modules
-//! registered, and an account's nodes.
+//! Service Discovery (XEP-0030) for domains and accounts, with extended information (XEP-0128). It
+//! lists the features that modules have registered, and an account's PEP nodes.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::pubsub::{Pubsub, Request};
 
 pub struct Disco {
     pub pep: Option<Arc<Pubsub>>,
-    /// Accounts have the node of XEP-0013.
+    /// Whether accounts have the offline message node (XEP-0013).
     pub has_offline_node: bool,
 }
 
@@ -82,7 +82,7 @@ impl AnswerIq for Disco {
                 (Ok(Some(nodes)), Ok(Some(resources))) => {
                     Ok(Some(resources.children(nodes.elements().cloned())))
                 }
-                // A node that is closed to the asker is as none.
+                // A node that the requester cannot access is treated as nonexistent.
                 (Err(error), own) if error.type_ != ErrorType::Wait => own,
                 (answer, _) => answer,
             }
@@ -120,7 +120,7 @@ fn info(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, Sta
             },
             Some(_),
         ) => Err(StanzaError::item_not_found()),
-        // Section 8: whether there is such an account is not for everybody.
+        // Section 8: do not reveal whether the account exists.
         (Target::Other { .. } | Target::Nobody(_) | Target::Service(_), _) => {
             Err(StanzaError::service_unavailable())
         }
@@ -135,7 +135,7 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
             account,
             subscribed: true,
         } => account,
-        // Section 8: who may not see the resources is told of none.
+        // Section 8: a requester that may not see the resources gets an empty list.
         Target::Other { .. } | Target::Nobody(_) => return Ok(query),
         Target::Server(domain) if node.is_none() => {
             let items = router.services(domain).into_iter().map(|(jid, name)| {
@@ -150,7 +150,7 @@ fn items(iq: &Iq<'_>, node: Option<&str>, router: &Router) -> Result<Element, St
     if node.is_some() {
         return Err(StanzaError::item_not_found());
     }
-    // Section 4.1: the available resources; one that sends no presence wants not to be seen.
+    // Section 4.1: list available resources only. A resource without presence stays hidden.
     let sessions = router.cluster.find(&account.jid);
     let available = sessions
         .iter()
@@ -180,9 +180,9 @@ mod tests {
             .collect()
     }
 
-    /// XEP-0115 section 6.2 and XEP-0313 section 7: what is installed, where clients look for it.
+    /// XEP-0115 section 6.2 and XEP-0313 section 7: features are listed where clients expect them.
     #[tokio::test(start_paused = true)]
-    async fn what_is_there_is_listed_where_clients_look() {
+    async fn enabled_features_are_listed_on_domain_and_account() {
         let server = TestServer::configured(|config| config.modules.register.enabled = true).await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_switched_off_is_not_listed() {
+    async fn disabled_features_are_not_listed() {
         let server = TestServer::configured(|config| {
             config.modules.vcard.enabled = false;
             config.modules.private.enabled = false;
@@ -279,9 +279,10 @@ mod tests {
         );
     }
 
-    /// Section 8; a stranger cannot tell an account from none (delivery: no-account-probing).
+    /// Section 8: a stranger cannot determine whether an account exists
+    /// (delivery: no-account-probing).
     #[tokio::test(start_paused = true)]
-    async fn an_account_shows_itself_to_those_who_see_its_presence() {
+    async fn account_is_visible_only_to_presence_subscribers() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;
@@ -316,9 +317,9 @@ mod tests {
         );
     }
 
-    /// XEP-0157 in XEP-0128's form; a reload shows at once.
+    /// XEP-0157 in a XEP-0128 form. A configuration reload takes effect immediately.
     #[tokio::test(start_paused = true)]
-    async fn the_domain_tells_whom_to_write_to() {
+    async fn domain_lists_contact_addresses() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
@@ -344,9 +345,10 @@ mod tests {
         );
     }
 
-    /// Login queries for what is not here are answered all the same (delivery: login-always-answered).
+    /// Login queries for unsupported features still get a response
+    /// (delivery: login-always-answered).
     #[tokio::test(start_paused = true)]
-    async fn what_is_not_there_is_unavailable() {
+    async fn unsupported_queries_return_service_unavailable() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;

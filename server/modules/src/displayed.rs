@@ -1,6 +1,8 @@
-//! Displayed marks that a client sends with a message, for the server to publish (XEP-0490).
+//! Server-assisted Message Displayed Synchronization (XEP-0490): publishes the displayed mark that
+//! a client attaches to a message.
 //!
-//! This is the one hook that writes: no archive and no copy is to have the mark.
+//! Unlike most hooks, this one writes to the store: the mark must not end up in archives or
+//! carbons.
 
 use std::sync::Arc;
 
@@ -39,7 +41,7 @@ impl OnSent for Displayed {
             return Answer::Now(Verdict::Pass);
         };
         stanza.payload.retain(|child| child.ns != ns::DISPLAYED);
-        // An error may quote a mark that somebody else wrote.
+        // An error may quote another entity's mark.
         if stanza.is_error() {
             return Answer::Now(Verdict::Pass);
         }
@@ -59,7 +61,7 @@ impl OnSent for Displayed {
         );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
         Answer::later(async move {
-            // The message matters more than the mark, which the next one replaces.
+            // Ignore failure: the message matters more than the mark, which the next one replaces.
             let _ = request.answer(&query, true).await;
             request.tell().await;
             Verdict::Pass

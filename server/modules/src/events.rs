@@ -1,5 +1,5 @@
-//! What passes and leaves no trace in the store, for the event stream: deliveries, messages that nobody is there
-//! for, presence, sessions. (What is saved is told by way of the outbox.)
+//! Best-effort events for activity that is not stored: deliveries, messages to offline users,
+//! presence and sessions. Events for stored data go through the outbox.
 
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ impl Module for Events {
     }
 }
 
-/// What a session broadcasts.
+/// Publishes a session's broadcast presence.
 impl OnSent for Events {
     fn on_sent<'a>(
         &'a self,
@@ -82,7 +82,8 @@ impl OnDelivered for Events {
     }
 }
 
-/// Only of messages of which their recipient is to learn: no chat state wakes a telephone.
+/// Runs only for messages that the recipient should be notified of: a chat state must not trigger a
+/// push notification.
 impl OnOffline for Events {
     fn on_offline(&self, Delivery { stanza, .. }: &Delivery, router: &Arc<Router>) {
         let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else {

@@ -1,4 +1,4 @@
-//! Somebody whom an external directory knows can be written to before their first login.
+//! Lets users of an external authentication backend receive stanzas before their first login.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ impl Module for ExternalAccounts {
     }
 }
 
-/// A client's subscription request ends among the hooks of sent stanzas.
+/// Handles a client's subscription request, which never gets past the sent hooks.
 impl OnSent for ExternalAccounts {
     fn on_sent<'a>(
         &'a self,
@@ -58,7 +58,7 @@ impl OnReceived for ExternalAccounts {
             let looked_up = self.0.look_up(&to).await;
             match (router.accounts.find(&to).get().await, looked_up) {
                 (Err(_), _) | (Ok(None), Err(_)) => Verdict::Refuse(
-                    wait().with_text("the directory of accounts cannot be asked now"),
+                    wait().with_text("the authentication backend is unavailable"),
                 ),
                 (Ok(recipient), _) => {
                     routed.recipient = recipient;

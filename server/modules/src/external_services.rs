@@ -1,4 +1,5 @@
-//! STUN and TURN servers for calls (XEP-0215), with passwords that coturn checks by a secret that it shares with this server.
+//! External Service Discovery (XEP-0215): STUN and TURN servers for calls, with temporary passwords
+//! that coturn verifies with a shared secret.
 
 use std::sync::Arc;
 
@@ -40,7 +41,7 @@ impl ExternalServices {
     fn list(&self, iq: &Iq<'_>, router: &Router) -> IqResult {
         iq.is_get()?;
         iq.account().ok_or_else(|| {
-            StanzaError::forbidden().with_text("only for accounts of this server")
+            StanzaError::forbidden().with_text("this service is available only to local accounts")
         })?;
         let config = self.live.load();
         let name = iq.query.name();
@@ -76,7 +77,7 @@ impl ExternalServices {
     }
 }
 
-/// The user is random: TURN sends it in the clear.
+/// Builds a `<service/>` element. The username is random, because TURN sends it in cleartext.
 fn element(service: &ExternalService, namespace: &str, expires_seconds: u64) -> Element {
     let (port, transport) = service.endpoint();
     let element = Element::new("service", namespace)

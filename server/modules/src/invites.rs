@@ -1,4 +1,4 @@
-//! Accounts make invitations (XEP-0401).
+//! Ad-hoc commands with which users create invitations (XEP-0401).
 
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ impl Commands for InvitesModule {
             },
             Offered {
                 node: CREATE_ACCOUNT,
-                name: "Invite to make an account",
+                name: "Invite to create an account",
                 is_allowed: is_own && self.makes_accounts(iq),
             },
         ]
@@ -53,8 +53,8 @@ impl Commands for InvitesModule {
 
     fn form(&self, node: &str) -> Option<Element> {
         let fields = [
-            forms::field("text-single", "username", "Name; else they choose one"),
-            forms::boolean_field("roster-subscription", "Become contacts", false),
+            forms::field("text-single", "username", "Username (leave empty to let the invitee choose)"),
+            forms::boolean_field("roster-subscription", "Add as a contact", false),
         ];
         (node == CREATE_ACCOUNT).then(|| forms::form("form", CREATE_ACCOUNT).children(fields))
     }
@@ -78,14 +78,14 @@ impl Commands for InvitesModule {
             };
             let link = self.invites.create(invite).await?;
             let result = forms::form("result", "urn:xmpp:invite#invitation")
-                .child(forms::text_field("uri", "For an app", link.uri))
+                .child(forms::text_field("uri", "Link for an XMPP app", link.uri))
                 .children(
                     link.page
-                        .map(|url| forms::text_field("landing-url", "For a browser", url)),
+                        .map(|url| forms::text_field("landing-url", "Link for a web browser", url)),
                 )
                 .child(forms::text_field(
                     "expire",
-                    "Good until",
+                    "Valid until",
                     date::format_utc(link.expires),
                 ));
             Ok(vec![result])

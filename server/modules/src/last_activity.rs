@@ -1,5 +1,6 @@
-//! Last activity (XEP-0012): how long the server has been up, and how long an account has been away,
-//! for those who may see its presence. Notes when an account's last session ends, and what it said.
+//! Last Activity (XEP-0012): the server's uptime, and how long an account has been offline. Only
+//! entities that may see the account's presence get the latter. The module records the time and
+//! status text when an account's last session ends.
 
 use std::sync::Arc;
 
@@ -17,12 +18,13 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::{Element, Kind, Stanza, StanzaError, Type, ns};
 
-/// A longer status is cut.
+/// Longer status texts are truncated.
 const STATUS_MAX_BYTES: usize = 1024;
 
 pub struct LastActivity {
     started: Instant,
-    /// What sessions said with their unavailable presence. A plain lock: nothing waits under it.
+    /// The status text of each session's unavailable presence. A synchronous lock: nothing is
+    /// awaited under it.
     said: Mutex<HashMap<SessionId, String>>,
 }
 
@@ -57,7 +59,7 @@ impl AnswerIq for LastActivity {
         match &iq.target {
             // Section 5.
             Target::Server(_) => Answer::Now(Ok(Some(last(self.started.elapsed().as_secs(), "")))),
-            // The asker is there.
+            // The requester is online.
             Target::Own(_) => Answer::Now(Ok(Some(last(0, "")))),
             Target::Other {
                 account,
@@ -73,8 +75,8 @@ impl AnswerIq for LastActivity {
 }
 
 async fn away(account: &AccountInfo, router: &Router) -> IqResult {
-    // Section 3: connected. Here that is a session which shows itself: one without presence is hidden
-    // from the contacts, and stays so.
+    // Section 3: the account is connected. Only available sessions count: a session without
+    // presence must stay hidden from contacts.
     if router
         .cluster
         .find(&account.jid)
@@ -88,7 +90,7 @@ async fn away(account: &AccountInfo, router: &Router) -> IqResult {
             router.now().saturating_sub(time) / 1000,
             &status,
         ))),
-        // It was never here.
+        // The account has no recorded logout.
         Ok(None) => Err(StanzaError::item_not_found()),
         Err(error) => Err(stanza_error(&error)),
     }
@@ -100,7 +102,8 @@ fn last(seconds: u64, status: &str) -> Element {
         .text(status)
 }
 
-/// A client answers for itself, but not to those who may not see its presence (section 4).
+/// Rejects queries to a full JID from entities that may not see its presence (section 4). The
+/// client answers the others.
 impl OnReceived for LastActivity {
     fn on_received<'a>(
         &'a self,
@@ -192,9 +195,9 @@ impl OnSession for LastActivity {
             status,
         };
         Answer::later(async move {
-            // It may have ended because its account was removed; and nobody is there to be told.
+            // The account may have been deleted, and there is no client to report the error to.
             if let Err(error) = router.store.write(write).await {
-                tracing::debug!(jid = %session.jid, %error, "the time of the last logout was not noted");
+                tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");
             }
         })
     }
@@ -215,7 +218,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_server_says_how_long_it_is_up() {
+    async fn server_reports_its_uptime() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
@@ -233,7 +236,7 @@ mod tests {
 
     /// Section 3 (delivery: no-account-probing).
     #[tokio::test(start_paused = true)]
-    async fn an_account_says_how_long_it_is_away() {
+    async fn account_reports_time_since_logout() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;
@@ -276,7 +279,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn only_the_last_session_logs_out() {
+    async fn only_last_session_records_logout() {
         let server = TestServer::new().await;
         let number = server.account("romeo@example.com").await;
         let orchard = server.bind("romeo@example.com/orchard").await;
@@ -293,7 +296,7 @@ mod tests {
 
     /// Section 4.
     #[tokio::test(start_paused = true)]
-    async fn a_client_is_not_asked_by_those_who_do_not_see_it() {
+    async fn query_to_client_requires_presence_access() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;

@@ -1,5 +1,5 @@
-//! The session request of RFC 3921, which RFC 6121 dropped: older clients still send it behind the
-//! bind, and it does nothing. The stream announces it as optional.
+//! Session establishment (RFC 3921), which RFC 6121 dropped. Older clients still send the request
+//! after resource binding, and it has no effect. The stream feature is marked as optional.
 
 use std::sync::Arc;
 
@@ -34,7 +34,7 @@ mod tests {
     use crate::testing::TestServer;
 
     #[tokio::test(start_paused = true)]
-    async fn a_request_is_granted_and_does_nothing() {
+    async fn session_request_succeeds_without_effect() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;

@@ -1,7 +1,7 @@
-//! What the server does beyond routing: one file per XEP, and RFC 6121's rosters and presence.
+//! Server features beyond routing: one module per XEP, plus the rosters and presence of RFC 6121.
 //!
-//! A module sees hooks, storage traits and the router; it never sees a socket, a plugin or another
-//! module. **The order of lines in [`install`] is the order in which they are called.**
+//! A module uses hooks, storage traits and the router. It never uses a socket, a backend or another
+//! module. **Modules are called in the order in which [`install`] adds them.**
 
 mod anonymous;
 mod blocking;
@@ -66,27 +66,40 @@ use muc::Rooms;
 use pubsub::Pubsub;
 use push::Push;
 
-/// What modules are made of.
+/// The dependencies from which the modules are built.
 pub struct Parts {
-    /// As it was at the start: whether a module is there, and what else takes a restart.
+    /// The configuration at startup, for settings that need a restart, such as enabling a module.
     pub config: Arc<Config>,
-    /// As it is now: what a reload may change.
+    /// The current configuration, for settings that a reload can change.
     pub live: Arc<ArcSwap<Config>>,
+    /// The main database.
     pub store: Arc<dyn Store>,
+    /// Creates, authenticates and deletes accounts.
     pub directory: Arc<Directory>,
+    /// The registered devices of accounts, and their tokens.
     pub devices: Arc<Devices>,
+    /// Creates and redeems invitations (XEP-0401).
     pub invites: Arc<Invites>,
+    /// Sends push notifications (XEP-0357).
     pub push: Arc<Push>,
+    /// The SOCKS5 proxy for file transfers (XEP-0065).
     pub proxy: Arc<Proxy>,
+    /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
+    /// The PubSub engine (XEP-0060), which also serves PEP.
     pub pubsub: Arc<Pubsub>,
+    /// Grants HTTP upload slots (XEP-0363).
     pub uploads: Arc<Uploads>,
-    /// Where there is an event stream: what it learns of what passes.
+    /// The publisher of best-effort events. `None` if no event stream is configured.
     pub events: Option<Arc<BestEffortEvents>>,
 }
 
-/// Every module, in its order: guards (may refuse), stamps (may change), records (name owners),
-/// copies, last resorts, answers. What two modules claim both is an error, a sentence each.
+/// Installs all enabled modules in order: guards (may reject a stanza), stamps (may change it),
+/// records (select the accounts that store it), copies, fallbacks, and IQ handlers.
+///
+/// # Errors
+///
+/// Returns one message for each registration that two modules both claim.
 pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     let mut host = RegistryBuilder::default();
     let on = &parts.config.modules;
@@ -132,7 +145,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
 
     // Copies.
     add(on.carbons.enabled, Arc::new(carbons::Carbons::default()));
-    // A device that has got a copy is waited for like one that has got the message.
+    // Push runs after carbons, so that it waits for a device that received a carbon as it does for
+    // one that received the original.
     add(
         on.push.enabled,
         Arc::new(push::service::PushModule {
@@ -149,7 +163,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         );
     }
 
-    // Components that act for accounts, or answer in place of the modules below.
+    // Components that act on behalf of accounts, or handle IQs in place of the modules below.
     add(true, Arc::new(privilege::Privilege { live: live() }));
     add(
         true,
@@ -158,7 +172,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
             nested: Default::default(),
         }),
     );
-    // Answers.
+    // IQ handlers.
     add(
         true,
         Arc::new(disco::Disco {
@@ -167,7 +181,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         }),
     );
     add(true, Arc::new(contact::Contact { live: live() }));
-    // These two know of a listener before they are told its capabilities.
+    // PubSub and PEP must register a session before `caps` reports its capabilities.
     add(
         true,
         Arc::new(pubsub::service::PubsubService {
@@ -229,7 +243,7 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
         on.proxy.enabled,
         Arc::new(bytestreams::Bytestreams(parts.proxy.clone())),
     );
-    // Without a port nothing could be put into a slot.
+    // Upload slots are useless without an HTTP listener.
     let uploads = on.upload.enabled && !parts.config.listen.http.is_empty();
     add(
         uploads,
@@ -253,7 +267,8 @@ pub fn install(parts: &Parts) -> Result<ModuleRegistry, Vec<String>> {
     add(true, Arc::new(stream_management::StreamManagement));
     add(on.csi.enabled, Arc::new(csi::Csi));
 
-    // Rosters and presence. A client's broadcast ends here, as it is sent: whoever wants to see it stands above.
+    // Rosters and presence. These consume a client's broadcast presence in their sent hooks, so
+    // modules that need to see it must be added earlier.
     add(true, Arc::new(roster::RosterModule { live: live() }));
     let invites = on.invites.enabled.then(|| parts.invites.clone());
     add(

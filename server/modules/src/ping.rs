@@ -1,5 +1,5 @@
-//! Pings (XEP-0199): clients ask whether the server is there. The server's own pings to clients that
-//! are silent are `c2s`'s.
+//! XMPP Ping (XEP-0199): answers pings to the server and to accounts. `c2s` sends the server's own
+//! pings to idle clients.
 
 use std::sync::Arc;
 
@@ -29,7 +29,8 @@ impl AnswerIq for Ping {
             | Target::Other {
                 subscribed: true, ..
             } => Ok(None),
-            // An account shows itself only to those who see its presence (delivery: no-account-probing).
+            // Only presence subscribers may learn that an account exists
+            // (delivery: no-account-probing).
             Target::Other { .. } | Target::Nobody(_) | Target::Service(_) => {
                 Err(StanzaError::service_unavailable())
             }
@@ -47,7 +48,7 @@ mod tests {
 
     /// Section 4.2 (delivery: no-account-probing, login-always-answered).
     #[tokio::test(start_paused = true)]
-    async fn who_may_know_gets_an_answer() {
+    async fn account_ping_requires_presence_subscription() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;

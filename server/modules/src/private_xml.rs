@@ -1,5 +1,5 @@
-//! Private XML storage (XEP-0049): elements that a client keeps on the server, by name and namespace,
-//! for the account's own eyes. With PEP its bookmarks are those of XEP-0402.
+//! Private XML Storage (XEP-0049): elements that only their account can read, keyed by name and
+//! namespace. If PEP is enabled, bookmarks are mapped to those of XEP-0402.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -74,7 +74,7 @@ impl PrivateXml {
         {
             router.metrics.refused(Bound::PrivateBytes);
             return Err(too_much(format!(
-                "a private element has at most {limit_bytes} bytes"
+                "a private element is limited to {limit_bytes} bytes"
             )));
         }
         let stored = router
@@ -91,13 +91,13 @@ impl PrivateXml {
             .any(|(key, _)| key.len() > KEY_BYTES)
         {
             return Err(too_much(format!(
-                "name and namespace have at most {KEY_BYTES} bytes together"
+                "name and namespace together are limited to {KEY_BYTES} bytes"
             )));
         }
         if stored.len() + elements.iter().filter(is_new).count() > limit_elements {
             router.metrics.refused(Bound::PrivateElements);
             return Err(too_much(format!(
-                "an account has at most {limit_elements} private elements"
+                "an account can have at most {limit_elements} private elements"
             )));
         }
         let lists = iq
@@ -148,7 +148,7 @@ async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResul
         .await
         .map_err(|error| stanza_error(&error))?;
     let Some(stored) = stored else {
-        // What was never stored comes back empty (delivery: login-always-answered).
+        // An element that was never stored is returned empty (delivery: login-always-answered).
         let empty = Element::new(wanted.name(), wanted.ns());
         return Ok(Some(Element::new("query", ns::PRIVATE).child(empty)));
     };
@@ -156,17 +156,18 @@ async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResul
     match Element::parse(&xml) {
         Ok(query) => Ok(Some(query)),
         Err(error) => {
-            tracing::error!(owner = owner.0, %key, ?error, "a stored private element cannot be read");
+            tracing::error!(owner = owner.0, %key, ?error, "failed to parse a stored private XML element");
             Err(wait())
         }
     }
 }
 
-/// What is stored under one key: an element, or several of the same name and namespace.
+/// The value for one key: one or more elements with the same name and namespace.
 #[derive(Default)]
 struct Kept {
     xml: String,
-    /// A lone empty element reads as one that was never stored, so that it need not be.
+    /// The value is a single empty element. It need not be stored, since a missing key reads the
+    /// same.
     says_nothing: bool,
 }
 
@@ -201,7 +202,7 @@ fn by_key(query: &Element) -> Result<BTreeMap<String, Kept>, StanzaError> {
     for element in query.elements() {
         kept.entry(key_of(element)?).or_default().add(element);
     }
-    // Section 2.3: without an element there is nothing that could be accepted.
+    // Section 2.3: the request must contain an element.
     if kept.is_empty() {
         Err(StanzaError::not_acceptable())
     } else {
@@ -209,7 +210,8 @@ fn by_key(query: &Element) -> Result<BTreeMap<String, Kept>, StanzaError> {
     }
 }
 
-/// Name and namespace. Section 2.3: each element has a namespace of its own.
+/// Returns the storage key: name and namespace. Each element must have its own namespace
+/// (section 2.3).
 fn key_of(element: &Element) -> Result<String, StanzaError> {
     match element.ns() {
         "" | ns::PRIVATE => Err(StanzaError::not_acceptable()),
@@ -249,7 +251,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_was_stored_comes_back_and_what_was_not_comes_back_empty() {
+    async fn stored_element_is_returned_and_missing_element_is_empty() {
         let server = TestServer::new().await;
         let mut hamlet = hamlet(&server).await;
         let empty = query("<exodus xmlns='exodus:prefs'/>");
@@ -262,7 +264,7 @@ mod tests {
             get(&mut hamlet, "<exodus xmlns='exodus:prefs'/>").await,
             query(PREFS)
         );
-        // Another name or namespace is another element.
+        // A different name or namespace is a different key.
         assert_eq!(
             get(&mut hamlet, "<a xmlns='exodus:prefs'/>").await,
             query("<a xmlns='exodus:prefs'/>")
@@ -280,7 +282,7 @@ mod tests {
 
     /// Section 2.3: a set or result may contain several elements of a namespace; a get only one.
     #[tokio::test(start_paused = true)]
-    async fn several_elements_at_once() {
+    async fn set_accepts_several_elements_and_get_only_one() {
         let server = TestServer::new().await;
         let mut hamlet = hamlet(&server).await;
         let both = "<a xmlns='x' n='1'/><a xmlns='x' n='2'/>";
@@ -300,7 +302,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_has_no_element_or_no_namespace_is_refused() {
+    async fn request_without_element_or_namespace_is_rejected() {
         let server = TestServer::new().await;
         let mut hamlet = hamlet(&server).await;
         assert_eq!(get(&mut hamlet, "").await, "modify bad-request");
@@ -313,9 +315,9 @@ mod tests {
         assert_eq!(get(&mut hamlet, "<a/>").await, "modify not-acceptable");
     }
 
-    /// Whether or not there is such an account.
+    /// The error is the same whether or not the account exists.
     #[tokio::test(start_paused = true)]
-    async fn nobody_else_reads_or_writes_it() {
+    async fn other_accounts_cannot_read_or_write() {
         let server = TestServer::new().await;
         server.account("macbeth@example.com").await;
         let mut hamlet = hamlet(&server).await;
@@ -328,7 +330,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn it_has_bounds() {
+    async fn size_and_count_are_limited() {
         let server = TestServer::configured(|config| {
             config.limits.private_bytes = 1024;
             config.limits.private_elements = 2;
@@ -347,7 +349,7 @@ mod tests {
         );
         let long = format!("<a xmlns='{}'>1</a>", "x".repeat(2_500));
         assert_eq!(set(&mut hamlet, &long).await, "modify not-acceptable");
-        // What replaces takes no more room, and what is empty takes none.
+        // Replacements and empty elements do not count towards the limit.
         assert_eq!(
             set(&mut hamlet, "<a xmlns='x'>2</a><c xmlns='x'/>").await,
             ""

@@ -1,5 +1,5 @@
-//! Privileged entities (XEP-0356): a component reads and changes rosters, writes in the name of accounts, and sees their
-//! presence, as far as the configuration grants it for their domain.
+//! Privileged Entity (XEP-0356): lets a component read and change rosters, send on behalf of
+//! accounts, and see their presence, as far as the configuration allows for their domain.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,7 +17,8 @@ use meerkat_router::session::Session;
 use meerkat_router::{Router, forwarded, wait};
 use xmpp_core::{BareJid, Element, Jid, Kind, Payload, Stanza, StanzaError, Type, ns};
 
-/// Sessions that are shown to a new component at a time, and the pause before each slice.
+/// Batch size for sending the presence of sessions to a new component, and the pause before each
+/// batch.
 const SLICE: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -52,7 +53,8 @@ impl OnReceived for Privilege {
         let config = self.live.load();
         let nothing = Privileges::default();
         let stanza = &routed.stanza;
-        // The rights are those of the component itself: a gateway's other addresses stand for strangers.
+        // Only the component's own JID has privileges: a gateway's other JIDs represent untrusted
+        // users.
         let component = config
             .components_of(to.domain())
             .find(|component| component.name.as_str() == from.bare_str());
@@ -82,7 +84,8 @@ impl OnReceived for Privilege {
     }
 }
 
-/// Section 5.1.
+/// Validates and returns a message that a component sends on behalf of an account or the domain
+/// (section 5.1).
 fn message_to_send(
     outer: &Stanza,
     host: &Jid,
@@ -96,18 +99,18 @@ fn message_to_send(
     let message = forwarded::unwrap("privilege", ns::PRIVILEGE, outer)
         .filter(|inner| inner.kind == Kind::Message);
     let message =
-        message.ok_or_else(|| StanzaError::bad_request().with_text("no message is forwarded"))?;
+        message.ok_or_else(|| StanzaError::bad_request().with_text("the request contains no forwarded message"))?;
     match message
         .from
         .as_ref()
         .is_some_and(|from| from.is_bare() && from.domain() == host.as_str())
     {
         true => Ok(message),
-        false => Err(forbidden("'from' is no bare address of this domain")),
+        false => Err(forbidden("'from' is not a bare JID of this domain")),
     }
 }
 
-/// Section 6.3.
+/// Sends an IQ on behalf of an account, and forwards the response to the component (section 6.3).
 fn send_iq(
     routed: &RoutedStanza,
     granted: &Privileges,
@@ -118,14 +121,14 @@ fn send_iq(
         .to
         .clone()
         .filter(|to| to.is_bare() && routed.recipient.is_some());
-    let account = account.ok_or_else(|| forbidden("'to' is not the bare address of an account"))?;
+    let account = account.ok_or_else(|| forbidden("'to' is not the bare JID of an account"))?;
     let wrapper = outer.payload.get("privileged_iq", ns::PRIVILEGE);
     let inner = wrapper.and_then(|wrapper| forwarded::as_stanza(wrapper.find("iq", ns::CLIENT)?));
     let inner = inner.filter(|inner| {
         inner.type_ == outer.type_ && inner.from.as_ref().is_none_or(|from| *from == account)
     });
     let inner =
-        inner.ok_or_else(|| forbidden("the inner IQ has another namespace, type or sender"))?;
+        inner.ok_or_else(|| forbidden("the inner IQ has the wrong namespace, type or sender"))?;
     if !granted
         .iq
         .iter()
@@ -138,7 +141,7 @@ fn send_iq(
     let to = inner.to.clone().unwrap_or_else(|| account.clone());
     let expected = router
         .expect_answer(&to)
-        .ok_or_else(|| wait().with_text("too many requests wait"))?;
+        .ok_or_else(|| wait().with_text("too many pending requests"))?;
     let router = router.clone();
     let outer = outer.clone();
     let instance = routed.instance().cloned();
@@ -169,7 +172,7 @@ fn forbidden(why: &str) -> StanzaError {
 }
 
 impl OnRemote for Privilege {
-    /// Section 4.2.
+    /// Announces its privileges to a component that has connected (section 4.2).
     fn on_component(&self, component: &Component, instance: &Jid, router: &Arc<Router>) {
         let granted = &component.privileges;
         // The right to upload is not a privilege of XEP-0356.
@@ -205,7 +208,7 @@ impl OnRemote for Privilege {
         }
     }
 
-    /// Section 8: a component that comes late is shown who is there.
+    /// Sends the presence of all available sessions to a component that has connected (section 8).
     fn on_route(&self, destination: &Destination, _: RouteEvent, router: &Arc<Router>) {
         let Destination::Component(name) = destination else {
             return;
@@ -235,7 +238,7 @@ impl OnRemote for Privilege {
         });
     }
 
-    /// Section 7.4.
+    /// Forwards the presence of a roster contact to privileged components (section 7.4).
     fn on_presence(&self, session: &Session, presence: &Stanza, router: &Router) {
         let info = session.info.load();
         let is_contact = |from: &Jid| {
@@ -254,7 +257,7 @@ impl OnRemote for Privilege {
         }
     }
 
-    /// Section 4.4.
+    /// Forwards a roster push to privileged components (section 4.4).
     fn on_roster_push(&self, owner: &BareJid, query: &dyn Fn() -> Payload, router: &Router) {
         let push = || {
             let id = format!("push-{:x}", rand::random::<u64>());
@@ -272,7 +275,8 @@ impl OnRemote for Privilege {
     }
 }
 
-/// The presence of remote contacts is not kept here: their answers to a probe reach the component.
+/// Sends a session's presence to a component. The presence of remote contacts is not stored, so
+/// they are probed, and their replies reach the component.
 fn show_session(session: &Session, component: &Jid, access: PresenceAccess, router: &Router) {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
@@ -288,7 +292,7 @@ fn show_session(session: &Session, component: &Jid, access: PresenceAccess, rout
     }
 }
 
-/// Section 7.1.
+/// Forwards a client's broadcast presence to privileged components (section 7.1).
 impl OnSent for Privilege {
     fn on_sent<'a>(
         &'a self,
@@ -342,7 +346,8 @@ impl OnSession for Privilege {
 }
 
 impl Privilege {
-    /// A broadcast goes to the components of its own domain, and to those of the served domains of its contacts.
+    /// Sends broadcast presence to the components of the sender's domain, and to those of its
+    /// contacts' local domains.
     fn show(
         &self,
         presence: &Stanza,

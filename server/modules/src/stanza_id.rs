@@ -1,6 +1,6 @@
-//! Stanza ids (XEP-0359): the account's own ids are given by the server alone, so that what claims to
-//! be one already is removed, on every type of message (delivery: one-stanza-id). The ids themselves are
-//! added with the save.
+//! Unique and Stable Stanza IDs (XEP-0359): removes forged ids. Only the server assigns ids for an
+//! account, so an id that claims to be one is removed from every type of message
+//! (delivery: one-stanza-id). Genuine ids are added when a message is saved.
 
 use std::sync::Arc;
 
@@ -42,7 +42,7 @@ impl OnReceived for StanzaId {
         routed: &'a mut RoutedStanza,
         _: &'a Arc<Router>,
     ) -> Answer<'a, Verdict> {
-        // Without `to` it is for the sender's own account.
+        // A stanza without `to` is addressed to the sender's own account.
         let recipient = routed
             .stanza
             .to
@@ -56,7 +56,8 @@ impl OnReceived for StanzaId {
     }
 }
 
-/// XEP-0359 section 5, its second rule. Others' ids stay, and `<origin-id/>` does.
+/// Removes the ids that claim to be from `account` (XEP-0359 section 5, second rule). Other
+/// entities' ids and `<origin-id/>` are kept.
 fn remove_forged(stanza: &mut Stanza, account: &BareJid) {
     if stanza.kind != Kind::Message || !stanza.payload.has("stanza-id", ns::STANZA_ID) {
         return;
@@ -77,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_claims_to_be_the_accounts_own_is_removed() {
+    fn only_ids_forged_for_the_account_are_removed() {
         let xml = "<message type='groupchat'><body>x</body>\
             <stanza-id xmlns='urn:xmpp:sid:0' id='1' by='ROMEO@Example.com'/>\
             <stanza-id xmlns='urn:xmpp:sid:0' id='2' by='romeo@example.com/x'/>\

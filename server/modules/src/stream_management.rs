@@ -1,5 +1,5 @@
-//! Stream management (XEP-0198): announced here. Its elements are no stanzas, so that all the rest of
-//! it is `xmpp-core`'s and `c2s`'s.
+//! Advertises Stream Management (XEP-0198). Its elements are not stanzas, so `xmpp-core` and `c2s`
+//! implement the rest.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The server's time (XEP-0202). Its clock runs in UTC, hence the zone.
+//! Entity Time (XEP-0202). The server always reports UTC.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ mod tests {
     use crate::testing::TestServer;
 
     #[tokio::test(start_paused = true)]
-    async fn the_time_is_now() {
+    async fn server_reports_current_utc_time() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;

@@ -1,5 +1,5 @@
-//! Business cards (XEP-0054): one per account, which everybody may read. With PEP its photo is the
-//! account's avatar (XEP-0398).
+//! vcard-temp (XEP-0054): one publicly readable vCard per account. If PEP is enabled, its photo is
+//! the account's avatar (XEP-0398).
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use xmpp_core::{Element, StanzaError, ns};
 use crate::pubsub::{Pubsub, Request};
 
 const COLLECTION: &str = "vcard";
-/// There is one in the collection.
+/// The key of the only item in the collection.
 const KEY: &str = "vCard";
 
 pub struct Vcard {
@@ -46,7 +46,7 @@ impl AnswerIq for Vcard {
         }
         match (&iq.target, iq.is_set) {
             (Target::Own(account), true) => Answer::later(self.set(account, iq, router)),
-            // Section 3.2, whether or not there is such an account.
+            // Section 3.2. The error is the same whether or not the account exists.
             (_, true) => Answer::Now(Err(StanzaError::forbidden())),
             // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new user.
             (Target::Own(account), false) => Answer::later(self.read(
@@ -55,7 +55,7 @@ impl AnswerIq for Vcard {
                 router,
                 Ok(Some(Element::new("vCard", ns::VCARD))),
             )),
-            // Section 3.3: the same for no card and for no account.
+            // Section 3.3: a missing vCard and a missing account get the same error.
             (Target::Other { account, .. }, false) => Answer::later(self.read(
                 account,
                 iq,
@@ -89,7 +89,7 @@ impl Vcard {
     async fn set(&self, account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
         let limit_bytes = u64::from(self.live.load().limits.vcard_bytes);
         let value = Bytes::from(iq.query.to_xml());
-        // One that is too large is refused by the store.
+        // An oversized vCard bypasses PEP, so that the store rejects it.
         if let Some(pep) = self
             .pep
             .as_ref()
@@ -126,7 +126,7 @@ async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqRes
     match Element::parse(&stored) {
         Ok(card) => Ok(Some(card)),
         Err(error) => {
-            tracing::error!(jid = %account.jid, ?error, "a stored vCard cannot be read");
+            tracing::error!(jid = %account.jid, ?error, "failed to parse a stored vCard");
             Err(wait())
         }
     }
@@ -141,7 +141,7 @@ mod tests {
 
     /// Sections 3.1 to 3.3.
     #[tokio::test(start_paused = true)]
-    async fn a_card_is_its_owners_to_write_and_everybodys_to_read() {
+    async fn vcard_is_public_and_writable_only_by_owner() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         server.account("romeo@example.com").await;
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_card_that_is_too_large_leaves_the_old_one() {
+    async fn oversized_vcard_does_not_replace_old_one() {
         let server = TestServer::configured(|config| config.limits.vcard_bytes = 1024).await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_store_that_is_away_says_wait() {
+    async fn unavailable_store_returns_temporary_error() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;

@@ -1,4 +1,5 @@
-//! vCard4 (XEP-0292) is a node of the account. Clients of the XEP's earlier versions ask for it by an IQ of its own.
+//! vCard4 (XEP-0292) is stored in a PEP node. This module serves the IQ protocol of the XEP's
+//! earlier versions from that node.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! The server's name and version (XEP-0092), and the operating system's name if the operator allows it.
+//! Software Version (XEP-0092): the server's name and version, and the operating system if the
+//! operator allows it.
 
 use std::sync::Arc;
 
@@ -36,7 +37,7 @@ impl Version {
         let query = Element::new("query", ns::VERSION)
             .child(part("name", "Meerkat"))
             .child(part("version", env!("CARGO_PKG_VERSION")));
-        // Section 5: whether the system is told is the administrator's choice.
+        // Section 5: the administrator decides whether the operating system is disclosed.
         match self.live.load().modules.version.os_info {
             true => query.child(part("os", std::env::consts::OS)),
             false => query,
@@ -50,9 +51,10 @@ mod tests {
 
     const QUERY: &str = "<query xmlns='jabber:iq:version'/>";
 
-    /// Section 4: the system's name only if the administrator wants, from one moment to the next.
+    /// Section 4: the operating system is included only if configured, and a reload takes effect
+    /// immediately.
     #[tokio::test(start_paused = true)]
-    async fn the_system_is_told_only_where_it_may() {
+    async fn os_is_reported_only_if_enabled() {
         let server = TestServer::new().await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;
@@ -71,7 +73,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn switched_off_it_is_not_there() {
+    async fn disabled_module_is_unavailable_and_not_advertised() {
         let server = TestServer::configured(|config| config.modules.version.enabled = false).await;
         server.account("juliet@example.com").await;
         let mut juliet = server.bind("juliet@example.com/balcony").await;

@@ -3,8 +3,8 @@
 use meerkat_base::percent;
 use xmpp_core::Jid;
 
-/// The JIDs that a client may have meant by a URI, best first: the decoded JID, then the text as it stands,
-/// because some clients do not encode nicks such as `100%` or `Who?`.
+/// Returns the JIDs that a client may have meant by a URI, best first: the decoded JID, then the
+/// literal text, because some clients do not encode nicks such as `100%` or `Who?`.
 pub fn readings(uri: &str) -> impl Iterator<Item = Jid> {
     let rest = uri
         .trim()
@@ -18,7 +18,8 @@ pub fn readings(uri: &str) -> impl Iterator<Item = Jid> {
     decoded.into_iter().chain(literal)
 }
 
-/// Section 2.8.2: the parts are split before they are decoded, so that `%2F` and `%40` are no separators.
+/// Decodes the part after the scheme. It is split before it is decoded, so that `%2F` and `%40` are
+/// not separators (section 2.8.2).
 fn decode(rest: &str) -> Option<Jid> {
     let path = rest.split(['?', '#']).next()?;
     // Section 2.3: an authority names the account to act as, not the target.

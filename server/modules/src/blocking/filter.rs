@@ -1,5 +1,5 @@
-//! The decision about a stanza from or to an account that has a block list or privacy lists. Stanzas that do not pass
-//! the hooks, or that only some sessions deny, are filtered where they are delivered (`Session::denies`).
+//! Filters stanzas from or to an account that has a block list or privacy lists. Stanzas that
+//! bypass the hooks, or that only some sessions deny, are filtered on delivery (`Session::denies`).
 
 use cluster::Presence;
 use meerkat_router::Router;
@@ -52,7 +52,8 @@ pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdi
     }
 }
 
-/// XEP-0016 section 2.2: the lists of the sessions that would receive the stanza decide, or else the default list.
+/// Returns whether the lists of all sessions that would receive the stanza deny it. Without such a
+/// session, the default list applies (XEP-0016 section 2.2).
 fn is_denied_everywhere(
     account: &AccountInfo,
     stanza: &Stanza,
@@ -85,12 +86,13 @@ fn is_denied_everywhere(
         .unwrap_or_else(|| denies(None))
 }
 
-/// The server itself is never blocked, even if its domain is listed.
+/// Returns whether `jid` is the server itself, which is never blocked, even if its domain is
+/// listed.
 fn is_server(jid: &Jid, router: &Router) -> bool {
     jid.local().is_none() && router.is_served(jid.domain())
 }
 
-/// No error answers an error, groupchat or presence.
+/// Returns whether a blocked stanza gets an error reply. Errors, groupchat and presence do not.
 fn is_answerable(stanza: &Stanza) -> bool {
     match stanza.kind {
         Kind::Message => !matches!(stanza.type_, Type::Error | Type::Groupchat),

@@ -13,7 +13,7 @@ use meerkat_storage::{AccountNumber, StoreError, Write};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{Element, Jid, Payload, StanzaError, ns};
 
-/// Section 3.2: who asks for the list is told of its changes from then on.
+/// Returns the block list, and subscribes the session to later changes (section 3.2).
 pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     if let Some(session) = iq.session {
         session.begin_list(Wants::Blocklist);
@@ -28,7 +28,7 @@ pub async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> Iq
     Ok(Some(element("blocklist", &blocked)))
 }
 
-/// Tells the client what changed between the reading of the list and now.
+/// Pushes the changes that were made since the list was read.
 async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told: Vec<Jid>) {
     let mut told: BTreeSet<Jid> = told.into_iter().collect();
     while !session.end_list(Wants::Blocklist) {
@@ -39,7 +39,7 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, told
     }
 }
 
-/// Section 3.3, where the push of a change was lost.
+/// Pushes the difference between two lists, after the push of a change was lost (section 3.3).
 pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Router) {
     for push in difference(
         session,
@@ -51,7 +51,8 @@ pub fn push_changes(session: &Session, told: &[Jid], now: &[Jid], router: &Route
     }
 }
 
-/// Tells the client the difference to what it knows, and gives what it knows then. `None`: it is gone.
+/// Pushes the difference between the client's list and the stored one. Returns the client's new
+/// list, or `None` if the session has ended.
 async fn tell_changes(
     session: &Session,
     router: &Router,
@@ -94,7 +95,7 @@ fn difference(
     pushes
 }
 
-/// Section 3.3.
+/// Adds JIDs to the block list (section 3.3).
 pub async fn block(
     account: &AccountInfo,
     query: &Element,
@@ -107,7 +108,7 @@ pub async fn block(
     }
     if jids.iter().any(|jid| jid.as_str().len() > KEY_BYTES) {
         let why = format!(
-            "a blocked address has at most {KEY_BYTES} bytes: block it without its resource"
+            "a blocked JID is limited to {KEY_BYTES} bytes: block it without its resource"
         );
         return Err(StanzaError::not_acceptable().with_text(why));
     }
@@ -125,7 +126,8 @@ pub async fn block(
     .await
 }
 
-/// Sections 3.4 and 3.5: without an item it unblocks all.
+/// Removes JIDs from the block list, or all of them if the request has no items (sections 3.4 and
+/// 3.5).
 pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router>) -> IqResult {
     let jids = items(query)?;
     let write = Write::Unblock {
@@ -137,7 +139,7 @@ pub async fn unblock(account: &AccountInfo, query: &Element, router: &Arc<Router
     change(account, write, (query, &unblock), router).await
 }
 
-/// What it does to the list.
+/// The expected effect of a request on the block list.
 type Effect<'a> = &'a (dyn Fn(&mut BTreeSet<Jid>) + Sync);
 
 async fn change(
@@ -186,7 +188,7 @@ async fn change(
                 };
                 router.push_to_all(&account.jid, step, &Payload::from_element(query));
             }
-            // Another node's change, of which this one had not heard, comes to light with it.
+            // The list also contains a change by another node that this node had missed.
             false => router.push_later(&account.jid),
         }
         // Accounts that have never stored a privacy list get no pushes of that protocol.
@@ -211,7 +213,7 @@ pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Route
         (true, true) => return,
         (false, true) => element("block", new.difference(&old).copied()),
         (true, false) => element("unblock", old.difference(&new).copied()),
-        // A step carries one push. Sessions get these two as they get missed ones.
+        // A `Step` carries one push, and this change needs two. Send them as missed pushes.
         (false, false) => return router.push_later(&after.jid),
     };
     let step = Step::Blocks {

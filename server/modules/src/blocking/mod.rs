@@ -1,6 +1,9 @@
-//! Block lists (XEP-0191): what goes to or comes from a blocked address ends here, before it is saved
-//! anywhere (delivery: blocked-before-saving), and each sees the other's presence go. Privacy lists (XEP-0016)
-//! share their data and their enforcement with the block list; spam reports (XEP-0377) arrive in block requests.
+//! Blocking Command (XEP-0191).
+//!
+//! Stanzas to or from a blocked JID are rejected before they are saved
+//! (delivery: blocked-before-saving), and each side sees the other as unavailable. Privacy lists
+//! (XEP-0016) share their data and their enforcement with the block list. Spam reports (XEP-0377)
+//! arrive in block requests.
 
 mod filter;
 mod list;
@@ -92,7 +95,7 @@ impl OnSession for Blocking {
         Answer::Now(())
     }
 
-    /// What its client knows of the list.
+    /// Returns the block list as last pushed to the client.
     fn on_transfer_out(&self, session: &Session) -> Option<String> {
         let known = session
             .pushed_blocks()

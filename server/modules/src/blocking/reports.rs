@@ -15,7 +15,7 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 const REPORTING: &str = "urn:xmpp:reporting:1";
 /// Version 0.2 of the XEP, in which the reason is a child element.
 const REPORTING_0: &str = "urn:xmpp:reporting:0";
-/// Older versions of Conversations look only for the feature of the reason.
+/// The advertised features. Older versions of Conversations check only for the per-reason ones.
 pub const FEATURES: [&str; 4] = [
     REPORTING,
     REPORTING_0,
@@ -27,9 +27,10 @@ pub const FEATURES: [&str; 4] = [
 const TEXT_CHARS: usize = 1_000;
 const WORD_CHARS: usize = 128;
 const STANZA_IDS: usize = 10;
-/// Reports that one notification quotes.
+/// Maximum number of reports that one notification quotes.
 const QUOTED_REPORTS: usize = 5;
-/// Notifications that one account causes in a window, so that it cannot use up the limit of all.
+/// Maximum number of notifications per reporter and window, so that one account cannot exhaust the
+/// shared limit.
 const NOTIFICATIONS_PER_ACCOUNT: u32 = 5;
 const WINDOW: Millis = 3_600_000;
 
@@ -38,12 +39,12 @@ pub struct Reports {
     window: Mutex<Window>,
 }
 
-/// The notifications of this node in the current hour.
+/// The notifications that this node has sent in the current hour.
 #[derive(Default)]
 struct Window {
     since: Millis,
     sent: u32,
-    /// Has no more entries than notifications were sent.
+    /// Notifications per reporter. Has at most `sent` entries.
     by_reporter: HashMap<BareJid, u32>,
 }
 

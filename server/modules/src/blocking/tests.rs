@@ -24,7 +24,7 @@ async fn change(client: &mut Client, name: &str, jids: &[&str]) -> Vec<String> {
 
 /// Sections 3.2 to 3.5.
 #[tokio::test(start_paused = true)]
-async fn the_list_is_read_changed_and_pushed() {
+async fn block_list_is_read_changed_and_pushed() {
     let server = TestServer::new().await;
     let mut orchard = server.bind(ORCHARD).await;
     let mut garden = server.bind("romeo@example.com/garden").await;
@@ -81,7 +81,7 @@ async fn the_list_is_read_changed_and_pushed() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_cannot_be_done() {
+async fn invalid_and_failed_requests_return_errors() {
     let mut config = meerkat_config::Config::default();
     config.limits.block_list_items = 2;
     let server = TestServer::with(config, meerkat_router::Save::Always).await;
@@ -114,9 +114,9 @@ async fn what_cannot_be_done() {
     );
 }
 
-/// Section 3.3: nothing of a blocked address arrives, and nothing goes there.
+/// Section 3.3: stanzas are blocked in both directions.
 #[tokio::test(start_paused = true)]
-async fn a_blocked_address_is_out_of_reach() {
+async fn stanzas_to_and_from_blocked_jid_are_rejected() {
     let server = TestServer::new().await;
     let mut romeo = server.login(ORCHARD).await;
     let mut juliet = server.login(BALCONY).await;
@@ -171,7 +171,7 @@ async fn a_blocked_address_is_out_of_reach() {
             assert_eq!(receiver.received().await, [""; 0], "{stanza}");
         }
     }
-    // A message to one who is away is not kept.
+    // A blocked message is not stored offline.
     romeo.end().await;
     juliet
         .send(&format!("<message to='{ROMEO}'><body>x</body></message>"))
@@ -187,7 +187,7 @@ async fn a_blocked_address_is_out_of_reach() {
 
 /// delivery: blocked-before-saving: no pending subscription.
 #[tokio::test(start_paused = true)]
-async fn a_blocked_addresss_request_leaves_no_trace() {
+async fn subscription_request_from_blocked_jid_is_not_stored() {
     let server = TestServer::new().await;
     let mut romeo = server.login(ORCHARD).await;
     let mut juliet = server.login(BALCONY).await;
@@ -197,7 +197,7 @@ async fn a_blocked_addresss_request_leaves_no_trace() {
         .await;
     assert!(
         juliet.received().await.concat().contains("ask='subscribe'"),
-        "as if nobody had answered"
+        "the request appears unanswered"
     );
     assert_eq!(romeo.received().await, [""; 0]);
     let owner = server.account(ROMEO).await;
@@ -205,7 +205,7 @@ async fn a_blocked_addresss_request_leaves_no_trace() {
         server.store.subscription_requests(owner).await,
         Ok(Vec::new())
     );
-    // Neither does the one who blocks reach whom it blocks.
+    // The blocking account cannot reach the blocked JID either.
     romeo
         .send(&format!("<presence type='subscribe' to='{JULIET}'/>"))
         .await;
@@ -213,9 +213,9 @@ async fn a_blocked_addresss_request_leaves_no_trace() {
     assert_eq!(juliet.received().await, [""; 0]);
 }
 
-/// Each is unavailable for the other while the block stands.
+/// Each side sees the other as unavailable while the block lasts.
 #[tokio::test(start_paused = true)]
-async fn presence_goes_and_comes_back() {
+async fn blocking_hides_presence_and_unblocking_restores_it() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -231,10 +231,10 @@ async fn presence_goes_and_comes_back() {
         "<presence from='romeo@example.com/orchard' to='juliet@example.com' type='unavailable'/>";
     change(&mut romeo, "block", &[JULIET]).await;
     assert_eq!(juliet.received().await, [gone]);
-    // Twice blocked is blocked.
+    // Blocking the same contact again by its domain sends no further presence.
     change(&mut romeo, "block", &["example.com"]).await;
     assert_eq!(juliet.received().await, [""; 0]);
-    // Whom it had directed presence sees it go as well.
+    // Recipients of directed presence also get unavailable presence.
     assert_eq!(
         mercutio.received().await,
         [
@@ -243,9 +243,9 @@ async fn presence_goes_and_comes_back() {
     );
     romeo.send("<presence><show>dnd</show></presence>").await;
     juliet.send("<presence><show>away</show></presence>").await;
-    assert_eq!(juliet.received().await.len(), 1, "its own");
-    assert_eq!(romeo.received().await.len(), 1, "its own");
-    // A login shows neither to the other.
+    assert_eq!(juliet.received().await.len(), 1, "only its own presence");
+    assert_eq!(romeo.received().await.len(), 1, "only its own presence");
+    // A new login reveals neither side's presence to the other.
     let mut chamber = server.bind("juliet@example.com/chamber").await;
     chamber.send("<presence/>").await;
     let mut garden = server.bind("romeo@example.com/garden").await;
@@ -271,9 +271,9 @@ async fn presence_goes_and_comes_back() {
     assert_eq!(juliet.received().await, [gone]);
 }
 
-/// The one who unblocks sees the contact's presence again.
+/// The account that unblocks a contact receives the contact's presence again.
 #[tokio::test(start_paused = true)]
-async fn who_unblocks_sees_again() {
+async fn unblocking_delivers_contact_presence() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut romeo = server.login(ORCHARD).await;
@@ -289,9 +289,9 @@ async fn who_unblocks_sees_again() {
     );
 }
 
-/// The own account and the server are never blocked (delivery: blocked-before-saving).
+/// The user's own account and the server are never blocked (delivery: blocked-before-saving).
 #[tokio::test(start_paused = true)]
-async fn the_own_account_and_the_server_stay_in_reach() {
+async fn own_account_and_server_are_never_blocked() {
     let server = TestServer::new().await;
     let mut orchard = server.login(ORCHARD).await;
     let garden = server.login("romeo@example.com/garden").await;
@@ -321,9 +321,9 @@ async fn the_own_account_and_the_server_stay_in_reach() {
     assert_eq!(orchard.received().await.len(), 1);
 }
 
-/// What was kept before the block is not given behind it (XEP-0191 section 3).
+/// Messages that were stored before the block are not delivered after it (XEP-0191 section 3).
 #[tokio::test(start_paused = true)]
-async fn what_waits_from_a_blocked_address_is_skipped() {
+async fn offline_messages_from_blocked_jid_are_skipped() {
     let server = TestServer::new().await;
     server.account(ROMEO).await;
     let juliet = server.login(BALCONY).await;

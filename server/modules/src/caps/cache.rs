@@ -1,5 +1,5 @@
-//! What clients can do, as their entity capabilities say (XEP-0115, XEP-0390): verified, shared by all sessions
-//! that announce the same, bounded. `modules/caps/mod.rs` fills it; who wants to know reads [`Capabilities::of`].
+//! A bounded cache of verified entity capabilities (XEP-0115, XEP-0390), shared by all sessions
+//! that announce the same hash. `caps/mod.rs` fills it, and [`Capabilities::of`] reads it.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -11,34 +11,34 @@ use meerkat_router::hooks::ClientFeatures;
 use meerkat_router::session::Session;
 use parking_lot::Mutex;
 
-/// A disco answer that is longer is not kept: those of today's clients have 3 000 bytes.
+/// Size limit for a cached disco#info result. Current clients send about 3,000 bytes.
 pub const INFO_MAX_BYTES: usize = 16 * 1024;
 
-/// Two plain locks, held for a look-up each.
+/// The capabilities cache. Both locks are synchronous, and are held for one lookup only.
 pub struct Capabilities {
-    /// Verified, by the name of the hash function and its value.
+    /// Verified capabilities, keyed by hash function name and hash value.
     known: Mutex<LruCache<Arc<str>, Arc<ClientFeatures>, RandomState>>,
-    /// What each session of this node said last.
+    /// The latest announcement of each session on this node.
     sessions: Mutex<HashMap<SessionId, Said>>,
 }
 
 struct Said {
     key: Arc<str>,
-    /// Once it is known. A session keeps what it can do while the cache forgets.
+    /// The features, once known. The session keeps them even if the cache evicts them.
     info: Option<Arc<ClientFeatures>>,
 }
 
-/// What is to be done about a presence's capabilities.
+/// Whether announced capabilities need a disco#info query.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Heard {
-    /// Nothing: known, or said before by this session.
+    /// No query is needed: the hash is known, or this session has announced it before.
     Settled,
-    /// Nobody has verified them yet.
+    /// The hash has not been verified yet.
     New,
 }
 
 impl Capabilities {
-    /// Remembers at most `capacity` kinds of clients, besides those that are here.
+    /// Creates a cache for `capacity` hashes. Connected sessions keep theirs beyond that limit.
     pub fn new(capacity: usize) -> Capabilities {
         let capacity = NonZeroUsize::new(capacity).unwrap_or(NonZeroUsize::MIN);
         Capabilities {
@@ -47,7 +47,7 @@ impl Capabilities {
         }
     }
 
-    /// What the session's client can do; `None` while that is not known.
+    /// Returns the features of the session's client, or `None` if they are not known yet.
     pub fn of(&self, session: SessionId) -> Option<Arc<ClientFeatures>> {
         let mut sessions = self.sessions.lock();
         let said = sessions.get_mut(&session)?;
@@ -57,7 +57,7 @@ impl Capabilities {
         said.info.clone()
     }
 
-    /// How many kinds of clients are remembered.
+    /// Returns the maximum number of cached hashes.
     pub fn capacity(&self) -> usize {
         self.known.lock().cap().get()
     }
@@ -66,7 +66,7 @@ impl Capabilities {
         self.known.lock().get(key).cloned()
     }
 
-    /// A session announces its capabilities.
+    /// Records the hash that a session announces.
     pub fn hear(&self, session: &Session, key: &Arc<str>) -> Heard {
         let mut sessions = self.sessions.lock();
         if sessions
@@ -92,12 +92,13 @@ impl Capabilities {
         heard
     }
 
-    /// Verified: true for whoever announces it.
+    /// Caches verified features, which apply to every entity that announces `key`.
     pub fn learn(&self, key: &Arc<str>, info: Arc<ClientFeatures>) {
         self.known.lock().put(key.clone(), info);
     }
 
-    /// Not verifiable: true of this session alone, while it announces it.
+    /// Records unverifiable features. They apply only to this session, and only while it announces
+    /// `key`.
     pub fn learn_of(&self, session: SessionId, key: &str, info: Arc<ClientFeatures>) {
         if let Some(said) = self.sessions.lock().get_mut(&session)
             && *said.key == *key
@@ -106,7 +107,7 @@ impl Capabilities {
         }
     }
 
-    /// The session has ended, or is to be asked at its next presence.
+    /// Removes the session's entry, because it has ended or must be queried at its next presence.
     pub fn forget(&self, session: SessionId) {
         self.sessions.lock().remove(&session);
     }

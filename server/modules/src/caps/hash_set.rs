@@ -13,7 +13,8 @@ pub fn algorithm(name: &str) -> Option<&'static Algorithm> {
     }
 }
 
-/// Of a `<query/>` of disco#info (section 4.1). `lang` is what its identities inherit. `None`: it has parts that no hash covers.
+/// Hashes a disco#info `<query/>` (section 4.1). `lang` is the language that its identities
+/// inherit. Returns `None` if the query has elements that the hash would not cover.
 pub fn hash(algorithm: &'static Algorithm, query: &Element, lang: &str) -> Option<String> {
     let unit = |text: Option<&str>| format!("{}\x1f", text.unwrap_or_default());
     let mut features = Vec::new();
@@ -80,7 +81,7 @@ mod tests {
 
     /// Section 4.5.1.
     #[test]
-    fn the_simple_example() {
+    fn simple_example_hashes_match() {
         let features = "~si ~bytestreams ~chatstates ~disco#info ~disco#items urn:xmpp:ping jabber:iq:time jabber:iq:privacy \
             jabber:iq:version ~rosterx urn:xmpp:time jabber:x:oob ~ibb ~si/profile/file-transfer urn:xmpp:receipts \
             jabber:iq:roster jabber:iq:last"

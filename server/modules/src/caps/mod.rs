@@ -1,5 +1,8 @@
-//! Entity capabilities (XEP-0115, XEP-0390): our own in the stream features and under their disco node; those of clients and
-//! of contacts on other servers asked for once per hash, verified before they are believed, and kept over restarts.
+//! Entity Capabilities (XEP-0115, XEP-0390).
+//!
+//! The server's own capabilities are advertised in the stream features and under their disco node.
+//! Those of clients and remote contacts are queried once per hash, verified before they are
+//! trusted, and stored across restarts.
 
 pub mod cache;
 pub mod hash_set;
@@ -26,20 +29,21 @@ use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, Type, ns};
 use cache::{Capabilities, Heard, INFO_MAX_BYTES};
 use verification::{Hash, ver};
 
-/// Identifies the software (section 4): the project's address if the build has one.
+/// Identifies the software (section 4): the project's URL, if it is set at build time.
 const NODE: &str = match option_env!("MEERKAT_PROJECT_URL") {
     Some(url) if !url.is_empty() => url,
     _ => "urn:uuid:72f0bd8d-f0d9-4e9b-b164-8b42360ec899",
 };
 const COLLECTION: &str = "caps";
-/// The longest attributes of `<c/>` that are looked at: SHA-512 in base64 has 88 bytes.
+/// Length limits for the attributes of `<c/>`. SHA-512 in base64 takes 88 bytes.
 const VER_MAX_BYTES: usize = 128;
 const NODE_MAX_BYTES: usize = 1023;
-/// Remote resources that wait for one hash. Sessions all do.
+/// Maximum number of remote resources that wait for one hash. Local sessions are not limited.
 const REMOTE_WAITING: usize = 256;
-/// Others that are asked when the first one's answer proves nothing.
+/// Maximum number of other entities that are queried if the first response fails verification.
 const SUBSTITUTES: usize = 8;
-/// Sessions that wait for their turn to be asked. Further ones are asked at their next presence.
+/// Maximum number of sessions queued for a query. Further sessions are queried at their next
+/// presence.
 const POSTPONED: usize = 65_536;
 
 pub struct Caps {
@@ -48,22 +52,23 @@ pub struct Caps {
     own: Mutex<Option<Own>>,
 }
 
-/// Our own `ver`, for as long as the configuration stands that it was computed under.
+/// The server's own `ver`, valid as long as the configuration that it was computed from.
 struct Own {
     config: Arc<Config>,
     ver: Arc<str>,
 }
 
-/// Finds out what clients announce.
+/// Resolves announced hashes to features.
 struct Finder {
     capabilities: Arc<Capabilities>,
-    /// What is being found out, and who else announced it meanwhile. A plain lock: nothing waits
-    /// under it.
+    /// The hashes being resolved, with the other entities that have announced them in the meantime.
+    /// A synchronous lock: nothing is awaited under it.
     asking: Mutex<HashMap<Arc<str>, Waiting>>,
     postponed: Mutex<VecDeque<Weak<Session>>>,
 }
 
-/// By its address, and the account that it is or shows its presence.
+/// Announcers, keyed by their JID and a local account: the session's own, or the one that receives
+/// the contact's presence.
 type Waiting = HashMap<(Jid, BareJid), Announcer>;
 
 #[derive(Clone)]
@@ -77,13 +82,13 @@ enum Proof {
     HashSet(&'static aws_lc_rs::digest::Algorithm),
 }
 
-/// What a `<c/>` announces.
+/// The content of a `<c/>` element.
 struct Announced {
-    /// `None` for a function that this server does not have.
+    /// `None` for an unsupported hash function.
     hash: Option<Proof>,
     ver: String,
     key: Arc<str>,
-    /// The disco node under which the client explains it.
+    /// The disco node at which the client lists its features.
     node: String,
 }
 
@@ -110,7 +115,8 @@ impl Caps {
         );
     }
 
-    /// Computed anew when a reload has replaced the configuration, which may change what is announced.
+    /// Returns the server's `ver`. It is recomputed after a configuration reload, which may change
+    /// the advertised features.
     fn own_ver(&self, host: &ModuleRegistry) -> Arc<str> {
         let config = self.live.load_full();
         let mut own = self.own.lock();
@@ -150,7 +156,8 @@ impl Module for Caps {
                 .attr("node", NODE);
             c.attr("ver", this.own_ver(host))
         });
-        // Section 6.2. Only the hash counts: a resumed session may know the node of another release or build.
+        // Section 6.2. Compare only the hash: a resumed session may use the node of another release
+        // or build.
         host.server_node(move |host, node| {
             let (_, ver) = node.rsplit_once('#')?;
             (*ver == *self.own_ver(host)).then(|| host.server_info())
@@ -187,7 +194,7 @@ impl OnRemote for Caps {
             return;
         };
         let contact = Announcer::Contact(contact.clone(), account.clone());
-        // The other half is for sessions alone.
+        // Half of the queries are reserved for local sessions.
         let most = self.live.load().modules.caps.pending_queries.div_ceil(2) as usize;
         match self.finder.capabilities.find(&announced.key) {
             Some(info) => contact.tell(&info, router),
@@ -197,7 +204,7 @@ impl OnRemote for Caps {
 }
 
 impl OnSession for Caps {
-    /// What it announced is in its presence, which it brings along.
+    /// Reads the capabilities from the presence that is transferred with the session.
     fn on_transfer_in(&self, session: &Arc<Session>, _: Option<&str>, router: &Arc<Router>) {
         if let Some(presence) = session.presence() {
             self.hear(session, &presence.stanza, router);
@@ -264,13 +271,13 @@ impl Announcer {
 }
 
 impl Announced {
-    /// Of a session's broadcast.
+    /// Parses the capabilities in a session's broadcast presence.
     fn read(stanza: &Stanza, session: &Session) -> Option<Announced> {
         (stanza.kind == Kind::Presence && stanza.to.is_none())
             .then(|| Announced::by(&session.jid, stanza))?
     }
 
-    /// Of both kinds, that of XEP-0390 counts.
+    /// Parses the capabilities in a presence from `jid`. XEP-0390 takes precedence over XEP-0115.
     fn by(jid: &Jid, presence: &Stanza) -> Option<Announced> {
         let c = |namespace| {
             presence
@@ -300,7 +307,8 @@ impl Announced {
         })
     }
 
-    /// `None` for the format before version 1.4, which proves nothing (section 10).
+    /// Parses a XEP-0115 element. Returns `None` for the format before version 1.4, which cannot be
+    /// verified (section 10).
     fn of_ver(c: &Element, jid: &Jid) -> Option<Announced> {
         let (name, node, ver) = (
             c.attribute("hash")?,
@@ -313,7 +321,7 @@ impl Announced {
         let hash = Hash::from_name(name).map(Proof::Ver);
         let key = match hash {
             Some(_) => format!("{name} {ver}"),
-            // Section 5.4, item 2: true of this client alone, so that no other may share it.
+            // Section 5.4, item 2: the result applies to this client only, and must not be shared.
             None => format!("{name} {ver} {jid}"),
         };
         Some(Announced {
@@ -324,12 +332,13 @@ impl Announced {
         })
     }
 
-    /// What the answer tells; nothing where it does not prove what was announced (section 5.4, item 3).
+    /// Returns the features in a disco#info result, or `None` if it does not match the announced
+    /// hash (section 5.4, item 3).
     fn prove(&self, query: &Element) -> Option<Arc<ClientFeatures>> {
         let proven = match self.hash {
             None => true,
             Some(Proof::Ver(hash)) => ver(hash, query).as_ref() == Ok(&self.ver),
-            // Not every client counts the language of its stream in.
+            // Some clients do not include the stream's language in the hash.
             Some(Proof::HashSet(algorithm)) => query
                 .lang()
                 .into_iter()
@@ -372,7 +381,7 @@ impl Finder {
         }
     }
 
-    /// Finds out what it means in a task of its own, one per hash.
+    /// Starts resolving a hash, with one task per hash.
     fn begin(
         self: &Arc<Self>,
         announcer: Announcer,
@@ -408,7 +417,7 @@ impl Finder {
         }
     }
 
-    /// All who announced it are told once it is known.
+    /// Resolves a hash, and then runs the hooks for all entities that announced it.
     async fn find(&self, first: Announcer, announced: &Announced, router: &Arc<Router>) {
         let (mut info, mut asked) = (self.recall(announced, router).await, vec![first]);
         let waiting = loop {
@@ -416,7 +425,7 @@ impl Finder {
                 info = self.ask(announcer, announced, router).await;
             }
             let mut asking = self.asking.lock();
-            // Section 5.4, item 3.9: another who announces the same may prove it.
+            // Section 5.4, item 3.9: query another entity that announces the same hash.
             let others = asking
                 .get_mut(&announced.key)
                 .filter(|_| info.is_none() && asked.len() <= SUBSTITUTES);
@@ -433,11 +442,11 @@ impl Finder {
         });
     }
 
-    /// Was it verified before the server was started?
+    /// Loads capabilities that were verified earlier, such as before a restart, from the store.
     async fn recall(&self, announced: &Announced, router: &Router) -> Option<Arc<ClientFeatures>> {
         let stored = router.store.shared_item(COLLECTION, &announced.key).await;
         let stored = stored.inspect_err(
-            |error| tracing::debug!(%error, "stored capabilities cannot be read; the client is asked"),
+            |error| tracing::debug!(%error, "failed to load stored capabilities; querying the client"),
         );
         let info = announced.prove(&Element::parse(&stored.ok()??).ok()?)?;
         self.capabilities.learn(&announced.key, info.clone());
@@ -461,7 +470,7 @@ impl Finder {
         let inherited = answer.lang.filter(|_| query.lang().is_none());
         let query = query.attr_opt("xml:lang", inherited);
         let Some(info) = announced.prove(&query) else {
-            tracing::debug!(jid = %announcer.key().0, "the client's capabilities are not what it announced");
+            tracing::debug!(jid = %announcer.key().0, "client capabilities do not match the announced hash");
             return None;
         };
         if let (None, Announcer::Session(session)) = (&announced.hash, announcer) {
@@ -477,7 +486,7 @@ impl Finder {
             limit: self.capabilities.capacity() as u32,
         };
         if let Err(error) = router.store.write(write).await {
-            tracing::debug!(%error, "verified capabilities were not stored; they are asked for again");
+            tracing::debug!(%error, "failed to store verified capabilities; they will be queried again");
         }
         Some(info)
     }

@@ -13,7 +13,7 @@ const PRESENCE: &str = "<presence><c xmlns='http://jabber.org/protocol/caps' has
 const NODE_AND_VER: &str = "http://code.google.com/p/exodus#QgayPKawpkPSDYmwT/WM94uAlu0=";
 const KEY: &str = "sha-1 QgayPKawpkPSDYmwT/WM94uAlu0=";
 
-/// The module on its own, so that what it learns can be looked at.
+/// Creates a standalone module, so that tests can inspect its cache.
 fn caps(server: &TestServer) -> Arc<Caps> {
     Arc::new(Caps::new(
         server.live.clone(),
@@ -42,10 +42,10 @@ async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) 
     settle().await;
 }
 
-/// Answers the disco query that came, which is checked.
+/// Checks the received disco query, and responds to it.
 async fn answer(client: &mut Client, info: &str) {
     let stanzas = client.stanzas().await;
-    let asked = stanzas.last().expect("a question");
+    let asked = stanzas.last().expect("a query");
     let query = asked.payload.get("query", ns::DISCO_INFO).expect("disco");
     assert_eq!(query.attribute("node"), Some(NODE_AND_VER));
     let id = asked.id.as_deref().expect("an id");
@@ -63,9 +63,9 @@ fn knows_muc(caps: &Caps, client: &Client) -> Option<bool> {
     Some(info.has("http://jabber.org/protocol/muc"))
 }
 
-/// XEP-0115 section 5.4: asked once per hash, whoever else announces it.
+/// XEP-0115 section 5.4: one query per hash, however many clients announce it.
 #[tokio::test(start_paused = true)]
-async fn one_client_is_asked_for_all() {
+async fn only_one_client_is_queried_per_hash() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -85,9 +85,10 @@ async fn one_client_is_asked_for_all() {
     assert!(caps.finder.asking.lock().is_empty());
 }
 
-/// Section 5.4: what does not hash to what was announced is no one's, and the next is asked.
+/// Section 5.4: a response that does not match the hash is discarded, and the next client is
+/// queried.
 #[tokio::test(start_paused = true)]
-async fn a_lie_is_not_believed() {
+async fn response_with_wrong_hash_is_discarded() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -105,9 +106,9 @@ async fn a_lie_is_not_believed() {
     assert_eq!(knows_muc(&caps, &honest), Some(true));
 }
 
-/// Nobody waits for a client that does not answer, and it is not asked again and again.
+/// A query to an unresponsive client times out, and is not repeated.
 #[tokio::test(start_paused = true)]
-async fn silence_is_no_answer() {
+async fn unanswered_query_times_out_and_is_not_repeated() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -121,7 +122,7 @@ async fn silence_is_no_answer() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_was_verified_outlives_a_restart() {
+async fn verified_capabilities_survive_restart() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -137,7 +138,7 @@ async fn what_was_verified_outlives_a_restart() {
 
 /// Section 5.4, item 2.
 #[tokio::test(start_paused = true)]
-async fn an_unknown_hash_is_true_of_its_session_alone() {
+async fn unsupported_hash_function_is_cached_per_session() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -153,7 +154,7 @@ async fn an_unknown_hash_is_true_of_its_session_alone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_so_many_are_asked_at_a_time() {
+async fn concurrent_queries_are_limited() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -174,14 +175,14 @@ async fn only_so_many_are_asked_at_a_time() {
     );
     settle().await;
     assert_eq!(romeo.received().await.len(), 0);
-    // It is asked at its next presence.
+    // The client is queried at its next presence.
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(romeo.received().await.len(), 1);
 }
 
-/// The format before version 1.4, directed presence, and what is longer than any hash.
+/// Covers the format before version 1.4, directed presence, and a `ver` longer than any hash.
 #[tokio::test(start_paused = true)]
-async fn what_proves_nothing_is_passed_over() {
+async fn unverifiable_announcements_are_ignored() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let romeo = server.bind("romeo@example.com/orchard").await;
@@ -200,9 +201,9 @@ async fn what_proves_nothing_is_passed_over() {
     }
 }
 
-/// Through the hooks, as the server runs.
+/// Goes through the hooks, as in a running server.
 #[tokio::test(start_paused = true)]
-async fn a_presence_makes_the_server_ask() {
+async fn presence_triggers_disco_query() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -220,9 +221,9 @@ async fn a_presence_makes_the_server_ask() {
     romeo.end().await;
 }
 
-/// Sections 6.2 and 6.3: our own, and a `ver` that is right for what disco says, forms included.
+/// Sections 6.2 and 6.3: the server's `ver` matches its disco#info result, including forms.
 #[tokio::test(start_paused = true)]
-async fn the_server_announces_what_it_answers() {
+async fn server_hash_matches_its_disco_info() {
     let server = TestServer::new().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -261,9 +262,9 @@ async fn the_server_announces_what_it_answers() {
     );
 }
 
-/// A session that goes on on this node was asked on its former one.
+/// A transferred session was queried only on its previous node.
 #[tokio::test(start_paused = true)]
-async fn what_a_session_that_moves_announced_is_known_where_it_goes_on() {
+async fn transferred_session_is_queried_on_its_new_node() {
     let server = TestServer::new().await;
     let caps = caps(&server);
     server.account("romeo@example.com").await;
@@ -277,7 +278,7 @@ async fn what_a_session_that_moves_announced_is_known_where_it_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_beyond_the_bound_is_asked_when_its_turn_comes() {
+async fn client_over_query_limit_is_queried_later() {
     let server = TestServer::configured(|config| config.modules.caps.pending_queries = 1).await;
     server.account("romeo@example.com").await;
     let mut first = server.bind("romeo@example.com/orchard").await;
@@ -293,7 +294,7 @@ async fn a_client_beyond_the_bound_is_asked_when_its_turn_comes() {
         .into_iter()
         .find(is_question)
         .and_then(|asked| asked.id)
-        .expect("a question");
+        .expect("a query");
     first
         .send(&format!(
             "<iq type='result' id='{id}' to='example.com'><query xmlns='{}'>{EXODUS}</query></iq>",

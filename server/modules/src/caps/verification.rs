@@ -1,11 +1,11 @@
-//! The verification string of XEP-0115 section 5: what a disco answer says, as one hash.
+//! The verification string of XEP-0115 section 5: a hash of a disco#info result.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha1::Digest;
 use xmpp_core::{Element, ns};
 
-/// A hash function by its name in the registry of section 8.1; SHA-1 is mandatory.
+/// A hash function from the registry of section 8.1. SHA-1 is mandatory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hash {
     Sha1,
@@ -13,16 +13,16 @@ pub enum Hash {
     Sha512,
 }
 
-/// Why a disco answer verifies nothing (section 5.4).
+/// The reason why a disco#info result is ill-formed (section 5.4).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IllFormed {
     /// Two identities are the same in category, type, language and name.
     RepeatedIdentity,
-    /// A feature is there twice.
+    /// A feature is listed twice.
     RepeatedFeature,
     /// Two forms have one FORM_TYPE, or a FORM_TYPE has two values.
     AmbiguousForm,
-    /// A `<` inside of a part could pass for the end of it.
+    /// A value contains `<`, which could be mistaken for the delimiter.
     Delimiter,
 }
 
@@ -45,12 +45,12 @@ impl Hash {
     }
 }
 
-/// The `ver` of a `<query/>` of disco#info.
+/// Computes the `ver` of a disco#info `<query/>`.
 pub fn ver(hash: Hash, query: &Element) -> Result<String, IllFormed> {
     Ok(STANDARD.encode(hash.digest(input(query)?.as_bytes())))
 }
 
-/// The string S of section 5.1. Text sorts by its bytes, as i;octet wants.
+/// Builds the string S of section 5.1. Text is sorted bytewise, as the i;octet collation requires.
 fn input(query: &Element) -> Result<String, IllFormed> {
     let mut parts: Vec<String> = Vec::new();
     let named = |name: &'static str| {
@@ -104,8 +104,8 @@ fn input(query: &Element) -> Result<String, IllFormed> {
         }
     }
 
-    // Not in the XEP, which knows of the trick and has no cure for it (section 8.3): a name such as
-    // `A<feature` would hash like a name and a feature. No honest client has a `<` there.
+    // The XEP describes this attack but specifies no defence (section 8.3): a name such as
+    // `A<feature` would hash like a name and a feature. Legitimate clients do not use `<` here.
     if parts.iter().any(|part| part.contains('<')) {
         return Err(IllFormed::Delimiter);
     }
@@ -118,7 +118,7 @@ struct Form {
     fields: Vec<(String, Vec<String>)>,
 }
 
-/// `None` for a form without a hidden FORM_TYPE: it is left out.
+/// Parses a form. Returns `None` for a form without a hidden FORM_TYPE, which is ignored.
 fn form(x: &Element) -> Result<Option<Form>, IllFormed> {
     let mut form_type = None;
     let mut fields = Vec::new();
@@ -181,7 +181,7 @@ mod tests {
 
     /// Section 5.2.
     #[test]
-    fn the_simple_example() {
+    fn simple_example_hash_matches() {
         let query = parse(&format!(
             "<identity category='client' name='Exodus 0.9.1' type='pc'/>{FEATURES}"
         ));
@@ -193,7 +193,7 @@ mod tests {
 
     /// Section 5.3: languages, and a form whose fields and values come in any order.
     #[test]
-    fn the_complex_example() {
+    fn complex_example_hash_matches() {
         let query = psi(&format!("{FORM_TYPE}{FIELDS}"));
         assert_eq!(
             ver(Hash::Sha1, &query).as_deref(),
@@ -201,7 +201,7 @@ mod tests {
         );
     }
 
-    /// Section 5.4, item 3.6: such a form is left out, and the rest counts.
+    /// Section 5.4, item 3.6: such a form is skipped, and the rest is hashed.
     #[test]
     fn a_form_without_a_hidden_form_type_is_ignored() {
         let without = ver(Hash::Sha1, &psi("").clone());
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_mean_two_things_is_ill_formed() {
+    fn ambiguous_input_is_ill_formed() {
         let twice = |one: &str| ver(Hash::Sha1, &parse(&format!("{one}{one}")));
         assert_eq!(
             twice("<identity category='client' type='pc'/>"),

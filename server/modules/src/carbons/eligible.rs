@@ -1,11 +1,13 @@
-//! Which messages are copied (XEP-0280 section 6.1): pure questions of the message.
+//! Pure functions that decide which messages are eligible for carbons (XEP-0280 section 6.1).
 
 use xmpp_core::{Stanza, Type, ns};
 
-/// `answers_copied`: is this error the answer to a message that was copied?
+/// Returns whether the message is eligible. For an error, `answers_copied` returns whether it
+/// replies to a message that was copied.
 pub fn is_eligible(stanza: &Stanza, answers_copied: impl Fn() -> bool) -> bool {
     match stanza.type_ {
-        // It may contain what it answers, whose hints are not its own (XEP-0334 section 5).
+        // An error may quote the original message, whose hints do not apply to it (XEP-0334
+        // section 5).
         Type::Error => return answers_copied(),
         Type::Groupchat => return false,
         _ if is_private(stanza) => return false,
@@ -18,8 +20,8 @@ pub fn is_eligible(stanza: &Stanza, answers_copied: impl Fn() -> bool) -> bool {
         || is_invitation(stanza)
 }
 
-/// A message of a room's occupant to another. Such a one from a client to an occupant is copied, one to
-/// a client is not: the room sees to that.
+/// Returns whether this is a private message between MUC occupants. It is copied on its way from a
+/// client to an occupant, but not on its way to a client: the room sends those copies itself.
 pub fn is_room_private(stanza: &Stanza) -> bool {
     let from_occupant = stanza.from.as_ref().is_some_and(|from| from.is_full());
     from_occupant && stanza.payload.has("x", ns::MUC_USER) && !is_invitation(stanza)
@@ -29,14 +31,14 @@ fn is_private(stanza: &Stanza) -> bool {
     stanza.payload.has("private", ns::CARBONS) || stanza.payload.has("no-copy", ns::HINTS)
 }
 
-/// "Payload elements typically used in IM": receipts, chat states, markers.
+/// Checks for "payload elements typically used in IM": receipts, chat states and markers.
 fn is_of_a_talk(stanza: &Stanza) -> bool {
     [ns::RECEIPTS, ns::CHAT_STATES, ns::CHAT_MARKERS]
         .iter()
         .any(|ns| stanza.payload.has_ns(ns))
 }
 
-/// Direct (XEP-0249), or through the room (XEP-0045 section 7.8.2).
+/// Checks for a direct (XEP-0249) or mediated (XEP-0045 section 7.8.2) invitation.
 fn is_invitation(stanza: &Stanza) -> bool {
     if stanza.payload.has("x", ns::CONFERENCE) {
         return true;
@@ -58,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn section_6_1() {
+    fn eligibility_follows_section_6_1() {
         const BODY: &str = "<body>x</body>";
         const RECEIPT: &str = "<received xmlns='urn:xmpp:receipts' id='1'/>";
         const STATE: &str = "<active xmlns='http://jabber.org/protocol/chatstates'/>";
@@ -87,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_is_as_eligible_as_what_it_answers() {
+    fn error_is_eligible_if_original_was_copied() {
         let xml =
             b"<message type='error'><body>x</body><private xmlns='urn:xmpp:carbons:2'/></message>";
         let error = Stanza::read(xml).unwrap();
@@ -96,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rooms_private_message_is_not_an_invitation() {
+    fn invitation_is_not_a_private_room_message() {
         let message = |from: &str, x: &str| {
             let xml = format!(
                 "<message from='{from}'><x xmlns='http://jabber.org/protocol/muc#user'>{x}</x></message>"

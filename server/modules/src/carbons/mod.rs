@@ -1,5 +1,5 @@
-//! Message carbons (XEP-0280), with all rules of its section 6.1: an account's clients that want it get
-//! copies of what its other clients send and receive.
+//! Message Carbons (XEP-0280), with all rules of section 6.1. A client that enables carbons gets
+//! copies of the messages that the account's other clients send and receive.
 
 mod eligible;
 
@@ -19,12 +19,12 @@ use xmpp_core::{Jid, Payload, Stanza, StanzaError, ns};
 
 use eligible::{is_eligible, is_room_private};
 
-/// Of so many messages it is remembered that their errors are copied as they were.
+/// Number of copied messages that are remembered, so that errors in reply to them are copied too.
 const REMEMBERED: usize = 16_384;
 
 pub struct Carbons {
-    /// The messages of which copies were made, by a hash of sender, recipient and `id`: an error that
-    /// answers one is eligible, and need not say what it answers (section 10.3).
+    /// The copied messages, as hashes of sender, recipient and `id`. An error in reply to one of
+    /// them is eligible, and need not quote the original (section 10.3).
     copied: Mutex<LruCache<u64, ()>>,
     hasher: RandomState,
 }
@@ -52,7 +52,7 @@ impl Module for Carbons {
     }
 }
 
-/// Sections 4 and 5. To enable or disable it twice is no error.
+/// Enables or disables carbons (sections 4 and 5). Repeating a request is not an error.
 impl AnswerIq for Carbons {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, _: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let wanted = match (iq.is_set, iq.query.name()) {
@@ -97,7 +97,7 @@ fn has_no_other_sessions(delivered: &Delivered<'_>) -> bool {
     recipient_has_none && sender_has_none
 }
 
-/// What a copy says of the message in it.
+/// Whether a carbon wraps a sent or a received message.
 #[derive(Clone, Copy)]
 enum Direction {
     Sent,
@@ -105,8 +105,8 @@ enum Direction {
 }
 
 impl Carbons {
-    /// Section 7. True for a message from an account to itself, of which each client gets one copy
-    /// (delivery: message-to-self).
+    /// Sends `<received/>` carbons (section 7). Returns true for a message from an account to
+    /// itself, of which each client gets only one copy (delivery: message-to-self).
     fn received(&self, delivered: &Delivered<'_>, router: &Router) -> bool {
         let Some(recipient) = delivered.recipient.account else {
             return false;
@@ -116,7 +116,7 @@ impl Carbons {
             .session
             .is_some_and(|(_, jid)| jid.bare() == *recipient);
         if is_room_private(delivered.sent) {
-            // The room sends each of its occupant's clients one of its own.
+            // The room sends a separate message to each of the occupant's clients.
             return from_itself;
         }
         let waits = delivered.saved.is_some() && delivered.given.is_empty();
@@ -129,7 +129,7 @@ impl Carbons {
                     .is_some_and(|(sender, _)| sender == session);
             !has_it && !sent_it
         });
-        // It will be given what waits, when it becomes available.
+        // A session that is not available yet gets the message from the offline queue later.
         copies.retain(|session| {
             (!waits || session.wants(Wants::Presence))
                 && !session.privacy_list_denies(delivered.sent)
@@ -144,7 +144,7 @@ impl Carbons {
         from_itself
     }
 
-    /// Section 8.
+    /// Sends `<sent/>` carbons (section 8).
     fn sent(&self, delivered: &Delivered<'_>, (sender, jid): (SessionId, &Jid), router: &Router) {
         let copies = copies_for(delivered.sender.sessions, router, |session| {
             session != sender
@@ -171,8 +171,8 @@ impl Carbons {
         key.is_some_and(|key| self.copied.lock().contains(&key))
     }
 
-    /// The recipient counts without its resource: who was addressed by the bare address may answer from
-    /// the full one.
+    /// Hashes the identity of a message. The recipient's resource is ignored, because a message to
+    /// a bare JID may be answered from a full JID.
     fn key(&self, sender: &Option<Jid>, recipient: &Option<Jid>, id: Option<&str>) -> Option<u64> {
         let (sender, recipient) = (sender.as_ref()?, recipient.as_ref()?);
         Some(
@@ -184,7 +184,8 @@ impl Carbons {
 
 type Sessions = SmallVec<[Arc<Session>; 4]>;
 
-/// Those who want copies, of those that `lacks` names: mostly nobody, so that no session is looked up.
+/// Returns the sessions that match `lacks` and have carbons enabled. Usually none matches, and no
+/// session is looked up.
 fn copies_for(entries: &[Entry], router: &Router, lacks: impl Fn(SessionId) -> bool) -> Sessions {
     let lacking = entries
         .iter()
@@ -196,8 +197,8 @@ fn copies_for(entries: &[Entry], router: &Router, lacks: impl Fn(SessionId) -> b
         .collect()
 }
 
-/// The copies share what is in them. One that cannot be delivered is nobody's loss: its own error, too,
-/// would go to the account itself and end there (section 10.3).
+/// Delivers carbons, which share one payload. An undeliverable carbon is dropped: its error would
+/// be addressed to the account itself and discarded (section 10.3).
 fn give(
     to: &[Arc<Session>],
     direction: Direction,

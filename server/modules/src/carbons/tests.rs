@@ -13,7 +13,7 @@ async fn with_carbons(server: &TestServer, jid: &str) -> Client {
     client
 }
 
-/// `original`, `sent` or `received`, of each message.
+/// Returns the kind of each received message: `original`, `sent` or `received`.
 async fn messages(client: &mut Client) -> Vec<&'static str> {
     let stanzas = client.stanzas().await;
     let messages = stanzas
@@ -35,7 +35,7 @@ const NONE: [&str; 0] = [];
 
 /// Sections 4 and 5.
 #[tokio::test(start_paused = true)]
-async fn enabled_and_disabled() {
+async fn carbons_can_be_enabled_and_disabled() {
     let server = TestServer::new().await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     server.account(JULIET).await;
@@ -64,7 +64,7 @@ async fn enabled_and_disabled() {
     }
 }
 
-/// Sections 7 and 8: each other client of both accounts has one copy.
+/// Sections 7 and 8: every other client of both accounts gets one copy.
 #[tokio::test(start_paused = true)]
 async fn a_message_is_copied_on_both_sides() {
     let server = TestServer::new().await;
@@ -107,7 +107,7 @@ async fn a_message_is_copied_on_both_sides() {
     );
     assert_eq!(orchard.received().await, NONE);
     assert_eq!(plain.received().await, NONE);
-    // To the bare address all have the original.
+    // A message to the bare JID reaches all clients as an original.
     orchard
         .send(&format!(
             "<message type='chat' to='{JULIET}'><body>x</body></message>"
@@ -120,7 +120,7 @@ async fn a_message_is_copied_on_both_sides() {
 
 /// Section 9.
 #[tokio::test(start_paused = true)]
-async fn what_is_private_is_not_copied() {
+async fn private_messages_are_not_copied() {
     let server = TestServer::new().await;
     let orchard = with_carbons(&server, "romeo@example.com/orchard").await;
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
@@ -139,7 +139,7 @@ async fn what_is_private_is_not_copied() {
         assert_eq!(messages(&mut chamber).await, NONE);
         assert_eq!(messages(&mut garden).await, NONE);
     }
-    // A room's private message is copied by the room, and only towards it by the server.
+    // The server copies a private MUC message only on the sender's side; the room does the rest.
     let x = "<x xmlns='http://jabber.org/protocol/muc#user'/>";
     orchard
         .send(&format!(
@@ -152,7 +152,7 @@ async fn what_is_private_is_not_copied() {
 
 /// delivery: message-to-self.
 #[tokio::test(start_paused = true)]
-async fn a_message_to_oneself() {
+async fn message_to_self_reaches_each_client_once() {
     let server = TestServer::new().await;
     let mut orchard = with_carbons(&server, "romeo@example.com/orchard").await;
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
@@ -186,9 +186,9 @@ async fn a_message_to_oneself() {
     assert_eq!(server.store.count_messages(), 0);
 }
 
-/// What waits is not copied to a session that will be given it with its first presence.
+/// An offline message is not copied to a session that will receive it after initial presence.
 #[tokio::test(start_paused = true)]
-async fn what_waits_comes_once() {
+async fn offline_message_is_delivered_once() {
     let server = TestServer::new().await;
     let romeo = server.login("romeo@example.com/orchard").await;
     let mut new = server.bind("juliet@example.com/new").await;
@@ -204,7 +204,7 @@ async fn what_waits_comes_once() {
         ))
         .await;
     assert_eq!(messages(&mut new).await, NONE);
-    // Who took the copy has taken the message (delivery: session-end).
+    // Acknowledging the carbon acknowledges the message (delivery: session-end).
     assert_eq!(messages(&mut shy).await, ["received"]);
     assert_eq!(server.store.count_messages(), 0);
     shy.end().await;
@@ -216,7 +216,7 @@ async fn what_waits_comes_once() {
     assert_eq!(messages(&mut new).await, NONE);
     new.send("<presence/>").await;
     assert_eq!(messages(&mut new).await, ["original"]);
-    // A copy and the message never come both into one session.
+    // A session never receives both the carbon and the original.
     let mut balcony = server.login(BALCONY).await;
     new.send("<presence><priority>-1</priority></presence>")
         .await;
@@ -233,9 +233,9 @@ async fn what_waits_comes_once() {
     assert_eq!(messages(&mut new).await, NONE);
 }
 
-/// Sections 6.1 and 10.3: an error goes where what it answers went, whether or not it says what that was.
+/// Sections 6.1 and 10.3: an error is copied if the original was, whether or not it quotes it.
 #[tokio::test(start_paused = true)]
-async fn errors() {
+async fn errors_are_copied_like_their_originals() {
     let server = TestServer::new().await;
     let mut orchard = with_carbons(&server, "romeo@example.com/orchard").await;
     let mut garden = with_carbons(&server, "romeo@example.com/garden").await;
@@ -261,7 +261,7 @@ async fn errors() {
         assert_eq!(messages(&mut orchard).await, ["original"]);
         assert_eq!(messages(&mut garden).await, copies, "{message}");
     }
-    // The server's own errors are no others.
+    // The same applies to errors from the server itself.
     orchard
         .send("<message type='chat' id='3' to='nobody@example.com'><body>x</body></message>")
         .await;
@@ -276,7 +276,7 @@ async fn errors() {
         .await;
     assert_eq!(messages(&mut orchard).await, ["original"]);
     assert_eq!(messages(&mut garden).await, ["sent", "received"]);
-    // What its own guards refuse was never sent, and what may be tried again not yet.
+    // No carbon for a message that the sender's own filters reject, or that fails temporarily.
     orchard
         .send("<iq type='set' id='b'><block xmlns='urn:xmpp:blocking'><item jid='juliet@example.com'/></block></iq>")
         .await;
@@ -295,7 +295,7 @@ async fn errors() {
         .send("<message type='chat' id='5' to='nurse@example.com'><body>x</body></message>")
         .await;
     assert_eq!(messages(&mut garden).await, NONE);
-    // The error that answers a copy ends at the server.
+    // The server discards an error in reply to a carbon.
     garden
         .send(&format!(
             "<message type='error' id='1' to='{ROMEO}'>{error}</message>"
@@ -305,7 +305,7 @@ async fn errors() {
     assert_eq!(juliet.received().await, NONE);
 }
 
-/// Section 11: what looks like a copy and is somebody else's is a message like others.
+/// Section 11: a carbon forged by another account is treated as an ordinary message.
 #[tokio::test(start_paused = true)]
 async fn a_forged_copy_is_a_plain_message() {
     let server = TestServer::new().await;

@@ -1,5 +1,7 @@
-//! Presence across a break between two servers. Presence is never saved, so that after a break each side may believe what
-//! is no longer so: sessions are shown anew, contacts are probed, and rooms are asked (XEP-0410).
+//! Resynchronizes presence after an s2s connection was interrupted.
+//!
+//! Presence is never saved, so both sides may have stale state afterwards. This module resends the
+//! presence of local sessions, probes remote contacts, and self-pings MUC rooms (XEP-0410).
 
 mod seen;
 #[cfg(test)]
@@ -22,11 +24,11 @@ use xmpp_core::{Condition, Element, Jid, Stanza, Type, ns};
 
 use seen::{Seen, Sight};
 
-/// A contact's resource that a probe does not bring up again within this time is gone.
+/// A contact's resource is considered offline if it does not respond to a probe within this time.
 const PROBED: Duration = Duration::from_secs(30);
-/// A domain that shows somebody here and is silent for so long is pinged.
+/// A remote domain with available resources is pinged after this long without presence from it.
 const SILENCE: Duration = Duration::from_secs(3_600);
-/// After so many stanzas the route gets a pause to send them.
+/// Number of stanzas after which the resync pauses, so that the route can send them.
 const SLICE: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -80,7 +82,7 @@ impl OnRemote for FederatedPresence {
             {
                 Sight::OwnOccupant
             }
-            // A client forgets the other occupants with the room.
+            // Other occupants are not tracked: a client discards them when it leaves the room.
             Some(_) => return,
         };
         let mut seen = self.seen.lock();
@@ -153,7 +155,7 @@ impl OnSession for FederatedPresence {
         Answer::Now(())
     }
 
-    /// The owner node of each account tells its remote contacts.
+    /// Sends unavailable presence to remote contacts, from the owner node of each account.
     fn on_node_down<'a>(
         &'a self,
         gone: &'a [LostSession],
@@ -246,7 +248,7 @@ impl FederatedPresence {
         router: &Router,
         is_gone: impl Fn(&Jid, Instant) -> bool,
     ) {
-        // Under the lock, so that presence that comes meanwhile comes behind it.
+        // Deliver under the lock, so that concurrent presence is ordered after this.
         let mut seen = self.seen.lock();
         for jid in seen.remove(
             pair,
@@ -260,7 +262,7 @@ impl FederatedPresence {
         }
     }
 
-    /// Gives the number of rooms.
+    /// Self-pings the session's rooms in the remote domain, and returns their number.
     fn ask_rooms(&self, pair: &Pair, session: &Arc<Session>, router: &Arc<Router>) -> usize {
         let seen = self.seen.lock();
         let rooms = seen.of_session(session.id).filter(|(jid, sight)| {
@@ -288,10 +290,11 @@ impl FederatedPresence {
     ) {
         use Condition::*;
         let is_out = match ping(&session.jid, &occupant, &router).await {
-            // XEP-0410 section 3.2: the answer of a client that knows no ping, or none at all.
+            // XEP-0410 section 3.2: a result, or an error from a client that does not support ping.
             None | Some(ServiceUnavailable | FeatureNotImplemented) => false,
             Some(RemoteServerNotFound | RemoteServerTimeout | ResourceConstraint) => false,
-            // `item-not-found` too, which a room gives that is gone: after a change of nick the old one is no longer seen.
+            // This includes `item-not-found`, which a deleted room returns. It cannot be due to a
+            // nick change, because the old nick is untracked after one.
             Some(_) => true,
         };
         if is_out
@@ -338,7 +341,8 @@ impl FederatedPresence {
     }
 }
 
-/// Gives the number of stanzas, at most.
+/// Resends the session's presence to its remote contacts, and probes them. Returns an upper bound
+/// on the number of stanzas sent.
 fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
     let _turn = session.presence_lock.lock();
     let (Some(presence), Some(own)) = (session.presence(), session.info.load_full()) else {
@@ -367,7 +371,7 @@ fn show_and_probe(pair: &Pair, session: &Session, router: &Router) -> usize {
     stanzas
 }
 
-/// Gives the error, if the answer is one.
+/// Sends a ping. Returns the error condition, or `None` on success.
 async fn ping(from: &Jid, to: &Jid, router: &Arc<Router>) -> Option<Condition> {
     let ping = Stanza::iq(Type::Get, "")
         .with_from(from.clone())

@@ -1,4 +1,4 @@
-//! The addresses of other servers that the sessions of this node take for available.
+//! Tracks the remote JIDs that the sessions of this node consider available.
 
 use std::time::Duration;
 
@@ -9,13 +9,14 @@ use tokio::time::Instant;
 use xmpp_core::Jid;
 use xmpp_core::s2s::Pair;
 
-/// Entries of one node, and of one pair of domains. Presence beyond that is delivered, and not taken back.
+/// Entry limits per node and per domain pair. Presence beyond them is delivered, but not retracted
+/// after an interruption.
 const ENTRIES: usize = 262_144;
 const ENTRIES_PER_PAIR: usize = ENTRIES / 4;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sight {
-    /// Somebody's resource, and when its presence came last.
+    /// A remote resource, with the time of its latest presence.
     Available(Instant),
     /// The session itself, as the occupant of a room.
     OwnOccupant,
@@ -28,7 +29,7 @@ pub struct Seen {
     entries: usize,
 }
 
-/// The sessions with a contact or a room in one other domain.
+/// The sessions that have a contact or a room in one remote domain.
 struct Viewers {
     sessions: HashMap<SessionId, HashMap<Jid, Sight>>,
     entries: usize,
@@ -36,7 +37,7 @@ struct Viewers {
 }
 
 impl Seen {
-    /// The session is concerned with this pair of domains from now on.
+    /// Registers the session's interest in a domain pair.
     pub fn join(&mut self, pair: &Pair, session: SessionId) {
         if self.entries >= ENTRIES
             || self
@@ -76,7 +77,7 @@ impl Seen {
         }
     }
 
-    /// Forgets those that `which` names, and gives them.
+    /// Removes and returns the JIDs that match `which`.
     pub fn remove(
         &mut self,
         pair: &Pair,
@@ -126,7 +127,8 @@ impl Seen {
             .flatten()
     }
 
-    /// The pairs that show somebody and have been silent for so long. Their silence begins anew.
+    /// Returns the pairs that have available JIDs and have been idle for `silence`, and resets
+    /// their idle time.
     pub fn take_silent(&mut self, silence: Duration) -> Vec<Pair> {
         let silent = self
             .by_pair

@@ -5,7 +5,7 @@ use meerkat_storage::Subscription;
 use super::*;
 use crate::testing::{Client, TestServer, settle, text};
 
-/// Juliet, who sees two resources of Romeo's, and the route to his server.
+/// Sets up Juliet, who sees two of Romeo's resources, and the route to his server.
 async fn begin() -> (TestServer, Client, Arc<Route>) {
     let server = TestServer::new().await;
     let _opened = server.router.routes.federate();
@@ -55,7 +55,7 @@ async fn sent(server: &TestServer, route: &Route) -> Vec<String> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_break_a_resource_that_the_probe_does_not_bring_up_is_gone() {
+async fn resource_that_ignores_probe_after_reconnect_becomes_unavailable() {
     let (server, mut juliet, route) = begin().await;
     server.router.announce_route(&route, RouteEvent::Reopened);
     let shown = "<presence from='juliet@example.com/balcony' to='romeo@far.example'/>";
@@ -70,7 +70,7 @@ async fn after_a_break_a_resource_that_the_probe_does_not_bring_up_is_gone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silent_domain_is_pinged_and_a_lost_one_shows_nobody() {
+async fn idle_domain_is_pinged_and_lost_domain_becomes_unavailable() {
     let (server, mut juliet, route) = begin().await;
     sleep(SILENCE + Duration::from_secs(400)).await;
     assert!(sent(&server, &route).await[0].contains("<ping"));

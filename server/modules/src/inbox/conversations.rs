@@ -1,8 +1,8 @@
-//! Conversations out of archives.
+//! Derives conversations from MAM archives.
 //!
-//! The account's own archive is summed up in one item, which each reading brings up to date: it follows from the archive
-//! alone, so that it does not matter which of two nodes writes it last. A room's archive is read backwards from its end.
-//! The user's own settings are an item for each conversation.
+//! The account's own archive is summarized in one item, which every read updates. The summary
+//! depends only on the archive, so it does not matter which node writes it last. A room's archive
+//! is read backwards from its end. The user's settings are stored in one item per conversation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,25 +26,25 @@ use crate::muc::record::rooms_of;
 pub const INBOX: &str = "inbox";
 pub const ARCHIVE: &str = "archive";
 pub const BIN: &str = "bin";
-/// The box of a conversation that was emptied out of the bin.
+/// The box of a conversation that was deleted from the bin.
 pub const DELETED: &str = "";
 
 const SUMMARY: &str = "inbox";
 const COLLECTION_BYTES: u64 = 16 << 20;
-/// Conversations with accounts that are remembered; the oldest go.
+/// Maximum number of one-to-one conversations in a summary. The oldest are evicted.
 const CONVERSATIONS: usize = 5_000;
-/// Messages that are read at a time, and pages of them for one request.
+/// Messages per archive page, and the maximum number of pages per request.
 const CHUNK: usize = 200;
 const CHUNKS: usize = 500;
-/// Messages of a room that are looked at: its unread ones are counted to here.
+/// Page sizes for reading a room's archive. Their sum caps the unread count.
 const ROOM_PAGES: [usize; 2] = [4, 96];
-/// The same for a one-to-one chat, when a marker or an edit has to be matched with its message.
+/// Page sizes for a one-to-one chat, when a marker or an edit must be matched with its message.
 const CHAT_PAGES: [usize; 6] = [16, 184, 200, 200, 200, 200];
 const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
 
 pub struct Conversation {
     pub peer: BareJid,
-    /// The archive that has its last message.
+    /// The archive that contains the last message.
     pub archive: AccountNumber,
     pub last: MessageId,
     /// The last message, or its latest correction.
@@ -53,7 +53,7 @@ pub struct Conversation {
     pub unread: u64,
     pub box_name: String,
     pub settings: Settings,
-    /// Messages from the peer, ever.
+    /// Total number of messages received from the peer.
     received: u64,
     /// In a room, the newest message before the account became a member.
     since: MessageId,
@@ -61,7 +61,7 @@ pub struct Conversation {
 
 #[derive(Default, Serialize, Deserialize)]
 struct Summary {
-    /// The last message that it has taken in.
+    /// The last message that the summary includes.
     through: MessageId,
     peers: BTreeMap<BareJid, Activity>,
 }
@@ -72,7 +72,7 @@ struct Activity {
     time: Millis,
     received: u64,
     unread: u64,
-    /// When the account wrote or displayed something last.
+    /// The time at which the account last sent or displayed a message.
     seen: Millis,
     /// The latest correction of the last message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -114,7 +114,8 @@ impl Conversation {
 }
 
 impl Activity {
-    /// Takes in the next event. Returns true if it refers to an earlier message, which only a [`Replay`] can resolve.
+    /// Applies the next event. Returns true if it refers to an earlier message, which only a
+    /// [`Replay`] can resolve.
     fn add(&mut self, event: &Event) -> bool {
         match &event.kind {
             EventKind::Message | EventKind::Tombstone => {
@@ -141,7 +142,8 @@ impl Activity {
         }
     }
 
-    /// Applies a replay of all unread messages. The events after `counted_to` were taken in since the last one.
+    /// Applies a replay of all unread messages. The events after `counted_to` were added since the
+    /// previous replay.
     fn resolve(&mut self, replay: &Replay, read_to: MessageId, counted_to: MessageId) {
         let orphans = replay.orphans_after(counted_to);
         self.received += orphans;
@@ -150,7 +152,8 @@ impl Activity {
         (self.last, self.time) = (self.last, self.time).max(replay.last.unwrap_or_default());
     }
 
-    /// The newest stanza that the inbox may show. A correction outlives its original in the archive.
+    /// Returns the newest stanza that the inbox may show. A correction outlives its original in the
+    /// archive.
     fn newest(&self) -> MessageId {
         self.correction.unwrap_or(self.last).max(self.pending)
     }
@@ -194,11 +197,11 @@ impl Activity {
 }
 
 impl Conversations<'_> {
-    /// All of them, or the one with this peer.
+    /// Returns all conversations, or only the one with the given peer.
     pub async fn read(&self, only: Option<&BareJid>) -> Result<Vec<Conversation>, StanzaError> {
         let summary = self.summary().await.map_err(|error| stanza_error(&error))?;
         let summary = summary
-            .ok_or_else(|| wait().with_text("a long archive is being summed up: ask again"))?;
+            .ok_or_else(|| wait().with_text("the inbox is still being built from a large archive; try again"))?;
         self.with_rooms(summary, |peer| only.is_none_or(|only| only == peer))
             .await
             .map_err(|error| stanza_error(&error))
@@ -245,7 +248,8 @@ impl Conversations<'_> {
         Ok(all)
     }
 
-    /// `None`: there is more to take in than one request may read.
+    /// Updates and returns the summary. Returns `None` if there are more new messages than one
+    /// request may read.
     async fn summary(&self) -> Result<Option<Summary>, StoreError> {
         let (store, own) = (&self.router.store, self.account.number);
         let mut summary: Summary = store
@@ -302,7 +306,7 @@ impl Conversations<'_> {
             let Some(activity) = summary.peers.get_mut(&peer) else {
                 continue;
             };
-            // If all is read, only the last message and its corrections matter.
+            // If no message is unread, only the last one and its corrections matter.
             let read_to = if activity.unread == 0 {
                 activity.last
             } else {
@@ -325,9 +329,9 @@ impl Conversations<'_> {
         Ok(is_whole.then_some(summary))
     }
 
-    /// An entry of the account's own archive, with the other party.
+    /// Converts an entry of the account's own archive into the peer's JID and an event.
     fn chat_event(&self, saved: &Saved) -> Option<(BareJid, Event)> {
-        // Private messages of rooms are with a nick, which is no address of a conversation.
+        // Skip private MUC messages: an occupant JID does not identify a conversation.
         let stanza = Stanza::read(&saved.stanza)
             .ok()
             .filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
@@ -350,7 +354,7 @@ impl Conversations<'_> {
 
     fn room_event(&self, saved: &Saved, room: AccountNumber) -> Option<Event> {
         let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
-        // The author of a notification is the room, whoever caused it.
+        // The author of a notification is the room, not the user who caused it.
         let author = stanza
             .from
             .as_ref()
@@ -410,7 +414,8 @@ impl Conversations<'_> {
         Ok((replay, is_complete))
     }
 
-    /// The summary counts by the archive alone. This applies the position that the account has set outside of it.
+    /// Returns the unread count of a chat. The summary considers only the archive, so this applies
+    /// the read position that was set outside it.
     async fn unread_in_chat(
         &self,
         peer: &BareJid,

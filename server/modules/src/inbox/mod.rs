@@ -1,5 +1,8 @@
-//! An account's conversations with their last messages and unread counts: XEP-0430, and in `mongooseim.rs` the protocol of
-//! MongooseIM. They are read out of the archives when somebody asks, so that a message's way does nothing for them.
+//! Inbox (XEP-0430): an account's conversations, with their last messages and unread counts.
+//! `mongooseim.rs` implements MongooseIM's protocol.
+//!
+//! Conversations are computed from the archives on request, so the inbox adds no work to message
+//! routing.
 
 mod conversations;
 mod mongooseim;
@@ -23,7 +26,7 @@ use conversations::{BIN, Conversation, Conversations};
 
 const INBOX: &str = "urn:xmpp:inbox:1";
 const PAGE: usize = 1_000;
-/// The messages of one answer.
+/// Size limit for all messages of one response.
 const PAGE_BYTES: usize = 4 << 20;
 
 pub struct Inbox {
@@ -66,7 +69,7 @@ impl AnswerIq for Inbox {
     }
 }
 
-/// XEP-0430 section 3.1.
+/// Answers an inbox query (XEP-0430 section 3.1).
 async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
     iq.is_get()?;
     let flag = |name| {
@@ -108,7 +111,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>) -> IqResult {
     send(iq, conversations, &page, entry, fin).await
 }
 
-/// All conversations, those with unread messages, and the unread messages.
+/// Counts all conversations, the conversations with unread messages, and the unread messages.
 fn counts(all: &[Conversation]) -> [String; 3] {
     let unread = || {
         all.iter()
@@ -135,7 +138,8 @@ fn cut(
     Ok(Page::within(&iq.query, PAGE)?.cut(keyed))
 }
 
-/// A message for each conversation, whose children `entry` makes of its `<forwarded/>`; and then the answer.
+/// Sends one message per conversation, followed by the IQ result. `entry` builds the children of
+/// each message from its `<forwarded/>` element.
 async fn send(
     iq: &Iq<'_>,
     conversations: &Conversations<'_>,
@@ -153,7 +157,7 @@ async fn send(
         bytes += last.payload.len_bytes();
         if bytes > PAGE_BYTES {
             return Err(StanzaError::not_acceptable().with_text(format!(
-                "ask for pages of at most {} conversations",
+                "request pages of at most {} conversations",
                 results.len()
             )));
         }

@@ -1,4 +1,4 @@
-//! The inbox as apps written for MongooseIM ask for it.
+//! MongooseIM's inbox protocol, for apps that were written for it.
 
 use meerkat_base::time::Millis;
 use meerkat_router::forwarded;
@@ -113,7 +113,7 @@ async fn list(iq: &Iq<'_>, conversations: &Conversations<'_>, boxes: &[&str]) ->
     send(iq, conversations, &page, entry, fin).await
 }
 
-/// With the error's text as clients know it.
+/// Reads a form field. The error text is the one that MongooseIM clients expect.
 fn read<T>(
     form: Submitted,
     var: &str,
@@ -145,7 +145,8 @@ async fn show(
     ))))
 }
 
-/// All sessions of the account are told before the answer.
+/// Changes the properties of a conversation, and notifies the account's available sessions before
+/// the result is sent.
 async fn change(
     iq: &Iq<'_>,
     mut conversation: Conversation,

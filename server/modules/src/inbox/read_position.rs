@@ -10,7 +10,7 @@ use meerkat_storage::pubsub::{ItemFilter, NodeFilter};
 use meerkat_storage::{AccountNumber, MessageId, Store, StoreError};
 use xmpp_core::{BareJid, Element, ns};
 
-/// The newest items of the PEP node that are read.
+/// Maximum number of items read from the PEP node, newest first.
 const ITEMS: u64 = 10_000;
 
 /// The stanza id and the publication time of each conversation's item, by JID.
@@ -59,7 +59,8 @@ impl Synchronized {
         Ok(Synchronized(items.collect()))
     }
 
-    /// `archive` holds the conversation: the account's own, or a room's.
+    /// Returns the read position of a conversation. `archive` contains it: the account's own, or a
+    /// room's.
     pub fn position(
         &self,
         peer: &BareJid,
@@ -89,7 +90,8 @@ impl ReadPosition {
         ReadPosition { mark, ..self }
     }
 
-    /// Messages up to this one are read, or are counted by [`ReadPosition::marked_unread`].
+    /// Returns the message up to which all are read, or are counted by
+    /// [`ReadPosition::marked_unread`].
     pub fn counted_to(self) -> MessageId {
         self.mark
             .map_or(self.displayed, |mark| mark.last.max(self.displayed))

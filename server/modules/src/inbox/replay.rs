@@ -1,5 +1,6 @@
-//! The state of one conversation, computed from the end of its archive. A marker, correction, retraction or reaction
-//! acts on the message that it names, and is no message itself. Only a correction whose original is gone stands in for it.
+//! The state of one conversation, computed from the end of its archive. A marker, correction,
+//! retraction or reaction acts on the message that it references, and does not count as a message.
+//! The exception is a correction whose original has expired, which takes its place.
 
 use std::collections::{HashMap, HashSet};
 
@@ -13,7 +14,7 @@ pub struct Event {
     pub id: MessageId,
     pub time: Millis,
     pub author: BareJid,
-    /// The account whose inbox is read sent it.
+    /// Whether the owner of the inbox sent the stanza.
     pub is_own: bool,
     pub kind: EventKind,
     sender_ids: Vec<String>,
@@ -39,9 +40,9 @@ pub struct Replay {
     pub seen: Millis,
     /// The newest correction whose original may be older than the events.
     unresolved: Option<MessageId>,
-    /// The corrections of others that stand in for their originals.
+    /// Received corrections that take the place of their expired originals.
     orphans: Vec<MessageId>,
-    /// The messages of others that are not retracted.
+    /// Received messages that are not retracted.
     received: Vec<MessageId>,
 }
 
@@ -53,7 +54,8 @@ struct Edited<'a> {
 }
 
 impl Event {
-    /// `None` for a stanza that does not affect the inbox, such as a delivery receipt.
+    /// Creates an event. Returns `None` for a stanza that does not affect the inbox, such as a
+    /// delivery receipt.
     pub fn of(
         id: MessageId,
         time: Millis,
@@ -80,8 +82,9 @@ impl Event {
 }
 
 impl Replay {
-    /// `events` are in archive order, and `is_whole` if the archive has no older ones. `stanza_id` decodes the ids that
-    /// a room assigns, which markers in rooms use (XEP-0333 section 4.3).
+    /// Replays `events`, which are in archive order. `is_whole` means that the archive has no older
+    /// ones. `stanza_id` decodes the ids that a room assigns, which markers in rooms use (XEP-0333
+    /// section 4.3).
     pub fn of(
         events: &[Event],
         is_whole: bool,
@@ -92,7 +95,7 @@ impl Replay {
         // Indexes into `messages`. Only its author may edit a message.
         let mut by_author: HashMap<(&BareJid, &str), usize> = HashMap::new();
         let mut known_ids: HashSet<&str> = HashSet::new();
-        // The account marks only the stanzas of others.
+        // The account sends markers only for received stanzas.
         let mut positions: HashMap<&str, MessageId> = HashMap::new();
         for event in events {
             let index = match &event.kind {
@@ -158,7 +161,7 @@ impl Replay {
 
     /// Appends a message, and returns its index.
     fn add<'a>(&mut self, event: &'a Event, messages: &mut Vec<Edited<'a>>) -> usize {
-        // XEP-0430 section 4: an own message shows that all earlier ones were read.
+        // XEP-0430 section 4: sending a message marks all earlier ones as read.
         if event.is_own {
             (self.read_to, self.seen) = (event.id, event.time);
         }
@@ -170,19 +173,19 @@ impl Replay {
         messages.len() - 1
     }
 
-    /// Whether a correction could still turn out to be the last message or an unread one.
+    /// Returns whether a correction could still turn out to be the last message or an unread one.
     pub fn has_unresolved_after(&self, read_to: MessageId) -> bool {
         let last = self.last.unwrap_or_default().0;
         self.unresolved
             .is_some_and(|id| id > last.min(read_to.max(self.read_to)))
     }
 
-    /// The number of received corrections after `id` that count as messages.
+    /// Returns the number of received corrections after `id` that count as messages.
     pub fn orphans_after(&self, id: MessageId) -> u64 {
         self.orphans.iter().filter(|orphan| **orphan > id).count() as u64
     }
 
-    /// The number of unread messages, given that those up to `read_to` are read too.
+    /// Returns the number of unread messages, given that those up to `read_to` are read too.
     pub fn unread_after(&self, read_to: MessageId) -> u64 {
         self.received
             .iter()

@@ -1,5 +1,5 @@
-//! Message archives (XEP-0313) with preferences (XEP-0441): what an account sends and receives is kept, and
-//! read again a page at a time.
+//! Message Archive Management (XEP-0313) with preferences (XEP-0441): archives the messages that an
+//! account sends and receives, and serves paged queries.
 
 mod preferences;
 mod resent;
@@ -85,7 +85,7 @@ impl Mam {
             && self.keeps(&recipient, &from)
         {
             let owner = routed.owner(recipient.number);
-            // From an account to itself: one entry, with itself (delivery: message-to-self).
+            // A message to the account itself is archived once (delivery: message-to-self).
             (owner.role.archived, owner.peer) = (true, RemoteJidHash::of(&from.bare()));
             let owner = *owner;
             return self.resent.check(routed, owner, router);
@@ -103,7 +103,8 @@ impl Module for Mam {
         host.archives();
         host.on_sent(self.clone());
         host.on_received(self.clone());
-        // XEP-0313 section 7 names the account. Profanity looks only at the domain, and so does Siskin's feature list.
+        // XEP-0313 section 7 specifies the account, but Profanity and Siskin's feature list check
+        // only the domain.
         for feature in [
             ns::MAM,
             ns::MAM_EXTENDED,
@@ -119,7 +120,8 @@ impl Module for Mam {
     }
 }
 
-/// The sender's archive keeps what it sent, whatever becomes of it on its way (delivery: saved-first).
+/// Archives a message for its sender, whether or not the recipient accepts it
+/// (delivery: saved-first).
 impl OnSent for Mam {
     fn on_sent<'a>(
         &'a self,
@@ -166,7 +168,7 @@ impl AnswerIq for Mam {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let account = match &iq.target {
             Target::Own(account) => account.clone(),
-            // XEP-0313 section 8. Whether there is such an account is nobody's business.
+            // XEP-0313 section 8. Do not reveal whether the account exists.
             Target::Other { .. } | Target::Nobody(_) => {
                 return Answer::Now(Err(StanzaError::forbidden()));
             }

@@ -1,4 +1,4 @@
-//! The account's preferences (XEP-0441).
+//! An account's archiving preferences (XEP-0441).
 
 use bytes::Bytes;
 use meerkat_router::account_cache::AccountInfo;
@@ -10,7 +10,7 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use super::Mam;
 
-/// All addresses of one account's preferences.
+/// Size limit for one account's preferences, with all their JIDs.
 const LIMIT_BYTES: u64 = 1 << 20;
 
 impl Mam {
@@ -23,7 +23,7 @@ impl Mam {
         )
     }
 
-    /// Section 2.1: they hold from the answer on.
+    /// Stores new preferences. They are in effect when the result is sent (section 2.1).
     pub(super) async fn set_preferences(
         &self,
         account: &AccountInfo,
@@ -56,7 +56,8 @@ impl Mam {
     }
 }
 
-/// The same preferences in another version's namespace. They are always stored in the current one.
+/// Converts preferences to the namespace of another MAM version. They are always stored in the
+/// current one.
 fn translate(element: &Element, namespace: &str) -> Element {
     let translated =
         Element::new(element.name(), namespace).attr_opt("default", element.attribute("default"));

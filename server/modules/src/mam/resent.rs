@@ -1,5 +1,8 @@
-//! A server whose stream broke sends again what was not confirmed, perhaps to another node or to a later process. A message
-//! with that server's `<delay/>` is therefore looked for in its recipient's archive (delivery: sent-again).
+//! Deduplicates messages that a remote server resends.
+//!
+//! After a broken stream, a server resends its unconfirmed messages, possibly to another node or
+//! after this one has restarted. A message with that server's `<delay/>` is therefore looked up in
+//! its recipient's archive (delivery: sent-again).
 
 use std::num::NonZeroUsize;
 
@@ -14,18 +17,20 @@ use meerkat_storage::{Owner, StoreError};
 use parking_lot::Mutex;
 use xmpp_core::{Stanza, date, ns};
 
-/// Messages of a conversation that are looked through, and how many of them are read at a time.
+/// Number of recent messages that are searched per conversation, and the page size.
 const LATEST: usize = 4_096;
 const PAGE: usize = 128;
-/// Conversations whose latest are remembered.
+/// Number of conversations whose recent messages are cached.
 const CONVERSATIONS: NonZeroUsize = NonZeroUsize::new(1_024).unwrap();
-/// The other server's clock may be so far ahead. An equal message from before that is an earlier one with the same id.
+/// Tolerated clock skew of the remote server. An identical message that was archived earlier than
+/// this is a different message with the same id.
 const SKEW: Millis = 5_000;
 
 /// The time at which each fingerprint was archived.
 type Latest = HashMap<u64, Millis>;
 
-/// By stream, recipient and sender: the archive as it was before that stream's first delayed message.
+/// Snapshots of the archive before a stream's first delayed message, keyed by stream, recipient and
+/// sender.
 pub struct Resent(Mutex<LruCache<[u64; 3], Latest>>);
 
 impl Default for Resent {

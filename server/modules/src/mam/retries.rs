@@ -1,5 +1,8 @@
-//! A client that lost its connection may send a message again that the server has already (delivery: client-retry).
-//! For a minute after a session's bind, a message that equals one of its account's latest is acknowledged and dropped.
+//! Deduplicates messages that a client resends after losing its connection
+//! (delivery: client-retry).
+//!
+//! For one minute after resource binding, a message that equals one of the account's recent
+//! messages is acknowledged and dropped.
 
 use std::collections::HashSet;
 use std::num::NonZeroUsize;
@@ -17,9 +20,9 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 use xmpp_core::Stanza;
 
-/// Among how many of the sender's latest messages the original is looked for.
+/// Number of the sender's recent messages that are searched for the original.
 const LATEST: usize = 1024;
-/// Sessions whose latest messages are cached; for others they are read again.
+/// Number of sessions whose recent messages are cached. After an eviction they are read again.
 const SESSIONS: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
 /// How long the check waits for a database that is unavailable, as during a switchover, before the stream is ended.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -35,7 +38,7 @@ impl Default for Retries {
 }
 
 impl Retries {
-    /// Drops a message that was sent before, which counts it.
+    /// Drops a message that was sent before. A dropped message is still acknowledged.
     pub fn check<'a>(
         &'a self,
         routed: &'a RoutedStanza,
@@ -73,7 +76,8 @@ impl Retries {
     }
 }
 
-/// A client without stream management gets a temporary error instead, and gets it at once.
+/// Reads the fingerprints, retrying while the database is unavailable. A client without stream
+/// management gets an immediate temporary error instead.
 async fn read_patiently(session: &Session, router: &Router) -> Result<HashSet<u64>, StoreError> {
     let deadline = Instant::now() + PATIENCE;
     loop {

@@ -1,6 +1,7 @@
-//! Messages for those who are away (XEP-0160, with the hints of XEP-0334): names the recipient as the
-//! owner of what may wait. Where messages are saved before they are delivered it is this that saves
-//! them for those who are there, too.
+//! Offline messages (XEP-0160, with the hints of XEP-0334).
+//!
+//! The hook marks eligible messages for the recipient's offline queue. If messages are saved before
+//! delivery, this also causes them to be saved for recipients who are online.
 
 pub mod retrieval;
 
@@ -82,7 +83,8 @@ impl OnReceived for Offline {
 }
 
 impl Offline {
-    /// Section 2: what there is no room for is refused, and its sender knows.
+    /// Reserves a slot in the offline queue. If the queue is full, the sender gets an error
+    /// (section 2).
     async fn room(
         &self,
         owner: AccountNumber,

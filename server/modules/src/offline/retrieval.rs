@@ -17,13 +17,14 @@ use meerkat_storage::{MessageId, Saved, StoreError};
 use xmpp_core::{Element, Jid, Stanza, StanzaError, date, forms, ns};
 
 pub const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
-/// The headers of one answer, oldest first. A client gets the next ones after it has removed these messages.
+/// Maximum number of headers in one response, oldest first. A client gets the next ones after it
+/// has removed these messages.
 const MAX_HEADERS: usize = 4_096;
 
 /// A pass over the offline messages that a session's privacy list allows.
 struct Retrieval {
     cursor: OfflineCursor,
-    /// `None`: all messages.
+    /// The requested messages, or `None` for all.
     only: Option<BTreeSet<MessageId>>,
     account: Arc<AccountInfo>,
     session: Arc<Session>,
@@ -36,7 +37,7 @@ struct OfflineMessage {
     stanza: Stanza,
 }
 
-/// Sections 2.2 and 2.3: the service discovery requests for the node [`FLEXIBLE_OFFLINE`].
+/// Answers service discovery requests for the node [`FLEXIBLE_OFFLINE`] (sections 2.2 and 2.3).
 pub async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     iq.is_get()?;
     let mut retrieval = Retrieval::open(iq, None, router).await?;
@@ -69,7 +70,7 @@ pub async fn disco(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     Ok(Some(answer.attr("node", FLEXIBLE_OFFLINE)))
 }
 
-/// Sections 2.4 to 2.7.
+/// Handles view, remove, fetch and purge requests (sections 2.4 to 2.7).
 pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let account = iq.own(StanzaError::forbidden())?;
     let request = iq
@@ -102,7 +103,7 @@ pub async fn answer(iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     }
 }
 
-/// The archive keeps the messages.
+/// Empties the offline queue. The archive keeps the messages.
 async fn purge(account: &AccountInfo, router: &Router) -> Result<(), StoreError> {
     let mut cursor = OfflineCursor::open(account.jid.clone(), account.number, router).await?;
     while let Some(page) = cursor.next_page(router).await? {
@@ -112,7 +113,8 @@ async fn purge(account: &AccountInfo, router: &Router) -> Result<(), StoreError>
     Ok(())
 }
 
-/// The messages that a request names. All are checked first, so that a refused request has no effect.
+/// Returns the ids of the requested messages. All are checked first, so that a rejected request has
+/// no effect.
 async fn existing_items(
     iq: &Iq<'_>,
     action: &str,
@@ -216,7 +218,8 @@ impl Retrieval {
         Ok(None)
     }
 
-    /// Returns the future that sends the rest of the page for which the mailbox had no room.
+    /// Sends messages until the mailbox is full. Returns a future that sends the rest of the
+    /// current page, or `None` if all were sent.
     async fn send_until_full(&mut self) -> Result<Option<Fut<'static, ()>>, StanzaError> {
         while let Some(page) = self.next_page().await? {
             let results = page.into_iter().map(

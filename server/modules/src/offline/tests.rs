@@ -14,9 +14,9 @@ async fn limited(offline_messages: u32) -> TestServer {
     TestServer::with(config, Save::Always).await
 }
 
-/// XEP-0160 section 2 and XEP-0203: kept, and given with the time at which it came.
+/// XEP-0160 section 2 and XEP-0203: a message is stored, and delivered with its original time.
 #[tokio::test(start_paused = true)]
-async fn a_message_waits_and_is_given_with_its_time() {
+async fn offline_message_is_delivered_with_delay_stamp() {
     let server = TestServer::new().await;
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -32,9 +32,9 @@ async fn a_message_waits_and_is_given_with_its_time() {
     assert_eq!(server.store.count_waiting(owner).await, Ok(1));
     tokio::time::sleep(std::time::Duration::from_secs(3600)).await;
     let mut juliet = server.login(BALCONY).await;
-    assert_eq!(juliet.received().await, [""; 0], "login took it");
+    assert_eq!(juliet.received().await, [""; 0], "the login consumed the message");
     assert_eq!(server.store.count_waiting(owner).await, Ok(0));
-    // Taken by one that ended without writing it, it waits again.
+    // A message is queued again if its session ends without having written it.
     juliet.end().await;
     let before = server.router.now();
     romeo
@@ -57,9 +57,9 @@ async fn a_message_waits_and_is_given_with_its_time() {
     assert!((before..=after).contains(&came), "{message}");
 }
 
-/// XEP-0160 section 2: the quota counts for those who are away only.
+/// XEP-0160 section 2: the quota applies only to offline recipients.
 #[tokio::test(start_paused = true)]
-async fn the_quota() {
+async fn quota_applies_only_to_offline_recipients() {
     let server = limited(2).await;
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -82,7 +82,7 @@ async fn the_quota() {
         "{refused:?}"
     );
     assert_eq!(server.store.count_waiting(owner).await, Ok(2));
-    // A session that is addressed is there, whether or not it takes what waits.
+    // A session addressed by its full JID counts as online, even without presence.
     let mut juliet = server.bind(BALCONY).await;
     romeo.send(&send(BALCONY, "5")).await;
     assert!(juliet.received().await.concat().contains("<body>5</body>"));
@@ -109,10 +109,10 @@ async fn all_send(senders: Vec<Client>, message: &str) -> Vec<Client> {
     sent
 }
 
-/// Messages on their way to the store have their places: a burst of many senders gets none too many and
-/// none too few, whatever becomes of those before it.
+/// Messages that are being saved hold reservations. A burst from many senders fills the quota
+/// exactly, even after earlier writes have failed.
 #[tokio::test(start_paused = true)]
-async fn the_quota_in_a_burst() {
+async fn quota_is_exact_under_concurrent_sends() {
     let server = limited(7).await;
     let owner = server.account(JULIET).await;
     server.store.delay(std::time::Duration::from_millis(300));
@@ -130,7 +130,7 @@ async fn the_quota_in_a_burst() {
             .of(Bound::OfflineMessages)
             .value()
     };
-    // All of the first are on their way when the store fails: their places are free again.
+    // The first burst is in flight when the store fails, which releases its reservations.
     server
         .store
         .fail_writes(StoreError::Unavailable("a test".to_owned()));
@@ -161,7 +161,7 @@ async fn the_quota_in_a_burst() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_not_kept() {
+async fn ineligible_messages_are_not_stored() {
     let server = TestServer::new().await;
     let owner = server.account(JULIET).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -211,9 +211,9 @@ async fn what_is_not_kept() {
     assert_eq!(server.store.count_messages(), 0);
 }
 
-/// Under `always` it is this module that makes a message durable before it is delivered.
+/// With `always`, this module makes a message durable before it is delivered.
 #[tokio::test(start_paused = true)]
-async fn saved_before_it_is_delivered() {
+async fn message_is_saved_before_delivery() {
     let server = TestServer::new().await;
     let mut juliet = server.login(BALCONY).await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -227,12 +227,12 @@ async fn saved_before_it_is_delivered() {
     server.store.heal();
     romeo.send(&message).await;
     assert!(juliet.received().await.concat().contains("<stanza-id "));
-    assert_eq!(server.store.count_messages(), 0, "taken");
+    assert_eq!(server.store.count_messages(), 0, "the message was acknowledged");
 }
 
-/// Under `unless-delivered` only what nobody took is saved.
+/// With `unless-delivered`, only undelivered messages are saved.
 #[tokio::test(start_paused = true)]
-async fn saved_when_nobody_took_it() {
+async fn only_undelivered_messages_are_saved() {
     let server = TestServer::with(Config::default(), Save::UnlessDelivered).await;
     let owner = server.account(JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -240,7 +240,7 @@ async fn saved_when_nobody_took_it() {
     let message = format!("<message type='chat' to='{JULIET}'><body>x</body></message>");
     assert_eq!(romeo.send(&message).await, Handled::Now);
     assert!(!juliet.received().await.concat().contains("<stanza-id "));
-    // It lay in the mailbox of a session that ended.
+    // This message is still in the mailbox when the session ends.
     romeo.send(&message).await;
     assert_eq!(server.store.count_waiting(owner).await, Ok(0));
     juliet.end().await;
@@ -252,7 +252,7 @@ async fn saved_when_nobody_took_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn switched_off() {
+async fn disabled_module_bounces_messages_to_offline_users() {
     let mut config = Config::default();
     config.modules.offline.enabled = false;
     let server = TestServer::with(config, Save::Always).await;
@@ -270,9 +270,10 @@ async fn switched_off() {
     );
 }
 
-/// delivery: first-willing-session: the first willing session is replaced while it is about to be given what waits.
+/// delivery: first-willing-session: the first available session is replaced just before it receives
+/// the offline messages.
 #[tokio::test(start_paused = true)]
-async fn the_next_willing_session_is_given_what_the_first_was_about_to_have() {
+async fn next_available_session_gets_backlog_of_replaced_session() {
     let server = TestServer::new().await;
     server.account(JULIET).await;
     let romeo = server.login("romeo@example.com/orchard").await;

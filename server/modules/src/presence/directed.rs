@@ -1,4 +1,5 @@
-//! Directed presence (RFC 6121 section 4.6): to one entity, which is told of the end as well.
+//! Directed presence (RFC 6121 section 4.6): presence to one entity, which also gets unavailable
+//! presence when the session ends.
 
 use meerkat_router::Router;
 use meerkat_router::hooks::{RoutedStanza, Verdict};
@@ -8,7 +9,8 @@ use xmpp_core::{Jid, Stanza, StanzaError, Type};
 
 use super::priority;
 
-/// Section 4.6.3. The router delivers it; here it is remembered, if no broadcast will reach the entity.
+/// Tracks the recipient of directed presence, unless broadcasts reach it anyway (section 4.6.3).
+/// The router delivers the stanza.
 pub fn sent(
     session: &Session,
     stanza: &Stanza,
@@ -30,7 +32,7 @@ pub fn sent(
             .is_some_and(|info| info.shows_presence_to(&to.bare()));
     let has_way =
         router.is_ours(to.domain()) || router.find_route(session.jid.domain(), to.domain()).is_ok();
-    // Rooms know their sessions, and hear of each end by a hook.
+    // MUC rooms track their own sessions, and a hook notifies them when one ends.
     if sees_anyway
         || !has_way
         || router.has_rooms_at(to.domain())
@@ -39,12 +41,12 @@ pub fn sent(
         return Verdict::Pass;
     }
     router.metrics.refused(Bound::DirectedPresences);
-    // Who could not be told of the end must not be told of the beginning.
-    let text = format!("presence is directed to at most {limit} addresses");
+    // An entity that would never get the unavailable presence must not get this one.
+    let text = format!("directed presence is limited to {limit} recipients");
     Verdict::Refuse(StanzaError::resource_constraint_wait().with_text(text))
 }
 
-/// Section 4.6.1: an entity that says that it is gone is told nothing more.
+/// Stops tracking an entity that has sent unavailable presence (section 4.6.1).
 pub fn arrived(routed: &RoutedStanza, router: &Router) {
     let (Some(from), Some(to)) = (&routed.stanza.from, &routed.stanza.to) else {
         return;

@@ -1,5 +1,5 @@
-//! Presence (RFC 6121 section 4): what a client says of itself is shown to its contacts and to its
-//! account's other clients, and taken back when it ends, however it ends.
+//! Presence (RFC 6121 section 4): broadcasts a client's presence to its contacts and to the
+//! account's other clients, and sends unavailable presence when its session ends for any reason.
 
 mod directed;
 mod probe;
@@ -55,7 +55,7 @@ impl OnSent for PresenceModule {
                 let limit = self.live.load().limits.directed_presences as usize;
                 Answer::Now(directed::sent(&session, stanza, to, limit, router))
             }
-            // An error that answers nobody.
+            // An error without a recipient.
             (Kind::Presence, Type::Error, None) => Answer::Now(Verdict::Drop),
             _ => Answer::Now(Verdict::Pass),
         }
@@ -100,7 +100,7 @@ impl OnSession for PresenceModule {
     }
 }
 
-/// Sections 4.2.2 and 4.4.2.
+/// Handles initial and subsequent presence (sections 4.2.2 and 4.4.2).
 async fn available(
     session: Arc<Session>,
     stanza: &Stanza,
@@ -108,7 +108,7 @@ async fn available(
     router: &Arc<Router>,
 ) -> Verdict {
     if session.info.load().is_none() {
-        // Its account could not be read when it was bound, or when it changed.
+        // Loading the account failed at bind time or after a change, so retry.
         router.refresh_session(&session).await;
         if session.info.load().is_none() {
             return Verdict::Refuse(wait());
@@ -116,7 +116,8 @@ async fn available(
     }
     let before = session.presence().map(|presence| presence.priority);
     let (was, is) = (before.map_or(Presence::None, class), class(priority));
-    // What comes from the moment at which the table calls it willing stands behind what waits.
+    // Buffer live messages from the moment the session table marks the session as `Willing`, so
+    // that they are delivered after the offline messages.
     let backlog = is == Presence::Willing && was != is && session.begin_backlog();
     session.set_changes_presence(true);
     let first_willing = match reclassify(&session, was, is, router).await {
@@ -152,8 +153,9 @@ async fn available(
     Verdict::Done
 }
 
-/// Tells the table what the session's presence means, if that is another than before; whom it passes
-/// over is given what waits. True when the session is to be given it.
+/// Updates the session's presence class in the session table, if it has changed. If another session
+/// becomes the first available one with non-negative priority, that one gets the offline messages.
+/// Returns true if this session must get them.
 async fn reclassify(
     session: &Session,
     was: Presence,
@@ -173,7 +175,8 @@ async fn reclassify(
     Ok(first.first_willing)
 }
 
-/// False when the session has ended: its end has been shown, or is about to be.
+/// Stores and broadcasts the session's presence. Returns false if the session has ended: its
+/// unavailable presence has been sent, or is about to be.
 fn show(session: &Session, presence: OwnPresence, router: &Router) -> bool {
     let _turn = session.presence_lock.lock();
     if session.ended().is_some() {
@@ -186,8 +189,8 @@ fn show(session: &Session, presence: OwnPresence, router: &Router) -> bool {
     true
 }
 
-/// Section 4.3.1: who has just become available is given the presence of its contacts, and of its own
-/// account's other resources.
+/// Sends a newly available session the presence of its contacts and of the account's other
+/// resources (section 4.3.1).
 async fn look_around(session: &Session, router: &Router) {
     let Some(info) = session.info.load_full() else {
         return;
@@ -205,23 +208,24 @@ async fn look_around(session: &Session, router: &Router) {
     router.show_contacts(&seen, session, &info).await;
 }
 
-/// Section 4.5.2.
+/// Handles unavailable presence from a client (section 4.5.2).
 async fn unavailable(session: Arc<Session>, stanza: &Stanza, router: &Arc<Router>) -> Verdict {
     if session.ended().is_some() {
         return Verdict::Done;
     }
     if let Some(was) = withdraw(&session, stanza, router).await {
-        // Where no majority can be reached, its end will tell.
+        // Without a quorum, the session table is corrected when the session ends.
         let _ = reclassify(&session, class(was), Presence::None, router).await;
     }
     Verdict::Done
 }
 
-/// Takes back what the session showed of itself, once: from those who see its presence, and from those
-/// to whom it directed presence. Gives the priority it had, if it was available.
+/// Sends unavailable presence, once, to the session's subscribers and to the recipients of its
+/// directed presence. Returns the previous priority if the session was available.
 async fn withdraw(session: &Session, stanza: &Stanza, router: &Arc<Router>) -> Option<i8> {
     let info = session.info.load_full();
-    // Who took its address over may have shown itself already: nobody is gone then (RFC 6120 section 7.7.2.2).
+    // A session that has taken over this JID may already be available. The JID must then not appear
+    // offline (RFC 6120 section 7.7.2.2).
     let successor = router
         .session_at(&session.jid)
         .filter(|successor| successor.id != session.id);
@@ -276,7 +280,7 @@ fn class(priority: i8) -> Presence {
     }
 }
 
-/// Section 4.7.2.3: at most one, and an integer from -128 to 127.
+/// Parses the priority: at most one element, with an integer from -128 to 127 (section 4.7.2.3).
 fn priority(stanza: &Stanza) -> Result<i8, StanzaError> {
     let mut priorities = stanza
         .payload
@@ -288,7 +292,7 @@ fn priority(stanza: &Stanza) -> Result<i8, StanzaError> {
             let text = priority.element().content();
             text.trim()
                 .parse()
-                .map_err(|_| StanzaError::bad_request().with_text("not a priority"))
+                .map_err(|_| StanzaError::bad_request().with_text("the priority must be an integer from -128 to 127"))
         }
         (Some(_), Some(_)) => Err(StanzaError::bad_request().with_text("more than one priority")),
     }

@@ -1,5 +1,5 @@
-//! Probes of clients and of other servers (RFC 6121 sections 4.3.2 and 4.6.6). What this server would
-//! probe itself it looks up (`Router::show_contacts`).
+//! Answers presence probes from clients and remote servers (RFC 6121 sections 4.3.2 and 4.6.6). The
+//! server does not probe local accounts: it looks their presence up (`Router::show_contacts`).
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use meerkat_router::hooks::{RoutedStanza, Verdict};
 use meerkat_router::presence_broadcast::unavailable_from;
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
-/// Whoever may not see anything hears nothing, as if there were no such account.
+/// Answers a probe. An unauthorized sender gets no reply, as if the account did not exist.
 pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
     let (Some(from), Some(recipient)) = (&routed.stanza.from, &routed.recipient) else {
         return Verdict::Done;
     };
-    // Without `to` it is for the prober's own account.
+    // A probe without `to` is addressed to the sender's own account.
     let bare = recipient.jid.jid();
     let to = routed.stanza.to.as_ref().unwrap_or(&bare);
     let subscribed = recipient.shows_presence_to(&from.bare());
@@ -24,7 +24,7 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
     let mut answers = router.presences(to, from, subscribed).await;
     if answers.is_empty() && subscribed {
         let mut gone = unavailable_from(to);
-        // Section 4.3.2.1: here there is no `id` of the resource's own.
+        // Section 4.3.2.1: no resource provides an `id`, so mirror that of the probe.
         gone.id = routed.stanza.id.clone();
         add_last_logout(&mut gone, recipient, router).await;
         answers.push(gone);
@@ -39,7 +39,7 @@ pub async fn answer(routed: &RoutedStanza, router: &Arc<Router>) -> Verdict {
     Verdict::Done
 }
 
-/// Section 4.3.2, case 3: since when.
+/// Adds the time of the last logout as a `<delay/>` (section 4.3.2, case 3).
 async fn add_last_logout(gone: &mut Stanza, recipient: &AccountInfo, router: &Router) {
     let Ok(Some((time, _))) = router.store.last_logout(recipient.number).await else {
         return;

@@ -7,7 +7,7 @@ const JULIET: &str = "juliet@example.com";
 const ORCHARD: &str = "romeo@example.com/orchard";
 const BALCONY: &str = "juliet@example.com/balcony";
 
-/// `type from show`, of each presence.
+/// Returns each received presence as `type from show`.
 async fn seen(client: &mut Client) -> Vec<String> {
     let stanzas = client.stanzas().await;
     let seen = stanzas
@@ -25,13 +25,14 @@ async fn seen(client: &mut Client) -> Vec<String> {
     seen.collect()
 }
 
-/// Section 4.2.2: to contacts with a subscription, to the own resources, and theirs to it.
+/// Section 4.2.2: presence goes to subscribers and to the account's own resources, and the new
+/// session receives theirs.
 #[tokio::test(start_paused = true)]
-async fn initial_presence() {
+async fn initial_presence_is_broadcast_and_answered() {
     let server = TestServer::new().await;
     server.put_item(ROMEO, JULIET, Subscription::Both).await;
     server.put_item(JULIET, ROMEO, Subscription::Both).await;
-    // Mercutio sees Romeo and is not seen by him; with Tybalt it is the other way round.
+    // Mercutio is subscribed to Romeo, and Romeo to Tybalt; neither subscription is mutual.
     server
         .put_item(ROMEO, "mercutio@example.com", Subscription::From)
         .await;
@@ -88,7 +89,7 @@ async fn initial_presence() {
             "available romeo@example.com/garden",
         ]
     );
-    // Section 4.4.2: what comes later is only told.
+    // Section 4.4.2: subsequent presence is only broadcast.
     orchard.send("<presence><show>dnd</show></presence>").await;
     assert_eq!(
         seen(&mut orchard).await,
@@ -100,9 +101,9 @@ async fn initial_presence() {
     );
 }
 
-/// Only the contact's own roster says who sees it (section 4.3.2).
+/// Only the contact's own roster determines who sees its presence (section 4.3.2).
 #[tokio::test(start_paused = true)]
-async fn a_roster_that_claims_too_much_shows_nothing() {
+async fn one_sided_roster_entry_reveals_no_presence() {
     let server = TestServer::new().await;
     server.put_item(ROMEO, JULIET, Subscription::To).await;
     let _juliet = server.login(BALCONY).await;
@@ -114,9 +115,9 @@ async fn a_roster_that_claims_too_much_shows_nothing() {
     );
 }
 
-/// Section 4.5.2: with what it says, or in the server's words, but once.
+/// Section 4.5.2: either the client's unavailable presence or the server's is sent, but not both.
 #[tokio::test(start_paused = true)]
-async fn unavailable_comes_once() {
+async fn unavailable_presence_is_sent_once() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -150,14 +151,14 @@ async fn unavailable_comes_once() {
         seen(&mut juliet).await,
         ["unavailable romeo@example.com/garden"]
     );
-    // A session that never was available has nothing to take back.
+    // A session that was never available sends no unavailable presence.
     server.bind(ORCHARD).await.end().await;
     assert_eq!(seen(&mut juliet).await, [""; 0]);
 }
 
-/// A session that has ended says nothing any more, even if its last words are still on their way.
+/// Presence that is still in flight when its session ends is dropped.
 #[tokio::test(start_paused = true)]
-async fn an_ended_session_is_not_shown() {
+async fn ended_session_does_not_broadcast_presence() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -168,9 +169,10 @@ async fn an_ended_session_is_not_shown() {
     assert_eq!(seen(&mut juliet).await, [""; 0]);
 }
 
-/// RFC 6120 section 7.7.2.2: whoever takes an address over is not called gone when its predecessor ends late.
+/// RFC 6120 section 7.7.2.2: a session that takes over a JID does not appear offline when its
+/// predecessor ends late.
 #[tokio::test(start_paused = true)]
-async fn a_replaced_session_does_not_take_its_successor_along() {
+async fn replaced_session_does_not_hide_its_successor() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -205,7 +207,7 @@ async fn a_replaced_session_does_not_take_its_successor_along() {
 
 /// Section 4.7.2.3.
 #[tokio::test(start_paused = true)]
-async fn priorities() {
+async fn priority_is_validated() {
     let server = TestServer::new().await;
     let mut romeo = server.bind(ORCHARD).await;
     for (priority, valid) in [
@@ -245,9 +247,9 @@ async fn priorities() {
     assert_eq!(romeo.session.presence().expect("presence").priority, 5);
 }
 
-/// Section 4.6: remembered, and told of the end; not broadcast to.
+/// Section 4.6: the recipient is tracked and gets unavailable presence, but no broadcasts.
 #[tokio::test(start_paused = true)]
-async fn directed_presence() {
+async fn directed_presence_is_tracked_until_session_ends() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut juliet = server.login(BALCONY).await;
@@ -258,7 +260,7 @@ async fn directed_presence() {
         if before {
             romeo.send("<presence/>").await;
         }
-        // To a bare address; to a full one, of a session that is not available itself; to a contact.
+        // To a bare JID, to the full JID of an unavailable session, and to a contact.
         for to in ["tybalt@example.net", "mercutio@example.com/street", JULIET] {
             romeo
                 .send(&format!("<presence to='{to}'><show>xa</show></presence>"))
@@ -291,7 +293,7 @@ async fn directed_presence() {
             seen(&mut mercutio).await,
             ["unavailable romeo@example.com/orchard"]
         );
-        assert_eq!(seen(&mut tybalt).await, [""; 0], "it was told");
+        assert_eq!(seen(&mut tybalt).await, [""; 0], "already notified");
         let gone = seen(&mut juliet).await;
         assert_eq!(
             gone.iter()
@@ -304,7 +306,7 @@ async fn directed_presence() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_cannot_be_told_of_the_end_is_not_told_of_the_beginning() {
+async fn directed_presence_over_limit_is_not_delivered() {
     let mut config = meerkat_config::Config::default();
     config.limits.directed_presences = 1;
     let server = TestServer::with(config, meerkat_router::Save::Always).await;
@@ -326,7 +328,7 @@ async fn who_cannot_be_told_of_the_end_is_not_told_of_the_beginning() {
 
 /// Sections 4.3.2 and 4.6.6.
 #[tokio::test(start_paused = true)]
-async fn probes() {
+async fn probes_are_answered_only_if_authorized() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut romeo = server.login(ORCHARD).await;
@@ -345,7 +347,7 @@ async fn probes() {
           <show>away</show></presence>"
         ]
     );
-    // Of one resource only that it is there.
+    // A probe of a full JID reveals only that the resource is available.
     romeo.send(&probe(BALCONY)).await;
     assert_eq!(
         romeo.received().await,
@@ -364,7 +366,7 @@ async fn probes() {
     );
     tybalt.send(&probe(JULIET)).await;
     assert_eq!(seen(&mut tybalt).await, [""; 0]);
-    // One's own account.
+    // The sender's own account.
     romeo.send(&probe(ROMEO)).await;
     romeo.send("<presence type='probe'/>").await;
     assert_eq!(
@@ -382,7 +384,7 @@ async fn probes() {
 
 /// RFC 6121 section 8.5.
 #[tokio::test(start_paused = true)]
-async fn presence_of_strangers() {
+async fn presence_from_strangers_follows_delivery_rules() {
     let server = TestServer::new().await;
     let tybalt = server.bind("tybalt@example.net/street").await;
     let mut juliet = server.login(BALCONY).await;
@@ -416,9 +418,9 @@ async fn presence_of_strangers() {
     assert_eq!(tybalt.received().await, [""; 0]);
 }
 
-/// RFC 6121 section 4.4: an error is not answered, and nobody is forgotten for it.
+/// RFC 6121 section 4.4: an error gets no reply, and its sender still receives broadcasts.
 #[tokio::test(start_paused = true)]
-async fn an_error_makes_no_loop() {
+async fn presence_error_causes_no_loop() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let mut romeo = server.login(ORCHARD).await;
@@ -444,10 +446,10 @@ async fn an_error_makes_no_loop() {
     );
 }
 
-/// What waits goes to the first session that is willing, and to the next one when it is no more
-/// (delivery: first-willing-session).
+/// Offline messages go to the first available session with non-negative priority, and to the next
+/// one when the first no longer qualifies (delivery: first-willing-session).
 #[tokio::test(start_paused = true)]
-async fn what_waits_is_for_who_is_willing() {
+async fn offline_messages_require_non_negative_priority() {
     let server = TestServer::new().await;
     server.account(JULIET).await;
     let romeo = server.bind(ORCHARD).await;
@@ -463,7 +465,7 @@ async fn what_waits_is_for_who_is_willing() {
         .await;
     let mut first = server.bind(BALCONY).await;
     assert!(!shy.received().await.concat().contains("body"));
-    // What comes while the backlog is read stands behind it.
+    // A message that arrives while the backlog is read is delivered after it.
     first.send("<presence/>").await;
     romeo
         .send(&format!(
@@ -480,7 +482,7 @@ async fn what_waits_is_for_who_is_willing() {
     shy.send("<presence/>").await;
     assert!(
         !shy.received().await.concat().contains("body"),
-        "taken by the first"
+        "already delivered to the first session"
     );
     first
         .send("<presence><priority>-1</priority></presence>")
@@ -498,9 +500,9 @@ async fn what_waits_is_for_who_is_willing() {
     assert!(shy.received().await.concat().contains("<body>4</body>"));
 }
 
-/// A session's mailbox takes more contacts than it has places: they are asked for as it empties.
+/// Contacts' presence is fetched as the mailbox drains, so a roster may be larger than the mailbox.
 #[tokio::test(start_paused = true)]
-async fn more_contacts_than_the_mailbox_holds() {
+async fn large_roster_does_not_overflow_mailbox() {
     let server = TestServer::new().await;
     let mut contacts = Vec::new();
     for number in 0..2_100 {

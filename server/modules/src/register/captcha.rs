@@ -1,5 +1,6 @@
-//! A picture of digits in the form (XEP-0158 section 4). The stream remembers them, and takes one answer. It stops plain
-//! scripts, and no program that reads pictures: invitations do that.
+//! An image CAPTCHA with digits in the registration form (XEP-0158 section 4). The stream stores
+//! the digits, and accepts one answer. This stops simple scripts but not OCR; use invitations
+//! against that.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -11,7 +12,7 @@ use xmpp_core::{Element, StanzaError};
 const MEDIA: &str = "urn:xmpp:media-element";
 const WIDTH: usize = 240;
 const HEIGHT: usize = 80;
-/// The way of the pen for each digit: pairs of x and y.
+/// The pen path of each digit, as pairs of x and y.
 const STROKES: [&str; 10] = [
     "103042463818060210",
     "022028",
@@ -25,7 +26,7 @@ const STROKES: [&str; 10] = [
     "4334140301103041453818",
 ];
 
-/// Gives the digits, the fields for the form, and the picture (XEP-0231).
+/// Creates a challenge. Returns the digits, the form fields and the image (XEP-0231).
 pub fn challenge() -> (String, [Element; 2], Element) {
     let digits = format!("{:06}", random_range(0..1_000_000));
     let picture = encode(&draw(&digits)).unwrap_or_default();
@@ -40,7 +41,7 @@ pub fn challenge() -> (String, [Element; 2], Element) {
         );
     let fields = [
         forms::field("hidden", "challenge", "").child(forms::value(&id)),
-        forms::field("text-single", "ocr", "The six digits of the picture")
+        forms::field("text-single", "ocr", "Enter the six digits in the image")
             .child(forms::required())
             .child(media),
     ];
@@ -58,8 +59,8 @@ pub fn check(digits: Option<String>, query: &Element) -> Result<(), StanzaError>
         Submitted::within(query).and_then(|form| form.text("ocr")),
     ) {
         (Some(digits), Some(read)) if read.replace(' ', "") == digits => return Ok(()),
-        (Some(_), Some(_)) => "these are not the digits of the captcha; ask for a new form",
-        _ => "each try needs a new form, and the digits of its captcha",
+        (Some(_), Some(_)) => "wrong captcha answer; request a new form",
+        _ => "each attempt needs a new form and the answer to its captcha",
     };
     Err(StanzaError::not_acceptable().with_text(why))
 }
@@ -120,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_digits_of_the_open_challenge_are_taken() {
+    fn only_answer_to_current_challenge_is_accepted() {
         let answer = |read: &str| {
             Element::new("query", xmpp_core::ns::REGISTER).child(
                 forms::form("submit", xmpp_core::ns::REGISTER)

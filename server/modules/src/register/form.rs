@@ -1,11 +1,11 @@
-//! Registration as a data form (XEP-0077 section 4, XEP-0004): the same two fields, for clients that
-//! would rather show a form.
+//! Registration with a data form (XEP-0077 section 4, XEP-0004): the same two fields, for clients
+//! that prefer a form.
 
 use xmpp_core::{Element, StanzaError, ns};
 
 use super::Request;
 
-/// The form to fill in. Its fields are named as XEP-0077 section 13.3 registers them.
+/// Builds the empty form, with the field names registered in XEP-0077 section 13.3.
 pub fn empty(instructions: &str) -> Element {
     let required = |var: &str, type_: &str, label: &str| {
         let field = field(var, type_).attr("label", label);
@@ -14,19 +14,19 @@ pub fn empty(instructions: &str) -> Element {
     let form_type = Element::new("value", ns::DATA_FORMS).text(ns::REGISTER);
     Element::new("x", ns::DATA_FORMS)
         .attr("type", "form")
-        .child(Element::new("title", ns::DATA_FORMS).text("A new account"))
+        .child(Element::new("title", ns::DATA_FORMS).text("Create an account"))
         .child(Element::new("instructions", ns::DATA_FORMS).text(instructions))
         .child(field("FORM_TYPE", "hidden").child(form_type))
         .child(required("username", "text-single", "User name"))
         .child(required("password", "text-private", "Password"))
 }
 
-/// The form filled in: for a new account, or for a new password.
+/// Parses a submitted form for a registration or a password change.
 pub fn read(form: &Element) -> Result<Request, StanzaError> {
     if form.attribute("type") != Some("submit") {
         return Err(StanzaError::bad_request());
     }
-    // XEP-0068: a form of another type has fields of other meanings.
+    // XEP-0068: the fields of another form type have other meanings.
     match value(form, "FORM_TYPE").as_deref() {
         None | Some(ns::REGISTER | "jabber:iq:register:changepassword" | "urn:xmpp:captcha") => {}
         Some(_) => return Err(StanzaError::not_acceptable()),

@@ -1,4 +1,4 @@
-//! Registration with the token of an invitation (XEP-0445).
+//! Registration with an invitation token (XEP-0445).
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use xmpp_core::{BareJid, StanzaError};
 use super::{Register, refusal};
 
 impl Register {
-    /// Its end is looked at only here.
+    /// Validates an invitation token. Its expiry is checked only here.
     pub(super) async fn preauthorize(&self, registrant: &mut Registrant<'_>) -> IqResult {
         let token = registrant
             .query
@@ -30,13 +30,14 @@ impl Register {
         });
         let invite = invite.ok_or_else(|| {
             StanzaError::item_not_found()
-                .with_text("the invitation is used up, has expired, or never was one")
+                .with_text("the invitation is invalid, expired or used up")
         })?;
         registrant.state.invitation = Some((token.to_owned(), invite));
         Ok(None)
     }
 
-    /// The use is taken first: a crash in between costs an invitation, and never makes two accounts of one.
+    /// Creates an invited account. The invitation is consumed first: a crash in between wastes one
+    /// use, but never creates two accounts from it.
     pub(super) async fn make_invited(
         &self,
         jid: &BareJid,
@@ -53,7 +54,7 @@ impl Register {
         let token = token.clone();
         let own = jid.clone();
         let password = password.to_owned();
-        // In a task of its own: the stream may end in the middle.
+        // Use a separate task, because the stream may close midway.
         let made = tokio::spawn(async move {
             if !invites
                 .change_uses(&token, -1)
@@ -71,7 +72,7 @@ impl Register {
         made.await
             .map_err(|_| StanzaError::internal_server_error())??;
         if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes) {
-            // Approved ahead, so that neither is asked.
+            // Pre-approve both directions, so that neither user is prompted.
             for verb in [Verb::Subscribed, Verb::Subscribe] {
                 self.invites.subscribe(verb, inviter, jid, router).await;
                 self.invites.subscribe(verb, jid, inviter, router).await;

@@ -25,31 +25,31 @@ use meerkat_telemetry::limit::Bound;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
 
-/// Addresses whose registrations are counted; the one that tried least recently is forgotten for more.
+/// Number of IP addresses whose registrations are counted. The least recently used is evicted.
 const ADDRESSES: NonZeroUsize = NonZeroUsize::new(65_536).expect("not zero");
-/// For each account that an address may make it may try so many names. A refused name tells that
-/// somebody has it, so that tries have a bound too.
+/// Attempts that an IP address gets for each account that it may create. A rejected name reveals
+/// that an account exists, so attempts are limited too.
 const TRIES_PER_ACCOUNT: u64 = 10;
 
 pub struct Register {
     live: Arc<ArcSwap<Config>>,
     directory: Arc<Directory>,
     invites: Arc<Invites>,
-    /// A plain lock: nothing waits under it.
+    /// A synchronous lock: nothing is awaited under it.
     counts: Mutex<LruCache<IpAddr, Count, RandomState>>,
 }
 
-/// What came from one address since a time.
+/// The registrations and attempts of one IP address in the current window.
 struct Count {
     since: Millis,
     made: u64,
     tried: u64,
 }
 
-/// What an IQ set asks for.
+/// The request of an IQ set.
 enum Request {
     Remove,
-    /// Either may be missing, or empty, which is the same.
+    /// Empty values are treated as missing.
     Account {
         username: Option<String>,
         password: Option<String>,
@@ -90,7 +90,7 @@ impl Module for Register {
     }
 }
 
-/// Before authentication (section 3.1).
+/// Handles requests before authentication (section 3.1).
 impl RegisterAccount for Register {
     fn register<'a>(
         &'a self,
@@ -130,13 +130,13 @@ impl Register {
         router: &Arc<Router>,
     ) -> Result<(), StanzaError> {
         let (username, password) = match Request::read(&registrant.query)? {
-            // Section 3.2: there is nobody yet who could be removed.
+            // Section 3.2: an unauthenticated client has no account to delete.
             Request::Remove => return Err(StanzaError::unexpected_request()),
             Request::Account {
                 username: Some(username),
                 password: Some(password),
             } => (username, password),
-            // Section 3.1: MUST.
+            // Section 3.1 requires this error for missing fields.
             Request::Account { .. } => return Err(StanzaError::not_acceptable()),
         };
         let jid = self
@@ -187,7 +187,8 @@ impl Register {
         Ok(())
     }
 
-    /// A place is taken before the account is made, so that many at a time cannot slip through.
+    /// Counts an attempt. The quota is reserved before the account is created, so that concurrent
+    /// requests cannot exceed it.
     fn count_try(&self, address: IpAddr, now: Millis) -> Result<(), StanzaError> {
         let config = self.live.load();
         let settings = &config.modules.register;
@@ -211,7 +212,7 @@ impl Register {
         if count.made >= most || count.tried >= most.saturating_mul(TRIES_PER_ACCOUNT) {
             let error = StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait);
             return Err(
-                error.with_text("too many accounts are made from your address; try again later")
+                error.with_text("too many registrations from your IP address; try again later")
             );
         }
         count.made += 1;
@@ -219,7 +220,7 @@ impl Register {
         Ok(())
     }
 
-    /// No account was made of the place that was taken.
+    /// Releases the reserved quota after account creation has failed.
     fn uncount(&self, address: IpAddr) {
         if let Some(count) = self.counts.lock().get_mut(&network(address)) {
             count.made = count.made.saturating_sub(1);
@@ -246,7 +247,7 @@ impl Register {
     }
 }
 
-/// Behind authentication: the account's own, asked of its domain or of itself.
+/// Handles requests after authentication, addressed to the user's own domain or account.
 impl AnswerIq for Register {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let of_its_own = match &iq.target {
@@ -272,21 +273,22 @@ impl AnswerIq for Register {
                 username: Some(username),
                 password: Some(password),
             }) => Answer::later(self.change_password(jid, username, password)),
-            // Section 3.3: a password is never changed to nothing.
+            // Section 3.3: the new password must not be empty.
             Ok(Request::Account { .. }) => Answer::Now(Err(StanzaError::bad_request())),
         }
     }
 }
 
 impl Register {
-    /// Deleting an account of an external backend erases only its data: the user could log in again.
+    /// Returns whether the user may delete the account. With an external authentication backend,
+    /// deletion erases only the data, and the user could log in again.
     fn may_remove(&self, jid: &BareJid) -> bool {
         let config = self.live.load();
         config.modules.register.enabled || config.directory(jid.domain()) == DirectoryKind::Internal
     }
 
     async fn change_password(&self, jid: BareJid, username: String, password: String) -> IqResult {
-        // Nobody makes a second account, or touches another's, from within a session.
+        // A session cannot create a second account or modify another one.
         if BareJid::new(Some(&username), jid.domain()).as_ref() != Ok(&jid) {
             return Err(StanzaError::not_allowed());
         }
@@ -294,14 +296,15 @@ impl Register {
         changed.map(|()| None).map_err(|error| refusal(&error))
     }
 
-    /// Section 3.2: the result, and then `not-authorized` ends every session of the account.
+    /// Deletes the account. The result is sent first, and then `not-authorized` closes all its
+    /// sessions (section 3.2).
     async fn remove(&self, jid: BareJid, iq: &Iq<'_>, router: &Router) -> IqResult {
         let answer = || {
             if let Some(session) = iq.session {
                 session.put(Arc::new(Delivery::new(iq.stanza.result(), router.now())));
             }
         };
-        // The engine's own answer comes when the session has ended.
+        // Send the result here: the router's own reply would come after the session has ended.
         self.directory
             .remove_and(&jid, answer)
             .await
@@ -324,7 +327,7 @@ impl Request {
                 Err(StanzaError::bad_request())
             };
         }
-        // Section 4: the form goes before the fields.
+        // Section 4: a data form overrides the plain fields.
         if let Some(form) = xmpp_core::forms::Submitted::within(query) {
             return form::read(&form.normalized()?);
         }
@@ -343,8 +346,8 @@ impl Request {
 
 const INSTRUCTIONS: &str = "Choose a user name and a password.";
 
-/// What somebody without an account is to tell (section 3.1), in fields and as a form for those who know
-/// data forms (section 4).
+/// Builds the registration fields, both as plain elements (section 3.1) and as a data form
+/// (section 4).
 fn fields() -> Element {
     let field = |name| Element::new(name, ns::REGISTER);
     Element::new("query", ns::REGISTER)
@@ -354,20 +357,21 @@ fn fields() -> Element {
         .child(form::empty(INSTRUCTIONS))
 }
 
-/// Only a form can have the picture.
+/// Builds the registration form with a CAPTCHA. Plain fields cannot carry the image.
 fn with_captcha(answer: &mut Option<String>) -> Element {
     let (digits, fields, picture) = captcha::challenge();
     *answer = Some(digits);
     Element::new("query", ns::REGISTER)
         .child(
             Element::new("instructions", ns::REGISTER)
-                .text("Registration needs a client that shows forms with pictures."),
+                .text("Registration requires a client that can display forms with images."),
         )
         .child(form::empty(INSTRUCTIONS).children(fields))
         .child(picture)
 }
 
-/// What is on file: the name, which the asker knows, and no password, which nobody knows.
+/// Builds the reply to a registered user: the username, and an empty password because none is
+/// stored.
 fn registered(jid: &BareJid) -> Element {
     let field = |name| Element::new(name, ns::REGISTER);
     Element::new("query", ns::REGISTER)
@@ -390,7 +394,8 @@ fn refusal(error: &DirectoryError) -> StanzaError {
     }
 }
 
-/// Who has one IPv6 address has all of its /64.
+/// Returns the key for rate limiting: an IPv4 address, or the /64 prefix of an IPv6 address, which
+/// one host controls.
 fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => IpAddr::V6((address.to_bits() & !u128::from(u64::MAX)).into()),

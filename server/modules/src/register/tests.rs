@@ -10,7 +10,7 @@ async fn open() -> TestServer {
 }
 
 fn jid(text: &str) -> BareJid {
-    BareJid::parse(text).expect("an address")
+    BareJid::parse(text).expect("a JID")
 }
 
 fn query(inside: &str) -> String {
@@ -23,7 +23,7 @@ fn wanted(username: &str, password: &str) -> String {
     ))
 }
 
-/// A stanza before authentication; what the stream would write.
+/// Sends a stanza before authentication, and returns the reply.
 async fn early(server: &TestServer, from: &str, xml: &str) -> Option<String> {
     let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
     let address = from.parse().expect("an address");
@@ -49,14 +49,14 @@ async fn set(server: &TestServer, from: &str, query: &str) -> String {
 
 /// Section 3.1.
 #[tokio::test(start_paused = true)]
-async fn who_has_no_account_makes_one() {
+async fn unauthenticated_client_can_register() {
     let server = open().await;
     let get = "<iq type='get' id='r'><query xmlns='jabber:iq:register'/></iq>";
     let fields = early(&server, HERE, get).await.expect("an answer");
     assert_eq!(
         fields,
         "<iq from='example.com' id='r' type='result'><query xmlns='jabber:iq:register'>\
-         <instructions>Choose a user name and a password.</instructions><username/><password/><x xmlns='jabber:x:data' type='form'><title>A new account</title>\
+         <instructions>Choose a user name and a password.</instructions><username/><password/><x xmlns='jabber:x:data' type='form'><title>Create an account</title>\
          <instructions>Choose a user name and a password.</instructions>\
          <field type='hidden' var='FORM_TYPE'><value>jabber:iq:register</value></field>\
          <field type='text-single' var='username' label='User name'><required/></field>\
@@ -85,7 +85,7 @@ async fn who_has_no_account_makes_one() {
 
 /// Section 4.
 #[tokio::test(start_paused = true)]
-async fn a_form_says_the_same_as_the_fields() {
+async fn data_form_is_equivalent_to_plain_fields() {
     let server = open().await;
     let form = |type_: &str, form_type: &str, username: &str| {
         let field = |var, value| format!("<field var='{var}'><value>{value}</value></field>");
@@ -130,7 +130,7 @@ async fn a_form_says_the_same_as_the_fields() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_not_complete_or_no_name_makes_none() {
+async fn incomplete_or_invalid_request_creates_no_account() {
     let server = open().await;
     for refused in [
         query("<username>romeo</username>"),
@@ -181,7 +181,7 @@ async fn only_registration_is_answered_before_authentication() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_address_makes_so_many_accounts_in_a_while() {
+async fn registrations_are_rate_limited_per_address() {
     let server = TestServer::configured(|config| {
         config.modules.register.enabled = true;
         config.modules.register.registrations_per_address = Limit::AtMost(2);
@@ -189,7 +189,7 @@ async fn an_address_makes_so_many_accounts_in_a_while() {
     })
     .await;
     assert_eq!(set(&server, HERE, &wanted("a", "p")).await, "");
-    // A name that is taken costs none of them.
+    // A name conflict does not count as a registration.
     assert_eq!(set(&server, HERE, &wanted("a", "p")).await, "conflict");
     assert_eq!(set(&server, HERE, &wanted("b", "p")).await, "");
     assert_eq!(
@@ -213,9 +213,9 @@ async fn an_address_makes_so_many_accounts_in_a_while() {
     assert_eq!(set(&server, "2001:db8:0:1::1", &wanted("g", "p")).await, "");
 }
 
-/// Who asks for names that are taken learns of accounts, and must not go on for ever.
+/// Name conflicts reveal existing accounts, so attempts must be limited.
 #[tokio::test(start_paused = true)]
-async fn tries_have_a_bound_too() {
+async fn failed_attempts_are_rate_limited() {
     let server = TestServer::configured(|config| {
         config.modules.register.enabled = true;
         config.modules.register.registrations_per_address = Limit::AtMost(1);
@@ -236,7 +236,7 @@ async fn tries_have_a_bound_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_a_limit_there_is_none() {
+async fn rate_limit_can_be_disabled() {
     let server = TestServer::configured(|config| {
         config.modules.register.enabled = true;
         config.modules.register.registrations_per_address = Limit::None;
@@ -250,9 +250,9 @@ async fn without_a_limit_there_is_none() {
     }
 }
 
-/// Section 3.1: to those who have one, what is on file.
+/// Section 3.1: a registered user gets the data on file.
 #[tokio::test(start_paused = true)]
-async fn who_has_an_account_is_told_so() {
+async fn registered_user_gets_registered_element() {
     let server = open().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -274,12 +274,12 @@ async fn a_password_is_changed_by_its_owner() {
         .directory
         .create(&jid("romeo@example.com"), "wherefore")
         .await
-        .expect("made");
+        .expect("account created");
     server
         .directory
         .create(&jid("juliet@example.com"), "art thou")
         .await
-        .expect("made");
+        .expect("account created");
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let to = Some("example.com");
     assert_eq!(
@@ -353,7 +353,7 @@ async fn an_account_is_removed_by_its_owner() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_is_away_removes_nothing() {
+async fn account_is_kept_when_store_is_unavailable() {
     let server = open().await;
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
@@ -368,7 +368,7 @@ async fn a_store_that_is_away_removes_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_welcome_waits_for_who_has_registered() {
+async fn welcome_message_is_delivered_at_first_login() {
     let server = TestServer::configured(|config| {
         config.modules.register.enabled = true;
         config.modules.register.welcome_message = "Welcome to fair Verona".to_owned();

@@ -1,5 +1,5 @@
-//! Rosters (RFC 6121 section 2): a client reads its account's contacts, changes them, and is told of
-//! changes, with versions (section 2.6).
+//! Rosters (RFC 6121 section 2): retrieval, changes and pushes, with roster versioning
+//! (section 2.6).
 
 use std::sync::Arc;
 
@@ -60,7 +60,7 @@ impl OnSession for RosterModule {
     }
 }
 
-/// What a client is to be told, and the version of the roster that it knows then.
+/// The changes to push to a client, and its roster version afterwards.
 struct News {
     changes: Vec<RosterChange>,
     version: RosterVersion,
@@ -70,8 +70,8 @@ impl AnswerIq for RosterModule {
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult> {
         let account = match &iq.target {
             Target::Own(account) => account,
-            // Section 2.3.3: only the account itself. Of one that is not there nothing is said.
-            // The same for both, so that it does not show whose account exists.
+            // Section 2.3.3: only the account itself has access. The error is the same for a
+            // nonexistent account, so that it does not reveal which accounts exist.
             Target::Other { .. } | Target::Nobody(_) => {
                 return Answer::Now(Err(StanzaError::forbidden()));
             }
@@ -87,7 +87,7 @@ impl AnswerIq for RosterModule {
     }
 }
 
-/// Section 2.2: who asks for the roster is interested in its changes from then on.
+/// Returns the roster, and makes the session an interested resource (section 2.2).
 async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     if let Some(session) = iq.session {
         session.begin_list(Wants::Roster);
@@ -109,7 +109,8 @@ async fn get(account: &AccountInfo, iq: &Iq<'_>, router: &Arc<Router>) -> IqResu
     answer
 }
 
-/// The roster; or nothing, and what changed since the version that the client has (section 2.6.3).
+/// Returns either the full roster, or `None` and the changes since the client's version
+/// (section 2.6.3).
 async fn read(
     owner: AccountNumber,
     known: Option<&str>,
@@ -130,7 +131,7 @@ async fn read(
     Ok((Some(answer), News::of(Vec::new(), roster.version)))
 }
 
-/// Pushes what the client has not seen yet, until there is nothing more.
+/// Pushes changes until the client is up to date.
 async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut news: News) {
     loop {
         for change in news.changes {
@@ -144,7 +145,7 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
             }
         }
         session.set_pushed_roster(news.version.counter);
-        // What the session was given of its account may be newer than what was read.
+        // The session's cached account may be newer than the roster that was read.
         let is_quiet = session.end_list(Wants::Roster);
         if is_quiet && !(session.misses_roster() && session.begin_list_again(Wants::Roster)) {
             return;
@@ -156,7 +157,7 @@ async fn catch_up(session: &Session, router: &Router, owner: AccountNumber, mut 
     }
 }
 
-/// Where it cannot be read now, the client is told later.
+/// Reads the changes since a version. If the read fails, schedules a later push.
 async fn news_since(
     session: &Session,
     router: &Router,
@@ -169,7 +170,7 @@ async fn news_since(
         Err(error) => Err(error),
     };
     news.unwrap_or_else(|error| {
-        tracing::warn!(jid = %session.jid, %error, "changes of a roster could not be read");
+        tracing::warn!(jid = %session.jid, %error, "failed to load roster changes");
         router.push_later(&session.jid.bare());
         News::of(Vec::new(), told)
     })
@@ -183,8 +184,9 @@ impl News {
         News { changes, version }
     }
 
-    /// More was removed than is remembered. Who is not there any more the client learns with its next login: the
-    /// version that it is told is that of no roster, with which all of it is read.
+    /// Pushes all items, for when the removal history does not go back far enough. The pushes carry
+    /// an invalid version, so the client gets the full roster at its next login, and learns of the
+    /// removals then.
     fn of_all(roster: Roster) -> News {
         let listed = roster.items.into_iter().filter(|item| item.listed);
         let changes = listed
@@ -259,8 +261,9 @@ impl RosterModule {
         }
     }
 
-    /// The subscription that a privileged component (XEP-0356) sets for a contact at one of its own domains. The XEP
-    /// leaves this open; Slidge and Spectrum 2 rely on it, and send no subscription request after such a set.
+    /// Returns the subscription that a privileged component (XEP-0356) sets for a contact at one of
+    /// its own domains. The XEP leaves this open; Slidge and Spectrum 2 rely on it, and send no
+    /// subscription request after such a set.
     fn gateway_subscription(
         &self,
         iq: &Iq<'_>,
@@ -321,7 +324,7 @@ async fn put_item(
     Ok(())
 }
 
-/// What a client wants of its roster.
+/// A roster change that a client requests.
 #[derive(Debug, PartialEq)]
 enum Change {
     Set {
@@ -332,7 +335,8 @@ enum Change {
     Remove(BareJid),
 }
 
-/// Sections 2.1.5 and 2.3.3. `ask`, `approved` and any other `subscription` are not the client's to set.
+/// Parses a roster set (sections 2.1.5 and 2.3.3). `ask`, `approved` and any `subscription` other
+/// than `remove` are ignored.
 fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, StanzaError> {
     let mut items = query
         .elements()
@@ -355,10 +359,10 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
     {
         let group = group.content();
         if group.is_empty() {
-            return Err(StanzaError::not_acceptable().with_text("a group has a name"));
+            return Err(StanzaError::not_acceptable().with_text("a group name must not be empty"));
         }
         if groups.contains(&group) {
-            return Err(StanzaError::bad_request().with_text("a group is named twice"));
+            return Err(StanzaError::bad_request().with_text("duplicate group name"));
         }
         groups.push(group);
     }
@@ -371,14 +375,14 @@ fn parse(query: &Element, limits: &Limits, metrics: &Metrics) -> Result<Change, 
     if longest > limits.roster_name_bytes as usize {
         metrics.refused(Bound::RosterNameBytes);
         let text = format!(
-            "the name of an item or of a group has at most {} bytes",
+            "item and group names are limited to {} bytes",
             limits.roster_name_bytes
         );
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     if groups.len() > limits.roster_item_groups as usize {
         metrics.refused(Bound::RosterItemGroups);
-        let text = format!("an item is in at most {} groups", limits.roster_item_groups);
+        let text = format!("an item can be in at most {} groups", limits.roster_item_groups);
         return Err(StanzaError::not_acceptable().with_text(text));
     }
     Ok(Change::Set {

@@ -9,7 +9,7 @@ async fn set(client: &Client, item: &str) {
     client.send(&xml).await;
 }
 
-/// The error that answered the last set: condition and type.
+/// Returns the condition and type of the last received error.
 async fn error(client: &mut Client) -> (String, String) {
     let stanzas = client.stanzas().await;
     let error = stanzas
@@ -31,7 +31,7 @@ fn push(to: &str, ver: u64, item: &str) -> String {
 
 /// Sections 2.1.6, 2.2 and 2.3.2.
 #[tokio::test(start_paused = true)]
-async fn a_change_is_pushed_to_interested_resources_and_to_nobody_else() {
+async fn change_is_pushed_only_to_interested_resources() {
     let server = TestServer::new().await;
     let mut orchard = server.login("romeo@example.com/orchard").await;
     let mut garden = server.bind("romeo@example.com/garden").await;
@@ -57,7 +57,7 @@ async fn a_change_is_pushed_to_interested_resources_and_to_nobody_else() {
     let garden_push = garden.stanzas().await;
     assert_eq!(ids.len(), 2, "a push, then the result");
     assert_eq!(ids[1].as_deref(), Some("s"));
-    assert_ne!(ids[0], garden_push[0].id, "an id of its own for each");
+    assert_ne!(ids[0], garden_push[0].id, "each push has its own id");
     assert_eq!(
         crate::testing::text(&garden_push[0]),
         push("romeo@example.com/garden", 1, pushed)
@@ -66,7 +66,7 @@ async fn a_change_is_pushed_to_interested_resources_and_to_nobody_else() {
     assert!(hall.received().await.is_empty() && juliet.received().await.is_empty());
 }
 
-/// Section 2.4: an item is what the client set last.
+/// Section 2.4: a roster set replaces the item.
 #[tokio::test(start_paused = true)]
 async fn a_set_replaces_name_and_groups_and_keeps_the_subscription() {
     let server = TestServer::new().await;
@@ -94,7 +94,7 @@ async fn a_set_replaces_name_and_groups_and_keeps_the_subscription() {
 
 /// Sections 2.1.5 and 2.3.3.
 #[tokio::test(start_paused = true)]
-async fn what_a_set_may_not_be() {
+async fn invalid_roster_sets_are_rejected() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     server.account("juliet@example.com").await;
@@ -132,7 +132,7 @@ async fn what_a_set_may_not_be() {
     .await;
     assert_eq!(error(&mut romeo).await.0, "item-not-found");
     for (to, condition) in [
-        // The same for both, so that it does not show whose account exists.
+        // The same error for both, so that it does not reveal which account exists.
         ("juliet@example.com", "forbidden"),
         ("nobody@example.com", "forbidden"),
         ("example.com", "service-unavailable"),
@@ -148,7 +148,7 @@ async fn what_a_set_may_not_be() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_roster_has_a_limit() {
+async fn roster_limits_are_enforced() {
     let mut config = meerkat_config::Config::default();
     config.limits.roster_items = 2;
     config.limits.roster_item_groups = 1;
@@ -179,7 +179,8 @@ async fn a_roster_has_a_limit() {
     assert_eq!(error(&mut romeo).await.0, "resource-constraint");
 }
 
-/// Section 2.5.2: both directions of the subscription end, and each sees the other go.
+/// Section 2.5.2: the subscription ends in both directions, and each side gets unavailable
+/// presence.
 #[tokio::test(start_paused = true)]
 async fn a_removal_ends_the_subscription() {
     let server = TestServer::new().await;
@@ -221,14 +222,14 @@ async fn a_removal_ends_the_subscription() {
             push_to_juliet(3, "none"),
         ]
     );
-    // What either says from now on the other does not see.
+    // Later presence no longer reaches the former contact.
     romeo.send("<presence><show>away</show></presence>").await;
     assert!(juliet.received().await.is_empty());
 }
 
 /// RFC 6121 sections 2.6.2 and 2.6.3.
 #[tokio::test(start_paused = true)]
-async fn versions() {
+async fn roster_version_selects_full_roster_or_pushes() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     for contact in ["a@example.com", "b@example.com", "c@example.com"] {
@@ -268,9 +269,9 @@ async fn versions() {
     }
 }
 
-/// What is only pending in is not in a roster (section A.1).
+/// A contact that is only "Pending In" is not in the roster (section A.1).
 #[tokio::test(start_paused = true)]
-async fn a_request_is_no_item() {
+async fn pending_request_is_not_a_roster_item() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     let juliet = server.login("juliet@example.com/balcony").await;
@@ -291,7 +292,7 @@ async fn a_request_is_no_item() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_is_away_is_waited_for() {
+async fn unavailable_store_returns_temporary_error() {
     let server = TestServer::new().await;
     let mut romeo = server.login("romeo@example.com/orchard").await;
     server
@@ -313,12 +314,12 @@ async fn a_store_that_is_away_is_waited_for() {
     );
     server.store.heal();
     set(&romeo, "<item jid='a@example.com'/>").await;
-    assert_eq!(romeo.received().await.len(), 2, "it is still interested");
+    assert_eq!(romeo.received().await.len(), 2, "the resource is still interested");
 }
 
-/// A roster that changes while it is read for a client reaches it in the right order.
+/// A change during a roster get reaches the client after the roster.
 #[tokio::test(start_paused = true)]
-async fn a_change_while_the_roster_is_read_comes_behind_it() {
+async fn change_during_roster_get_is_pushed_afterwards() {
     let server = TestServer::new().await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     let owner = server.account("romeo@example.com").await;

@@ -1,5 +1,5 @@
-//! Presence subscriptions (RFC 6121 section 3) by the complete tables of appendix A, both sides of a
-//! local pair in one transaction, with pre-approval (section 3.4).
+//! Presence subscriptions (RFC 6121 section 3), with the complete state tables of appendix A and
+//! pre-approval (section 3.4). If both accounts are local, both rosters change in one transaction.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use meerkat_storage::{RosterLimits, StoreError, Write};
 use meerkat_telemetry::limit::Bound;
 use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
-/// A request is kept until it is answered, so that its size has a bound of its own (section 3.1.3,
+/// Size limit for a subscription request, which is stored until it is answered (section 3.1.3,
 /// security warning).
 const REQUEST_MAX_BYTES: usize = 16 * 1024;
 
@@ -52,7 +52,8 @@ impl OnSent for SubscriptionModule {
     }
 }
 
-/// The hooks of sent stanzas are not called for other servers, nor for what the server sends in an account's name.
+/// Handles stanzas that bypass the sent hooks: those from remote servers, and those that the server
+/// sends on behalf of an account.
 impl OnReceived for SubscriptionModule {
     fn on_received<'a>(
         &'a self,
@@ -66,7 +67,7 @@ impl OnReceived for SubscriptionModule {
     }
 }
 
-/// Section 3.1.3: a request comes again with each login, until it is answered.
+/// Redelivers pending requests at each login, until they are answered (section 3.1.3).
 impl OnSession for SubscriptionModule {
     fn on_available<'a>(
         &'a self,
@@ -97,13 +98,14 @@ impl SubscriptionModule {
         };
         let to_is_served = router.is_served(to.domain());
         if verb == Verb::Subscribe && !to_is_served {
-            // Section 3.1.2: where there is no way to that server, the roster stays as it is.
+            // Section 3.1.2: if there is no route to the remote server, the roster is not changed.
             let route = router.find_route(from.domain(), to.domain());
             if let Err(error) = route.and_then(|route| router.count_new_domain(routed, &route)) {
                 return Verdict::Refuse(error);
             }
         }
-        // Section 8.5.3.2.2: of all four only a request may miss its resource.
+        // Section 8.5.3.2.2: of the four types, only `subscribe` is processed if the resource is
+        // not connected.
         if verb != Verb::Subscribe
             && to.is_full()
             && to_is_served
@@ -116,7 +118,7 @@ impl SubscriptionModule {
             Ok(whole) => whole,
             Err(error) => return Verdict::Refuse(error),
         };
-        // XEP-0191: for whom is blocked, it is as if nothing had arrived.
+        // XEP-0191: a stanza from a blocked sender does not affect the recipient.
         let to_is_local = to_is_served
             && match router.accounts.find(&recipient).get().await {
                 Ok(account) => !account.is_some_and(|account| account.blocks(&sender.jid())),
@@ -153,8 +155,8 @@ async fn give_requests(session: &Session, router: &Router) {
     let requests = match router.store.subscription_requests(session.account).await {
         Ok(requests) => requests,
         Err(error) => {
-            // They come with the next login.
-            tracing::warn!(jid = %session.jid, %error, "subscription requests could not be read");
+            // They are delivered at the next login.
+            tracing::warn!(jid = %session.jid, %error, "failed to load subscription requests");
             return;
         }
     };
@@ -174,7 +176,7 @@ async fn give_requests(session: &Session, router: &Router) {
                 }
             }
             Err(error) => {
-                tracing::error!(jid = %session.jid, %from, ?error, "a kept request cannot be read")
+                tracing::error!(jid = %session.jid, %from, ?error, "failed to parse a stored subscription request")
             }
         }
     }
@@ -190,8 +192,8 @@ fn verb(stanza: &Stanza) -> Option<Verb> {
     }
 }
 
-/// The presence as it is delivered, and kept if it is a request: whole (RFC 6120 section 8.4), and from bare JID to bare
-/// JID (section 3.1.2).
+/// Serializes the presence for delivery and, if it is a request, for storage. It keeps its full
+/// payload (RFC 6120 section 8.4), and is addressed from bare JID to bare JID (section 3.1.2).
 fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<Bytes, StanzaError> {
     let presence = Stanza {
         from: Some(from.jid()),
@@ -201,7 +203,7 @@ fn encode(verb: Verb, stanza: &Stanza, from: &BareJid, to: &BareJid) -> Result<B
     let mut bytes = Vec::with_capacity(presence.payload.len_bytes() + 200);
     presence.write(&mut bytes);
     if verb == Verb::Subscribe && bytes.len() > REQUEST_MAX_BYTES {
-        let text = format!("a subscription request has at most {REQUEST_MAX_BYTES} bytes");
+        let text = format!("a subscription request is limited to {REQUEST_MAX_BYTES} bytes");
         return Err(StanzaError::policy_violation().with_text(text));
     }
     Ok(Bytes::from(bytes))

@@ -12,7 +12,7 @@ async fn pair(server: &TestServer) -> (Client, Client) {
     (server.login(ORCHARD).await, server.login(BALCONY).await)
 }
 
-/// Kind, sender and what it says, without numbers: `push juliet@example.com none ask`.
+/// Summarizes each received stanza without ids or versions: `push juliet@example.com none ask`.
 async fn told(client: &mut Client) -> Vec<String> {
     let mut told = Vec::new();
     for stanza in client.stanzas().await {
@@ -53,10 +53,10 @@ async fn send(client: &Client, type_: &str, to: &str) {
 
 /// Sections 3.1 to 3.3, from beginning to end.
 #[tokio::test(start_paused = true)]
-async fn a_subscription_is_asked_for_granted_and_ended() {
+async fn subscription_is_requested_approved_and_cancelled() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
-    // The request leaves with bare addresses, and with what it carries.
+    // The request is delivered with bare JIDs and with its payload.
     romeo
         .send("<presence type='subscribe' to='Juliet@example.com/balcony' id='r'><status>hi</status></presence>")
         .await;
@@ -68,7 +68,7 @@ async fn a_subscription_is_asked_for_granted_and_ended() {
           <status>hi</status></presence>"
         ]
     );
-    // Asked again, nothing comes again.
+    // A repeated request is not delivered again.
     send(&romeo, "subscribe", JULIET).await;
     assert!(juliet.received().await.is_empty() && romeo.received().await.is_empty());
     send(&juliet, "subscribed", ROMEO).await;
@@ -86,7 +86,7 @@ async fn a_subscription_is_asked_for_granted_and_ended() {
         romeo.received().await.is_empty() && juliet.received().await.is_empty(),
         "not routed again"
     );
-    // Who is subscribed already is answered by the server (section 3.1.3, case 2).
+    // The server itself answers a request from an existing subscriber (section 3.1.3, case 2).
     send(&romeo, "subscribe", JULIET).await;
     assert_eq!(told(&mut juliet).await, [""; 0]);
     send(&juliet, "unsubscribed", ROMEO).await;
@@ -106,7 +106,7 @@ async fn a_subscription_is_asked_for_granted_and_ended() {
 
 /// Section 3.3.
 #[tokio::test(start_paused = true)]
-async fn who_unsubscribes_sees_the_contact_go() {
+async fn unsubscribing_delivers_unavailable_presence() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let (mut romeo, mut juliet) = pair(&server).await;
@@ -125,9 +125,10 @@ async fn who_unsubscribes_sees_the_contact_go() {
     );
 }
 
-/// Section 3.1.3, case 4: kept whole, given once at each login, until it is answered.
+/// Section 3.1.3, case 4: a request is stored in full, and delivered once per login until it is
+/// answered.
 #[tokio::test(start_paused = true)]
-async fn a_request_waits_for_its_answer() {
+async fn pending_request_is_redelivered_until_answered() {
     let server = TestServer::new().await;
     server.account(JULIET).await;
     let romeo = server.login(ORCHARD).await;
@@ -165,7 +166,7 @@ async fn a_request_waits_for_its_answer() {
                 .await
                 .iter()
                 .any(|xml| xml.contains("subscribe")),
-            "once for a login"
+            "once per login"
         );
         juliet.end().await;
     }
@@ -182,7 +183,7 @@ async fn a_request_waits_for_its_answer() {
 
 /// Section 3.4.
 #[tokio::test(start_paused = true)]
-async fn what_was_approved_beforehand_is_granted_at_once() {
+async fn pre_approved_request_is_granted_immediately() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&juliet, "subscribed", ROMEO).await;
@@ -209,9 +210,9 @@ async fn what_was_approved_beforehand_is_granted_at_once() {
     assert_eq!(told(&mut juliet).await, ["push romeo@example.com none"]);
 }
 
-/// Requests go to available resources, what else there is to interested ones (section 2.2).
+/// Requests go to available resources, and all other stanzas to interested resources (section 2.2).
 #[tokio::test(start_paused = true)]
-async fn who_is_told() {
+async fn requests_and_pushes_reach_the_right_resources() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     let mut hidden = server.bind("juliet@example.com/hidden").await;
@@ -245,14 +246,14 @@ async fn who_is_told() {
 
 /// RFC 6121 sections 8.5 and 8.5.3.2.2.
 #[tokio::test(start_paused = true)]
-async fn what_reaches_nobody() {
+async fn subscriptions_to_invalid_recipients_are_not_delivered() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     send(&romeo, "subscribe", "nobody@example.com").await;
     assert_eq!(
         told(&mut romeo).await,
         ["push nobody@example.com none ask"],
-        "as if somebody were there"
+        "as if the account existed"
     );
     send(&romeo, "subscribe", "somebody@elsewhere.example").await;
     let error = romeo.stanzas().await.remove(0).error().expect("an error");
@@ -269,7 +270,7 @@ async fn what_reaches_nobody() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_request_has_a_size() {
+async fn oversized_request_is_rejected() {
     let server = TestServer::new().await;
     let (mut romeo, mut juliet) = pair(&server).await;
     let status = "x".repeat(super::REQUEST_MAX_BYTES);
@@ -282,9 +283,9 @@ async fn a_request_has_a_size() {
     assert!(juliet.received().await.is_empty());
 }
 
-/// An account that is removed takes its subscriptions along, and each contact sees it go once.
+/// Deleting an account cancels its subscriptions, and each contact gets unavailable presence once.
 #[tokio::test(start_paused = true)]
-async fn an_account_that_is_removed_is_gone_for_its_contacts() {
+async fn deleting_account_cancels_its_subscriptions() {
     let server = TestServer::new().await;
     server.befriend(ROMEO, JULIET).await;
     let (romeo, mut juliet) = pair(&server).await;
@@ -307,10 +308,10 @@ async fn an_account_that_is_removed_is_gone_for_its_contacts() {
     );
 }
 
-/// Whoever is logged in is known with its whole roster, and a change says what it makes of that: however long the rosters
-/// are, nothing of them is read for one contact more.
+/// The roster of a logged-in account is cached, and a write returns the resulting changes. A new
+/// subscription therefore needs no read, however long the rosters are.
 #[tokio::test(start_paused = true)]
-async fn a_subscription_reads_nothing() {
+async fn subscription_does_not_read_from_store() {
     let server = TestServer::new().await;
     for number in 0..200 {
         for own in [ROMEO, JULIET] {
@@ -346,7 +347,7 @@ async fn a_subscription_reads_nothing() {
         told(&mut juliet).await.last().map(String::as_str),
         Some("available romeo@example.com/orchard")
     );
-    // Both know it.
+    // The cached rosters contain the new subscription.
     romeo.send("<presence><show>away</show></presence>").await;
     assert_eq!(
         told(&mut juliet).await,
@@ -354,7 +355,8 @@ async fn a_subscription_reads_nothing() {
     );
 }
 
-/// Rows of rosters that are read for a subscription between people on two nodes, with so many contacts each.
+/// Returns the number of roster rows read for a subscription between users on two nodes, who have
+/// `contacts` contacts each.
 async fn rows_read_by_two_nodes(contacts: u32) -> usize {
     let cluster = Box::pin(TestCluster::new(2)).await;
     for own in [ROMEO, JULIET] {
@@ -379,7 +381,7 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
         cluster.login(0, ORCHARD).await,
         cluster.login(1, BALCONY).await,
     );
-    // Each node has heard of the other's account before.
+    // Each node caches the other user's account first.
     for (one, other) in [(&romeo, JULIET), (&juliet, ROMEO)] {
         one.send(&format!(
             "<message to='{other}' type='headline'><body>hi</body></message>"
@@ -403,7 +405,7 @@ async fn rows_read_by_two_nodes(contacts: u32) -> usize {
     cluster.store.count_roster_rows() - before
 }
 
-/// A node that hears of a change reads what has changed.
+/// A node that is notified of a change reads only the changed rows.
 #[tokio::test(start_paused = true)]
 async fn long_rosters_are_not_read_by_other_nodes() {
     let few = rows_read_by_two_nodes(20).await;
@@ -411,7 +413,7 @@ async fn long_rosters_are_not_read_by_other_nodes() {
     assert!(many <= few && many < 20, "{few} and {many}");
 }
 
-/// All that is known of an account's roster.
+/// Returns the cached state of an account's roster.
 fn known(info: &AccountInfo) -> (u32, RosterVersion, Vec<Contact>) {
     (
         info.requests,
@@ -420,9 +422,9 @@ fn known(info: &AccountInfo) -> (u32, RosterVersion, Vec<Contact>) {
     )
 }
 
-/// Whatever is done to rosters, what is remembered afterwards is what would be read.
+/// After any sequence of roster operations, the cache equals the store.
 #[tokio::test(start_paused = true)]
-async fn what_is_remembered_is_what_would_be_read() {
+async fn cached_roster_always_matches_store() {
     let server = TestServer::new().await;
     let names = [
         "romeo@example.com",
@@ -434,7 +436,7 @@ async fn what_is_remembered_is_what_would_be_read() {
     for name in names {
         clients.push(server.login(&format!("{name}/here")).await);
     }
-    // One of them is long enough to be read by its changes.
+    // One roster is long enough to be refreshed incrementally.
     for number in 0..60 {
         server
             .put_item(

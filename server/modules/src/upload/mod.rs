@@ -1,5 +1,5 @@
-//! Slots for files (XEP-0363): the service at `upload.DOMAIN`, which gives accounts of the domain a URL to put a
-//! file to and one to read it from. What happens at these URLs is the HTTP side's.
+//! HTTP File Upload (XEP-0363): the service at `upload.DOMAIN`, which grants the domain's accounts
+//! slots with a PUT URL and a GET URL. The HTTP listener serves these URLs.
 
 mod request;
 
@@ -69,7 +69,7 @@ impl AnswerIq for Upload {
 }
 
 impl Upload {
-    /// Section 3.
+    /// Builds the service's disco#info result (section 3).
     fn info(&self) -> Element {
         let identity = Identity {
             category: "store",
@@ -93,7 +93,7 @@ impl Upload {
         info(&[identity], &features.collect::<Vec<_>>()).child(form)
     }
 
-    /// Section 4.
+    /// Handles a slot request (section 4).
     async fn slot(&self, iq: &Iq<'_>, domain: &str, router: &Router) -> IqResult {
         let (owner, terms) = self.owner(&iq.from.bare(), domain, router).await?;
         let request = request::read(&iq.query)?;
@@ -116,7 +116,7 @@ impl Upload {
         Ok(Some(element(&slot)))
     }
 
-    /// The account that will own the requester's file, and the limits that apply to it.
+    /// Returns the account that will own the requester's file, and the limits that apply to it.
     async fn owner(
         &self,
         requester: &BareJid,
@@ -126,7 +126,8 @@ impl Upload {
         let config = self.live.load_full();
         let terms = Terms::of(&config.modules.upload);
         let forbidden = |text: &str| StanzaError::forbidden().with_text(text);
-        // Only the component itself has the right: the other addresses of a gateway stand for strangers.
+        // Only the component's own JID may upload: a gateway's other JIDs represent untrusted
+        // users.
         let component = config
             .components_of(domain)
             .find(|component| component.name.as_str() == requester.as_str());
@@ -166,8 +167,8 @@ impl Upload {
     }
 }
 
-/// The internal account that owns a component's files. The account of its route would not do: that one is removed
-/// when the component is not used for a month.
+/// Returns the internal account that owns a component's files. The account of its route is
+/// unsuitable, because it is deleted when the component has been unused for a month.
 fn component_owner(component: &BareJid) -> Option<BareJid> {
     let name = idna::domain_to_ascii(component.domain()).ok()?;
     BareJid::new(Some(&format!("uploads,{name}")), cluster::RESERVED_DOMAIN).ok()
@@ -179,7 +180,7 @@ fn element(slot: &Slot) -> Element {
         .child(Element::new("get", ns::UPLOAD).attr("url", &slot.get))
 }
 
-/// Section 5.
+/// Converts a slot error into a stanza error (section 5).
 fn refusal(error: &SlotError, router: &Router) -> StanzaError {
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
     match error {
@@ -195,9 +196,9 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
                 .with_extra(Element::new("file-too-large", ns::UPLOAD).child(size))
         }
         SlotError::BadTitle => {
-            bad("This name cannot be kept: at most 255 bytes, no path, nothing invisible")
+            bad("Invalid filename: use at most 255 bytes, no path and no invisible characters")
         }
-        SlotError::BadMediaType => bad("The content-type is none"),
+        SlotError::BadMediaType => bad("Invalid content-type"),
         SlotError::Quota { by_count, retry } => {
             router.metrics.refused(if *by_count {
                 Bound::FilesPerDay
@@ -207,7 +208,7 @@ fn refusal(error: &SlotError, router: &Router) -> StanzaError {
             let error = StanzaError::new(Condition::ResourceConstraint)
                 .with_type(ErrorType::Wait)
                 .with_text(
-                    "Quota reached. This account has uploaded as much as it may within a day",
+                    "Quota reached. This account has reached its daily upload limit",
                 );
             match retry {
                 None => error,

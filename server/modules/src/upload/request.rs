@@ -1,4 +1,4 @@
-//! A slot's request (sections 4 and 4.1 of version 1.2).
+//! Parses a slot request (XEP-0363 version 1.2, sections 4 and 4.1).
 
 use xmpp_core::date::parse_utc;
 use xmpp_core::{Element, StanzaError, ns};
@@ -12,12 +12,12 @@ pub fn read(request: &Element) -> Result<SlotRequest, StanzaError> {
     let bad = |text: &str| StanzaError::bad_request().with_text(text);
     let title = request
         .attribute("filename")
-        .ok_or_else(|| bad("A file has a filename"))?;
+        .ok_or_else(|| bad("The filename is missing"))?;
     let size = request.attribute("size").and_then(|size| size.parse().ok());
     Ok(SlotRequest {
         title: title.to_owned(),
-        size: size.ok_or_else(|| bad("A file has a size, in bytes"))?,
-        // An empty one says nothing; some clients send it.
+        size: size.ok_or_else(|| bad("The size in bytes is missing or invalid"))?,
+        // Some clients send an empty content type. Treat it as missing.
         media_type: request
             .attribute("content-type")
             .filter(|text| !text.is_empty())
@@ -36,7 +36,8 @@ fn purpose(request: &Element) -> Option<&Element> {
         .find(|element| element.ns() == ns::UPLOAD_PURPOSE)
 }
 
-/// What it is for. Without a word it is a message's; a purpose with other promises than ours is refused.
+/// Returns the expiry time that the upload's purpose requires. The default purpose is `message`;
+/// unsupported purposes are rejected.
 fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
     let Some(purpose) = purpose(request) else {
         return Ok(None);
@@ -47,13 +48,13 @@ fn until(request: &Element) -> Result<Option<u64>, StanzaError> {
             let until = purpose.attribute("expire-before").and_then(parse_utc);
             let bad = || {
                 StanzaError::bad_request()
-                    .with_text("An ephemeral file has a time to expire before")
+                    .with_text("An ephemeral upload needs a valid expire-before time")
             };
             until.map(Some).ok_or_else(bad)
         }
         _ => {
             Err(StanzaError::feature_not_implemented()
-                .with_text("Files are not kept for this purpose"))
+                .with_text("This upload purpose is not supported"))
         }
     }
 }

@@ -10,7 +10,7 @@ fn request(name: &str, size: u64) -> String {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slot_is_a_pair_of_urls_that_nobody_guesses() {
+async fn slot_has_unguessable_put_and_get_urls() {
     let server = TestServer::new().await;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     let mut names = Vec::new();
@@ -26,7 +26,7 @@ async fn a_slot_is_a_pair_of_urls_that_nobody_guesses() {
         let (put, get) = (url("put"), url("get"));
         let path = get
             .strip_prefix("https://example.com:5443/upload/")
-            .expect("https where there is TLS");
+            .expect("an https URL when TLS is enabled");
         let (name, title) = path.split_once('/').expect("a name and a title");
         assert_eq!((name.len(), title), (40, "tr%C3%A8s%20cool.jpg"));
         assert!(put.starts_with(&format!("{get}?until=")), "{put}");
@@ -37,7 +37,7 @@ async fn a_slot_is_a_pair_of_urls_that_nobody_guesses() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_domains_own_accounts_may_ask() {
+async fn only_accounts_of_the_domain_get_slots() {
     let server = TestServer::new().await;
     let mut tybalt = server.bind("tybalt@example.net/square").await;
     assert_eq!(
@@ -55,7 +55,7 @@ async fn only_the_domains_own_accounts_may_ask() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_no_request_is_refused() {
+async fn invalid_slot_requests_are_rejected() {
     let server = TestServer::new().await;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
     let ns = "xmlns='urn:xmpp:http:upload:0'";
@@ -87,9 +87,9 @@ async fn what_is_no_request_is_refused() {
     );
 }
 
-/// A day's quota is a day's: when the oldest of its slots is a day old, there is room again.
+/// The quota is a sliding window: a slot stops counting when it is one day old.
 #[tokio::test(start_paused = true)]
-async fn a_quota_ends_when_it_says() {
+async fn daily_quota_frees_up_after_one_day() {
     let server = TestServer::configured(|config| {
         config.modules.upload.files_per_day = 2;
         config.modules.upload.bytes_per_day = 100;
@@ -125,7 +125,7 @@ async fn a_quota_ends_when_it_says() {
             .ask("get", SERVICE, &request("a", 60))
             .await
             .contains("<slot"),
-        "each has a quota of his own"
+        "each account has its own quota"
     );
     tokio::time::advance(23 * hour).await;
     assert!(

@@ -1,4 +1,5 @@
-//! Management of privacy lists (XEP-0016 sections 2.3 to 2.8). The rules are evaluated in `router/account_cache/privacy.rs`.
+//! Management of privacy lists (XEP-0016 sections 2.3 to 2.8). The rules are evaluated in
+//! `router/src/account_cache/privacy.rs`.
 
 mod update;
 mod xml;
@@ -135,12 +136,12 @@ impl PrivacyModule {
     }
 }
 
-/// Section 2.6: all connected resources get the name of a list that has changed.
+/// Pushes the name of a changed list to all connected resources (section 2.6).
 pub(super) fn push(account: &BareJid, name: &str, router: &Router) {
     router.push_to_connected(account, &Payload::from_element(&xml::list(name, &[])));
 }
 
-/// Section 2.3.
+/// Returns the names of all lists, or the rules of one list (section 2.3).
 fn get(
     account: &AccountInfo,
     resource: Option<&str>,
@@ -163,14 +164,14 @@ fn get(
     }
 }
 
-/// Section 2.4.
+/// Sets or declines the active list of a session (section 2.4).
 fn activate(
     lists: &mut PrivacyLists,
     resource: Option<&str>,
     name: Option<&String>,
 ) -> Result<(), StanzaError> {
     let resource = resource
-        .ok_or_else(|| StanzaError::not_allowed().with_text("only a session has an active list"))?;
+        .ok_or_else(|| StanzaError::not_allowed().with_text("only a client session can have an active list"))?;
     match name {
         Some(name) if !lists.lists.contains_key(name) => return Err(no_such_list()),
         Some(name) => lists.active.insert(resource.to_owned(), name.clone()),
@@ -179,7 +180,7 @@ fn activate(
     Ok(())
 }
 
-/// Section 2.5. `others` are the other connected resources.
+/// Sets or declines the default list (section 2.5). `others` are the other connected resources.
 fn set_default(
     lists: &mut PrivacyLists,
     others: &[&str],
@@ -200,7 +201,7 @@ fn set_default(
     Ok(())
 }
 
-/// Sections 2.6 and 2.7.
+/// Edits or creates a list (sections 2.6 and 2.7).
 fn replace(
     lists: &mut PrivacyLists,
     name: &str,
@@ -211,20 +212,20 @@ fn replace(
     let refuse = |why: String| Err(StanzaError::not_acceptable().with_text(why));
     if !lists.lists.contains_key(name) && lists.lists.len() >= settings.privacy_lists as usize {
         return refuse(format!(
-            "an account has at most {} privacy lists",
+            "an account can have at most {} privacy lists",
             settings.privacy_lists
         ));
     }
     // A client must be able to add rules to a default list that contains a full block list.
     let limit = config.limits.block_list_items as usize + settings.privacy_list_items as usize;
     if rules.len() > limit {
-        return refuse(format!("a privacy list has at most {limit} items"));
+        return refuse(format!("a privacy list can have at most {limit} items"));
     }
     lists.lists.insert(name.to_owned(), rules.to_vec());
     Ok(())
 }
 
-/// Section 2.8.
+/// Removes a list (section 2.8).
 fn remove(lists: &mut PrivacyLists, others: &[&str], name: &String) -> Result<(), StanzaError> {
     if others
         .iter()

@@ -1,4 +1,5 @@
-//! Stores a change of privacy lists, and keeps the block list in step with the default list (XEP-0191 section 5).
+//! Stores changes to privacy lists, and keeps the block list in sync with the default list
+//! (XEP-0191 section 5).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,14 +14,15 @@ use xmpp_core::{Jid, StanzaError};
 
 use super::super::list::push_difference;
 
-/// All lists of one account, as JSON.
+/// Size limit for all lists of one account, encoded as JSON.
 const LIMIT_BYTES: u64 = 1 << 20;
-/// Attempts of one change while other nodes change the same lists.
+/// Maximum number of attempts when other nodes change the same lists concurrently.
 const ATTEMPTS: usize = 8;
 
 type Edit<'a> = &'a (dyn Fn(&mut PrivacyLists) -> Result<(), StanzaError> + Sync);
 
-/// When this returns, all nodes enforce the new lists, and presence has been adjusted to them.
+/// Applies `edit` to the account's lists. On return, all nodes enforce the new lists, and presence
+/// has been updated to match.
 pub async fn update(
     account: &AccountInfo,
     edit: Edit<'_>,
@@ -40,7 +42,7 @@ pub async fn update(
     };
     let before = read().await?.ok_or_else(StanzaError::item_not_found)?;
     let stored = store(account, edit, block_list_limit, router).await;
-    // Also after an error: the lists may have been written, and the block list not.
+    // Refresh even after an error: the privacy lists may have been written without the block list.
     router.refresh_account(&account.jid).await;
     if let Some(after) = read()
         .await?
@@ -87,7 +89,7 @@ async fn store(
         let (old, new): (BTreeSet<Jid>, _) = (blocked.into_iter().collect(), after.block_list());
         if new.len() > limit as usize && !new.is_subset(&old) {
             router.metrics.refused(Bound::BlockListItems);
-            return Err(wait().with_text(format!("the default list blocks at most {limit} JIDs")));
+            return Err(wait().with_text(format!("the default list can block at most {limit} JIDs")));
         }
         let swap = Write::SwapItem {
             owner,

@@ -49,7 +49,7 @@ impl Request {
     }
 }
 
-/// The name in an IQ get. `None`: the client requests the names of all lists.
+/// Returns the list name in an IQ get, or `None` if the client requests the names of all lists.
 pub fn requested_list(query: &Element) -> Result<Option<&str>, StanzaError> {
     let Some(child) = only_child(query)? else {
         return Ok(None);
@@ -97,13 +97,14 @@ fn item(rule: &Rule) -> Element {
 fn only_child(query: &Element) -> Result<Option<&Element>, StanzaError> {
     let mut children = query.elements();
     match (children.next(), children.next()) {
-        (Some(_), Some(_)) => Err(bad("a query has at most one child")),
-        (Some(child), None) if child.ns() != PRIVACY => Err(bad("the child has another namespace")),
+        (Some(_), Some(_)) => Err(bad("a query can have at most one child")),
+        (Some(child), None) if child.ns() != PRIVACY => Err(bad("the child element has the wrong namespace")),
         (child, _) => Ok(child),
     }
 }
 
-/// Unknown children are errors. Ignoring them would delete the list, or apply a rule to all stanzas.
+/// Parses the rules of a list. Unknown children are errors: ignoring them would delete the list, or
+/// apply a rule to all stanzas.
 fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
     let mut rules = list
         .elements()
@@ -118,7 +119,7 @@ fn read_rules(list: &Element) -> Result<Vec<Rule>, StanzaError> {
 
 fn read_rule(item: &Element) -> Result<Rule, StanzaError> {
     if !item.is("item", PRIVACY) {
-        return Err(bad("a list contains only items"));
+        return Err(bad("a list can contain only items"));
     }
     let order = item
         .attribute("order")
@@ -152,10 +153,10 @@ fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
     match (given("type"), given("value")) {
         (None, None) => Ok(Subject::Everybody),
         (Some("jid"), Some(value)) => match Jid::parse(value) {
-            // It may become an entry of the block list.
+            // The JID may become an entry of the block list.
             Ok(jid) if jid.as_str().len() > KEY_BYTES => Err(StanzaError::not_acceptable()
                 .with_text(format!(
-                    "a JID in a privacy list has at most {KEY_BYTES} bytes"
+                    "a JID in a privacy list is limited to {KEY_BYTES} bytes"
                 ))),
             Ok(jid) => Ok(Subject::Jid(jid)),
             Err(_) => Err(StanzaError::jid_malformed()),
@@ -174,10 +175,10 @@ fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
                 .find(|subscription| subscription.as_str() == value);
             found
                 .map(Subject::Subscription)
-                .ok_or_else(|| bad("a subscription is none, to, from or both"))
+                .ok_or_else(|| bad("the subscription must be none, to, from or both"))
         }
         _ => Err(bad(
-            "an item has a type (jid, group or subscription) and a value, or neither",
+            "an item must have a type (jid, group or subscription) and a value, or neither",
         )),
     }
 }

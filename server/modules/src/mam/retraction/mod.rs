@@ -21,12 +21,13 @@ use search::{Candidate, Search};
 
 pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
 
-/// The time that a retraction waits for the earlier messages of its sender to be saved.
+/// How long a retraction waits for the earlier messages of its sender to be saved.
 const SAVE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Only a client's session signals that moment. For a server or a component it is polled.
+/// Polling interval for that wait if the sender is a server or a component. Client sessions signal
+/// it instead.
 const SAVE_POLL: Duration = Duration::from_millis(5);
 
-/// A part of the MAM module. Without archives it is a module of its own, for the offline queue.
+/// Part of the MAM module. If MAM is disabled, it is installed on its own, for the offline queue.
 pub struct Retractions {
     /// One permit: retractions with unknown ids must not occupy more than one database connection with long searches.
     deep_search: Semaphore,
@@ -87,7 +88,8 @@ impl OnReceived for Retractions {
     }
 }
 
-/// The retraction of a local sender is applied when it is sent, and not again when it is received.
+/// Returns whether this is a retraction from a remote sender. That of a local sender is applied
+/// when it is sent, and not again when it is received.
 #[inline]
 pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
     routed.sender_account.is_none() && is_retraction(&routed.stanza)
@@ -114,7 +116,8 @@ impl Retractions {
             true => router.accounts.find(&to).get().await?,
             false => None,
         };
-        // The stored copy is shared, and a blocked sender must not erase what the recipient has reported.
+        // The stored copy is shared, and a blocked sender must not erase a message that the
+        // recipient has reported.
         if recipient
             .as_ref()
             .is_some_and(|recipient| recipient.denies(None, Traffic::Message, from))
@@ -155,7 +158,8 @@ impl Retractions {
     }
 }
 
-/// The original may still be in the commit queue, where no search finds it.
+/// Waits until the sender's earlier messages are saved. The original may still be in the commit
+/// queue, where no search finds it.
 async fn until_in_order(routed: &RoutedStanza) -> Result<(), StoreError> {
     let saved = async {
         if let Some(session) = routed.session() {

@@ -12,11 +12,12 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, ns};
 
-/// The messages of a conversation, and of the offline queue, that every search may read.
+/// Number of messages that every search may read from a conversation, and from the offline queue.
 const RECENT_MESSAGES: usize = 4_096;
-/// A deep search continues to this many messages of a conversation, or until its time is over.
+/// A deep search reads up to this many messages of a conversation, unless it times out first.
 const DEEP_MESSAGES: usize = 250_000;
-/// Counted from the start of the search, so it includes the wait for other deep searches.
+/// Timeout of a deep search. It runs from the start of the search, so it includes the wait for
+/// other deep searches.
 const DEEP_TIMEOUT: Duration = Duration::from_secs(10);
 /// Most retractions follow their original closely.
 const FIRST_PAGE: usize = 8;
@@ -107,7 +108,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The queue also holds messages that no archive keeps. If the original is known, only newer ones can matter.
+    /// Searches the offline queue, which also holds unarchived messages. If the original is known,
+    /// only newer messages are read.
     pub async fn read_offline_queue(&mut self, owner: AccountNumber) -> Result<(), StoreError> {
         let mut after = self.original().unwrap_or_default();
         for _ in 0..RECENT_MESSAGES / PAGE {
@@ -121,7 +123,8 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// The original and all of its corrections. The corrections are found even if the original has expired.
+    /// Returns the original and all of its corrections. The corrections are found even if the
+    /// original has expired.
     pub fn into_versions(mut self) -> Vec<(MessageId, Candidate)> {
         self.versions()
             .iter()
@@ -214,8 +217,9 @@ impl<'a> Search<'a> {
         );
     }
 
-    /// Section 5: the same bare JID. All occupants of a room share one, so a private message from a room needs the
-    /// same nick and the same occupant id (XEP-0421).
+    /// Returns whether the stanza has the retraction's sender, which means the same bare JID
+    /// (section 5). All occupants of a room share one, so a private MUC message needs the same nick
+    /// and the same occupant id (XEP-0421).
     fn is_from_sender(&self, stanza: &Stanza) -> bool {
         let is_from_room = |stanza: &Stanza| {
             stanza.payload.has_ns(ns::MUC_USER) || stanza.payload.has_ns(ns::OCCUPANT_ID)
@@ -239,8 +243,8 @@ impl<'a> Search<'a> {
                 || is_same_occupant())
     }
 
-    /// The ids that lead from the retraction back to the original: a client may name a correction. If an id was used
-    /// twice, the newer message counts.
+    /// Returns the messages that lead from the retraction back to the original, since a client may
+    /// reference a correction. If an id was used twice, the newer message wins.
     fn chain(&self) -> impl Iterator<Item = (MessageId, &Candidate)> {
         let mut wanted = Some(&self.target);
         self.candidates
@@ -261,7 +265,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Section 4: a tombstone keeps only the elements that identify the message.
+/// Returns the payload of a tombstone: only the elements that identify the message (section 4).
 fn remainder(stanza: &Stanza) -> Payload {
     let identifying = [
         ("origin-id", ns::STANZA_ID),
