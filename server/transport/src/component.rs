@@ -1,5 +1,7 @@
-//! Connections of components (XEP-0114, docs/configure/components.md). Each is a route of its own, and all of one name share an
-//! account, so that one takes over what another left unconfirmed.
+//! External component connections (XEP-0114, docs/configure/components.md).
+//!
+//! Each connection has its own route. All connections of one component share an account, so that
+//! one can take over the stanzas that another left unconfirmed.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -27,18 +29,21 @@ use crate::exchange::sender::{Attachment, Detached};
 use crate::exchange::{Control, Exchange};
 use crate::listener::Arrival;
 
-/// A connection looks so often at the others of its name, and at the configuration.
+/// How often a connection checks the component's other connections and the configuration.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// By then every node knows of a new connection.
+/// The time after which every node has learned of a new connection.
 const KNOWN: Duration = Duration::from_secs(2);
 const EXPIRE_EVERY: Duration = Duration::from_secs(1);
 
+/// Accepts and serves the connections of external components.
 pub struct Components {
     router: Arc<Router>,
+    /// The limits on connections and failed handshakes, counted separately from those of clients.
     pub admission: Admission,
 }
 
 impl Components {
+    /// Creates the service, with the limits of the router's current configuration.
     pub fn new(router: Arc<Router>) -> Arc<Components> {
         Arc::new(Components {
             admission: Admission::new(&router.routes.config.load()),
@@ -46,6 +51,7 @@ impl Components {
         })
     }
 
+    /// Authenticates an accepted connection, and exchanges stanzas on it until it closes.
     pub async fn serve(self: Arc<Self>, arrival: Arrival) {
         let Some((stream, address, _permit)) =
             arrival.admit(&self.admission, &self.router.metrics).await
@@ -62,12 +68,12 @@ impl Components {
         };
         match claimed {
             Ok((component, route)) => {
-                tracing::info!(name = %component.name, %address, "a component is connected");
+                tracing::info!(name = %component.name, %address, "component connected");
                 Box::pin(self.exchange(xml, &component, &route)).await;
             }
             Err(end) => {
                 if let Some(error) = end.sent() {
-                    tracing::info!(%address, "a component is refused: {error}");
+                    tracing::info!(%address, "component rejected: {error}");
                     self.router.metrics.stream_error(error);
                 }
                 if !xml.scanner.header_seen() {
@@ -79,7 +85,7 @@ impl Components {
         }
     }
 
-    /// Section 3.
+    /// Performs the handshake of section 3, and returns the component's configuration.
     async fn shake_hands(
         &self,
         xml: &mut XmlStream,
@@ -100,7 +106,7 @@ impl Components {
         let known = known.ok_or_else(|| {
             StreamEnd::fault(
                 StreamCondition::HostUnknown,
-                format!("there is no component '{name}'"),
+                format!("unknown component '{name}'"),
             )
         })?;
         let handshake = xml.negotiate().await?;
@@ -109,7 +115,7 @@ impl Components {
             self.router.metrics.refused(bound);
             return Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
-                "too many wrong secrets",
+                "too many failed handshakes",
             ));
         }
         if !matches!(&handshake, Frame::Element(element) if component::is_handshake(element, id, known.secret.reveal()))
@@ -117,7 +123,7 @@ impl Components {
             self.admission.failed_login(address, Some(&account)).await;
             return Err(StreamEnd::fault(
                 StreamCondition::NotAuthorized,
-                format!("that is not the secret of {name}"),
+                format!("wrong secret for {name}"),
             ));
         }
         self.admission.logged_in(address, &account).await;
@@ -135,7 +141,8 @@ impl Components {
         let address = instance_address(&component.name, router.now(), session);
         let route = address.and_then(|address| router.routes.add_instance(address, session));
         let route = route.ok_or(StreamError::new(StreamCondition::SystemShutdown))?;
-        // Before anything else can be put into it, so that a component knows its rights first.
+        // Run the hooks before anything else can be queued, so that the component learns its
+        // privileges first.
         router
             .modules()
             .remote
@@ -149,7 +156,7 @@ impl Components {
         {
             route.queue(|queue| queue.remove_live(|_| true));
             router.end_route(&route).await;
-            return Err(not_now("this server's cluster has no majority"));
+            return Err(not_now("this server's cluster has no quorum"));
         }
         Ok(route)
     }
@@ -190,14 +197,15 @@ impl Components {
             ended = self.read(component, &host, &mut exchange) => ended,
         };
         let end = exchange.finish(end).await;
-        tracing::info!(name = %component.name, "a component is gone: {end}");
+        tracing::info!(name = %component.name, "component disconnected: {end}");
         if let Ok(Detached {
             mut unconfirmed,
             has_answered,
             ..
         }) = ended.await
         {
-            // One that knows no pings and says goodbye has had what was written.
+            // A component that does not answer pings but closes cleanly is assumed to have received
+            // everything.
             if !has_answered && end == StreamEnd::Received(None) {
                 unconfirmed
                     .drain(..)
@@ -207,12 +215,13 @@ impl Components {
                 .detach_route(route, unconfirmed, &component_away())
                 .await;
         }
-        // The other connections read these from the store, each its own.
+        // The other connections read their shares of these from the store.
         route.queue(|queue| queue.remove_live(|delivery| delivery.saved.is_some()));
         tokio::join!(router.end_route(route), exchange.xml.disconnect());
     }
 
-    /// `host` is the sender of errors for stanzas that have no valid recipient.
+    /// Reads and routes stanzas until the stream ends. `host` is the sender of errors for stanzas
+    /// that have no valid recipient.
     async fn read(
         &self,
         component: &Component,
@@ -229,7 +238,7 @@ impl Components {
         let forged = || {
             StreamEnd::fault(
                 StreamCondition::InvalidFrom,
-                format!("'from' is no address of {name}"),
+                format!("'from' is not a JID of {name}"),
             )
         };
         loop {
@@ -238,7 +247,8 @@ impl Components {
                 Some(Frame::Element(element)) => {
                     (forwarded::as_stanza(&element).ok_or_else(unknown)?, None)
                 }
-                // A gateway makes addresses of foreign names: the error goes to the gateway itself.
+                // Gateways build JIDs from foreign names, which may be invalid. The error goes to
+                // the gateway itself.
                 Some(Frame::Malformed(Malformed {
                     stanza,
                     condition,
@@ -254,7 +264,7 @@ impl Components {
                 exchange.submit(stanza, None);
                 continue;
             }
-            // XEP-0114 section 3: every stanza has both addresses.
+            // XEP-0114 section 3: every stanza must have both `from` and `to`.
             stanza.to.get_or_insert_with(|| host.clone());
             match refusal {
                 Some((condition, fault)) => exchange.refuse_malformed(&Malformed {
@@ -278,7 +288,8 @@ impl Components {
                 .is_some_and(|owner| owner.name == component.name)
     }
 
-    /// Reads the store for the route, and closes the stream when its time has come.
+    /// Refills the route from the store, and closes the stream on a configuration change,
+    /// replacement or shutdown.
     async fn tend(&self, component: &Component, route: &Route, control: &Control) -> Infallible {
         let instances = || -> Vec<SessionId> {
             self.router
@@ -289,7 +300,8 @@ impl Components {
                 .collect()
         };
         let (mut known, mut is_flowing) = (instances(), true);
-        // The first connection reads what waits: now, and once more for the nodes that saw none.
+        // The first connection reads the stored stanzas now, and again later for nodes that had not
+        // learned of it.
         let mut looks = if known.first() == Some(&route.session) {
             vec![KNOWN, Duration::ZERO]
         } else {
@@ -342,13 +354,14 @@ impl Components {
         }
     }
 
-    /// Bounces the messages that have waited long enough for a component that is away, for as long as it is polled.
+    /// Bounces messages that have been queued too long for a disconnected component. Runs until it
+    /// is dropped.
     pub async fn expire(self: Arc<Self>) {
         loop {
             sleep(EXPIRE_EVERY).await;
             for component in &self.config().component {
                 if let Err(error) = self.expire_for(component).await {
-                    tracing::debug!(name = %component.name, %error, "what waits could not be read");
+                    tracing::debug!(name = %component.name, %error, "failed to expire queued messages");
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! Listeners and connections: clients (`c2s`), other servers (`s2s`), components, HTTP and SOCKS5.
+//! Listeners and connections: clients (`c2s`), federation (`s2s`), components, HTTP and SOCKS5.
 //!
 //! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does not depend on the modules.
 

@@ -1,4 +1,4 @@
-//! Listeners: accept, count, and read the PROXY header.
+//! TCP listeners: accept connections, apply admission limits, and read the PROXY header.
 
 use std::collections::VecDeque;
 use std::io;
@@ -18,38 +18,43 @@ use tokio::task::JoinHandle;
 use crate::admission::reserve::Reserve;
 use crate::admission::{Admission, Permit, Port};
 
-/// After an accept that failed for want of descriptors or memory, so that others can free some.
+/// Pause after `accept` has failed for lack of file descriptors or memory, so that other tasks can
+/// free some.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 const LOG_ERRORS_EVERY: Duration = Duration::from_secs(60);
 /// The byte that the telnet health check sends: Ctrl-D.
 const HEALTH_CHECK: u8 = 0x04;
-/// How many refused connections of one port may be waiting to send that byte, and for how long.
+/// Maximum number of refused connections per port that may wait to send that byte, and their
+/// timeout.
 const HEALTH_CHECKS: usize = 8;
 const HEALTH_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// A port as its connections see it.
+/// The listener state that its connections share.
 struct Accepting {
     port: Port,
     proxies: Vec<Network>,
 }
 
+/// A bound TCP port, with its connection limit and PROXY protocol settings.
 pub struct Listener {
+    /// The bound address, with the actual port if port 0 was requested.
     pub address: SocketAddr,
     socket: TcpListener,
     accepting: Arc<Accepting>,
     reserve: Arc<Reserve>,
-    /// Refused connections that may be health checks, oldest first. `None`: this port answers none.
+    /// Refused connections that may be health checks, oldest first. `None` if this port answers no
+    /// health checks.
     health_checks: Option<VecDeque<JoinHandle<()>>>,
 }
 
-/// A connection that was accepted, and is not counted yet.
+/// An accepted connection that has not passed admission yet.
 pub struct Arrival {
     stream: TcpStream,
     peer: SocketAddr,
     accepting: Arc<Accepting>,
 }
 
-/// Binds a port. On "::" it is for IPv4 too.
+/// Binds a port. On "::" it accepts IPv4 too.
 pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
     let address = SocketAddr::new(ip, port);
     let socket = match RawSocket::new(
@@ -57,7 +62,7 @@ pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
         Type::STREAM,
         Some(Protocol::TCP),
     ) {
-        // A machine without IPv6 serves all its addresses as well.
+        // On a machine without IPv6, listen on all IPv4 addresses instead.
         Err(_) if ip == IpAddr::V6(Ipv6Addr::UNSPECIFIED) => {
             return listen(IpAddr::from([0, 0, 0, 0]), port, backlog);
         }
@@ -74,6 +79,8 @@ pub fn listen(ip: IpAddr, port: u16, backlog: u32) -> io::Result<TcpListener> {
 }
 
 impl Listener {
+    /// Binds `address`. `connections` limits the open connections, and `proxies` are the networks
+    /// that send a PROXY header.
     pub fn bind(
         address: SocketAddr,
         backlog: u32,
@@ -103,7 +110,7 @@ impl Listener {
         }
     }
 
-    /// Accepts until the server stops, and serves each connection in a task of its own.
+    /// Accepts connections until the server stops, and serves each in its own task.
     pub async fn run<F>(
         mut self,
         mut stopping: watch::Receiver<bool>,
@@ -128,9 +135,10 @@ impl Listener {
                     continue;
                 }
             };
-            // On a socket for both, IPv4 peers come as `::ffff:a.b.c.d`; limits and proxies name them a.b.c.d.
+            // A dual-stack socket reports IPv4 peers as `::ffff:a.b.c.d`, but limits and proxy
+            // lists use a.b.c.d.
             let peer = SocketAddr::new(peer.ip().to_canonical(), peer.port());
-            // Stanzas are small and answers are waited for.
+            // Disable Nagle's algorithm: stanzas are small and latency-sensitive.
             let _ = stream.set_nodelay(true);
             let arrival = Arrival {
                 stream,
@@ -173,7 +181,9 @@ impl Arrival {
         self.stream.peek(&mut first).await.is_ok() && first == [HEALTH_CHECK]
     }
 
-    /// Counts it before the PROXY header is waited for, and by its address once that is known. `None`: it is refused.
+    /// Applies the admission limits, and returns the stream, the client's address and the permit,
+    /// or `None` if the connection is refused. It is counted before the PROXY header is read, and
+    /// per address afterwards.
     pub async fn admit(
         self,
         admission: &Admission,
@@ -182,7 +192,8 @@ impl Arrival {
         self.admit_behind(&[], admission, metrics).await
     }
 
-    /// These proxies of HTTP bring many clients, and are not counted by their address.
+    /// Like [`Arrival::admit`], but exempts `proxies` from the per-address limit: a reverse proxy
+    /// carries many clients.
     pub async fn admit_behind(
         self,
         proxies: &[Network],
@@ -204,7 +215,7 @@ impl Arrival {
         let place = place.map_err(|bound| refuse(peer, bound)).ok()?;
         let received = proxy_protocol::receive(stream, peer, &accepting.proxies).await;
         let (stream, peer) = received
-            .map_err(|error| tracing::debug!(%peer, %error, "no PROXY header where one was due"))
+            .map_err(|error| tracing::debug!(%peer, %error, "failed to read the PROXY header"))
             .ok()?;
         if proxies.iter().any(|network| network.contains(peer.ip())) {
             return Some((stream, peer, place));

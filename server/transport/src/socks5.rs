@@ -1,4 +1,5 @@
-//! The port of the file transfer proxy: admission and the SOCKS5 handshake (XEP-0065 section 6, RFC 1928).
+//! The listener of the file transfer proxy: admission and the SOCKS5 handshake (XEP-0065 section 6,
+//! RFC 1928).
 
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
@@ -14,6 +15,7 @@ use tokio::time::timeout;
 use crate::admission::Admission;
 use crate::listener::Arrival;
 
+/// The connection limit of a proxy listener.
 pub const CONNECTIONS: Limit = Limit::AtMost(4_096);
 const HANDSHAKE: Duration = Duration::from_secs(10);
 /// Version 5, CONNECT, and a name of 40 bytes. The name and a port follow.
@@ -21,12 +23,15 @@ const CONNECT: [u8; 5] = [5, 1, 0, 3, 40];
 
 /// Accepts SOCKS5 connections and hands them to the [`Proxy`].
 pub struct Socks5 {
+    /// Pairs the two connections of a transfer, and relays their data.
     pub proxy: Arc<Proxy>,
+    /// The connection limits, counted separately from those of clients.
     pub admission: Admission,
     metrics: Arc<Metrics>,
 }
 
 impl Socks5 {
+    /// Creates the service, with the connection limits of `config`.
     pub fn new(proxy: Arc<Proxy>, config: &Config, metrics: Arc<Metrics>) -> Socks5 {
         Socks5 {
             proxy,
@@ -35,6 +40,7 @@ impl Socks5 {
         }
     }
 
+    /// Admits a connection, performs the SOCKS5 handshake, and hands the connection to the proxy.
     pub async fn serve(self: Arc<Self>, arrival: Arrival) {
         let Some((mut stream, _, permit)) = arrival.admit(&self.admission, &self.metrics).await
         else {
@@ -47,7 +53,7 @@ impl Socks5 {
     }
 }
 
-/// Gives the name and the port.
+/// Performs the handshake, and returns the requested name (40 bytes) followed by the port.
 async fn shake_hands(stream: &mut TcpStream) -> io::Result<[u8; 42]> {
     let [version, count] = stream.read_u16().await?.to_be_bytes();
     let mut request = [0; 5];

@@ -1,10 +1,12 @@
-//! Failed logins, by address and by account.
+//! Rate limits for failed logins, per IP address and per account.
 //!
-//! *By address*: what an account fails refuses its own further attempts from there. For the others it counts with a
-//! tenth of the bound at most, and one account alone never refuses them; so neither a client with an old password nor
-//! one who guesses behind the same address keeps the others out, and one who tries many names is stopped.
+//! *Per address*: an account's failures block its own further attempts from that address. Towards
+//! the limit for other accounts they count with at most a tenth of it, so one account alone never
+//! blocks others. Neither a client with an old password nor a password guesser behind the same NAT
+//! locks other users out, but an attacker who tries many names is stopped.
 //!
-//! *By account*: only addresses that failed are refused, so that nobody can lock the owner out from elsewhere.
+//! *Per account*: only addresses that have failed are blocked, so that an attacker cannot lock the
+//! owner out from elsewhere.
 
 use ahash::RandomState;
 use meerkat_config::Limit;
@@ -20,7 +22,8 @@ pub struct Logins {
     hash: RandomState,
 }
 
-/// An account's name can be a kilobyte, and anybody may send one: what is kept is a hash with a key of this process.
+/// A hash of an account name, with a per-process key. Names are untrusted, and can be a kilobyte
+/// long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 struct Account(u64);
 
@@ -29,9 +32,9 @@ type Pair = (Source, Account);
 struct ByAddress {
     most: Limit,
     failures: Windows<Pair>,
-    /// What of them counts for other accounts.
+    /// The part of those failures that counts against other accounts.
     shares: Windows<Pair>,
-    /// The shares of all accounts from an address.
+    /// The sum of all accounts' shares, per address.
     shared: Windows<Source>,
 }
 
@@ -82,7 +85,7 @@ impl Logins {
         self.by_account.succeeded(pair, now);
     }
 
-    /// How much is kept.
+    /// Returns the number of tracked entries.
     #[cfg(test)]
     pub fn remembered(&self) -> usize {
         let (by_address, by_account) = (&self.by_address, &self.by_account);
@@ -105,7 +108,7 @@ impl ByAddress {
             .shared
             .count(&pair.0, now)
             .saturating_sub(self.shares.count(&pair, now));
-        // Two at least: a share is smaller.
+        // The threshold is at least two, so that one account's share never reaches it.
         self.failures.count(&pair, now) >= most || others >= most.max(2)
     }
 

@@ -1,7 +1,7 @@
-//! Who may come in: connections in all and by address, and failed logins.
+//! Admission control: limits on connections, in total and per IP address, and on failed logins.
 //!
-//! All counts are bounded, by the connections that are open or by a number of entries of which the least recently
-//! used goes. An IPv6 address counts with its /64: a host has a whole one to itself.
+//! All counters are bounded, either by the open connections or by an LRU cache. IPv6 addresses are
+//! grouped by /64 prefix, because one host controls a whole prefix.
 
 mod logins;
 pub mod reserve;
@@ -30,12 +30,13 @@ use xmpp_core::BareJid;
 use logins::Logins;
 use shared::Shared;
 
+/// Enforces the connection limits and the login rate limits of this node.
 pub struct Admission {
     open: Arc<Open>,
     settings: ArcSwap<Settings>,
-    /// Held for a few look-ups, once or twice per login.
+    /// Held for a few lookups, once or twice per login.
     logins: Mutex<Logins>,
-    /// What all nodes count together, where they do.
+    /// Cluster-wide counters of failed logins, if a shared cache is configured.
     shared: Option<Shared>,
 }
 
@@ -47,42 +48,43 @@ struct Settings {
     failed_per_account: Limited,
 }
 
-/// How much within which time.
+/// A limit within a time window.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct Limited {
     most: Limit,
     within: Duration,
 }
 
-/// The connections that are open.
+/// Counters of open connections.
 #[derive(Default)]
 struct Open {
     all: AtomicU64,
     by_source: Mutex<HashMap<Source, u64, RandomState>>,
 }
 
-/// The connections of one listener, of which there may be `most`.
+/// Counts the connections of one listener, up to `most`.
 pub struct Port {
     open: Arc<AtomicU64>,
     most: Limit,
 }
 
-/// A connection that is counted. When it goes, so does its place.
+/// An admitted connection. Dropping it releases its slot.
 pub struct Permit {
     open: Arc<Open>,
     source: Option<Source>,
     port: Option<Arc<AtomicU64>>,
 }
 
-/// An address as it is counted.
+/// An IP address as a key for limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum Source {
     V4(u32),
-    /// The first half.
+    /// The /64 prefix.
     V6(u64),
 }
 
 impl Admission {
+    /// Creates the limits from the configuration, with counters local to this node.
     pub fn new(config: &Config) -> Admission {
         let settings = Settings::new(config);
         Admission {
@@ -96,13 +98,14 @@ impl Admission {
         }
     }
 
-    /// Counts failed logins with the other nodes, which have the same secret.
+    /// Also counts failed logins in a shared cache. All nodes must use the same `secret`.
     pub fn shared(mut self, cache: Arc<dyn Cache>, secret: &[u8]) -> Admission {
         self.shared = Some(Shared::new(cache, secret));
         self
     }
 
-    /// For what comes from now on. What is open stays counted; failures are counted anew when their bounds change.
+    /// Applies new limits to future connections and logins. Open connections stay counted; the
+    /// failure counters are reset if their limits change.
     pub fn reload(&self, config: &Config) {
         let (before, after) = (self.settings.load_full(), Settings::new(config));
         if (before.failed_per_address, before.failed_per_account)
@@ -113,13 +116,13 @@ impl Admission {
         self.settings.store(Arc::new(after));
     }
 
-    /// A place for a connection from an address.
+    /// Admits a connection from `address`, or returns the limit that rejects it.
     pub fn admit(&self, address: IpAddr) -> Result<Permit, Bound> {
         let permit = self.enter()?;
         self.count_address(permit, address)
     }
 
-    /// A place for a connection of which it is not known yet where it comes from: a proxy has to say.
+    /// Admits a connection whose address is not known yet, because a proxy has still to report it.
     pub fn enter(&self) -> Result<Permit, Bound> {
         take(
             &self.open.all,
@@ -133,11 +136,11 @@ impl Admission {
         })
     }
 
-    /// Counts a connection by its address as well, once that is known.
+    /// Applies the per-address limit to a connection, once its address is known.
     pub fn count_address(&self, mut permit: Permit, address: IpAddr) -> Result<Permit, Bound> {
         let source = Source::of(address);
         let most = self.settings.load().connections_per_address;
-        // Counted even without a bound: one may be set while they are open.
+        // Count even without a limit: a reload may set one while connections are open.
         let mut by_source = self.open.by_source.lock();
         let count = by_source.entry(source).or_default();
         if !most.allows(*count + 1) {
@@ -149,18 +152,19 @@ impl Admission {
         Ok(permit)
     }
 
-    /// Connections that are open.
+    /// Returns the number of open connections.
     pub fn connections(&self) -> u64 {
         self.open.all.load(Ordering::Relaxed)
     }
 
-    /// Whether an attempt to log in may be looked at. An account's failures refuse nobody else's login.
+    /// Checks whether a login attempt is allowed. One account's failures never block another
+    /// account.
     pub async fn may_log_in(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
         self.check_here(address, account)?;
         self.share(address, account.as_str(), Attempt::Check).await
     }
 
-    /// The right password was given: what failed before from that address to that account was a slip.
+    /// Records a successful login, which clears the account's earlier failures from that address.
     pub async fn logged_in(&self, address: IpAddr, account: &BareJid) {
         self.succeeded_here(address, account);
         let _ = self
@@ -168,7 +172,7 @@ impl Admission {
             .await;
     }
 
-    /// A wrong one was given. `None`: to no account that there could be.
+    /// Records a failed login. `account` is `None` if the client sent no valid account name.
     pub async fn failed_login(&self, address: IpAddr, account: Option<&BareJid>) {
         self.failed_here(address, account);
         let _ = self
@@ -191,7 +195,7 @@ impl Admission {
     }
 }
 
-/// What this node counts.
+/// The counters of this node.
 impl Admission {
     fn check_here(&self, address: IpAddr, account: &BareJid) -> Result<(), Bound> {
         self.logins
@@ -236,6 +240,7 @@ impl Settings {
 }
 
 impl Port {
+    /// Creates the counter for a listener that allows `most` connections.
     pub fn new(most: Limit) -> Port {
         Port {
             open: Arc::default(),
@@ -243,14 +248,14 @@ impl Port {
         }
     }
 
-    /// Connections of this listener that are open.
+    /// Returns the number of open connections of this listener.
     pub fn connections(&self) -> u64 {
         self.open.load(Ordering::Relaxed)
     }
 }
 
 impl Permit {
-    /// Counts the connection at its listener as well.
+    /// Applies the listener's limit to the connection.
     pub fn at(mut self, port: &Port) -> Result<Permit, Bound> {
         take(&port.open, port.most).ok_or(Bound::MaxConnections)?;
         self.port = Some(port.open.clone());
@@ -291,7 +296,7 @@ impl Source {
     }
 }
 
-/// Counts one more, unless there are too many.
+/// Increments `count`. Returns `None` if that would exceed the limit.
 fn take(count: &AtomicU64, most: Limit) -> Option<u64> {
     count
         .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| {

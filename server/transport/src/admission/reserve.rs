@@ -1,4 +1,5 @@
-//! Keeps public connections out of the descriptors that probes, the control socket, the database and peers need.
+//! Reserves file descriptors for probes, the control socket, the database and cluster peers by
+//! refusing public connections.
 //!
 //! The kernel always allocates the lowest free descriptor. The number of an accepted socket therefore shows how full the
 //! table is, whatever filled it, and nothing has to be counted.
@@ -19,7 +20,7 @@ const LOG_EVERY: Duration = Duration::from_secs(60);
 /// An operator can raise the limit of a running server with prlimit(1).
 const READ_LIMIT_EVERY: Duration = Duration::from_secs(1);
 
-/// Shared by all public listeners.
+/// The file descriptor check that all public listeners share.
 pub struct Reserve {
     budget: Budget,
     limit: AtomicU64,
@@ -29,6 +30,7 @@ pub struct Reserve {
 }
 
 impl Reserve {
+    /// Creates the reserve from the process's current open-file limit.
     pub fn new(budget: Budget, metrics: Arc<Metrics>) -> Reserve {
         Reserve {
             budget,
@@ -39,7 +41,7 @@ impl Reserve {
         }
     }
 
-    /// Whether a connection that was just accepted may stay. A refusal is counted and logged.
+    /// Returns whether a newly accepted connection may stay open. A refusal is counted and logged.
     pub fn admits(&self, stream: &TcpStream, port: u16) -> bool {
         let descriptor = u64::from(stream.as_raw_fd().unsigned_abs());
         if descriptor < self.budget.ceiling(self.limit.load(Ordering::Relaxed)) {

@@ -1,7 +1,7 @@
-//! Failed logins as all nodes count them together, by the rules of `logins.rs`. Each node counts its own besides; so
-//! without the cache, or while it is away or was emptied, each node's own bounds hold.
+//! Cluster-wide counters of failed logins, with the rules of `logins.rs`. Each node also keeps
+//! local counters, which still apply if the cache is not configured, is unavailable or was flushed.
 //!
-//! Addresses and accounts are keyed hashes there.
+//! The cache contains only keyed hashes of IP addresses and accounts.
 
 use std::sync::Arc;
 
@@ -37,8 +37,8 @@ impl Shared {
         let source = self.hash(&source.bytes());
         let account = self.hash(account.as_bytes());
         let (by_address, by_account) = (settings.failed_per_address, settings.failed_per_account);
-        // Of an account's failures a tenth of the bound counts for the others of an address; those of an address
-        // count for an account as they are.
+        // An account's failures count against other accounts at the same address with at most a
+        // tenth of the limit. An address's failures count against an account in full.
         let share = by_address
             .most
             .at_most()
@@ -61,7 +61,7 @@ impl Shared {
         );
         if let (Limit::AtMost(most), Some(counts)) = (by_address.most, of_address) {
             let others = counts.group.saturating_sub(counts.share);
-            // Two at least: a share is smaller.
+            // The threshold is at least two, so that one account's share never reaches it.
             if counts.one >= most || others >= most.max(2) {
                 return Err(Bound::FailedLoginsPerAddress);
             }
@@ -75,7 +75,8 @@ impl Shared {
         Ok(())
     }
 
-    /// `None` where nothing is counted, or cannot be.
+    /// Updates and returns the counters. Returns `None` if the limit is disabled or the cache
+    /// fails.
     async fn count(
         &self,
         limited: Limited,

@@ -25,7 +25,7 @@ async fn seconds(seconds: u64) {
 }
 
 #[test]
-fn connections_are_bounded_in_all_and_given_back() {
+fn total_connections_are_limited_and_released() {
     let admission = admission(|config| config.limits.connections = 2);
     let first = admission.admit(ip("192.0.2.1")).ok().unwrap();
     let second = admission.admit(ip("192.0.2.2")).ok().unwrap();
@@ -42,17 +42,17 @@ fn connections_are_bounded_in_all_and_given_back() {
 }
 
 #[test]
-fn connections_are_bounded_by_address() {
+fn connections_are_limited_per_address() {
     let admission = admission(|config| config.limits.connections_per_address = Limit::AtMost(1));
     let romeo = admission.admit(ip("192.0.2.1")).ok().unwrap();
-    // The same address as a listener on all addresses sees it.
+    // A dual-stack listener reports the same address in IPv4-mapped form.
     for same in ["192.0.2.1", "::ffff:192.0.2.1"] {
         assert_eq!(
             admission.admit(ip(same)).err(),
             Some(Bound::ConnectionsPerAddress)
         );
     }
-    // What was refused holds no place.
+    // A rejected connection holds no slot.
     assert_eq!(admission.connections(), 1);
     let juliet = admission.admit(ip("192.0.2.2")).ok().unwrap();
     drop(romeo);
@@ -62,7 +62,7 @@ fn connections_are_bounded_by_address() {
 }
 
 #[test]
-fn an_ipv6_address_counts_with_its_64() {
+fn ipv6_addresses_are_grouped_by_64_prefix() {
     let admission = admission(|config| config.limits.connections_per_address = Limit::AtMost(1));
     let _romeo = admission.admit(ip("2001:db8:1:2::1")).ok().unwrap();
     let peer_link = admission.admit(ip("2001:db8:1:2:ffff::9"));
@@ -71,7 +71,7 @@ fn an_ipv6_address_counts_with_its_64() {
 }
 
 #[test]
-fn connections_by_address_can_be_without_a_bound_and_get_one() {
+fn per_address_limit_set_by_reload_counts_open_connections() {
     let admission = admission(|config| config.limits.connections_per_address = Limit::None);
     let open: Vec<Permit> = (0..5_000)
         .map(|_| admission.admit(ip("192.0.2.1")).ok().unwrap())
@@ -89,7 +89,7 @@ fn connections_by_address_can_be_without_a_bound_and_get_one() {
 }
 
 #[test]
-fn a_listener_has_a_bound_of_its_own() {
+fn each_listener_has_its_own_limit() {
     let admission = admission(|_| {});
     let (narrow, wide) = (Port::new(Limit::AtMost(1)), Port::new(Limit::None));
     let first = admission
@@ -137,7 +137,7 @@ fn a_connection_can_be_counted_before_its_address_is_known() {
 }
 
 #[test]
-fn many_threads_lose_no_count() {
+fn concurrent_admission_keeps_counts_exact() {
     let admission = admission(|config| config.limits.connections = 50);
     std::thread::scope(|scope| {
         for thread in 0..8 {
@@ -157,7 +157,7 @@ fn many_threads_lose_no_count() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_accounts_failures_refuse_it_from_their_address_for_the_window() {
+async fn failures_block_account_at_that_address_for_the_window() {
     let admission = admission(|config| {
         config.auth.failed_logins_per_address = Limit::AtMost(3);
         config.auth.failed_logins_per_address_seconds = 80;
@@ -183,7 +183,7 @@ async fn an_accounts_failures_refuse_it_from_their_address_for_the_window() {
     assert_eq!(admission.check_here(here, &romeo), Ok(()));
 }
 
-/// Many people log in from one address behind a firewall.
+/// Many users behind a NAT share one address.
 #[tokio::test(start_paused = true)]
 async fn failures_of_one_account_never_refuse_anothers_login_from_the_same_address() {
     for most in [1, 2, 3, 100] {
@@ -197,7 +197,7 @@ async fn failures_of_one_account_never_refuse_anothers_login_from_the_same_addre
             assert_eq!(admission.check_here(here, &account("juliet")), Ok(()));
         }
         assert!(admission.check_here(here, &account("romeo")).is_err());
-        // Nor does a slip of her own and his thousand.
+        // Juliet is not blocked by one failure of her own plus Romeo's thousand either.
         if most > 1 {
             admission.reload(&config(|config| {
                 config.auth.failed_logins_per_address = Limit::AtMost(most);
@@ -211,7 +211,7 @@ async fn failures_of_one_account_never_refuse_anothers_login_from_the_same_addre
 }
 
 #[tokio::test(start_paused = true)]
-async fn one_who_tries_many_names_is_stopped_and_stays_so_while_he_goes_on() {
+async fn password_spraying_stays_rate_limited() {
     let admission = admission(|config| {
         config.auth.failed_logins_per_address = Limit::AtMost(100);
         config.auth.failed_logins_per_address_seconds = 80;
@@ -226,7 +226,7 @@ async fn one_who_tries_many_names_is_stopped_and_stays_so_while_he_goes_on() {
         }
         u32::from(allowed)
     };
-    // One guess at each of many, again and again: some 100 in each window.
+    // One guess at each of many accounts, repeatedly: about 100 are allowed per window.
     let spread: u32 = (0..1_000).map(guess).sum();
     assert!((100..=101).contains(&spread), "{spread}");
     let mut tried = 0;
@@ -236,7 +236,7 @@ async fn one_who_tries_many_names_is_stopped_and_stays_so_while_he_goes_on() {
     }
     assert!((900..=1_200).contains(&tried), "{tried}");
     seconds(80).await;
-    // Many guesses at each of some: no more than ten times the bound.
+    // Many guesses at each of a few accounts: at most ten times the limit is allowed.
     let concentrated: u32 = (0..100_000).map(|round| guess(round / 1_000)).sum();
     assert!((100..=1_100).contains(&concentrated), "{concentrated}");
     assert_eq!(
@@ -246,7 +246,7 @@ async fn one_who_tries_many_names_is_stopped_and_stays_so_while_he_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_account_is_refused_to_addresses_that_failed_and_to_no_other() {
+async fn account_limit_blocks_only_addresses_that_failed() {
     let admission = admission(|config| {
         config.auth.failed_logins_per_address = Limit::None;
         config.auth.failed_logins_per_account = Limit::AtMost(5);
@@ -266,7 +266,7 @@ async fn an_account_is_refused_to_addresses_that_failed_and_to_no_other() {
             Ok(())
         );
     }
-    // The owner at home.
+    // The owner logs in from another address.
     assert_eq!(admission.check_here(ip("192.0.2.1"), &romeo), Ok(()));
     admission.succeeded_here(ip("192.0.2.1"), &romeo);
     assert!(admission.check_here(attacker(0), &romeo).is_err());
@@ -275,7 +275,7 @@ async fn an_account_is_refused_to_addresses_that_failed_and_to_no_other() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_right_password_makes_slips_forgotten() {
+async fn successful_login_clears_earlier_failures() {
     let admission = admission(|config| {
         config.auth.failed_logins_per_address = Limit::AtMost(3);
         config.auth.failed_logins_per_account = Limit::AtMost(3);
@@ -294,7 +294,7 @@ async fn the_right_password_makes_slips_forgotten() {
 }
 
 #[test]
-fn each_bound_can_be_off() {
+fn login_limits_can_be_disabled() {
     let admission = admission(|config| {
         config.auth.failed_logins_per_address = Limit::None;
         config.auth.failed_logins_per_account = Limit::None;

@@ -1,4 +1,4 @@
-//! Counts of what happened within a while, for many keys.
+//! Sliding-window event counters for many keys.
 
 use std::hash::Hash;
 use std::time::Duration;
@@ -7,25 +7,25 @@ use ahash::RandomState;
 use lru::LruCache;
 use tokio::time::Instant;
 
-/// Keys that are remembered; beyond that the least recently used is forgotten.
+/// Maximum number of keys. The least recently used is evicted.
 pub const KEYS_MAX: usize = 32_768;
 
 /// A window slides in this many steps.
 const STEPS: u64 = 8;
 
-/// A count for each key of what happened within a time. What happened decays: it is forgotten at the latest when
-/// the time is over, and at the earliest a step before.
+/// A sliding-window counter per key. An event expires when the window has passed, or up to one step
+/// earlier.
 pub struct Windows<K> {
     origin: Instant,
     step: Duration,
     counts: LruCache<K, Window, RandomState>,
 }
 
-/// Counts by step, in a ring.
+/// A ring buffer with one counter per step.
 #[derive(Debug, Clone, Default)]
 struct Window {
     counts: [u32; STEPS as usize],
-    /// The latest step that is in the ring.
+    /// The latest step in the ring.
     latest: u64,
 }
 
@@ -55,7 +55,7 @@ impl<K: Hash + Eq> Windows<K> {
             .add(step);
     }
 
-    /// Takes back what was added last.
+    /// Removes the most recent event of a key.
     pub fn take_back(&mut self, key: &K, now: Instant) {
         let step = self.step_of(now);
         if let Some(window) = self.counts.get_mut(key) {
@@ -63,7 +63,7 @@ impl<K: Hash + Eq> Windows<K> {
         }
     }
 
-    /// Forgets a key, and returns what its count was.
+    /// Removes a key, and returns its count.
     pub fn forget(&mut self, key: &K, now: Instant) -> u64 {
         let step = self.step_of(now);
         self.counts
@@ -71,7 +71,8 @@ impl<K: Hash + Eq> Windows<K> {
             .map_or(0, |mut window| window.count(step))
     }
 
-    /// The step that a time is in. Two times are within the window while they are less than `STEPS` apart.
+    /// Returns the step that contains `now`. Two times share a window if they are less than `STEPS`
+    /// apart.
     fn step_of(&self, now: Instant) -> u64 {
         let since = now.saturating_duration_since(self.origin);
         (since.as_nanos() / self.step.as_nanos().max(1)) as u64
@@ -106,7 +107,7 @@ impl Window {
         }
     }
 
-    /// Empties the steps that are over.
+    /// Clears the steps that have expired.
     fn slide(&mut self, step: u64) {
         for passed in (self.latest + 1..=step).take(STEPS as usize) {
             self.counts[(passed % STEPS) as usize] = 0;
@@ -122,7 +123,7 @@ mod tests {
     const MINUTE: Duration = Duration::from_secs(60);
 
     #[test]
-    fn what_happened_counts_for_the_window_and_no_longer() {
+    fn events_expire_after_the_window() {
         let mut windows = Windows::new(8 * MINUTE);
         let start = windows.origin;
         windows.add("romeo", start);
@@ -138,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_count_grows_and_decays_like_a_list_of_times() {
+    fn count_matches_reference_list_of_times() {
         use rand::rngs::StdRng;
         use rand::{Rng, SeedableRng};
         let mut random = StdRng::seed_from_u64(1);
@@ -160,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn the_least_recently_used_key_is_forgotten() {
+    fn least_recently_used_key_is_evicted() {
         let mut windows = Windows::new(MINUTE);
         let now = windows.origin;
         for key in 0..KEYS_MAX {
@@ -176,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_stands_before_the_first_moment_is_no_error() {
+    fn time_before_origin_is_tolerated() {
         let mut windows = Windows::new(Duration::ZERO);
         let now = windows.origin;
         windows.add("romeo", now.checked_sub(MINUTE).unwrap_or(now));

@@ -1,5 +1,5 @@
-//! Binding a resource (RFC 6120 section 7): the session's address, whom it replaces, how many there
-//! may be.
+//! Resource binding (RFC 6120 section 7): chooses the session's JID, resolves conflicts, and
+//! enforces the limit on sessions per account.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,7 +17,8 @@ use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 /// How long a bind waits for the session it replaces (delivery: session-end).
 pub const PREDECESSOR: Duration = Duration::from_millis(300);
 
-/// In a task of its own: what the table is asked for comes to its end, whatever becomes of the connection.
+/// Binds a resource. It runs in a separate task, so that the session table update completes even if
+/// the connection is closed.
 pub async fn bind(
     router: Arc<Router>,
     config: Arc<Config>,
@@ -28,7 +29,7 @@ pub async fn bind(
     let binding = tokio::spawn(async move {
         match router.accounts.find(&wanted.bare()).get().await {
             Ok(Some(account)) => open(&router, &config, &account, wanted, by_server, peer).await,
-            // Removed since it logged in.
+            // The account was deleted after authentication.
             Ok(None) => Err(StanzaError::new(Condition::NotAllowed)),
             Err(_) => Err(wait()),
         }
@@ -36,7 +37,8 @@ pub async fn bind(
     binding.await.unwrap_or_else(|_| Err(wait()))
 }
 
-/// A session that is in the table and has no task yet. It ends with who has it, unless it is given one.
+/// A session that is in the session table but has no task yet. Dropping this value ends the
+/// session, unless a task has taken it over.
 pub struct Bound {
     pub session: Arc<Session>,
     router: Arc<Router>,
@@ -44,7 +46,7 @@ pub struct Bound {
 }
 
 impl Bound {
-    /// For its task, which ends it from now on.
+    /// Hands the session over to its task, which becomes responsible for ending it.
     pub fn for_its_task(mut self) -> Arc<Session> {
         self.has_task = true;
         self.session.clone()
@@ -56,7 +58,7 @@ impl Drop for Bound {
         if self.has_task {
             return;
         }
-        // Where there is no runtime any more, there is nobody left to tell.
+        // Without a runtime the process is exiting, and there is nothing to notify.
         if let Ok(runtime) = Handle::try_current() {
             let (router, session) = (self.router.clone(), self.session.clone());
             runtime.spawn(async move { end_alone(&router, &session, End::Lost).await });
@@ -87,7 +89,7 @@ async fn open(
     );
     let id = router.cluster.next_session();
     let session = Session::new(jid, id, account.number, router.now(), peer, bounds);
-    // Whoever finds it in the table finds it here too.
+    // Register locally first, so that every session in the session table can be found here.
     router.sessions.insert(session.clone());
     let opened = match router.cluster.open(&session.jid, id).await {
         Ok(opened) => opened,
@@ -114,7 +116,7 @@ async fn open(
     })
 }
 
-/// What a session's task does at its end, for one that has none.
+/// Ends a session that has no task, with the cleanup that its task would do.
 async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
     session.end(end);
     let left = std::iter::from_fn(|| session.take()).collect();
@@ -122,8 +124,9 @@ async fn end_alone(router: &Arc<Router>, session: &Arc<Session>, end: End) {
     session.control.finished();
 }
 
-/// Was the account removed or banned since it logged in? Who did that ended the sessions that were in
-/// the table by then; this one is in the table by now.
+/// Checks that the account was not deleted or banned after authentication. That operation closed
+/// only the sessions that were in the session table at the time; any later one will find this
+/// session.
 async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), StanzaError> {
     match router.accounts.find(&account.jid).get().await {
         Ok(Some(now))
@@ -138,14 +141,15 @@ async fn still_welcome(router: &Router, account: &AccountInfo) -> Result<(), Sta
     }
 }
 
-/// RFC 6120 section 7.7.2.2: what a new session does that wants the resource of another.
+/// Chooses the session's JID, applying the conflict policy if the resource is in use (RFC 6120
+/// section 7.7.2.2).
 fn address(
     wanted: Jid,
     by_server: bool,
     policy: Conflict,
     entries: &AccountSessions,
 ) -> Result<Jid, StanzaError> {
-    // The server gives a device the same address each time, and means to replace its former session.
+    // The server assigns a device the same JID each time, in order to replace its previous session.
     let taken = !by_server && entries.iter().any(|e| e.jid == wanted);
     match policy {
         Conflict::Refuse if taken => Err(StanzaError::new(Condition::Conflict)),
@@ -156,8 +160,8 @@ fn address(
     }
 }
 
-/// At the bound the oldest session that only waits to be resumed ends; live ones are left alone
-/// (delivery: oldest-hibernating-first).
+/// Enforces the session limit by ending the oldest hibernating session. Connected sessions are
+/// never ended (delivery: oldest-hibernating-first).
 async fn make_room(
     router: &Arc<Router>,
     limit: usize,
@@ -169,7 +173,7 @@ async fn make_room(
     }
     router.metrics.refused(Limit::SessionsPerAccount);
     let account = jid.bare();
-    // This node's own first: which of all slept longest only all could tell.
+    // Try this node's sessions first: finding the oldest in the cluster needs a query to all nodes.
     let has_room = router
         .end_oldest_hibernating(&account, Some(jid), PREDECESSOR)
         .await

@@ -1,5 +1,5 @@
-//! The end of a session: the stream is told, the table, the modules, and what was in its queues goes
-//! where it must (delivery: session-end).
+//! Session timeouts and shutdown: closes the stream, updates the session table, notifies the
+//! modules, and disposes of queued stanzas (delivery: session-end).
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -16,12 +16,12 @@ use xmpp_core::{Element, ErrorType, Jid, Kind, Stanza, StreamCondition, StreamEr
 use super::resume::tell_end;
 use super::task::{Asked, Task};
 
-/// The last words may take so long.
+/// Timeout for the final write to a closing stream.
 const LAST_WORDS: Duration = Duration::from_secs(2);
 
 impl Task {
-    /// When the task must look up although nobody woke it: the end of a hibernating session, or the next question to an
-    /// idle client.
+    /// Returns the time of the task's next timer, such as the end of hibernation or the next ping
+    /// to an idle client.
     pub(super) fn deadline(&self) -> Instant {
         let own = self.session_deadline();
         self.websocket().map_or(own, |web| web.next_ping().min(own))
@@ -78,10 +78,11 @@ impl Task {
             Duration::from_millis(self.router.now().saturating_sub(self.session.last_heard()));
         match &self.asked {
             Some(asked) if self.session.last_heard() != asked.last_heard => self.asked = None,
-            // XEP-0199 section 4.1: no answer is a lost connection, which a session may survive.
+            // XEP-0199 section 4.1: an unanswered ping means a lost connection. The session may
+            // survive it.
             Some(asked) if asked.at.elapsed() >= self.settings.ping_timeout => {
                 self.router.metrics.refused(Bound::PingTimeoutSeconds);
-                // RFC 6120 section 4.9.3.4, should somebody read it after all.
+                // RFC 6120 section 4.9.3.4, in case the client is still reading.
                 if let Some(connection) = &self.connection {
                     let timeout = StreamError::new(StreamCondition::ConnectionTimeout);
                     self.router.metrics.stream_error(&timeout);
@@ -129,7 +130,8 @@ impl Task {
         self.last_words(end).await;
         self.session.control.stop_reader();
         let left = self.left();
-        // `h` counts refused stanzas too: a client that missed an error must not take its stanza for delivered.
+        // `h` counts rejected stanzas too: a client that missed an error must not assume that its
+        // stanza was delivered.
         if matches!(end, End::Lost | End::InDoubt)
             && !left.iter().any(|left| is_temporary_error(&left.stanza))
         {
@@ -144,7 +146,7 @@ impl Task {
         self.session.control.finished();
     }
 
-    /// Writes what is still due, and why the stream ends.
+    /// Writes the pending output, the stream error if any, and the closing tag.
     async fn last_words(&mut self, end: End) {
         let Some(connection) = self.connection.take() else {
             return;
@@ -156,8 +158,8 @@ impl Task {
             end,
             End::Closed | End::Shutdown | End::Removed | End::InDoubt | End::RolledBack
         ) {
-            // RFC 6120 section 4.4: what was on its way is flushed before the stream closes. Who removed its own
-            // account is to read the answer.
+            // RFC 6120 section 4.4: flush pending stanzas before closing the stream. A user who
+            // deleted the account must get the result.
             self.flushing = true;
             self.session.control.set_inactive(false);
             while !self.is_blocked()
@@ -188,7 +190,7 @@ impl Task {
         socket.close();
     }
 
-    /// Writes why the stream ends, without waiting.
+    /// Writes the stream error for `end`, without blocking.
     pub(super) fn write_stream_error(&self, socket: &Socket, end: End) {
         // See `last_words` for a commit in doubt.
         let error = stream_error(end, self.session.end_reason()).filter(|_| end != End::InDoubt);
@@ -198,7 +200,7 @@ impl Task {
         }
     }
 
-    /// Everything that was given to the session and that its client did not take, in order.
+    /// Takes all stanzas that were queued for the session and not acknowledged, in order.
     fn left(&mut self) -> Vec<Arc<Delivery>> {
         let mut left = Vec::new();
         if let Some(unacknowledged) = self.unacknowledged.take() {
@@ -235,7 +237,7 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
             Some(error.with_text(text))
         }
         End::Removed => {
-            Some(StreamError::new(StreamCondition::NotAuthorized).with_text("the account is gone"))
+            Some(StreamError::new(StreamCondition::NotAuthorized).with_text("the account was removed"))
         }
         End::Slow(_) => Some(
             StreamError::new(StreamCondition::ResourceConstraint).with_text("too slow to keep up"),
@@ -246,7 +248,7 @@ fn stream_error(end: End, reason: Option<String>) -> Option<StreamError> {
         ),
         End::RolledBack => Some(
             StreamError::new(StreamCondition::Reset)
-                .with_text("recent changes of the roster were lost"),
+                .with_text("recent roster changes were lost"),
         ),
         End::HostGone => Some(
             StreamError::new(StreamCondition::HostGone).with_text("the domain is no longer served"),

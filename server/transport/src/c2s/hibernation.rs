@@ -1,5 +1,5 @@
-//! A session between two connections: it loses one, hibernates, and is resumed by another (XEP-0198 section 5;
-//! delivery: resume-whole, resume-after-death, numbered-when-written).
+//! Hibernation: a session loses its connection, and is later resumed on another (XEP-0198
+//! section 5; delivery: resume-whole, resume-after-death, numbered-when-written).
 
 use std::time::Duration;
 
@@ -30,7 +30,8 @@ impl Task {
         }
     }
 
-    /// XEP-0198 section 6: the client says to have handled what was never sent.
+    /// Fails the stream because the client acknowledged more stanzas than were sent (XEP-0198
+    /// section 6).
     fn handled_too_high(&mut self, too_high: HandledTooHigh) {
         let error = too_high.stream_error();
         self.router.metrics.stream_error(&error);
@@ -38,8 +39,9 @@ impl Task {
         self.session.end(End::Failed);
     }
 
-    /// The `h` of `<resume/>`: what it acknowledges is taken, the rest is asked about again. False when it is too
-    /// high: then nothing is resumed, and the stream ends.
+    /// Applies the `h` of `<resume/>`: releases the acknowledged stanzas, and keeps the rest for
+    /// resending. Returns false if `h` is too high, in which case the stream fails instead of
+    /// resuming.
     fn resumed_at(&mut self, h: u32) -> bool {
         let Some(unacknowledged) = &mut self.unacknowledged else {
             return false;
@@ -81,8 +83,9 @@ impl Task {
         }
     }
 
-    /// Moves the end of the hibernation, if that has come and a module wants the session to stay. As in Prosody and
-    /// ejabberd, this overrides the client's `max`: the session must stay in its rooms to be notified of them.
+    /// Extends an expired hibernation if a module requests it. As in Prosody and ejabberd, this
+    /// overrides the client's `max`: the session must stay in its rooms to get push notifications
+    /// for them.
     pub(super) fn extend_hibernation(&mut self) {
         let is_over = self.transfer_out.is_none()
             && self
@@ -100,7 +103,7 @@ impl Task {
         if left < Duration::from_secs(1) {
             return;
         }
-        // The last step is never too short for the app to react in.
+        // The last step must be long enough for the app to react.
         let is_last = left < 2 * EXTENSION;
         self.hibernates_until = Some(Instant::now() + if is_last { left } else { EXTENSION });
         if is_last {
@@ -114,7 +117,8 @@ impl Task {
         }
     }
 
-    /// The node goes: the client is told, and finds its session from another node.
+    /// Closes the connection because the node is shutting down. The client can resume its session
+    /// on another node.
     pub(super) fn detach(&mut self) {
         if let Some(connection) = &self.connection {
             self.router
@@ -125,8 +129,8 @@ impl Task {
         }
     }
 
-    /// A new connection takes over: both counters, then what is unacknowledged, then what is held,
-    /// then the mailbox (delivery: resume-whole).
+    /// Attaches a new connection. Synchronizes both counters, and then sends the unacknowledged
+    /// stanzas, the send queue and the mailbox (delivery: resume-whole).
     pub(super) fn attach(&mut self, attach: Attach) {
         let Attach {
             socket,
@@ -135,7 +139,7 @@ impl Task {
             previd,
         } = attach;
         if let Some(old) = self.connection.take() {
-            // XEP-0198 section 5: the old connection was only half dead.
+            // XEP-0198 section 5: the old connection was still half-open.
             self.router
                 .metrics
                 .stream_error(&StreamError::new(StreamCondition::Conflict));
@@ -143,7 +147,7 @@ impl Task {
         }
         self.connection = Some(Connection { socket, generation });
         self.hibernates_until = None;
-        // A connection that was still there had slept from now on, for all we know.
+        // If the old connection was still open, the hibernation counts as starting now.
         let now = self.router.now();
         self.hibernated = Some((self.hibernated.map_or(now, |(from, _)| from), now));
         self.asked = None;
@@ -182,10 +186,12 @@ impl Task {
         self.session.control.set_hibernating(sleeping);
     }
 
-    /// A stanza that is sent again, or came while the client was away, says when it came. An IQ needs no date.
+    /// Writes a resent stanza, or one that arrived during hibernation, with a `<delay/>`. IQs get
+    /// none.
     pub(super) fn write_delayed(&self, delivery: &Delivery, out: &mut Vec<u8>) {
         let mut stanza = delivery.stanza.clone();
-        // A room's history and last items have their dates, and a room gives no time for presence.
+        // Room history and last published items already have a timestamp, and MUC presence has no
+        // time.
         let is_dated =
             delivery.is_shared() && (delivery.time == 0 || stanza.payload.has("delay", ns::DELAY));
         if stanza.kind != Kind::Iq && !is_dated {

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! listener -> negotiation -> bind ---> reader -> router
-//!                 |                      | said (session/link.rs)
+//!                 |                      | signals (session/control.rs)
 //!                 `-> resume             v
 //!                               mailbox -> task -> socket
 //! ```
@@ -44,27 +44,35 @@ use negotiation::Negotiator;
 use settings::Settings;
 pub use web::{WebClient, WebPeer};
 
-/// What every client connection needs.
+/// The state that all client connections share.
 pub struct C2s {
+    /// Routes the stanzas of all sessions.
     pub router: Arc<Router>,
+    /// Performs TLS handshakes with the server's certificates.
     pub tls: Arc<Tls>,
+    /// Enforces connection limits and login rate limits.
     pub admission: Arc<Admission>,
+    /// Hashes passwords outside the async runtime's threads.
     pub passwords: Arc<Passwords>,
-    /// Makes keys that an account lacks while its password is at hand.
+    /// Verifies external logins, and derives missing SCRAM credentials while the password is
+    /// available.
     directory: Arc<Directory>,
+    /// The registered devices of accounts, and their login tokens.
     pub devices: Arc<Devices>,
+    /// Open invitations, which determine whether registration is offered.
     pub invites: Arc<Invites>,
     bosh: bosh::BoshSessions,
-    /// What streams and sessions are told, made of the configuration.
+    /// The settings for streams and sessions, derived from the configuration.
     settings: ArcSwap<Settings>,
     timed_out: resume::TimedOut,
-    /// The key of fake salts, shared by all nodes.
+    /// The key for the fake SCRAM salts of nonexistent accounts. All nodes share it.
     fake_key: [u8; 32],
-    /// True when the server stops.
+    /// Becomes true when the server shuts down.
     stopping: watch::Receiver<bool>,
 }
 
 impl C2s {
+    /// Creates the shared state. `fake_key` must be the same on all nodes.
     pub fn new(
         router: Arc<Router>,
         tls: Arc<Tls>,
@@ -92,14 +100,14 @@ impl C2s {
         })
     }
 
-    /// For connections and sessions from now on.
+    /// Applies a new configuration to future connections and sessions.
     pub fn reload(&self, config: Arc<Config>) {
         self.admission.reload(&config);
         self.settings
             .store(Arc::new(Settings::new(config, &self.router, self.fake_key)));
     }
 
-    /// Serves an accepted connection until it is bound or gone.
+    /// Serves an accepted connection until it is bound or closed.
     pub async fn serve(self: Arc<Self>, arrival: Arrival, mode: TlsMode) {
         self.router.metrics.connections_accepted.add(1);
         let settings = self.settings.load_full();
@@ -122,7 +130,7 @@ impl C2s {
                 Err(AcceptError::TimedOut) => {
                     return self.refuse(peer, Bound::UnauthenticatedSeconds);
                 }
-                Err(error) => return tracing::debug!(%peer, %error, "no TLS"),
+                Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
             },
             TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
                 (Socket::Plain(stream), None)
@@ -138,7 +146,7 @@ impl C2s {
         tracing::debug!(%peer, ?bound, "a connection was refused");
     }
 
-    /// Serves a connection in memory, as a listener without TLS would. For tests in paused time.
+    /// Serves an in-memory connection like a listener without TLS. Used by tests with paused time.
     pub fn serve_memory_socket(
         self: Arc<Self>,
         socket: memory::MemorySocket,
@@ -169,8 +177,8 @@ mod tests {
     use super::reader::Reader;
     use super::task::Task;
 
-    /// What every idle session carries beside its socket. A future that grew holds something that is needed
-    /// only now and then: box that.
+    /// Limits the memory of an idle session, apart from its socket. If a future has grown, it holds
+    /// rarely needed state: box that state.
     #[test]
     fn an_idle_session_is_small() {
         fn future<A, F: Future>(_: fn(A) -> F) -> usize {

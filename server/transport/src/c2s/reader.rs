@@ -1,5 +1,5 @@
-//! A bound session's reader: bytes -> frames -> the router, and what belongs to the stream itself to
-//! the session's task.
+//! The reader of a bound session. It parses bytes into frames, submits stanzas to the router, and
+//! signals stream-level elements to the session's task.
 
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -15,17 +15,18 @@ use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm
 
 use crate::admission::Permit;
 
-/// So many `<r/>` are answered one by one, while the task has not come to it; more are answered together.
+/// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
+/// answer.
 const ANSWERS_DUE_MAX: usize = 1000;
 
 pub struct ReaderSettings {
-    /// Bytes per second and what may come at once; `None`: as fast as it comes.
+    /// Bytes per second and burst size in bytes, or `None` for no rate limit.
     pub rate: Option<(u64, u64)>,
     pub pending_stanzas: usize,
     pub pending_bytes: usize,
-    /// For how long a session may be resumed; `None`: never.
+    /// How long a session can be resumed, or `None` if resumption is disabled.
     pub resume_seconds: Option<u32>,
-    /// Whether clients may say that they are not looked at (XEP-0352).
+    /// Whether Client State Indication (XEP-0352) is enabled.
     pub csi: bool,
 }
 
@@ -42,17 +43,17 @@ pub struct Reader {
     /// `h` at the last read.
     pub handled: u32,
     pub bucket: Bucket,
-    /// The connection's place among those that are allowed; given back with the reader.
+    /// The connection's admission slot, which is released with the reader.
     pub _permit: Option<Permit>,
 }
 
-/// Why a reader stops.
+/// The reason why a reader stops.
 enum Stop {
-    /// The connection is gone.
+    /// The connection was lost.
     Lost,
-    /// The session's end is said.
+    /// The session has been marked as ended.
     Ended,
-    /// Another connection takes the session over, or the session ended.
+    /// The reader was stopped, because another connection takes over or the session has ended.
     Told,
 }
 
@@ -62,16 +63,17 @@ impl Reader {
             self.session.inbound.resume();
         }
         let stopped = self.read().await;
-        // All stanzas of its queue are handled before anybody counts them (delivery: resume-whole).
+        // Finish all pending stanzas before `h` is read for a resumption (delivery: resume-whole).
         self.session.inbound.until_empty().await;
         if let Stop::Lost = stopped {
             self.say_lost();
         }
         self.session.control.end_reader(self.generation);
-        // Whoever stopped it closes the connection, with a last word that the client is to read. If nobody does,
-        // because a hand-over failed, it is lost all the same: nobody reads it any more.
+        // The task that stopped the reader sends the final stream error and closes the socket. If a
+        // hand-over fails and no task does, the connection is still lost, because nothing reads
+        // from it.
         if !matches!(stopped, Stop::Lost) {
-            // Boxed, since only an end needs it.
+            // Boxed, because it is needed only at the end.
             Box::pin(self.socket.linger()).await;
             self.say_lost();
         }
@@ -79,11 +81,11 @@ impl Reader {
 
     async fn read(&mut self) -> Stop {
         loop {
-            // Boxed: a stanza on its way needs ten times what a connection needs that waits for one.
+            // Boxed: processing a stanza needs ten times the memory of an idle connection.
             if let Some(stop) = Box::pin(self.handle_what_came()).await {
                 return stop;
             }
-            // Only here is it told to stop: a stanza that was begun is handled.
+            // The reader can be stopped only here, so a stanza is never abandoned midway.
             tokio::select! {
                 ready = self.socket.readable() => if ready.is_err() { return Stop::Lost },
                 _ = self.stop.notified() => return Stop::Told,
@@ -91,13 +93,13 @@ impl Reader {
         }
     }
 
-    /// Reads and handles until nothing more is there.
+    /// Reads and processes input until the socket would block.
     async fn handle_what_came(&mut self) -> Option<Stop> {
         if self.session.inbound.is_empty() {
             self.router.checkpoint(&self.session);
         }
         loop {
-            // What is in the scanner already (behind the bind, say) comes first.
+            // First process buffered frames, such as those pipelined after the bind request.
             if let Some(stop) = self.handle_frames().await {
                 return Some(stop);
             }
@@ -119,7 +121,8 @@ impl Reader {
                 self.router.metrics.slowed_down();
                 tokio::time::sleep_until(until).await;
             }
-            // After a stall the checkpoint stays until the socket is drained: its client may have given up meanwhile.
+            // After a stall, keep the checkpoint until the socket is drained: the client may have
+            // given up in the meantime.
             let handled = self.session.inbound.handled();
             if std::mem::replace(&mut self.handled, handled) != handled
                 && !self.router.has_stalled(&self.session)
@@ -151,7 +154,8 @@ impl Reader {
             let handled = match frame {
                 Frame::Stanza(stanza) => self.stanza(stanza).await,
                 Frame::Malformed(malformed) => self.malformed(malformed).await,
-                // RFC 6120 section 4.9.1.1: who is told of an error closes the stream and says no more.
+                // RFC 6120 section 4.9.1.1: the recipient of a stream error closes the stream
+                // without sending its own.
                 Frame::Element(element) if element.is("error", ns::STREAM) => {
                     return Some(self.close().await);
                 }
@@ -165,7 +169,7 @@ impl Reader {
         }
     }
 
-    /// The client closes the stream; what it sent before is handled first.
+    /// Handles the client's closing tag, after all stanzas before it.
     async fn close(&self) -> Stop {
         self.session.inbound.until_empty().await;
         self.session.end(End::Closed);
@@ -174,8 +178,8 @@ impl Reader {
 
     async fn stanza(&mut self, mut stanza: Stanza) -> Result<(), StreamError> {
         self.router.metrics.stanza_in(stanza.kind);
-        // RFC 6120 section 8.1.2.1: a client speaks for nobody else. Converse.js resumes its session after a reload, and
-        // has made up a new resource by then.
+        // RFC 6120 section 8.1.2.1: a client may use only its own JID. Converse.js resumes its
+        // session after a page reload, but has generated a new resource by then.
         let own = |from: &xmpp_core::Jid| {
             *from == self.session.jid
                 || (from.bare_str() == self.session.jid.bare_str()
@@ -189,8 +193,9 @@ impl Reader {
             stanza.lang = self.lang.clone();
         }
         let inbound = &self.session.inbound;
-        // Only messages may overtake a commit, in the commit's own queue; what asks a store or
-        // answers waits until everything before it is decided (delivery: sender-order).
+        // Only messages are pipelined, because the commit queue keeps their order. Other stanzas
+        // may read the store or cause a reply, so they wait for all earlier ones
+        // (delivery: sender-order).
         if stanza.kind != xmpp_core::Kind::Message {
             inbound.until_empty().await;
             if inbound.is_abandoned() {
@@ -209,7 +214,7 @@ impl Reader {
                     .await;
             }
             Handled::Now => {
-                // `h` counts in order: what came before is counted first.
+                // `h` counts in order, so earlier stanzas must be counted first.
                 inbound.until_empty().await;
                 inbound.handled_now();
             }
@@ -217,8 +222,9 @@ impl Reader {
         Ok(())
     }
 
-    /// A room sees only the prepared nick, but owes status 210 if that differs from the requested one (XEP-0045 section
-    /// 7.2.2). The room removes this element, as it does any `muc#user` element from a client.
+    /// Marks presence whose nick was normalized. A room sees only the prepared nick, but must send
+    /// status 210 if that differs from the requested one (XEP-0045 section 7.2.2). The room removes
+    /// this element, as it does any `muc#user` element from a client.
     fn mark_normalized_nick(&self, presence: &mut Stanza) {
         if presence
             .to
@@ -233,7 +239,7 @@ impl Reader {
         }
     }
 
-    /// Is it read no further until something is committed?
+    /// Updates the metrics if pending commits have reached the limit that pauses reading.
     fn count_pending(&self) {
         let (stanzas, bytes) = self.session.inbound.pending();
         if stanzas >= self.settings.pending_stanzas {
@@ -243,7 +249,7 @@ impl Reader {
         }
     }
 
-    /// A stanza that cannot be routed as it is: its sender is told.
+    /// Replies with an error to a stanza that cannot be routed.
     async fn malformed(&mut self, mut malformed: Malformed) -> Result<(), StreamError> {
         self.router.metrics.stanza_in(malformed.stanza.kind);
         if malformed.fault == Fault::From {
@@ -264,7 +270,8 @@ impl Reader {
     async fn element(&mut self, element: Element) -> Result<(), StreamError> {
         match (element.ns(), element.name()) {
             (ns::SM, "r") if self.session.inbound.is_managed() => {
-                // Said when everything before it is decided; the counter is read when it is written.
+                // Answer after all earlier stanzas are handled. The counter is read when `<a/>` is
+                // written.
                 self.session.inbound.until_empty().await;
                 self.session.control.signal(&self.session, |said| {
                     said.answers_due = (said.answers_due + 1).min(ANSWERS_DUE_MAX);
@@ -313,7 +320,7 @@ impl Reader {
     }
 
     fn say_lost(&self) {
-        // A later connection of the session may have been lost before.
+        // A newer connection of the session may already have been reported as lost.
         self.session.control.signal(&self.session, |said| {
             said.lost = said.lost.max(Some(self.generation))
         });
@@ -325,9 +332,9 @@ impl Reader {
             .signal(&self.session, |said| said.bytes = Some(bytes));
     }
 
-    /// The stream is told what the client did wrong, and ends.
+    /// Ends the session with a stream error.
     fn fail(&self, error: &StreamError) -> Stop {
-        tracing::debug!(jid = %self.session.jid, ?error, "the client broke the stream");
+        tracing::debug!(jid = %self.session.jid, ?error, "closing client stream with an error");
         self.router.metrics.stream_error(error);
         self.say_bytes(error.to_xml());
         self.session.end(End::Failed);

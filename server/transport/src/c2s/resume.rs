@@ -1,5 +1,5 @@
-//! Resumption (XEP-0198 section 5): which session an id means, and how a new connection takes it over
-//! (delivery: resume-whole, resume-after-death).
+//! Stream resumption (XEP-0198 section 5): finds the session for an id, and attaches a new
+//! connection to it (delivery: resume-whole, resume-after-death).
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -19,18 +19,18 @@ use xmpp_core::{BareJid, Condition, StreamCondition, StreamError};
 use super::settings::Settings;
 use super::{C2s, transfer_in};
 
-/// A hand-over takes no longer, or it fails and the client binds.
+/// Timeout for a hand-over. After it, resumption fails and the client binds a new session.
 pub const HAND_OVER: Duration = Duration::from_secs(5);
-/// So many sessions that timed out are remembered with their `h`.
+/// Number of timed-out sessions whose `h` is remembered.
 const TIMED_OUT: usize = 10_000;
 
-/// Each connection of a session has its own number.
+/// Returns a new number that distinguishes a connection from earlier ones of its session.
 pub fn next_generation() -> u64 {
     static GENERATION: AtomicU64 = AtomicU64::new(1);
     GENERATION.fetch_add(1, Ordering::Relaxed)
 }
 
-/// What sessions had handled that nobody resumed in time.
+/// The `h` of sessions that were not resumed in time.
 pub struct TimedOut(Mutex<LruCache<u64, (SmId, u32)>>);
 
 impl Default for TimedOut {
@@ -59,7 +59,7 @@ impl TimedOut {
     }
 }
 
-/// The session's stanzas are counted from now on. It can be resumed for `most` seconds at most.
+/// Enables stream management. The session can be resumed for at most `most` seconds.
 pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Option<u32>) -> Enable {
     session.inbound.start_counting();
     let seconds = most
@@ -77,7 +77,8 @@ pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Opti
         };
         session.sm_id.get_or_init(|| Box::new(new())).encode()
     });
-    // The session keeps the short time, which is extended when it ends: push may be enabled or disabled until then.
+    // The session keeps the short timeout, which is extended when it expires: push may be enabled
+    // or disabled until then.
     let extended =
         extended_seconds(router, session).map(|long| wanted.max.map_or(long, |max| max.min(long)));
     let max = seconds.map(|seconds| seconds.max(extended.unwrap_or(0)));
@@ -96,7 +97,7 @@ pub fn enable(router: &Router, session: &Session, wanted: sm::Enable, most: Opti
     }
 }
 
-/// The longest hibernation that a module wants for the session.
+/// Returns the longest hibernation that a module requests for the session.
 pub(super) fn extended_seconds(router: &Router, session: &Session) -> Option<u32> {
     router
         .modules()
@@ -106,8 +107,11 @@ pub(super) fn extended_seconds(router: &Router, session: &Session) -> Option<u32
         .max()
 }
 
-/// The session that `previd` means, with its reader stopped and everything it had sent decided; that of another
-/// node is here by then. `Err`: there is none for this account; with `h` when it timed out here.
+/// Returns the session for `previd`, after stopping its reader and handling all its pending
+/// stanzas. A session on another node is transferred here first.
+///
+/// Fails if the account has no such session. The error contains `h` if the session timed out on
+/// this node.
 pub async fn find(
     c2s: &Arc<C2s>,
     settings: &Arc<Settings>,
@@ -132,7 +136,8 @@ pub async fn find(
     }
 }
 
-/// Gives the session its new connection; its task writes `<resumed/>` and all that follows.
+/// Attaches a new connection to the session. Its task writes `<resumed/>` and the stanzas that
+/// follow.
 pub fn attach(
     session: &Arc<Session>,
     socket: Arc<Socket>,
@@ -150,26 +155,27 @@ pub fn attach(
     session
         .control
         .signal(session, |said| overtaken = said.attach.replace(attach));
-    // The task has not seen it, and need not.
+    // Close an earlier resumption attempt that the task has not processed yet.
     if let Some(overtaken) = overtaken {
         close_with_conflict(&overtaken.socket);
     }
 }
 
-/// A connection whose session was transferred to another node in the moment in which it was to have it: it is told so
-/// (XEP-0198 section 5), and begins anew.
+/// Rejects a resumption whose session has just been transferred to another node (XEP-0198
+/// section 5). The client must reconnect.
 pub fn refuse(socket: &Socket) {
     let _ = socket.try_write(&sm::failed(Condition::ItemNotFound, None));
     close_with_conflict(socket);
 }
 
-/// A connection whose session has another one.
+/// Closes a connection that another one has replaced.
 pub fn close_with_conflict(socket: &Socket) {
     tell_end(socket, StreamCondition::Conflict);
     socket.close();
 }
 
-/// Why a connection ends whose session may go on, as far as that can be said without waiting.
+/// Writes a stream error and the closing tag without blocking. The session may outlive the
+/// connection.
 pub fn tell_end(socket: &Socket, condition: StreamCondition) {
     let mut last_words = StreamError::new(condition).to_xml();
     last_words.extend_from_slice(b"</stream:stream>");

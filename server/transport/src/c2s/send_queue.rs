@@ -1,8 +1,9 @@
-//! Stanzas that have left the mailbox and are not written yet: for a client that says it is not looked at (XEP-0352),
-//! for a session that hibernates, or because too much is unacknowledged.
+//! Stanzas that have left the mailbox but are not written yet, because the client is inactive
+//! (XEP-0352), the session is hibernating, or too many stanzas are unacknowledged.
 //!
-//! Presence is merged here, the newest of each sender, because none of it has a number yet (delivery:
-//! numbered-when-written): a busy roster does not fill the queue of a phone that is away.
+//! Only the newest presence of each sender is kept, which is possible because queued stanzas have
+//! no sequence number yet (delivery: numbered-when-written). A busy roster therefore cannot fill
+//! the queue of a disconnected phone.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,12 +14,12 @@ use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
 
 #[derive(Default)]
 pub struct SendQueue {
-    /// In the order of arrival; a merged presence leaves an empty place.
+    /// Stanzas in order of arrival. A superseded presence leaves an empty slot.
     queue: VecDeque<Option<Arc<Delivery>>>,
     bytes: usize,
-    /// How many places have gone from the front since `presences` counts them.
+    /// Number of slots popped from the front: the offset of the positions in `presences`.
     gone: usize,
-    /// Where each sender's newest presence stands.
+    /// The position of each sender's newest presence.
     presences: Option<Box<HashMap<Jid, usize>>>,
 }
 
@@ -35,7 +36,7 @@ impl SendQueue {
         self.bytes
     }
 
-    /// Adds one; gives back what it replaces.
+    /// Appends a stanza, and returns the presence that it supersedes, if any.
     pub fn push(&mut self, delivery: Arc<Delivery>) -> Option<Arc<Delivery>> {
         let place = self.gone + self.queue.len();
         let replaced = match mergeable(&delivery.stanza) {
@@ -53,8 +54,8 @@ impl SendQueue {
         old
     }
 
-    /// Frees the places of merged presence, which would fill the queue during a hibernation of days. Does nothing if
-    /// they are too few to pay for the copy.
+    /// Frees the slots of superseded presence, which would fill the queue during a hibernation of
+    /// days. Does nothing if there are too few to justify the copy.
     pub fn compact(&mut self) {
         if self.iter().count() < self.len() - self.len() / 8 {
             for delivery in std::mem::take(self).queue.into_iter().flatten() {
@@ -63,7 +64,7 @@ impl SendQueue {
         }
     }
 
-    /// The queued stanzas, in order.
+    /// Returns the queued stanzas, in order.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<Delivery>> {
         self.queue.iter().flatten()
     }
@@ -81,11 +82,11 @@ impl SendQueue {
     }
 }
 
-/// Available and unavailable presence of somebody replaces the last one.
+/// Returns the sender of an available or unavailable presence that supersedes its previous one.
 fn mergeable(stanza: &Stanza) -> Option<&Jid> {
     let plain =
         stanza.kind == Kind::Presence && matches!(stanza.type_, Type::None | Type::Unavailable);
-    // A room's presence (status codes, other people's nicknames) is sent in full.
+    // MUC presence carries status codes and nicknames, so none of it is dropped.
     let of_a_room = stanza.payload.has_ns(ns::MUC_USER);
     if plain && !of_a_room {
         stanza.from.as_ref()
@@ -94,17 +95,19 @@ fn mergeable(stanza: &Stanza) -> Option<&Jid> {
     }
 }
 
-/// May it wait while nobody looks (XEP-0352 section 5)? Presence, events and chat states may, and copies of chat
-/// states: a conversation on another client would wake this one all the time.
+/// Returns whether a stanza can be deferred while the client is inactive (XEP-0352 section 5).
+/// Presence, PubSub events and chat states can. So can carbons of chat states, or a conversation on
+/// another client would keep waking this one.
 pub fn is_unimportant(stanza: &Stanza) -> bool {
     match stanza.kind {
         Kind::Presence => matches!(stanza.type_, Type::None | Type::Unavailable),
-        // A displayed mark takes a notification off the screen.
+        // A displayed mark is important, because it dismisses a notification.
         Kind::Message
             if stanza.payload.has("event", ns::PUBSUB_EVENT)
                 && !stanza.payload.has("body", ns::CLIENT) =>
         {
-            // Its bytes are searched, not parsed: one event goes to many. A wrong match only sends it sooner.
+            // Search the bytes instead of parsing them, since one event has many recipients. A
+            // false match only sends it sooner.
             !str::from_utf8(stanza.payload.bytes())
                 .is_ok_and(|payload| payload.contains(ns::DISPLAYED))
         }
@@ -123,7 +126,7 @@ fn says_little(name: &str, ns: &str) -> bool {
     ) || name == "thread"
 }
 
-/// `<sent/>` or `<received/>` with a message in it (XEP-0280).
+/// Returns whether a `<sent/>` or `<received/>` carbon (XEP-0280) contains an unimportant message.
 fn copies_little(copy: &Element) -> bool {
     let message = copy
         .find("forwarded", ns::FORWARD)

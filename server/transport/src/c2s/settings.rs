@@ -1,4 +1,4 @@
-//! What the configuration means to streams and sessions, worked out once and again at a reload.
+//! Settings for streams and sessions, derived from the configuration at startup and on reload.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,7 +38,7 @@ impl Settings {
         }
     }
 
-    /// When a connection that begins now must have become a session.
+    /// Returns the deadline by which a new connection must have established a session.
     pub fn unauthenticated_until(&self) -> Instant {
         Instant::now() + Duration::from_secs(self.config.limits.unauthenticated_seconds.into())
     }
@@ -66,7 +66,7 @@ fn limits(config: &Config) -> Limits {
 fn task_settings(config: &Config) -> TaskSettings {
     let seconds = |n: u32| Duration::from_secs(n.into());
     TaskSettings {
-        // Half a century is as good as never.
+        // Fifty years stands in for "never".
         ping_after: config
             .c2s
             .ping_after_seconds
@@ -104,14 +104,14 @@ fn stream_settings(
         .hosts
         .iter()
         .map(|host| stream_host(config, router, host.as_str()));
-    // A configuration without a host is refused when it is read.
+    // Validation rejects a configuration without a host.
     let default = hosts
         .next()
         .unwrap_or_else(|| stream_host(config, router, "localhost"));
     stream::Settings {
         hosts: Hosts::new(default, hosts),
         start_tls,
-        // A client that could have had TLS shows no password without it.
+        // Never allow a plaintext password on a listener that offers TLS.
         plain_without_tls: config.auth.plain_without_tls && start_tls == StartTls::Off,
         login_attempts: config.auth.attempts_per_stream,
         fakes: Fakes {

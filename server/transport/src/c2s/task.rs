@@ -1,6 +1,8 @@
-//! The session's task: mailbox -> send queue (XEP-0352) -> numbers (XEP-0198) -> out buffer -> socket.
+//! The session's task: mailbox -> send queue (XEP-0352) -> sequence numbers (XEP-0198) -> output
+//! buffer -> socket.
 //!
-//! It outlives connections: between two of them the session hibernates, and what comes for it is queued.
+//! The task outlives connections. Between two of them the session hibernates, and its stanzas are
+//! queued.
 
 use std::io::{self, ErrorKind};
 use std::pin::pin;
@@ -23,25 +25,26 @@ use super::resume::refuse;
 use super::send_queue::{SendQueue, is_unimportant};
 use super::transfer_out::TransferOut;
 
-/// One write carries at most about this much.
+/// Approximate size limit of one write.
 const WRITE_BYTES: usize = 64 * 1024;
-/// What is kept for the next answer to `<r/>`. A resumption leaves much more.
+/// Capacity of `due` that is retained for the next `<a/>`. A resumption grows the buffer far beyond
+/// it.
 const KEPT_DUE_BYTES: usize = 64;
 
-/// A question to an idle client.
+/// An outstanding ping or `<r/>` to an idle client.
 pub(super) struct Asked {
     pub at: Instant,
-    /// When the client had been heard last: any other time is an answer. (It may answer within the
-    /// millisecond that times are told in, so that no later time need be.)
+    /// The time of the client's last input before the ping. Any different time counts as a reply:
+    /// the clock has millisecond resolution, so a reply need not be later than the ping.
     pub last_heard: Millis,
 }
 
-/// How the task treats its session; from the configuration, at bind.
+/// The task's settings, taken from the configuration at bind time.
 #[derive(Debug, Clone)]
 pub struct TaskSettings {
     pub ping_after: Duration,
     pub ping_timeout: Duration,
-    /// A peer that takes nothing for so long is gone.
+    /// The connection counts as lost if the peer accepts no data for this long.
     pub write_timeout: Duration,
     pub unacknowledged_stanzas: usize,
     pub unacknowledged_bytes: usize,
@@ -56,19 +59,19 @@ pub struct Task {
     pub(super) settings: Arc<TaskSettings>,
     pub(super) connection: Option<Connection>,
     pub(super) send_queue: SendQueue,
-    /// Everything held is to be written, and then the mailbox.
+    /// Whether the send queue is being flushed. It is written before the mailbox.
     pub(super) flushing: bool,
-    /// Bytes of the stream itself, written before anything else.
+    /// Pending stream-level output, which is written before any stanza.
     pub(super) due: Vec<u8>,
-    /// With stream management: what was written and not acknowledged.
+    /// Written but unacknowledged stanzas, if stream management is enabled.
     pub(super) unacknowledged: Option<Box<Unacknowledged>>,
-    /// Sleeping: when it ends for good.
+    /// The time at which a hibernating session expires.
     pub(super) hibernates_until: Option<Instant>,
-    /// From when until when it slept last.
+    /// The start and end of the last hibernation.
     pub(super) hibernated: Option<(Millis, Millis)>,
-    /// A ping or an `<r/>` for an idle client is out.
+    /// The outstanding ping or `<r/>` to an idle client.
     pub(super) asked: Option<Asked>,
-    /// It is transferred to another node.
+    /// Set while the session is being transferred to another node.
     pub(super) transfer_out: Option<Box<TransferOut>>,
 }
 
@@ -82,21 +85,21 @@ pub(super) struct Unacknowledged {
     pub(super) resume: Option<Duration>,
 }
 
-/// What became of what there was to write.
+/// The outcome of an attempt to write pending output.
 enum Written {
-    /// There was nothing, or nobody to write to.
+    /// There was no output, or no connection.
     Nothing,
     Done,
-    /// The peer takes no more for now.
+    /// The socket would block.
     Stalled(Batch),
 }
 
-/// What is written in one go.
+/// The output of one write.
 struct Batch {
     out: buffers::WriteBuffer,
-    /// So many of its bytes are written.
+    /// Number of bytes already written.
     sent: usize,
-    /// Messages in it that are taken as soon as all of it is written.
+    /// Messages that count as acknowledged once the whole batch is written.
     messages: Vec<Arc<Delivery>>,
 }
 
@@ -113,7 +116,7 @@ impl Task {
         }
     }
 
-    /// Of a session that nobody is connected to yet.
+    /// Creates the task of a session that has no connection yet.
     pub(super) fn asleep(
         c2s: Arc<C2s>,
         session: Arc<Session>,
@@ -137,14 +140,16 @@ impl Task {
         }
     }
 
-    /// Every idle session carries this future: what it needs only now and then is boxed.
+    /// Runs the session until it ends. Every idle session holds this future, so rarely needed state
+    /// is boxed.
     pub async fn run(mut self: Box<Self>) {
         self.router
             .metrics
             .sessions
             .of(SessionState::Connected)
             .add(1);
-        // Of one session all its life: a deadline mostly moves on, which costs nothing before it is due.
+        // One timer for the whole session. Deadlines usually move later, which needs no reset until
+        // it fires.
         let mut timer = pin!(tokio::time::sleep_until(self.deadline()));
         let end = loop {
             self.apply_signals();
@@ -161,7 +166,7 @@ impl Task {
             match self.write_due() {
                 Written::Nothing => {}
                 Written::Done => {
-                    // A busy mailbox leaves the thread to others now and then.
+                    // Yield periodically, so that a busy mailbox does not starve other tasks.
                     tokio::task::coop::consume_budget().await;
                     continue;
                 }
@@ -187,7 +192,7 @@ impl Task {
         Box::pin(self.finish(end)).await;
     }
 
-    /// Takes in what the reader has said.
+    /// Applies the signals from the reader and other tasks.
     pub(super) fn apply_signals(&mut self) {
         let Some(said) = self.session.control.take() else {
             return;
@@ -218,7 +223,7 @@ impl Task {
         {
             self.lose_connection();
         }
-        // Of two who want it at once, the one that is here has it.
+        // If a local resumption races with a transfer to another node, the local one wins.
         let leave = leave.filter(|_| attach.is_none());
         if let Some(attach) = attach {
             self.attach(attach);
@@ -247,7 +252,7 @@ impl Task {
         self.due.extend_from_slice(&bytes.unwrap_or_default());
         if disconnect {
             tracing::warn!(jid = %self.session.jid, "dropping a connection: its last commit has stalled or is in doubt");
-            // Without a stream error, after which some clients would neither resume nor send again.
+            // Send no stream error: after one, some clients would neither resume nor resend.
             self.lose_connection();
         }
         if detach {
@@ -258,7 +263,7 @@ impl Task {
         }
     }
 
-    /// Writes what there is to write, as far as that goes without waiting.
+    /// Writes as much pending output as possible without blocking.
     fn write_due(&mut self) -> Written {
         let Some(connection) = &self.connection else {
             if self.transfer_out.is_none() {
@@ -294,14 +299,15 @@ impl Task {
         Written::Done
     }
 
-    /// Writes what the peer did not take at once.
+    /// Finishes a write that would have blocked.
     async fn write_rest(&mut self, mut batch: Batch) {
         let Some(connection) = &self.connection else {
             return;
         };
         let (socket, generation) = (connection.socket.clone(), connection.generation);
         let written = self.wait_and_write(&socket, generation, &mut batch).await;
-        // A BOSH write is complete even while it is unconfirmed, so the client can still be told why its stream ends.
+        // A BOSH write is complete even while it is unconfirmed, so a stream error can still follow
+        // it.
         if !written && matches!(*socket, Socket::Bosh(_)) {
             match self.session.ended() {
                 Some(end) => self.write_stream_error(&socket, end),
@@ -324,7 +330,7 @@ impl Task {
                 .iter()
                 .for_each(|delivery| self.acknowledged_by_client(delivery));
         }
-        // What was not surely written was not taken: it waits for the next session.
+        // Messages that may not have been written stay unacknowledged, for the next session.
         batch
             .messages
             .into_iter()
@@ -354,11 +360,12 @@ impl Task {
             .set("xmpp.session", &self.session.jid);
         self.router.metrics.stanza_out(delivery.stanza.kind);
         match &mut self.unacknowledged {
-            // A number is given when a stanza is written (delivery: numbered-when-written).
+            // A stanza gets its sequence number when it is written
+            // (delivery: numbered-when-written).
             Some(unacknowledged) => {
                 let bytes = delivery.bytes as usize;
                 unacknowledged.queue.push(delivery, bytes);
-                // From here on nothing more is written until the client acknowledges some.
+                // Writing now pauses until the client acknowledges some stanzas.
                 if unacknowledged.queue.is_full() {
                     let stanzas =
                         unacknowledged.queue.len() >= self.settings.unacknowledged_stanzas;
@@ -375,7 +382,7 @@ impl Task {
         }
     }
 
-    /// The next one to be written now, if any: what is held first, then the mailbox.
+    /// Returns the next stanza to write, if any: from the send queue first, then from the mailbox.
     pub(super) fn next_delivery(&mut self) -> Option<Arc<Delivery>> {
         loop {
             if self.flushing {
@@ -388,7 +395,7 @@ impl Task {
             if !self.session.control.is_inactive() && self.send_queue.is_empty() {
                 return Some(delivery);
             }
-            // XEP-0352 section 5: something important takes all that was held along, before it.
+            // XEP-0352 section 5: an important stanza flushes all deferred stanzas ahead of it.
             let important = !is_unimportant(&delivery.stanza);
             self.enqueue(delivery);
             let full = self.send_queue.len() >= self.settings.held_stanzas
@@ -397,7 +404,8 @@ impl Task {
         }
     }
 
-    /// While nobody is connected, what comes is held, presence merged.
+    /// Moves stanzas from the mailbox to the send queue while there is no connection, merging
+    /// presence.
     fn enqueue_mail(&mut self) {
         while self.send_queue.len() < self.settings.unacknowledged_stanzas {
             let Some(delivery) = self.session.take() else {
@@ -414,7 +422,7 @@ impl Task {
             if self.send_queue.len() == self.settings.unacknowledged_stanzas {
                 self.send_queue.compact();
             }
-            // From here on the mailbox fills, and the session ends at its limit.
+            // Further stanzas stay in the mailbox, and the session ends when that is full.
             let is_full = self.send_queue.len() == self.settings.unacknowledged_stanzas;
             if is_full {
                 self.router.metrics.refused(Bound::UnacknowledgedStanzas);
@@ -431,12 +439,13 @@ impl Task {
         }
     }
 
-    /// Back into the queue of what nobody took, behind a write that failed.
+    /// Returns a stanza to the send queue after a failed write.
     fn put_back(&mut self, delivery: Arc<Delivery>) {
         self.send_queue.push(delivery);
     }
 
-    /// Too much is unacknowledged: the mailbox fills, and at its bound the session ends.
+    /// Returns whether too many stanzas are unacknowledged. The mailbox then fills, and the session
+    /// ends when it is full.
     pub(super) fn is_blocked(&self) -> bool {
         self.unacknowledged
             .as_ref()
@@ -451,7 +460,7 @@ impl Task {
         }
     }
 
-    /// True when all of it was written.
+    /// Writes the rest of a batch, waiting for the socket. Returns true if all of it was written.
     async fn wait_and_write(&self, socket: &Socket, generation: u64, batch: &mut Batch) -> bool {
         let mut stalled = Instant::now() + self.settings.write_timeout;
         loop {
@@ -494,7 +503,7 @@ impl Task {
 }
 
 impl Batch {
-    /// Writes on from where it stands. `WouldBlock`: not all is written.
+    /// Continues writing the batch. `WouldBlock` means that it is not complete yet.
     fn send(&mut self, socket: &Socket) -> io::Result<()> {
         let mut left = self.out.0.get(self.sent..).unwrap_or_default();
         let done = socket.try_write_all(&mut left);

@@ -1,5 +1,5 @@
-//! Resumption of a session that was on another node (delivery: resume-whole): it hibernates here, and its client's
-//! connection is attached to it as to any other.
+//! Resumes a session from another node (delivery: resume-whole). The session is re-created here in
+//! hibernation, and the client's connection is then attached as in a local resumption.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,7 +19,8 @@ use super::resume::HAND_OVER;
 use super::settings::Settings;
 use super::task::{Task, Unacknowledged};
 
-/// `None`: no node that lives has it, or not all of it came in time.
+/// Transfers a session to this node. Returns `None` if no live node has it, or if the transfer did
+/// not complete in time.
 pub async fn take_over(
     c2s: &Arc<C2s>,
     settings: &Arc<Settings>,
@@ -33,7 +34,8 @@ pub async fn take_over(
         account.clone(),
         resume.clone(),
     );
-    // In a task of its own: the client's connection may end at any time, and what has come is to be somebody's.
+    // Use a separate task: the connection may close at any time, and the transferred stanzas must
+    // not be lost.
     let taken_over = async move {
         TransferIn::fetch(c2s, settings, &account, id, resume, peer)
             .await?
@@ -43,7 +45,8 @@ pub async fn take_over(
     tokio::spawn(Box::pin(taken_over)).await.ok().flatten()
 }
 
-/// A session that has been handed over, and is the table's to give.
+/// A session whose snapshot has arrived, but which the session table has not assigned to this node
+/// yet.
 struct TransferIn {
     c2s: Arc<C2s>,
     settings: Arc<Settings>,
@@ -89,12 +92,14 @@ impl TransferIn {
         let mailbox = deliveries.split_off(snapshot.queued());
         let held_back = deliveries.split_off(snapshot.unacknowledged as usize);
         session.restore(&snapshot, mailbox, &held_back);
-        // Before it looks at what waits: the store may not know of it here (delivery: never-twice).
+        // Apply these before the offline queue is read: the store may not have them yet
+        // (delivery: never-twice).
         snapshot
             .acknowledged_ids
             .iter()
             .for_each(|id| router.store.acknowledged(snapshot.account, *id));
-        // Whoever finds it in the table finds it here too, and what is shown to it is compared with its block list.
+        // Register locally before the session table is updated, and load the account, whose block
+        // list filters presence.
         router.sessions.insert(session.clone());
         router.refresh_session(&session).await;
         router.record_presence_seen_by(&session, &carried);
@@ -108,7 +113,7 @@ impl TransferIn {
         })
     }
 
-    /// Asks the table whose the session is.
+    /// Claims the session in the session table.
     async fn settle(self) -> Option<Arc<Session>> {
         let (router, session) = (self.c2s.router.clone(), self.session.clone());
         match router
@@ -118,7 +123,8 @@ impl TransferIn {
         {
             Ok(()) => {}
             Err(ClusterError::NoQuorum) => {
-                // It may come to be here all the same. Then it is too late for the client, and it ends here.
+                // The claim may still commit. That is too late for the client, so the session then
+                // ends here.
                 tokio::spawn(async move {
                     if router.close_and_check_arrived(&session).await {
                         session.end(End::Lost);
@@ -144,15 +150,15 @@ impl TransferIn {
         Some(session)
     }
 
-    /// It is its former node's still, or nobody's.
+    /// Discards the snapshot. The session is still on its previous node, or has ended.
     fn give_up(self) {
-        tracing::debug!(jid = %self.session.jid, "a session was packed for nothing");
+        tracing::debug!(jid = %self.session.jid, "session transfer abandoned");
         self.c2s.router.sessions.remove(self.session.id);
         self.session.end(End::Lost);
         self.session.control.finished();
     }
 
-    /// It is here, and hibernates.
+    /// Starts the transferred session on this node, in hibernation.
     fn go_on(self) {
         let TransferIn {
             c2s,
@@ -200,11 +206,12 @@ impl TransferIn {
     }
 }
 
-/// Was the account removed or banned while its session was on its way?
+/// Returns false if the account was deleted or banned during the transfer.
 async fn is_welcome(router: &Router, account: &BareJid, number: AccountNumber) -> bool {
     match router.accounts.find(account).get().await {
         Ok(now) => now.is_some_and(|now| now.number == number && !now.banned),
-        // Nobody can tell now. Who removes or bans it ends the sessions that are in the table, as this one is.
+        // The state is unknown. A deletion or ban closes all sessions in the session table,
+        // including this one.
         Err(_) => true,
     }
 }

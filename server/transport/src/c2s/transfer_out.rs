@@ -1,5 +1,5 @@
-//! A session that another node takes over (delivery: resume-whole): a snapshot of it is sent, and what comes for it
-//! afterwards is forwarded. Its reader has stopped by then.
+//! Transfers a session to another node (delivery: resume-whole): sends a snapshot, and forwards
+//! stanzas that arrive afterwards. The session's reader has already stopped.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,18 +15,19 @@ use xmpp_core::{StreamCondition, StreamError};
 use super::resume::{HAND_OVER, close_with_conflict};
 use super::task::Task;
 
-/// Nodes that have not heard that a session has moved are served so much longer.
+/// How much longer stanzas are forwarded for nodes that have not learned of the transfer.
 const LATE: Duration = Duration::from_secs(5);
 
 pub(super) struct TransferOut {
     pub to: SessionId,
-    /// Until then the table says that it has moved, or it ends here (delivery: session-end).
+    /// Unless the session table records the transfer by this time, the session ends here
+    /// (delivery: session-end).
     pub until: Instant,
     pub has_moved: bool,
 }
 
 impl Task {
-    /// Packs the session, if it can be resumed. Nothing leaves its queues by this.
+    /// Sends a snapshot of the session, if it is resumable. Its stanzas stay queued here.
     pub(super) fn transfer_out(&mut self, leave: TransferRequest) {
         let TransferRequest {
             to,
@@ -41,7 +42,8 @@ impl Task {
         else {
             return;
         };
-        // An `h` that is too high goes along, for the node that has the client's stream to say so on it.
+        // An `h` that is too high is left to the new node, which has the client's stream to report
+        // it on.
         let taken = self
             .unacknowledged
             .as_mut()
@@ -51,7 +53,7 @@ impl Task {
             .flatten()
             .for_each(|delivery| self.acknowledged_by_client(delivery));
         if let Some(old) = self.connection.take() {
-            // XEP-0198 section 5: the old connection was only half dead.
+            // XEP-0198 section 5: the old connection was still half-open.
             self.router
                 .metrics
                 .stream_error(&StreamError::new(StreamCondition::Conflict));
@@ -105,7 +107,7 @@ impl Task {
             flushing: contents.flushing,
             known: self.known_to_modules(),
         };
-        // The node that asked may have left: then the session ends here in its time.
+        // If the requesting node has left, the session ends here when the transfer times out.
         let _ = packed.send((snapshot, deliveries));
     }
 
@@ -118,8 +120,9 @@ impl Task {
             .collect()
     }
 
-    /// A session that was to be transferred ends, because nobody took it over in time or for another reason. Has it
-    /// moved all the same? If not, the table has it no more, and nobody can take it over now.
+    /// Settles a pending transfer when the session ends, after a timeout or for another reason.
+    /// Returns true if the session has moved anyway. Otherwise it has been removed from the session
+    /// table, and no node can take it over.
     pub(super) async fn close_unless_transferred(&mut self) -> bool {
         let Some(to) = self.transfer_out.as_ref().map(|leaving| leaving.to) else {
             return false;
@@ -133,7 +136,7 @@ impl Task {
                 .is_some_and(|leaving| leaving.has_moved)
     }
 
-    /// The session is another node's now. What still comes for it here goes there, until nobody sends any more.
+    /// Forwards stanzas to the session's new node, until no other node sends them here.
     pub(super) async fn forward(mut self: Box<Self>) {
         let Some(leaving) = self.transfer_out.take() else {
             return;
@@ -145,7 +148,7 @@ impl Task {
             .of(SessionState::Connected)
             .add(-1);
         tracing::info!(jid = %self.session.jid, node = leaving.to.node.0, "session moved to another node");
-        // The content of its queues is there.
+        // The new node has the contents of the queues.
         self.unacknowledged = None;
         std::mem::take(&mut self.send_queue)
             .iter()

@@ -1,4 +1,4 @@
-//! Clients that come through the HTTP ports.
+//! Clients that connect through the HTTP listeners.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -14,22 +14,25 @@ use super::C2s;
 use super::negotiation::Negotiator;
 use crate::admission::Permit;
 
-/// A client as its connection shows it, or a trusted proxy names it.
+/// The origin of a request, as seen on the connection or as reported by a trusted proxy.
 #[derive(Clone)]
 pub struct WebPeer {
+    /// The client's IP address and port. The port is 0 if a proxy header supplied the address.
     pub address: SocketAddr,
+    /// The client's TLS, here or at a trusted proxy. `None` for plain HTTP.
     pub tls: Option<TlsInfo>,
 }
 
-/// A peer that speaks XMPP over WebSocket or BOSH.
+/// A client that uses XMPP over WebSocket or BOSH.
 pub struct WebClient {
+    /// The client's address and TLS state.
     pub peer: WebPeer,
-    /// Set if it reached this server at localhost without TLS.
+    /// Set if the client reached this server at localhost without TLS.
     pub local_origin: Option<LocalOrigin>,
 }
 
 impl C2s {
-    /// A place among the connections of clients.
+    /// Admits a client under the c2s connection limits. Returns `None` if a limit is reached.
     pub fn admit(&self, peer: &WebPeer) -> Option<Permit> {
         self.admission
             .admit(peer.address.ip())
@@ -37,7 +40,7 @@ impl C2s {
             .ok()
     }
 
-    /// Takes a connection whose handshake is done.
+    /// Serves a connection that has completed the WebSocket handshake.
     pub fn serve_websocket(self: &Arc<Self>, below: Socket, client: WebClient, permit: Permit) {
         let seconds = self.settings.load().config.modules.websocket.ping_seconds;
         self.serve_page(
@@ -47,7 +50,7 @@ impl C2s {
         );
     }
 
-    /// RFC 7395 section 3.9: there is no STARTTLS.
+    /// Serves a WebSocket or BOSH stream. STARTTLS is not offered (RFC 7395 section 3.9).
     pub(super) fn serve_page(
         self: &Arc<Self>,
         socket: Socket,

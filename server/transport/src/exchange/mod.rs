@@ -1,7 +1,8 @@
-//! An established stream of a server or a component, in both directions and in one task.
+//! An established s2s or component stream. One task handles both directions.
 //!
-//! Its owner asks for one frame after the other and checks each. Meanwhile the exchange writes what the routes have,
-//! acknowledges (XEP-0198), and reads no faster than the router and the bucket allow.
+//! The owner pulls frames one at a time and validates them. Meanwhile the exchange writes the
+//! stanzas of the attached routes, sends acknowledgements (XEP-0198), and applies backpressure from
+//! the router and the rate limit.
 
 pub mod sender;
 
@@ -29,18 +30,20 @@ use xmpp_core::{
 use sender::{Attachment, Confirm, Sender, WRITE_BYTES, is_presence};
 
 const TICK: Duration = Duration::from_secs(1);
-/// One stanza may take so many ticks to come, of those in which the stream is read.
+/// Timeout for receiving one stanza. Only ticks in which the stream is being read count.
 const STANZA_TICKS: u32 = 60;
-/// A stream that closes sends for so long, then waits as long for confirmations, and then for the other end's close.
+/// The duration of each closing phase: sending, waiting for confirmations, and waiting for the
+/// peer's closing tag.
 const CLOSING: Duration = Duration::from_millis(1_500);
-/// Stanzas that the router has may take so long at a stream's end.
+/// How long a closing stream waits for the router to finish its received stanzas.
 const SETTLING: Duration = Duration::from_secs(10);
-/// So many `<r/>` are answered one by one; more are answered together.
+/// Maximum number of pending `<r/>` requests that each get their own `<a/>`. Further ones share an
+/// answer.
 const ACKS_DUE: usize = 1_024;
-/// A peer that leaves so much unread is read no further.
+/// Reading pauses while this much output is unsent.
 const UNSENT_BYTES: usize = 1 << 20;
 
-/// Other tasks' handle on an exchange.
+/// A handle with which other tasks control an exchange.
 #[derive(Default)]
 pub struct Control {
     wake: Arc<Notify>,
@@ -55,13 +58,13 @@ pub struct Exchange {
     pub inbound: Arc<RemoteInbound>,
     /// Shared by the streams of one domain.
     pub bucket: Option<Arc<Mutex<Bucket>>>,
-    /// The last tick before which a stanza came or went.
+    /// The last tick that followed a sent or received stanza.
     pub last_stanza: Instant,
     router: Arc<Router>,
     kind: StreamKind,
-    /// `h` is the number of handled stanzas less this.
+    /// The offset to subtract from the number of handled stanzas to get `h`.
     counts_from: Option<u32>,
-    /// For each `<r/>` without an answer, the number of stanzas before it.
+    /// For each unanswered `<r/>`, the number of stanzas received before it.
     acks_due: VecDeque<u32>,
     paused_until: Option<Instant>,
     next_tick: Option<Instant>,
@@ -74,18 +77,18 @@ pub struct Exchange {
 struct Closing {
     end: StreamEnd,
     since: Instant,
-    /// `</stream:stream>` is written.
+    /// `</stream:stream>` has been written.
     is_said: bool,
 }
 
 impl Control {
-    /// Has [`Exchange::next`] return to its owner.
+    /// Makes [`Exchange::next`] return to its owner.
     pub fn call(&self) {
         self.is_called.store(true, Ordering::Release);
         self.wake.notify_one();
     }
 
-    /// Closes the stream in good order, once what was sent is confirmed.
+    /// Closes the stream gracefully, once the sent stanzas are confirmed.
     pub fn close(&self, error: Option<StreamError>) {
         self.end(StreamEnd::Closed(error));
     }
@@ -137,7 +140,7 @@ impl Exchange {
         self.sender.attach(attachment);
     }
 
-    /// Routes a stanza whose addresses are right for this stream.
+    /// Routes a stanza whose addresses are valid for this stream.
     pub fn submit(&mut self, stanza: Stanza, recent: Option<&Arc<RecentMessages>>) {
         self.had_stanza = true;
         self.sender.had_presence |= is_presence(&stanza);
@@ -145,12 +148,13 @@ impl Exchange {
         self.inbound.submit(&self.router, stanza, recent);
     }
 
-    /// Answers a stanza that cannot be routed. The stream goes on, for it carries those of others too.
+    /// Replies with an error to a stanza that cannot be routed. The stream stays open, because it
+    /// also carries other users' stanzas.
     pub fn refuse(&mut self, stanza: &Stanza, error: &StanzaError) {
         self.answer_with_error(stanza.error_reply(error), error.condition);
     }
 
-    /// As `refuse`, with a text that names the fault.
+    /// Like `refuse`, with a text that describes the malformation.
     pub fn refuse_malformed(&mut self, malformed: &Malformed) {
         self.answer_with_error(malformed.error_reply(), malformed.condition);
     }
@@ -171,13 +175,13 @@ impl Exchange {
         self.router.metrics.remote.dropped.of(self.kind).add(1);
     }
 
-    /// Asks for stream management.
+    /// Requests stream management.
     pub fn enable(&mut self) {
         Element::new("enable", ns::SM).write(ns::SERVER, &mut self.xml.out);
         self.sender.begin_enabling();
     }
 
-    /// Both ends count from here on, this one from `h`.
+    /// Starts stream management on both sides. The count of received stanzas starts at `h`.
     pub fn set_managed(&mut self, h: u32) {
         self.counts_from = Some(self.inbound.received().wrapping_sub(h));
         self.inbound.set_managed();
@@ -193,10 +197,12 @@ impl Exchange {
         self.sender.is_idle() && !self.had_stanza
     }
 
-    /// The next frame that is its owner's. `None`: the owner was called, a tick has passed, or `until` has.
+    /// Returns the next frame for the owner to handle. Returns `None` after [`Control::call`], on a
+    /// tick, or when `until` has passed.
     pub async fn next(&mut self, until: Instant) -> Result<Option<Frame>, StreamEnd> {
         loop {
-            // Asked once a round: the scanner is fed only when it has no frame left, or its memory would have no bound.
+            // Evaluate once per iteration: the scanner must be fed only when it has no frame left,
+            // or its memory would be unbounded.
             let may_read = self.may_read();
             if may_read && let Some(frame) = self.xml.scanner.next()? {
                 self.stanza_ticks = 0;
@@ -230,7 +236,7 @@ impl Exchange {
                 self.next_tick.get_or_insert(now + TICK);
             }
             if has_more || read > READ_BYTES / 2 {
-                // A flood leaves the thread to others after each buffer.
+                // Under heavy traffic, yield to other tasks after each buffer.
                 tokio::task::yield_now().await;
             } else if read > 0 {
                 tokio::task::coop::consume_budget().await;
@@ -261,7 +267,7 @@ impl Exchange {
         Ok(())
     }
 
-    /// Gives the frame back unless it belongs to the stream itself.
+    /// Handles a stream-level frame. Returns any other frame to the caller.
     fn handle_frame(&mut self, frame: Frame) -> Result<Option<Frame>, StreamEnd> {
         let element = match &frame {
             Frame::Element(element) => element,
@@ -269,10 +275,10 @@ impl Exchange {
             Frame::Header(_) => {
                 return Err(StreamEnd::fault(
                     StreamCondition::NotWellFormed,
-                    "a second header",
+                    "unexpected second stream header",
                 ));
             }
-            // It can no longer be acknowledged, so that its sender keeps it.
+            // Drop the stanza: it can no longer be acknowledged, so its sender keeps it.
             _ if self.counts_from.is_some() && self.has_closed() => return Ok(None),
             _ => return Ok(Some(frame)),
         };
@@ -296,7 +302,7 @@ impl Exchange {
         Ok(None)
     }
 
-    /// True: more may be written at once.
+    /// Writes pending output. Returns true if more can be written immediately.
     fn write(&mut self) -> Result<bool, StreamEnd> {
         self.sender.poll_ping(&self.router);
         self.xml.try_flush()?;
@@ -332,7 +338,7 @@ impl Exchange {
         }
     }
 
-    /// Gives the number of bytes.
+    /// Reads from the socket, and returns the number of bytes.
     fn read(&mut self) -> Result<usize, StreamEnd> {
         let bytes = self.xml.try_read()?;
         self.paused_until = self
@@ -368,11 +374,11 @@ impl Exchange {
         if self.stanza_ticks > STANZA_TICKS {
             return Err(StreamEnd::fault(
                 StreamCondition::ConnectionTimeout,
-                "a stanza takes more than a minute",
+                "a stanza took more than a minute to arrive",
             ));
         }
         if self.inbound.retry(&self.router) && !self.has_closed() {
-            // The other end learns that the stream lives; and if it has given up, the write fails.
+            // Acts as a keepalive. If the peer has closed the connection, the write fails.
             self.write_ack();
             self.had_stanza = true;
         }
@@ -400,7 +406,8 @@ impl Exchange {
         self.closing.as_ref().is_some_and(|closing| closing.is_said)
     }
 
-    /// RFC 6120 section 4.4: stanzas that the other end has sent before it read the close still count.
+    /// Advances a graceful close. Stanzas that the peer sent before it read the closing tag are
+    /// still processed (RFC 6120 section 4.4).
     async fn go_on_closing(&mut self) -> Result<(), StreamEnd> {
         let Some(closing) = &self.closing else {
             return Ok(());
@@ -440,7 +447,8 @@ impl Exchange {
         self.xml.write_end(end.sent());
     }
 
-    /// Says the last words and hands the routes back. Gives the end that counts: that of whoever closed first.
+    /// Closes the stream and detaches its routes. Returns the end reason of the side that closed
+    /// first.
     pub async fn finish(&mut self, end: StreamEnd) -> StreamEnd {
         self.control.end(end.clone());
         let end = match self.closing.take().filter(|closing| closing.is_said) {

@@ -1,5 +1,5 @@
-//! The sending half of a server's or a component's stream: it takes from routes, and keeps each stanza until the other end
-//! has confirmed it (delivery: confirmed-or-bounced).
+//! The sending half of an s2s or component stream. It takes stanzas from routes, and keeps each
+//! until the peer has confirmed it (delivery: confirmed-or-bounced).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,9 +18,10 @@ use xmpp_core::s2s::Pair;
 use xmpp_core::sm::{self, HandledTooHigh};
 use xmpp_core::{Element, Kind, Stanza, StanzaError, StreamCondition, Type, ns};
 
-/// One write carries about this much at most.
+/// Approximate size limit of one write.
 pub const WRITE_BYTES: usize = 64 * 1024;
-/// Unconfirmed stanzas: so many may come twice after a break. There are more where only time confirms them.
+/// Limit on unconfirmed stanzas, and therefore on duplicates after a broken stream. `KERNEL_WINDOW`
+/// is the larger limit for peers whose stanzas are confirmed only by time.
 const WINDOW: Size = Size {
     stanzas: 1_024,
     bytes: 4 << 20,
@@ -29,19 +30,20 @@ const KERNEL_WINDOW: Size = Size {
     stanzas: 16_384,
     bytes: 8 << 20,
 };
-/// An `<r/>` or a ping may be unanswered for so long.
+/// Timeout for the answer to an `<r/>` or a ping.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// A stream whose other end used to confirm, and confirms nothing for so long, is ended.
+/// The stream is closed if a peer that used to confirm leaves a stanza unconfirmed for this long.
 const STALLED: Duration = Duration::from_secs(300);
-/// A message that waited longer says when it came.
+/// A saved message that was queued for longer gets a `<delay/>`.
 const DELAYED: Millis = 5_000;
 
-/// A route's place on a stream.
+/// A route that is attached to a stream.
 pub struct Attachment {
     pub route: Arc<Route>,
-    /// The addresses of its pings.
+    /// The domains from and to which pings are sent.
     pub pair: Pair,
-    /// So many stanzas go one at a time, to find the one for which the last stream was ended.
+    /// Number of stanzas to send one at a time, to find the one that made the peer close the last
+    /// stream.
     pub one_by_one: usize,
     pub detached: oneshot::Sender<Detached>,
 }
@@ -49,7 +51,7 @@ pub struct Attachment {
 pub struct Detached {
     pub end: StreamEnd,
     pub unconfirmed: Vec<Arc<Delivery>>,
-    /// The other end has confirmed something by an answer.
+    /// The peer has explicitly confirmed at least one stanza.
     pub has_answered: bool,
     /// The stream has carried presence or groupchat.
     pub had_presence: bool,
@@ -57,42 +59,43 @@ pub struct Detached {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Confirm {
-    /// Any answer to a ping confirms all before it.
+    /// Any reply to a ping confirms all earlier stanzas.
     Ping,
-    /// Pings are not answered. A connection that lives 30 seconds after a write has brought it to the other machine.
+    /// The peer does not answer pings. Data counts as delivered if the TCP connection is still
+    /// alive 30 seconds after the write.
     Kernel,
-    /// `<enable/>` went behind so many stanzas, and has no answer yet.
+    /// `<enable/>` was sent after `after` stanzas, and has not been answered yet.
     Enabling { after: u64 },
-    /// XEP-0198, counted from behind so many stanzas.
+    /// Stream management (XEP-0198), which counts from after the first `after` stanzas.
     Managed { after: u64 },
 }
 
 pub struct Sender {
     attached: Vec<Attachment>,
-    /// The route that is asked next, so that none starves another.
+    /// The round-robin position, which keeps routes from starving each other.
     turn: usize,
-    /// Each with the place of its route, and when it was written.
+    /// Each stanza with the index of its route and the time at which it was written.
     unconfirmed: VecDeque<(usize, Arc<Delivery>, Instant)>,
     size: Size,
-    /// Stanzas so far, and the number of the last one that is worth a ping.
+    /// Number of stanzas written, and the number of the last one that justifies a ping.
     written: u64,
     worth_asking: u64,
     request: Option<Request>,
     pub confirm: Confirm,
-    /// The largest stanza that the other end takes (XEP-0478).
+    /// The largest stanza that the peer accepts (XEP-0478).
     pub max_bytes: usize,
-    /// The other end knows its internationalized domain only in A-labels.
+    /// The peer recognizes its internationalized domain only as A-labels.
     pub uses_a_labels: bool,
     pub had_presence: bool,
     has_answered: bool,
 }
 
-/// The one `<r/>` or ping that is under way.
+/// The outstanding `<r/>` or ping. There is at most one.
 struct Request {
     up_to: u64,
     at: Instant,
     ping: Option<ExpectedAnswer>,
-    /// An `<a/>` came that confirmed nothing. The next `<r/>` waits for the tick.
+    /// An `<a/>` arrived that confirmed nothing. The next `<r/>` waits for the next tick.
     is_answered: bool,
 }
 
@@ -121,7 +124,7 @@ impl Sender {
         self.attached.push(attachment);
     }
 
-    /// Writes a batch. Gives the number of its stanzas.
+    /// Writes a batch, and returns its number of stanzas.
     pub(crate) fn write_stanzas(&mut self, router: &Arc<Router>, out: &mut Vec<u8>) -> u64 {
         let (before, mut empty_routes, mut now) = (self.written, 0, None);
         while empty_routes < self.attached.len() && out.len() < WRITE_BYTES && self.has_room() {
@@ -175,7 +178,7 @@ impl Sender {
         if out.len() - start > self.max_bytes {
             out.truncate(start);
             let text = format!(
-                "{} takes stanzas of at most {} bytes",
+                "{} accepts stanzas of at most {} bytes",
                 pair.theirs, self.max_bytes
             );
             let router = router.clone();
@@ -233,7 +236,7 @@ impl Sender {
         });
     }
 
-    /// Is there nothing left that is worth asking about?
+    /// Returns whether no stanza is left for which a confirmation must be requested.
     pub(crate) fn is_confirmed(&self) -> bool {
         match self.confirm {
             Confirm::Managed { .. } => self.unconfirmed.is_empty(),
@@ -245,14 +248,14 @@ impl Sender {
         self.unconfirmed.is_empty() && self.request.is_none()
     }
 
-    /// Do the routes have more to send?
+    /// Returns whether any attached route has queued stanzas.
     pub(crate) fn has_queued(&self) -> bool {
         self.attached
             .iter()
             .any(|attachment| attachment.route.queue(|queue| queue.stanzas() > 0))
     }
 
-    /// This end has written `<enable/>`. Nothing else is asked until that is answered.
+    /// Records that `<enable/>` was written. No other request is sent until it is answered.
     pub(crate) fn begin_enabling(&mut self) {
         self.confirm = Confirm::Enabling {
             after: self.written,
@@ -295,7 +298,7 @@ impl Sender {
         Ok(())
     }
 
-    /// Resolves when a ping has been answered; never, while none is under way.
+    /// Resolves when the outstanding ping is answered. Stays pending if there is none.
     pub(crate) async fn ping_answered(&mut self, router: &Router) {
         let Some(Request {
             ping: Some(ping),
@@ -310,7 +313,8 @@ impl Sender {
         self.confirm_up_to(up_to, router);
     }
 
-    /// Once a second while anything is under way. Without `is_reading` an answer may be there and not read.
+    /// Checks the timeouts, once a second while the stream is active. If `is_reading` is false, an
+    /// answer may be waiting unread, so requests do not time out.
     pub(crate) fn tick(
         &mut self,
         router: &Router,
@@ -324,7 +328,7 @@ impl Sender {
             .front()
             .is_some_and(|(.., written)| written.elapsed() > STALLED)
         {
-            return timeout("nothing is confirmed");
+            return timeout("sent stanzas were not confirmed in time");
         }
         self.request
             .iter_mut()
@@ -377,9 +381,9 @@ impl Sender {
         }
     }
 
-    /// Gives each route back what was not confirmed.
+    /// Returns the unconfirmed stanzas to their routes.
     pub(crate) async fn finish(&mut self, end: &StreamEnd, router: &Router) {
-        // A ping's answer comes on another stream, and may be just behind this one's end.
+        // The reply to a ping arrives on another stream, possibly just after this one has ended.
         if self
             .request
             .as_ref()
@@ -414,7 +418,8 @@ impl Confirm {
     }
 }
 
-/// Does it show that somebody at one end takes somebody at the other for present?
+/// Returns whether the stanza implies that a user on one side considers a user on the other side
+/// available.
 pub(crate) fn is_presence(stanza: &Stanza) -> bool {
     matches!(
         (stanza.kind, stanza.type_),

@@ -1,4 +1,4 @@
-//! HTTP-01 challenges (RFC 8555 section 8.3), and ports that serve nothing else.
+//! ACME HTTP-01 challenges (RFC 8555 section 8.3), and listeners that redirect all other requests.
 
 use std::sync::Arc;
 
@@ -19,7 +19,8 @@ pub fn router() -> Router<Arc<Site>> {
     Router::new().route("/.well-known/acme-challenge/{token}", get(challenge))
 }
 
-/// For listeners with `redirect`. Port 80 is public, and must not offer logins or files without TLS.
+/// Builds the routes for listeners with `redirect`. Port 80 is public, and must not offer logins or
+/// files without TLS.
 pub fn redirecting_router() -> Router<Arc<Site>> {
     router().fallback(redirect)
 }
@@ -38,12 +39,13 @@ async fn challenge(State(site): State<Arc<Site>>, Path(token): Path<String>) -> 
         Ok(Some(answer)) => {
             ([(header::CONTENT_TYPE, "application/octet-stream")], answer).into_response()
         }
-        Ok(None) => sentence(StatusCode::NOT_FOUND, "There is no such challenge"),
+        Ok(None) => sentence(StatusCode::NOT_FOUND, "Challenge not found"),
         Err(error) => store_error(&error),
     }
 }
 
-/// The target is built from the configuration, so the Host header cannot lead to another site.
+/// Redirects to the public URL. It is built from the configuration, so the Host header cannot lead
+/// to another site.
 async fn redirect(
     State(site): State<Arc<Site>>,
     Extension(caller): Extension<Arc<Caller>>,

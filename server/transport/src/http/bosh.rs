@@ -1,4 +1,4 @@
-//! The HTTP side of BOSH (XEP-0124), for pages of other hosts too.
+//! The HTTP endpoint of BOSH (XEP-0124), with CORS support.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use super::response::{empty, sentence, set, with};
 use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
 pub const PATH: &str = "/http-bind";
-/// A request's body may take so long to come.
+/// Timeout for receiving a request body.
 const BODY_TIME: Duration = Duration::from_secs(60);
 
 pub async fn answer(
@@ -55,14 +55,15 @@ pub async fn answer(
     if method != Method::POST {
         return sentence(
             StatusCode::OK,
-            "This is XMPP over BOSH. A client posts to it",
+            "This is an XMPP over BOSH endpoint. Clients send POST requests to it",
         );
     }
     let xml = match tokio::time::timeout(BODY_TIME, to_bytes(body, site.c2s.bosh_request_bytes()))
         .await
     {
         Ok(Ok(bytes)) => {
-            // Held requests are not to use up the places of uploads. A proxy's connection serves many clients.
+            // Count held requests as client connections, so that they do not use up the slots for
+            // uploads. A proxy's connection serves many clients, so it is not counted per address.
             let admission = &site.c2s.admission;
             if let Ok(permit) = if caller.is_proxy() {
                 admission.enter()
@@ -81,7 +82,8 @@ pub async fn answer(
         }
         _ => terminate("policy-violation"),
     };
-    // strophe.js takes a recoverable error with status 200 for a success. It repeats a request only after a 5xx status.
+    // strophe.js treats a recoverable error with status 200 as a success. It repeats a request only
+    // after a 5xx status.
     let status = if xml == TRY_AGAIN {
         StatusCode::SERVICE_UNAVAILABLE
     } else {

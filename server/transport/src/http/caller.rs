@@ -1,4 +1,5 @@
-//! The one who asks: as the connection shows it, or as a trusted proxy says (RFC 7239, and the `X-Forwarded-` headers).
+//! Identifies the client of a request, from the connection or from a trusted reverse proxy's
+//! headers (RFC 7239 and `X-Forwarded-*`).
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -14,13 +15,13 @@ use super::response::text;
 use crate::admission::Permit;
 use crate::c2s::{WebClient, WebPeer};
 
-/// A connection, as each of its requests sees it.
+/// The connection state that all its requests share.
 pub struct Caller {
     pub peer: WebPeer,
     pub listener: Arc<HttpListener>,
-    /// Its place: among those of HTTP, or once it carries XMPP among those of clients.
+    /// The admission slot: an HTTP slot, or a c2s slot once the connection carries XMPP.
     pub permit: Mutex<Option<Permit>>,
-    /// Set when it goes on as a WebSocket of this client.
+    /// Set when the connection is upgraded to a WebSocket for this client.
     pub upgraded: Mutex<Option<WebClient>>,
 }
 
@@ -29,12 +30,14 @@ impl Caller {
         self.trusts(self.peer.address.ip())
     }
 
-    /// A proxy may pass on the kind of header that it does not write itself: where the two differ, neither is believed.
+    /// Returns the client's address and TLS state. A proxy may pass on the kind of header that it
+    /// does not set itself, so if the two kinds differ, neither is trusted.
     pub fn client(&self, headers: &HeaderMap) -> WebPeer {
         if !self.is_proxy() {
             return self.peer.clone();
         }
-        // Each proxy adds its own peer at the end. Whatever stands before the first stranger is that stranger's word.
+        // Each proxy appends its own peer. The last untrusted hop is the client, and may have
+        // forged all entries before it.
         let last_stranger = |hops: Vec<&str>| {
             let stranger = hops
                 .iter()
@@ -60,7 +63,7 @@ impl Caller {
         }
     }
 
-    /// As the client has named this server.
+    /// Returns the host under which the client addressed this server.
     pub fn host(&self, headers: &HeaderMap) -> Option<Authority> {
         let named = forwarded(headers, "host")
             .into_iter()
@@ -70,7 +73,8 @@ impl Caller {
         named.or(text(headers, header::HOST))?.parse().ok()
     }
 
-    /// The client, or the reason for which it may not speak XMPP. A program that is no page names no origin.
+    /// Returns the client, or the reason why it may not use XMPP. Clients other than browsers send
+    /// no `Origin`.
     pub fn xmpp_client(
         &self,
         headers: &HeaderMap,
@@ -79,7 +83,7 @@ impl Caller {
         let settings = &config.modules.websocket;
         let peer = self.client(headers);
         if settings.require_tls && peer.tls.is_none() {
-            return Err("XMPP is spoken only over HTTPS here");
+            return Err("This server accepts XMPP only over HTTPS");
         }
         let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
         let local_origin =
@@ -99,7 +103,7 @@ impl Caller {
         if is_own || is_listed {
             Ok(client)
         } else {
-            Err("Pages of this origin may not connect here")
+            Err("This origin is not allowed to connect")
         }
     }
 
@@ -111,7 +115,7 @@ impl Caller {
     }
 }
 
-/// The values of all hops, by each kind of header.
+/// Returns the values of all hops, from `X-Forwarded-*` and from `Forwarded`.
 fn forwarded<'a>(headers: &'a HeaderMap, name: &str) -> [Vec<&'a str>; 2] {
     let items = |header: String| {
         let items = headers
@@ -142,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_word_of_trusted_proxies_counts() {
+    fn only_headers_of_trusted_proxies_are_used() {
         let listener = Arc::new(HttpListener {
             trusted_proxies: vec!["10.0.0.0/8".parse().unwrap()],
             ..Default::default()

@@ -1,7 +1,8 @@
-//! A connection on which nothing moves for too long is at its end.
+//! Idle and request header timeouts for HTTP connections.
 //!
-//! Between two requests that is longer than what balancers and proxies keep a connection for: one that we close while
-//! they send the next request on it is a 502 to their client.
+//! The idle timeout between requests is longer than the keep-alive time of load balancers and
+//! reverse proxies. If this server closed a connection while they send the next request on it,
+//! their client would get a 502.
 
 use std::io;
 use std::pin::Pin;
@@ -15,28 +16,29 @@ use hyper::service::Service;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep_until};
 
-/// A request's line and headers have so long, from their first byte on; the first of a connection from its beginning.
+/// Timeout for the request line and headers, from their first byte. For the first request it runs
+/// from the start of the connection.
 const HEAD: Duration = Duration::from_secs(30);
 
 pub struct Bounded<S> {
     stream: S,
     silence: Duration,
-    /// When something last did.
+    /// The time of the last read or write.
     moved: Instant,
-    /// When a head that has begun must be there.
+    /// The deadline for a request head that has started to arrive.
     head: Option<Instant>,
     end: Pin<Box<Sleep>>,
     is_asked: Arc<AtomicBool>,
 }
 
-/// Answers requests, and says so to their connection.
+/// A service wrapper that signals to the connection when a request is being handled.
 pub struct Answering<A> {
     inner: A,
     is_asked: Arc<AtomicBool>,
 }
 
 impl<S> Bounded<S> {
-    /// `silence`: how long nothing may move.
+    /// Wraps a stream and its service. `silence` is the idle timeout.
     pub fn new<A>(stream: S, silence: Duration, inner: A) -> (Bounded<S>, Answering<A>) {
         let (is_asked, moved) = (Arc::<AtomicBool>::default(), Instant::now());
         let head = moved + HEAD;
@@ -69,7 +71,7 @@ impl<S> Bounded<S> {
             .reset(self.head.map_or(silence, |head| head.min(silence)));
     }
 
-    /// What the socket said, or that it said nothing for too long.
+    /// Passes on the result of a socket operation, or fails if a timeout has expired.
     fn or_idle<T>(
         &mut self,
         cx: &mut Context<'_>,
@@ -81,7 +83,7 @@ impl<S> Bounded<S> {
             return outcome;
         }
         ready!(self.end.as_mut().poll(cx));
-        // The head is there, and its answer takes time.
+        // The head is complete and the request is being handled, so only the idle timeout applies.
         if self.is_asked.load(Relaxed) && self.head.take().is_some() {
             self.wait_on();
             ready!(self.end.as_mut().poll(cx));
@@ -114,7 +116,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
         let outcome = Pin::new(&mut self.stream).poll_write(cx, bytes);
-        // An answer: the next head has not begun.
+        // A response is being written, so the next request head has not started.
         if outcome.is_ready() {
             self.head = None;
         }
@@ -122,7 +124,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        // That there is nothing to be flushed is no move.
+        // A flush with nothing to write does not count as activity.
         match Pin::new(&mut self.stream).poll_flush(cx) {
             Poll::Ready(flushed) => Poll::Ready(flushed),
             Poll::Pending => self.or_idle(cx, Poll::Pending),

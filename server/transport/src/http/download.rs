@@ -1,4 +1,5 @@
-//! `GET` and `HEAD /upload/NAME/TITLE`: a file, whole or in part, with all that keeps it from harming who looks.
+//! `GET` and `HEAD /upload/NAME/TITLE`: serves a file or a range of it, with headers that protect
+//! the viewer from its content.
 
 use axum::body::Body;
 use axum::http::{HeaderMap, Response, StatusCode, header};
@@ -9,7 +10,7 @@ use meerkat_storage::{File, StoreError};
 use super::range::{Wanted, wanted};
 use super::response::{empty, sentence, set, store_error, text, with};
 
-/// As long as HTTP's caches keep anything (RFC 2616 section 14.21 named a year).
+/// The longest cache lifetime: one year, as in RFC 2616 section 14.21.
 const CACHE_SECONDS: Millis = 365 * 24 * 60 * 60;
 
 pub async fn download(
@@ -24,7 +25,7 @@ pub async fn download(
             Ok(answer) => answer,
             Err(error) => store_error(&error),
         },
-        Ok(None) => sentence(StatusCode::NOT_FOUND, "There is no such file"),
+        Ok(None) => sentence(StatusCode::NOT_FOUND, "File not found"),
         Err(error) => store_error(&error),
     }
 }
@@ -44,9 +45,9 @@ async fn answer(
             uploads.now(),
         ));
     }
-    // Whoever only wants to know about it is told here.
+    // HEAD requests are answered here instead of being redirected.
     if !is_head && let Some(url) = uploads.read_url(file).await? {
-        let mut answer = sentence(StatusCode::FOUND, "It is read elsewhere");
+        let mut answer = sentence(StatusCode::FOUND, "The file is served from another URL");
         set(&mut answer, header::LOCATION, url);
         return Ok(answer);
     }
@@ -84,7 +85,7 @@ async fn answer(
     Ok(answer)
 }
 
-/// What does not depend on which part is asked for.
+/// Adds the headers that do not depend on the requested range.
 fn described(mut answer: Response<Body>, file: &File, etag: &str, now: Millis) -> Response<Body> {
     let media_type = file
         .media_type
@@ -111,7 +112,8 @@ fn described(mut answer: Response<Body>, file: &File, etag: &str, now: Millis) -
     answer
 }
 
-/// `If-None-Match` (RFC 9110 section 13.1.2): a list, or any.
+/// Returns whether `If-None-Match`, a list of tags or `*`, matches `etag` (RFC 9110
+/// section 13.1.2).
 fn knows(known: &str, etag: &str) -> bool {
     let mut tags = known.split(',').map(|tag| tag.trim());
     tags.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == etag)
@@ -122,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_known_is_not_sent_again() {
+    fn if_none_match_accepts_lists_weak_tags_and_wildcard() {
         for known in ["*", "\"a\"", "W/\"a\"", "\"b\", \"a\""] {
             assert!(knows(known, "\"a\""), "{known}");
         }

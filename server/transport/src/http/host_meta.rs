@@ -1,6 +1,8 @@
-//! Host metadata (RFC 6415) with the other ways to connect (XEP-0156). Those that DNS tells of are not to be
-//! listed here (section 2.2). The JSON form also names the ports of direct TLS for
-//! other servers (XEP-0487), without the object `xmpp`, which would tell everybody to do without DNS.
+//! Host metadata (RFC 6415) with alternative connection methods (XEP-0156).
+//!
+//! Methods that are discoverable through DNS must not be listed here (section 2.2). The JSON form
+//! also lists the direct TLS ports for s2s (XEP-0487), but omits the `xmpp` object, which would
+//! instruct all peers to skip DNS.
 
 use std::sync::Arc;
 
@@ -15,7 +17,7 @@ use serde_json::{Value, json};
 use super::caller::Caller;
 use super::{Site, bosh, domain_of, websocket};
 
-/// A way to connect, as `urn:xmpp:alt-connections:websocket`, and where.
+/// A connection method, such as `urn:xmpp:alt-connections:websocket`, and its URL.
 struct Link {
     rel: &'static str,
     href: String,
@@ -65,7 +67,8 @@ async fn as_json(
     )
 }
 
-/// Only those with TLS (section 2.2). A client that has come by HTTPS is sent where it came.
+/// Returns the connection methods that use TLS (section 2.2). A client that connected over HTTPS
+/// gets URLs on the same host.
 fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
     let config = site.config.load();
     let base = match caller.host(headers) {
@@ -96,7 +99,7 @@ fn links(site: &Site, caller: &Caller, headers: &HeaderMap) -> Vec<Link> {
 }
 
 fn answer(content_type: &'static str, text: String) -> impl IntoResponse {
-    // Section 3: for clients that are pages of another host.
+    // Section 3: allow cross-origin requests from web clients.
     let headers = [
         (header::CONTENT_TYPE, content_type),
         (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
@@ -128,9 +131,9 @@ fn jrd(links: &[Link], of_servers: impl IntoIterator<Item = Value>) -> String {
 mod tests {
     use super::*;
 
-    /// The XEP's examples, without what is left out there.
+    /// The XEP's examples, without the parts that it elides.
     #[test]
-    fn links_are_written_both_ways() {
+    fn links_are_serialized_as_xrd_and_json() {
         let href = "wss://web.example.com:443/ws?a&b".to_owned();
         let links = [Link {
             rel: "urn:xmpp:alt-connections:websocket",

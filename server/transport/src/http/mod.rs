@@ -1,10 +1,11 @@
-//! HTTP for clients: uploads (XEP-0363), host-meta (XEP-0156), WebSocket, BOSH and pages, on ports of its own.
+//! The HTTP listeners for clients: uploads (XEP-0363), host-meta (XEP-0156), WebSocket, BOSH and
+//! web pages.
 //!
 //! ```text
-//! listener -> admission -> PROXY header -> TLS where it comes first -> requests, one after the other
+//! listener -> admission -> PROXY header -> direct TLS, if configured -> sequential requests
 //! ```
 //!
-//! What `/metrics` and health checks ask is another port's (`telemetry/http.rs`).
+//! `/metrics` and the health checks are served on a separate port (`telemetry/src/http.rs`).
 
 mod acme;
 mod bosh;
@@ -48,26 +49,26 @@ use connection::Bounded;
 pub use pages::web_client_folder;
 pub use response::NO_SCRIPTS;
 
-/// A request's line and headers, in bytes and in number.
+/// Limits for a request head: its size in bytes, and its number of headers.
 const HEADER_BYTES: usize = 16 << 10;
 const HEADERS: usize = 64;
-/// A handshake may take so long.
+/// Timeout for the TLS handshake.
 const HANDSHAKE_TIME: Duration = Duration::from_secs(15);
 
-/// What every HTTP connection needs.
+/// The state that all HTTP connections share.
 pub struct Http {
     c2s: Arc<C2s>,
-    /// Apart from that of client streams: a crowd here takes no place there.
+    /// Separate from c2s admission, so that HTTP connections cannot use up the slots of clients.
     admission: Admission,
     metrics: Arc<Metrics>,
     router: Router,
-    /// For listeners with `redirect`.
+    /// The routes for listeners with `redirect`.
     redirecting_router: Router,
-    /// The server ends: what is still going on then is cut off.
+    /// Set at the end of shutdown, to abort the requests that are still in progress.
     cut: watch::Sender<bool>,
 }
 
-/// The things that requests are answered from.
+/// The state that request handlers use.
 struct Site {
     acme: Arc<Acme>,
     c2s: Arc<C2s>,
@@ -76,6 +77,7 @@ struct Site {
 }
 
 impl Http {
+    /// Builds the routes of the modules that are enabled at startup.
     pub fn new(
         uploads: Arc<Uploads>,
         c2s: Arc<C2s>,
@@ -125,15 +127,17 @@ impl Http {
         })
     }
 
+    /// Applies new connection limits. The routes do not change.
     pub fn reload(&self, config: &Config) {
         self.admission.reload(config);
     }
 
+    /// Returns the number of open HTTP connections, apart from those that carry XMPP.
     pub fn connections(&self) -> u64 {
         self.admission.connections()
     }
 
-    /// Ends every connection, also in the middle of an answer or of an upload, of which nothing is left then.
+    /// Closes every connection, even during a response or an upload. A partial upload is discarded.
     pub fn cut_off(&self) {
         self.cut.send_replace(true);
     }
@@ -173,15 +177,15 @@ impl Http {
                     self.converse(stream, caller(Some(info)), socket, stopping)
                         .await
                 }
-                Err(error) => return tracing::debug!(%peer, %error, "no TLS"),
+                Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
             },
         };
         if let Err(error) = served {
-            tracing::debug!(%peer, %error, "an HTTP connection broke");
+            tracing::debug!(%peer, %error, "HTTP connection failed");
         }
     }
 
-    /// Requests and answers, until either side has enough or it becomes a WebSocket.
+    /// Serves requests until either side closes the connection or it is upgraded to a WebSocket.
     async fn converse<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
@@ -206,7 +210,7 @@ impl Http {
         );
         let mut connection = hyper::server::conn::http1::Builder::new()
             .timer(TokioTimer::new())
-            // The connection itself has this bound.
+            // `Bounded` enforces this timeout.
             .header_read_timeout(None)
             .max_buf_size(HEADER_BYTES)
             .max_headers(HEADERS)
@@ -224,7 +228,8 @@ impl Http {
                     .take()
                     .zip(caller.permit.lock().take()),
             );
-            // RFC 6455 section 4.1: a client sends nothing before it has the answer.
+            // RFC 6455 section 4.1: a client must not send data before it has received the
+            // response.
             if let Some((client, permit)) =
                 upgraded.filter(|_| ended.is_ok() && parts.read_buf.is_empty())
             {
@@ -236,7 +241,7 @@ impl Http {
             }
             return ended;
         }
-        // The request that is being answered is the last one.
+        // Finish the current request, and accept no further ones.
         std::pin::Pin::new(&mut connection).graceful_shutdown();
         let mut cut = self.cut.subscribe();
         tokio::select! {
@@ -246,7 +251,8 @@ impl Http {
     }
 }
 
-/// The served domain that a host is, or is nearest below; else the first.
+/// Returns the served domain that equals `host` or is its closest parent, or else the first
+/// configured domain.
 fn domain_of(host: Option<Authority>, config: &Config) -> &str {
     let name = host
         .and_then(|host| xmpp_core::jid::prepare_domain(host.host()).ok())

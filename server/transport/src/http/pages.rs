@@ -1,4 +1,5 @@
-//! The pages for people: Converse.js, configured for this server, and the landing page of invitations (XEP-0379 section 3.3).
+//! Web pages: Converse.js, configured for this server, and the landing page for invitations
+//! (XEP-0379 section 3.3).
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,7 +18,7 @@ use super::caller::Caller;
 use super::response::{sentence, set, text};
 use super::{Site, bosh, websocket};
 
-/// No script but this server's runs, and no other page frames these.
+/// The Content Security Policy: only this server's scripts run, and no other page may frame these.
 const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
     img-src * data: blob:; media-src * blob:; font-src 'self' data:; connect-src * data: blob:; \
     object-src 'none'; base-uri 'none'; frame-ancestors 'none'";
@@ -59,7 +60,8 @@ pub fn router(config: &Config) -> Router<Arc<Site>> {
     router
 }
 
-/// Looked for each time: it may be fetched while the server runs.
+/// Returns the directory of the web client. It is looked up on each call, because it may be
+/// installed while the server runs.
 pub fn web_client_folder(config: &Config) -> Option<PathBuf> {
     let settings = Some(&config.modules.web_client).filter(|settings| settings.enabled)?;
     let installed = || {
@@ -86,7 +88,7 @@ async fn index(State(site): State<Arc<Site>>) -> Response {
         Some(_) => page(HTML, include_str!("pages/index.html")),
         None => sentence(
             StatusCode::NOT_FOUND,
-            "The web client is not installed. In a checkout, docker/fetch-web-client fetches it",
+            "The web client is not installed. In a checkout, run docker/fetch-web-client to download it",
         ),
     }
 }
@@ -135,23 +137,24 @@ async fn file(
         }
         return answer;
     }
-    sentence(StatusCode::NOT_FOUND, "There is no such file")
+    sentence(StatusCode::NOT_FOUND, "File not found")
 }
 
-/// The token is posted, and stands behind the `#` of its page: no log has it.
+/// Returns the details of an invitation. The token is in the page's URL fragment and is sent in a
+/// POST body, so that it appears in no log.
 async fn invitation(State(site): State<Arc<Site>>, token: String) -> Response {
     let invite = match site.c2s.invites.find(&token).await {
         Ok(Some(invite)) => invite,
         Ok(None) => {
             return sentence(
                 StatusCode::NOT_FOUND,
-                "This invitation is used up, has expired, or never was one.",
+                "This invitation is invalid, expired or used up.",
             );
         }
         Err(_) => {
             return sentence(
                 StatusCode::SERVICE_UNAVAILABLE,
-                "The invitation cannot be read now; try again.",
+                "The invitation could not be loaded; try again.",
             );
         }
     };

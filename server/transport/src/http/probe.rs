@@ -13,11 +13,13 @@ use axum::routing::get;
 use super::Site;
 use super::response::{empty, set};
 
-/// The paths, to which the token is appended.
+/// The probe path below the uploads. The token is appended to it.
 pub const UPLOADS: &str = "/upload/probe/";
+/// The probe path below the web pages. The token is appended to it.
 pub const PAGES: &str = "/web-client/probe/";
 /// The response header. Its value is [`SAME`] if the token is this server's.
 pub const HEADER: &str = "meerkat-probe";
+/// The value of [`HEADER`] if the request reached the server that issued the token.
 pub const SAME: &str = "same";
 
 pub(super) fn router() -> Router<Arc<Site>> {

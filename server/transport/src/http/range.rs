@@ -1,5 +1,5 @@
-//! `Range` (RFC 9110 section 14): one range of bytes. Of several, and of other units, the whole is the answer, as
-//! section 14.2 allows.
+//! The `Range` header (RFC 9110 section 14), for a single byte range. Multiple ranges and other
+//! units get the whole file, as section 14.2 allows.
 
 use std::ops::Range;
 
@@ -7,7 +7,7 @@ use std::ops::Range;
 pub enum Wanted {
     All,
     Part(Range<u64>),
-    /// Nothing of what there is.
+    /// The range is not satisfiable.
     Nothing,
 }
 
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_as_the_rfc_has_them() {
+    fn ranges_are_parsed_as_in_rfc_9110() {
         let part = |range| Wanted::Part(range);
         for (header, expected) in [
             ("bytes=0-499", part(0..500)),

@@ -1,19 +1,20 @@
-//! What all answers about uploads have in common: other pages may read them, and nothing in them may act.
+//! Response helpers. All responses allow cross-origin reads, and forbid active content.
 
 use axum::body::Body;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, StatusCode, header};
 use meerkat_storage::StoreError;
 
-/// Nothing that somebody uploaded runs as this host's (XEP-0363 section 9.1).
+/// A Content Security Policy that keeps uploaded content from running in this host's origin
+/// (XEP-0363 section 9.1).
 pub const NO_SCRIPTS: &str = "default-src 'none'; sandbox; frame-ancestors 'none'";
 pub const METHODS: &str = "OPTIONS, HEAD, GET, PUT";
 
-/// An answer without content.
+/// Builds a response without a body.
 pub fn empty(status: StatusCode) -> Response<Body> {
     with(status, Body::empty())
 }
 
-/// A sentence for a person.
+/// Builds a plain-text response with a human-readable message.
 pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
     let mut answer = with(status, Body::from(text.into() + "\n"));
     set(
@@ -25,15 +26,15 @@ pub fn sentence(status: StatusCode, text: impl Into<String>) -> Response<Body> {
     answer
 }
 
-/// The store's own words may name files of this machine: those are for the log.
+/// Logs a store error, and builds a generic response. The error itself may contain local paths.
 pub fn store_error(error: &StoreError) -> Response<Body> {
     tracing::warn!(%error, "an upload or download failed");
     match error {
-        StoreError::Full(_) => sentence(StatusCode::INSUFFICIENT_STORAGE, "There is no room left"),
+        StoreError::Full(_) => sentence(StatusCode::INSUFFICIENT_STORAGE, "The server is out of storage space"),
         _ => {
             let mut answer = sentence(
                 StatusCode::SERVICE_UNAVAILABLE,
-                "This cannot be done now; try again",
+                "The service is temporarily unavailable; try again",
             );
             set(&mut answer, header::RETRY_AFTER, "10");
             answer
@@ -50,7 +51,7 @@ pub fn with(status: StatusCode, body: Body) -> Response<Body> {
     answer
 }
 
-/// A value that can be no header is left out.
+/// Sets a header. An invalid header value is skipped.
 pub fn set(answer: &mut Response<Body>, name: HeaderName, value: impl AsRef<str>) {
     if let Ok(value) = HeaderValue::from_str(value.as_ref()) {
         answer.headers_mut().insert(name, value);

@@ -1,4 +1,5 @@
-//! `PUT /upload/NAME/TITLE`: a file comes into its slot; and which method goes where.
+//! `PUT /upload/NAME/TITLE`, which stores a file in its slot, and the dispatch of the other
+//! methods.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +17,8 @@ use tokio::time::timeout;
 use super::download::download;
 use super::response::{METHODS, empty, sentence, set, store_error, text};
 
-/// What is read of a refused upload, so that who sends before he listens hears why.
+/// Limits for draining a rejected upload, so that a client that sends before it reads still gets
+/// the error.
 const IGNORED_BYTES: u64 = 16 << 20;
 const IGNORED_TIME: Duration = Duration::from_secs(10);
 
@@ -39,14 +41,14 @@ async fn answer(
             let (head, body) = request.into_parts();
             let query = query.unwrap_or_default();
             match put(&uploads, &name, &title, &query, &head.headers, body).await {
-                Ok(()) => sentence(StatusCode::CREATED, "It is there"),
+                Ok(()) => sentence(StatusCode::CREATED, "Upload complete"),
                 Err((answer, body)) => {
                     ignore(&head.headers, body).await;
                     answer
                 }
             }
         }
-        // XEP-0363 section 8: for clients that are pages of another host.
+        // XEP-0363 section 8: CORS preflight for web clients.
         Method::OPTIONS => {
             let mut answer = empty(StatusCode::NO_CONTENT);
             set(&mut answer, header::ALLOW, METHODS);
@@ -57,7 +59,7 @@ async fn answer(
             answer
         }
         _ => {
-            let mut answer = sentence(StatusCode::METHOD_NOT_ALLOWED, "A file is put, and read");
+            let mut answer = sentence(StatusCode::METHOD_NOT_ALLOWED, "Use PUT to upload a file, and GET or HEAD to download it");
             set(&mut answer, header::ALLOW, METHODS);
             answer
         }
@@ -66,7 +68,7 @@ async fn answer(
 
 type Refusal = (Response<Body>, Option<Body>);
 
-/// What is refused before it came gives its body back.
+/// Receives an upload. If it is rejected before the body is read, the error returns the body.
 async fn put(
     uploads: &Uploads,
     name: &str,
@@ -77,10 +79,10 @@ async fn put(
 ) -> Result<(), Refusal> {
     let length = text(headers, header::CONTENT_LENGTH).and_then(|length| length.parse().ok());
     let Some(length) = length else {
-        // XEP-0363 section 6: the length is the slot's, which only who says it can prove.
+        // XEP-0363 section 6: the length must match the slot, so it must be declared.
         let answer = sentence(
             StatusCode::LENGTH_REQUIRED,
-            "An upload says its Content-Length",
+            "An upload requires a Content-Length header",
         );
         return Err((answer, Some(body)));
     };
@@ -108,7 +110,7 @@ async fn put(
     }
 }
 
-/// The slot's time and our signature. What is not there is not right.
+/// Returns the slot's expiry time and signature from the query. Missing values fail verification.
 fn signed(query: &str) -> (u64, &str) {
     let value = |name: &str| {
         let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
@@ -123,14 +125,14 @@ fn signed(query: &str) -> (u64, &str) {
 
 fn refusal(refused: &Refused) -> Response<Body> {
     match refused {
-        Refused::Forged => sentence(StatusCode::FORBIDDEN, "This is the URL of no slot"),
+        Refused::Forged => sentence(StatusCode::FORBIDDEN, "Invalid upload slot URL"),
         Refused::Expired => sentence(
             StatusCode::GONE,
-            "The slot's time has passed; ask for another one",
+            "The slot has expired; request a new one",
         ),
         Refused::Used => sentence(
             StatusCode::CONFLICT,
-            "The slot was used; ask for another one",
+            "The slot was already used; request a new one",
         ),
         Refused::Length { slot, upload } => {
             let status = if upload > slot {
@@ -149,14 +151,15 @@ fn refusal(refused: &Refused) -> Response<Body> {
         ),
         Refused::Incomplete(why) => sentence(
             StatusCode::BAD_REQUEST,
-            format!("It did not come whole: {why}"),
+            format!("The upload is incomplete: {why}"),
         ),
-        Refused::Slow => sentence(StatusCode::REQUEST_TIMEOUT, "It took too long"),
+        Refused::Slow => sentence(StatusCode::REQUEST_TIMEOUT, "The upload timed out"),
         Refused::Store(error) => store_error(error),
     }
 }
 
-/// A connection that is closed with unread bytes may lose the answer. Who waits for `100 Continue` sends nothing.
+/// Drains the body of a rejected upload, because closing a connection with unread data can lose the
+/// response. A client that waits for `100 Continue` sends no body.
 async fn ignore(headers: &HeaderMap, body: Option<Body>) {
     let Some(body) = body.filter(|_| !headers.contains_key(header::EXPECT)) else {
         return;
@@ -170,6 +173,6 @@ async fn ignore(headers: &HeaderMap, body: Option<Body>) {
             left = left.saturating_sub(part.len() as u64);
         }
     };
-    // Whatever is left then, the answer goes out.
+    // Send the response even if data remains.
     let _ = timeout(IGNORED_TIME, read).await;
 }

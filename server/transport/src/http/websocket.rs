@@ -35,7 +35,7 @@ pub async fn upgrade(
         || !has(header::CONNECTION, "upgrade")
         || !has(header::SEC_WEBSOCKET_VERSION, "13")
     {
-        let why = "This is XMPP over WebSocket, version 13. A proxy must pass on the headers Upgrade and Connection";
+        let why = "This is XMPP over WebSocket, version 13. A reverse proxy must forward the Upgrade and Connection headers";
         return (
             [
                 (header::UPGRADE, "websocket"),
@@ -50,7 +50,7 @@ pub async fn upgrade(
     let Some(key) = key.filter(|_| has(header::SEC_WEBSOCKET_PROTOCOL, "xmpp")) else {
         return sentence(
             StatusCode::BAD_REQUEST,
-            "A handshake has a key of 16 bytes, and the subprotocol xmpp",
+            "The handshake requires a 16-byte key and the subprotocol xmpp",
         );
     };
     let client = match caller.xmpp_client(&headers, &site.config.load()) {
@@ -60,7 +60,7 @@ pub async fn upgrade(
     let Some(permit) = site.c2s.admit(&client.peer) else {
         return sentence(
             StatusCode::SERVICE_UNAVAILABLE,
-            "There are too many connections",
+            "Too many connections",
         );
     };
     (*caller.permit.lock(), *caller.upgraded.lock()) = (Some(permit), Some(client));

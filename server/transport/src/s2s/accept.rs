@@ -1,4 +1,5 @@
-//! Takes a stream of another server, from its first byte until it has chosen how to prove its domain.
+//! Negotiates an incoming s2s stream, from its first byte until the peer has authenticated or
+//! started dialback.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -20,7 +21,7 @@ use super::connect::Security;
 use super::stream::Stream;
 use crate::listener::Arrival;
 
-/// The other end of a connection that is being negotiated.
+/// The peer of a connection that is being negotiated.
 struct Caller<'a> {
     s2s: &'a S2s,
     address: SocketAddr,
@@ -29,6 +30,7 @@ struct Caller<'a> {
 }
 
 impl S2s {
+    /// Negotiates an accepted connection, and then starts the task of its stream.
     pub async fn serve(self: Arc<Self>, arrival: Arrival, tls: S2sTls) {
         let config = self.config();
         let until = Instant::now()
@@ -57,7 +59,7 @@ impl S2s {
             (Ok(Err(end)), _) => end,
             _ => StreamEnd::unauthenticated(),
         };
-        tracing::debug!(%address, "no stream from a server: {end}");
+        tracing::debug!(%address, "failed to negotiate an incoming s2s stream: {end}");
         end.sent()
             .into_iter()
             .for_each(|error| self.router.metrics.stream_error(error));
@@ -66,7 +68,7 @@ impl S2s {
         xml.disconnect().await;
     }
 
-    /// May there be a stream between these two?
+    /// Checks whether a stream between the two domains is allowed.
     pub(super) fn admit(&self, ours: &str, theirs: Option<&str>) -> Result<(), StreamError> {
         use StreamCondition::*;
         let (router, error) = (&self.router, |condition, text: String| {

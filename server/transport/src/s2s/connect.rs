@@ -1,4 +1,5 @@
-//! Opens a stream to another server: one target after the other, TLS, its certificate, and this server's proof.
+//! Opens an outgoing s2s stream: tries each target in turn, negotiates TLS, verifies the peer's
+//! certificate, and authenticates this server.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -21,33 +22,37 @@ use super::S2s;
 use super::failure::Failure;
 use super::resolve::Target;
 
-/// A target may take so long for TCP, and for its stream, while there is another one to try.
+/// Timeouts for the TCP connection and for stream negotiation, while there is another target to
+/// try.
 const BEFORE_NEXT: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(10));
 const LAST_TARGET: (Duration, Duration) = (Duration::from_secs(10), NEGOTIATION);
-/// A server that refused this one's certificate and took dialback is offered only that for so long.
+/// How long only dialback is used with a server that rejected this server's certificate but
+/// accepted dialback.
 const DIALBACK_ONLY: Duration = Duration::from_secs(3_600);
-/// Less than the incoming stream may take, so that its server reads the reason.
+/// Timeout for verifying a dialback key. It is shorter than that of the incoming stream, so that
+/// its server receives the reason.
 const VERIFICATION: Duration = Duration::from_secs(25);
 
-/// The ground on which the other end counts as its domain's server.
+/// How the peer was verified as the server of its domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Ground {
     Certificate,
-    /// Many servers have rooms at `conference.`, and no certificate for that name.
+    /// The certificate of the parent domain. Many servers host rooms at `conference.` without a
+    /// certificate for that name.
     ParentCertificate,
     Dane,
-    /// DNS alone, by the policy `dialback`.
+    /// DNS only, which the policy `dialback` allows.
     Dns,
 }
 
-/// A connection's TLS, as `s2s status` shows it.
+/// The TLS details of a connection, as shown by `s2s status`.
 #[derive(Clone)]
 pub struct Security {
     pub address: SocketAddr,
     pub version: &'static str,
     pub cipher: &'static str,
     pub certificate: Option<String>,
-    /// Seconds since 1970.
+    /// The certificate's expiry, in seconds since the Unix epoch.
     pub expires: Option<i64>,
 }
 
@@ -56,12 +61,12 @@ pub struct Connected {
     pub established: Established,
     pub security: Security,
     pub ground: Ground,
-    /// The other server was addressed by the A-labels of its domain.
+    /// The remote server was addressed by the A-labels of its domain.
     pub uses_a_labels: bool,
 }
 
 impl S2s {
-    /// A stream on which `pair.ours` is authenticated.
+    /// Opens a stream on which `pair.ours` is authenticated.
     pub(super) async fn connect(&self, pair: &Pair) -> Result<Connected, Failure> {
         let _turn = self.connecting.acquire().await;
         let by = |preferred| {
@@ -92,7 +97,8 @@ impl S2s {
         Ok(connected)
     }
 
-    /// Asks a domain's server about a key, on a connection that has no other purpose (XEP-0220 section 2.2).
+    /// Verifies a dialback key with the domain's authoritative server, on a dedicated connection
+    /// (XEP-0220 section 2.2).
     pub(super) async fn verify(
         &self,
         pair: &Pair,
@@ -116,7 +122,7 @@ impl S2s {
             }
             Err(Failure::Dialback(Verdict::Invalid)) => (
                 Verdict::Invalid,
-                "its server did not make that dialback key".to_owned(),
+                "its server did not issue that dialback key".to_owned(),
             ),
             Err(failure) => {
                 let condition = match &failure {
@@ -151,7 +157,8 @@ impl S2s {
                 tried = Box::pin(self.try_target(pair, &purpose, target, limits, true)).await;
             }
             match tried {
-                // Its server has spoken, and would say the same at another address.
+                // The server has rejected the authentication, and would do so at its other
+                // addresses too.
                 Err(failure @ (Failure::External(_) | Failure::Dialback(Verdict::Invalid))) => {
                     return Err(failure);
                 }
@@ -264,7 +271,8 @@ impl S2s {
         Ok((Socket::tls(stream, connection), security, ground))
     }
 
-    /// The name that counts is the domain, never the SRV target, which whoever forges DNS may choose.
+    /// Verifies the peer's certificate against the domain, never against the SRV target, which a
+    /// DNS spoofer could choose.
     async fn check(
         &self,
         certificate: Result<PeerCertificate, Distrust>,
@@ -299,7 +307,8 @@ impl S2s {
     }
 }
 
-/// With TLS 1.3 the alert about a client's certificate comes behind the handshake, or the connection is just closed.
+/// Returns whether the peer may have rejected this server's certificate. With TLS 1.3 the alert
+/// arrives after the handshake, or the connection is simply closed.
 fn may_be_our_certificate(failure: &Failure) -> bool {
     match failure {
         Failure::External(_) | Failure::Handshake(_) => true,

@@ -1,5 +1,5 @@
-//! The reasons for which another server cannot be reached. Its users' correspondents, the log and `s2s status` get the
-//! same sentence.
+//! The reasons why a remote server is unreachable. Stanza errors, the log and `s2s status` all use
+//! the same message.
 
 use std::fmt;
 use std::io::ErrorKind;
@@ -15,12 +15,12 @@ use xmpp_core::{Jid, StanzaError, StreamCondition};
 #[derive(Debug, Clone, PartialEq)]
 pub enum Failure {
     Policy,
-    /// This node's cluster has no majority, and gives no claim.
+    /// The cluster has no quorum, so this node cannot claim the route.
     NoMajority,
     Dns(String),
     NoSuchDomain,
     NotOffered,
-    /// The target of an SRV record has none.
+    /// The target of an SRV record has no address.
     NoAddress(String),
     PrivateAddress,
     Connect(SocketAddr, ErrorKind),
@@ -34,7 +34,7 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Does the domain say itself that it has no server?
+    /// Returns whether the domain definitely has no usable XMPP server.
     pub fn is_not_found(&self) -> bool {
         match self {
             Failure::NoSuchDomain | Failure::NotOffered | Failure::PrivateAddress => true,
@@ -49,7 +49,7 @@ impl Failure {
             if matches!(&**end, StreamEnd::Received(Some(error)) if error.condition == StreamCondition::HostUnknown))
     }
 
-    /// Will it take somebody's hand, rather than some seconds, to mend it?
+    /// Returns whether the failure needs an operator's intervention, rather than a retry.
     pub fn is_lasting(&self) -> bool {
         use Failure::*;
         self.is_not_found()
@@ -59,7 +59,7 @@ impl Failure {
             )
     }
 
-    /// Of the failures at several targets, the one that came furthest says most.
+    /// Ranks how far the attempt got. If several targets fail, the highest rank is reported.
     pub fn progress(&self) -> u8 {
         match self {
             Failure::PrivateAddress | Failure::NoSuchDomain => 0,
@@ -106,17 +106,17 @@ impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Failure::Policy => f.write_str("it is refused by this server's policy"),
-            Failure::NoMajority => f.write_str("this server's cluster has no majority"),
-            Failure::Dns(why) => write!(f, "DNS gives no answer ({why})"),
+            Failure::NoMajority => f.write_str("this server's cluster has no quorum"),
+            Failure::Dns(why) => write!(f, "the DNS lookup failed ({why})"),
             Failure::NoSuchDomain => f.write_str("there is no such domain in DNS"),
-            Failure::NotOffered => f.write_str("its DNS records say that it has no XMPP server"),
+            Failure::NotOffered => f.write_str("its DNS records declare that it has no XMPP server"),
             Failure::NoAddress(host) => write!(f, "its server {host} has no address in DNS"),
             Failure::PrivateAddress => {
                 f.write_str("its DNS records lead to a private address or a system port")
             }
-            Failure::Connect(address, kind) => write!(f, "no connection to {address} ({kind})"),
-            Failure::Timeout => f.write_str("it does not answer in time"),
-            Failure::NoTls => f.write_str("it does not speak TLS"),
+            Failure::Connect(address, kind) => write!(f, "failed to connect to {address} ({kind})"),
+            Failure::Timeout => f.write_str("the connection timed out"),
+            Failure::NoTls => f.write_str("it does not support TLS"),
             Failure::Handshake(why) => write!(f, "the TLS handshake failed ({why})"),
             Failure::Certificate(distrust) => write!(f, "its certificate {distrust}"),
             Failure::External(why) => write!(f, "it refuses this server's certificate ({why})"),
@@ -128,7 +128,7 @@ impl fmt::Display for Failure {
                 };
                 write!(f, "it could not verify this server by dialback ({why})")
             }
-            Failure::Dialback(_) => f.write_str("it calls this server's dialback key invalid"),
+            Failure::Dialback(_) => f.write_str("it rejected this server's dialback key as invalid"),
             Failure::Stream(end) => end.fmt(f),
         }
     }

@@ -1,4 +1,4 @@
-//! A server stream as other tasks see it.
+//! The handle through which other tasks inspect and control an s2s stream.
 
 use std::sync::Arc;
 
@@ -15,20 +15,20 @@ use crate::exchange::sender::Attachment;
 pub struct StreamHandle {
     pub control: Arc<Control>,
     pub is_incoming: bool,
-    /// Stanzas go both ways (XEP-0288).
+    /// The stream carries stanzas in both directions (XEP-0288).
     pub is_bidi: bool,
-    /// Other domains of this server may be claimed on it.
+    /// Other local domains can be added to the stream by dialback.
     pub can_be_shared: bool,
     pub security: Security,
     pub since: Instant,
-    /// Set when it has ended: its last `h`.
+    /// Set to the final `h` when the stream has ended.
     pub ended: SetOnce<Option<u32>>,
     pub state: Mutex<StreamState>,
 }
 
 #[derive(Default)]
 pub struct StreamState {
-    /// Bounded by the node's routes and by the verifications that the stream has begun.
+    /// Bounded by the node's routes and by the verifications that the stream has started.
     pub commands: Vec<Command>,
     pub pairs: Vec<Authenticated>,
     pub confirm: &'static str,
@@ -43,13 +43,14 @@ pub struct Authenticated {
 }
 
 pub enum Command {
-    /// Send this route's stanzas. A pair that the stream does not have yet is claimed first.
+    /// Sends this route's stanzas. A domain pair that is new to the stream is first authenticated
+    /// by dialback.
     Attach(Attachment),
     Verified(Pair, Result<Ground, Verdict>),
 }
 
 impl StreamHandle {
-    /// A stream that is closing drops the command.
+    /// Queues a command for the stream's task. A closing stream drops it.
     pub fn send(&self, command: Command) {
         let mut state = self.state.lock();
         if !self.control.is_closing() {

@@ -1,4 +1,4 @@
-//! Streams to and from other servers (docs/configure/federation.md).
+//! Federation: incoming and outgoing s2s streams (docs/configure/federation.md).
 //!
 //! ```text
 //! router -> route -> route_task -> resolve -> connect --.
@@ -38,27 +38,28 @@ use route_task::RouteTask;
 use status::RouteState;
 pub use status::StreamReport;
 
-/// The last messages of a domain are remembered for so long at least.
+/// Minimum time for which a domain's recent messages are remembered for deduplication.
 const REMEMBERED: Duration = Duration::from_secs(600);
 
+/// The federation state of this node: its streams, its routes and the history of remote domains.
 pub struct S2s {
     router: Arc<Router>,
     tls: Arc<Tls>,
     trust: Trust,
     secret: Secret,
-    /// Made when it is first needed: a machine without name servers still serves its clients.
+    /// Created on first use, so that a machine without name servers can still serve its clients.
     dns: Mutex<Option<Arc<Dns>>>,
-    /// Apart from that of clients: a crowd here takes no place there.
+    /// Separate from c2s admission, so that s2s connections cannot use up the slots of clients.
     admission: Admission,
     connecting: Semaphore,
-    /// Apart from `connecting`, since any stranger can have a key verified.
+    /// Separate from `connecting`, because any unauthenticated peer can trigger a key verification.
     verifying: Semaphore,
     domains: RemoteDomains,
     states: Mutex<HashMap<Pair, RouteState>>,
 }
 
 impl S2s {
-    /// `secret` is the same on all nodes.
+    /// Creates the federation state. The dialback `secret` must be the same on all nodes.
     pub fn new(router: Arc<Router>, tls: Arc<Tls>, trust: Trust, secret: &[u8]) -> Arc<S2s> {
         let config = router.routes.config.load_full();
         let turns = || Semaphore::new(config.s2s.connecting as usize);
@@ -76,7 +77,7 @@ impl S2s {
         })
     }
 
-    /// Switches federation on. The future gives each new route its task.
+    /// Enables federation. The returned future spawns a task for each new route.
     pub fn start(self: Arc<Self>) -> impl Future<Output = ()> {
         self.warn_of_unusable_dane();
         let mut opened = self.router.routes.federate();
@@ -93,7 +94,8 @@ impl S2s {
         }
     }
 
-    /// The configuration has changed: streams look whether they may go on, and routes try again.
+    /// Applies a configuration change: streams recheck their policy, and routes retry their
+    /// connections.
     pub fn reload(&self) {
         self.admission.reload(&self.config());
         self.forget_dns();
@@ -109,7 +111,7 @@ impl S2s {
             .for_each(|route| route.signal(Signal::Retry));
     }
 
-    /// Ends the routes, and then the streams on which their last confirmations came.
+    /// Closes the routes first, and then the streams, which carry their last confirmations.
     pub async fn drain(&self) {
         self.router.routes.close();
         while !self.router.routes.all().is_empty() {

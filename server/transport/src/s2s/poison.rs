@@ -1,5 +1,6 @@
-//! A saved stanza for which the other end ends the stream would be sent again and again, and nothing behind it would ever
-//! arrive. After such an end the unconfirmed ones go one at a time, and the one that ends a stream alone is bounced.
+//! Detects poison stanzas. A saved stanza that makes the peer close the stream would be resent
+//! forever, and block all later ones. After such a close, unconfirmed stanzas are sent one at a
+//! time, and the one that closes a stream on its own is bounced.
 
 use std::sync::Arc;
 
@@ -11,7 +12,8 @@ use xmpp_core::{Jid, StanzaError};
 
 use crate::exchange::sender::Detached;
 
-/// Streams in a row that end without a word and confirm nothing, after which a stanza is suspected, and bounced.
+/// Number of consecutive streams that end without a reason or a confirmation before a stanza is
+/// suspected, and before it is bounced.
 const SUSPECTED: u32 = 2;
 const BOUNCED: u32 = 5;
 
@@ -42,7 +44,7 @@ impl PoisonSearch {
         if let [alone] = &detached.unconfirmed[..]
             && (is_blamed || self.fruitless >= BOUNCED)
         {
-            let text = format!("{theirs} does not take this stanza: {}", detached.end);
+            let text = format!("{theirs} rejects this stanza: {}", detached.end);
             router
                 .give_up(
                     route,

@@ -1,4 +1,5 @@
-//! This node's knowledge of other domains: their streams, their share of its time, and how they fared last.
+//! This node's state for remote domains: their streams, their rate limits, and their recent
+//! connection history.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -15,10 +16,10 @@ use xmpp_core::Jid;
 
 use super::handle::StreamHandle;
 
-/// Domains with streams, now or lately; and domains with a history.
+/// Maximum number of domains with current or recent streams, and of domains with a history.
 const DOMAINS: usize = 65_536;
 const HISTORIES: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
-/// A stream that broke can be resumed for so long.
+/// How long a broken stream can be resumed.
 pub const RESUMABLE: Duration = Duration::from_secs(60);
 
 pub struct RemoteDomains {
@@ -28,12 +29,12 @@ pub struct RemoteDomains {
 
 struct RemoteDomain {
     streams: Vec<Arc<StreamHandle>>,
-    /// The stream that broke last, if it can be resumed, and when.
+    /// The last broken stream that can be resumed, and the time at which it broke.
     broken: Option<(Arc<StreamHandle>, Instant)>,
     shared: Shared,
 }
 
-/// The parts that all streams of a domain share.
+/// The state that all streams of a domain share.
 #[derive(Clone)]
 pub struct Shared {
     pub bucket: Arc<Mutex<Bucket>>,
@@ -44,7 +45,8 @@ pub struct Shared {
 pub struct History {
     pub reached: Option<Millis>,
     pub dialback_until: Option<Instant>,
-    /// The sentence about the last attempt to reach it, if that failed; and about its last stream that was refused.
+    /// The error of the last outgoing attempt, if it failed, and the reason why the last incoming
+    /// stream was refused.
     pub last_error: Option<String>,
     pub last_refusal: Option<String>,
 }
@@ -59,7 +61,8 @@ impl Default for RemoteDomains {
 }
 
 impl RemoteDomains {
-    /// `None`: the domain has as many incoming streams as it may.
+    /// Registers a stream. Returns `None` if it is incoming and the limit on streams or domains is
+    /// reached.
     pub fn add(
         &self,
         theirs: &Jid,
@@ -116,7 +119,8 @@ impl RemoteDomains {
         }
     }
 
-    /// The stream of this id, which may have broken without this end's notice.
+    /// Returns the stream with this resumption id, and invalidates the id. The stream may have
+    /// broken without this side noticing.
     pub fn take_resumable(&self, theirs: &Jid, id: &str) -> Option<Arc<StreamHandle>> {
         let mut live = self.live.lock();
         let domain = live.get_mut(theirs)?;
@@ -146,7 +150,7 @@ impl RemoteDomains {
             .unwrap_or_default()
     }
 
-    /// A stream of several domains is there once for each.
+    /// Returns all streams. A stream that serves several domains is listed once for each.
     pub fn streams(&self) -> Vec<(Jid, Arc<StreamHandle>)> {
         let live = self.live.lock();
         live.iter()
@@ -167,7 +171,7 @@ impl RemoteDomains {
         )
     }
 
-    /// Forgets the domains that have no stream, and have sent no message since this was called last.
+    /// Removes the domains that have no stream, and have sent no message since the last call.
     pub fn forget_idle(&self) {
         self.live.lock().retain(|_, domain| {
             domain

@@ -1,5 +1,5 @@
-//! From a domain to a TCP connection: configured addresses or SRV records (RFC 6120 section 3.2, XEP-0368), and a race
-//! between the addresses of one host (RFC 8305).
+//! Resolves a domain and connects to it, using configured addresses or SRV records (RFC 6120
+//! section 3.2, XEP-0368), and Happy Eyeballs between the addresses of one host (RFC 8305).
 
 use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr};
@@ -16,9 +16,9 @@ use tokio::time::timeout;
 use super::S2s;
 use super::failure::Failure;
 
-/// Targets of a domain that are tried, and addresses of a target.
+/// Maximum number of targets tried per domain, and of addresses per target.
 const TRIED: usize = 8;
-/// The next address is tried when one has not answered for so long.
+/// Delay before the next address is tried in parallel.
 const NEXT_ADDRESS: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Clone, PartialEq)]
@@ -38,7 +38,7 @@ enum Source {
 }
 
 impl S2s {
-    /// The hosts of a domain's server, in the order in which they are tried.
+    /// Returns the hosts of a domain's server, in the order in which to try them.
     pub(super) async fn targets(&self, theirs: &str) -> Result<Vec<Target>, Failure> {
         if let Some(remote) = self.config().s2s.addresses(theirs) {
             let (tls, source) = (remote.tls, Source::Configured);
@@ -116,13 +116,14 @@ impl S2s {
         }
     }
 
-    /// Those that may be called: a stranger's DNS is not to lead this server into its own network.
+    /// Resolves a target to the addresses that may be used. Untrusted DNS records must not direct
+    /// this server into its own network.
     async fn addresses(&self, target: &Target) -> Result<Vec<SocketAddr>, Failure> {
         let config = self.config();
         let is_configured = target.source == Source::Configured;
         let found = match target.host.parse() {
             Ok(address) => vec![address],
-            // The system knows short names, as those of containers.
+            // The system resolver handles short names, such as those of containers.
             Err(_) if is_configured && config.general.name_servers.is_empty() => {
                 let found = tokio::net::lookup_host((target.host.as_str(), target.port)).await;
                 found
@@ -155,7 +156,8 @@ impl From<DnsError> for Failure {
     }
 }
 
-/// RFC 2782: by priority, and within one by chance in proportion to the weights, as in a race of exponential times.
+/// Orders SRV records as in RFC 2782: by priority, and then randomly in proportion to their
+/// weights, by sorting on exponentially distributed keys.
 fn in_order(records: Vec<(Srv, S2sTls)>, chance: &mut impl Rng) -> Vec<Target> {
     let mut time =
         |srv: &Srv| -(1.0 - chance.random::<f64>()).ln() / f64::from(srv.weight).max(0.001);
@@ -185,7 +187,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn private_addresses_are_known_in_every_form() {
+    fn private_addresses_are_recognized_in_every_form() {
         let private = "0.0.0.0 10.0.0.1 100.64.0.1 127.0.0.2 169.254.1.1 172.31.0.1 192.168.0.1 224.0.0.1 255.255.255.255 \
             :: ::1 fd00::1 fe80::1 ff02::1 ::ffff:10.0.0.1 ::10.0.0.1 64:ff9b::7f00:1 2002:c0a8:1::1";
         for address in private.split_whitespace() {

@@ -1,11 +1,13 @@
-//! The life of a route to another server.
+//! The task that manages one route to a remote server.
 //!
 //! ```text
-//!           a stanza, or something waits      a stream                 closed in good order, nothing waits
-//! (absent) ---------------------> Connecting ----------> Open ---------------------------------> (absent)
-//!                                  |      ^--------------' it breaks
-//!   connect_seconds, or a failure  v
-//!   that will not pass by itself  Away: tries on, and refuses what is not saved; absent when nothing waits any more
+//!           stanza to send               connected        closed cleanly, queue empty
+//! (absent) ----------------> Connecting -----------> Open ---------------------------> (absent)
+//!                             |      ^----------------' stream breaks
+//!     connect_seconds passed, |
+//!     or a permanent failure  v
+//!                            Away: keeps retrying and rejects unsaved stanzas;
+//!                                  becomes absent when the queue is empty
 //! ```
 
 use std::sync::Arc;
@@ -32,13 +34,13 @@ use super::stream::Stream;
 use crate::exchange::sender::{Attachment, Detached};
 
 const SECOND: Duration = Duration::from_secs(1);
-/// After so long without a stream nobody there is taken for available.
+/// After this long without a stream, the domain's users are considered unavailable.
 const LOST: Duration = Duration::from_secs(300);
-/// A new stanza shortens the pause between two attempts to this; and presence is shown anew no more often.
+/// The retry delay when a new stanza is queued, and the minimum interval between presence resyncs.
 const SHORT_PAUSE: Duration = Duration::from_secs(5);
-/// With so many streams of this node to one domain, further pairs share one of them.
+/// Once this node has this many outgoing streams to one domain, further pairs share them.
 const OWN_STREAMS: usize = 8;
-/// The time at which a domain was reached is stored no more often.
+/// Minimum interval between writes of the time at which a domain was last reached.
 const REACHED_EVERY: Millis = 3_600_000;
 
 pub struct RouteTask {
@@ -46,22 +48,22 @@ pub struct RouteTask {
     router: Arc<Router>,
     route: Arc<Route>,
     pair: Pair,
-    /// Attempts in a row that brought no stream, or one that was of no use.
+    /// Consecutive attempts that produced no usable stream.
     attempts: u32,
     failure: Failure,
     may_share: bool,
-    /// When its last stream ended, unless that ended in order.
+    /// The time at which the last stream ended, unless it was closed cleanly.
     broke: Option<Instant>,
     poison: PoisonSearch,
     stored_reached: Millis,
 }
 
-/// A time without a stream.
+/// A period without a stream.
 struct Outage {
     since: Instant,
     is_away: bool,
     is_lost: bool,
-    /// The time at which the oldest saved stanza is due to be bounced. `None`: none waits.
+    /// The time at which the oldest saved stanza must be bounced, or `None` if there is none.
     next_expiry: Option<Millis>,
     is_claimed: bool,
     next_try: Option<Instant>,
@@ -85,7 +87,7 @@ impl RouteTask {
         tokio::spawn(Box::new(task).run());
     }
 
-    /// Each idle route carries this future: all but the wait of an open one is boxed.
+    /// Runs the route. Every idle route holds this future, so all steps except `send_on` are boxed.
     async fn run(mut self: Box<Self>) {
         let mut goes_on = Box::pin(self.claim()).await;
         while goes_on && let Some(stream) = Box::pin(self.find_stream()).await {
@@ -95,7 +97,7 @@ impl RouteTask {
         Box::pin(self.end()).await;
     }
 
-    /// False: another node has the route.
+    /// Claims the route for this node. Returns false if another node has it.
     async fn claim(&mut self) -> bool {
         let cluster = self.router.cluster.clone();
         let route = self.route.clone();
@@ -119,7 +121,7 @@ impl RouteTask {
         is_held
     }
 
-    /// `None`: the route has no more use for one.
+    /// Connects, with retries. Returns `None` if the route no longer needs a stream.
     async fn find_stream(&mut self) -> Option<Arc<StreamHandle>> {
         let mut outage = Outage::begin(true);
         loop {
@@ -150,7 +152,8 @@ impl RouteTask {
         }
     }
 
-    /// Waits for the next attempt. `None`: nothing is left that is worth one.
+    /// Waits for the next attempt, with exponential backoff. Returns `None` if there is nothing
+    /// left to send.
     async fn pause(&mut self, outage: &mut Outage) -> Option<()> {
         let settings = &self.s2s.config().s2s;
         let longest = SECOND * settings.retry_seconds.min(1 << (self.attempts - 1).min(20));
@@ -165,7 +168,7 @@ impl RouteTask {
         };
         self.meanwhile(outage, pause).await?;
         outage.next_try = None;
-        // Presence alone keeps a route only to a domain that used to be there.
+        // A presence resync alone keeps the route only if the domain was reachable recently.
         let resyncs = self.route.has_signal(Signal::Resync)
             && outage.since.elapsed() < LOST.max(SECOND * 3_600 * settings.wait_hours) + SECOND
             && self.failure != Failure::Policy
@@ -173,7 +176,8 @@ impl RouteTask {
         (resyncs || self.has_waiting().await).then_some(())
     }
 
-    /// Awaits something, and meanwhile gives up what has waited for too long. `None`: the route is to end.
+    /// Awaits `work`, and meanwhile bounces stanzas that have expired. Returns `None` if the route
+    /// must end.
     async fn meanwhile<T>(&self, outage: &mut Outage, work: impl Future<Output = T>) -> Option<T> {
         let mut work = std::pin::pin!(work);
         let mut ticks = tokio::time::interval_at(Instant::now() + SECOND, SECOND);
@@ -186,7 +190,8 @@ impl RouteTask {
                 next_try: outage.next_try,
             };
             self.s2s.set_state(&self.pair, Some(state));
-            // The last presence of a node's sessions is worth the second that a first attempt takes.
+            // At shutdown, allow one second for a first attempt, to deliver the sessions' final
+            // presence.
             if self.route.has_signal(Signal::End)
                 && (self.attempts > 0 || grace.get_or_insert(Instant::now()).elapsed() >= SECOND)
             {
@@ -225,7 +230,7 @@ impl RouteTask {
             .await;
     }
 
-    /// Bounces the saved stanzas whose time is over, and takes back presence in its time.
+    /// Bounces expired saved stanzas, and marks the domain's users as unavailable after [`LOST`].
     async fn expire(&self, outage: &mut Outage) {
         if !outage.is_claimed {
             return;
@@ -265,7 +270,8 @@ impl RouteTask {
         }
     }
 
-    /// Lately. Where the store cannot say, nothing is bounced early.
+    /// Returns whether the domain was reached recently. Returns true if the store fails, so that
+    /// nothing is bounced early.
     async fn was_reached(&self) -> bool {
         let known = self
             .s2s
@@ -291,7 +297,7 @@ impl RouteTask {
 
     async fn store_reached(&self, time: Millis) {
         if let Some(&owner) = self.route.account.get() {
-            // Without it messages wait less long, and their senders are told.
+            // If this write fails, messages only expire sooner, and their senders get errors.
             let _ = self
                 .router
                 .store
@@ -318,7 +324,7 @@ impl RouteTask {
             }
     }
 
-    /// Feeds a stream until it ends. `None`: it did not take the route.
+    /// Feeds a stream until it ends. Returns `None` if the stream did not accept the route.
     async fn send_on(&mut self, stream: &Arc<StreamHandle>) -> Option<Box<Detached>> {
         let (detached, mut ended) = oneshot::channel();
         let route = self.route.clone();
@@ -362,7 +368,8 @@ impl RouteTask {
 
     async fn tend(&mut self, stream: &StreamHandle, is_flowing: &mut bool) {
         if self.route.has_signal(Signal::End) && !stream.control.is_closing() {
-            // The next node of a cluster goes on: the other server has no reason to think that anybody left.
+            // In a cluster another node takes over, so the peer must not assume that users went
+            // offline.
             stream.control.close(
                 self.router
                     .is_alone()
@@ -382,7 +389,7 @@ impl RouteTask {
         }
     }
 
-    /// True: the route needs another stream.
+    /// Handles the end of a stream. Returns true if the route needs another.
     async fn after_stream(&mut self, detached: Option<Box<Detached>>, opened: Instant) -> bool {
         self.router.set_flowing(&self.route, false);
         self.route.take_signal(Signal::Retry);
@@ -405,7 +412,8 @@ impl RouteTask {
             && unconfirmed.iter().any(|delivery| delivery.copy);
         if had_presence && (!end.is_orderly() || is_cut_short) {
             self.route.signal(Signal::Resync);
-            // Showing presence anew is what the next stream would carry: two servers are not to chase each other.
+            // The resync itself opens the next stream, so back off to avoid a reconnect loop
+            // between two servers.
             self.attempts = self.attempts.max(u32::from(opened.elapsed() < SHORT_PAUSE));
         }
         self.broke = (!end.is_orderly()).then(Instant::now);
@@ -450,7 +458,8 @@ impl Outage {
     }
 }
 
-/// A stream that the other server opened for both directions, else one to share, else a new one.
+/// Finds a stream: an incoming bidirectional one, or else an outgoing one to share, or else a new
+/// one.
 async fn attempt(
     s2s: Arc<S2s>,
     pair: Pair,
@@ -462,7 +471,8 @@ async fn attempt(
     }
     let mut streams = s2s.domains.streams_of(&pair.theirs);
     streams.retain(|stream| !stream.control.is_closing());
-    // Theirs may be behind the same cut, which it outlasts only while nothing of ours waits in it.
+    // An older incoming stream may be cut off by the same network partition. It survives that only
+    // while nothing is sent on it.
     let cut = broke.filter(|broke| broke.elapsed() < RECEIVING_TIMEOUT);
     streams.retain(|stream| !stream.is_incoming || Some(stream.since) > cut);
     let theirs = streams

@@ -1,4 +1,4 @@
-//! Routes and streams as the operator sees them.
+//! Status reports on routes and streams, for operators.
 
 use std::sync::Arc;
 
@@ -27,31 +27,45 @@ pub enum RouteState {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct StreamReport {
+    /// The remote domain, or the component's name.
     pub domain: String,
+    /// The local domain. `None` for a component, and in the state `closed`.
     pub host: Option<String>,
     /// `out`, `in` or `component`.
     pub direction: String,
-    /// `connecting`, `away`, `open`; or `closed`, where only an error is left.
+    /// `connecting`, `away` (unreachable), `open`, or `closed` if only an error remains.
     pub state: String,
+    /// The cluster node that has the route or stream. The caller of [`S2s::report`] fills it in.
     pub node: String,
-    /// In this state.
+    /// Time spent in this state.
     pub seconds: u64,
-    /// Saved stanzas that are not confirmed, and unsaved ones that are not written.
+    /// Number of saved stanzas that are not confirmed yet.
     pub waiting: Option<u64>,
+    /// Number of unsaved stanzas that are not written yet.
     pub unsaved: Option<usize>,
+    /// Number of consecutive failed connection attempts. `None` unless the route is down.
     pub attempts: Option<u32>,
+    /// Time until the next connection attempt, if one is scheduled.
     pub next_try_seconds: Option<u64>,
+    /// The last connection error, or the reason why the last incoming stream was refused.
     pub error: Option<String>,
+    /// The peer's IP address and port.
     pub address: Option<String>,
+    /// The TLS version, such as `TLS 1.3`.
     pub tls: Option<String>,
+    /// The TLS cipher suite.
     pub cipher: Option<String>,
+    /// A description of the peer's certificate, if it presented one.
     pub certificate: Option<String>,
-    /// How the side that opened the stream authenticated, and which side that is.
+    /// How the side that opened the stream authenticated.
     pub authentication: Option<String>,
+    /// The domain that opened the stream.
     pub opened_by: Option<String>,
-    /// The ground on which the other end counts as the domain's server.
+    /// How the peer was verified as the domain's server.
     pub verified_by: Option<String>,
+    /// How sent stanzas are confirmed: `stream management`, `pings` or `TCP`. Only for `out`.
     pub confirmed_by: Option<String>,
+    /// Whether the stream carries stanzas in both directions (XEP-0288).
     pub bidirectional: bool,
 }
 
@@ -75,7 +89,7 @@ impl S2s {
             .add(now - is_away(&before));
     }
 
-    /// The log has each reason once, however often it is tried.
+    /// Records a failed attempt. A reason is logged only once, however often it repeats.
     pub(super) fn record_failure(&self, pair: &Pair, failure: &Failure) {
         let sentence = failure.sentence(&pair.theirs);
         if self
@@ -104,7 +118,7 @@ impl S2s {
         }
     }
 
-    /// Those of this node, of all domains or of one.
+    /// Reports this node's routes and streams, for all domains or only for one.
     pub async fn report(&self, only: Option<&Jid>) -> Vec<StreamReport> {
         let is_wanted = |domain: &Jid| only.is_none_or(|only| only == domain);
         let mut reports = Vec::new();
@@ -183,7 +197,8 @@ impl S2s {
         }
     }
 
-    /// Closes this node's streams with a domain, and has its routes try again now. Gives the number of streams.
+    /// Closes this node's streams with a domain, and makes its routes retry immediately. Returns
+    /// the number of closed streams.
     pub async fn close(&self, domain: &Jid) -> usize {
         let streams = self.domains.streams_of(domain);
         streams.iter().for_each(|stream| stream.control.close(None));
@@ -209,6 +224,7 @@ impl S2s {
 }
 
 impl StreamReport {
+    /// Creates a report with only its domain, direction and state set.
     pub fn new(domain: &Jid, direction: &str, state: &str) -> StreamReport {
         StreamReport {
             domain: domain.to_string(),

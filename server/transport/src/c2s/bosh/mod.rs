@@ -1,7 +1,8 @@
-//! BOSH (XEP-0124, XEP-0206): a request finds its session, on whatever node.
+//! BOSH (XEP-0124, XEP-0206): routes each request to its session, on any node.
 //!
-//! A `sid` names its node. Another node passes the request on by one command and is sent the answer by a second: a request that
-//! is held for a minute takes no place among those between nodes.
+//! A `sid` identifies the session's node. Another node relays the request with one command, and
+//! receives the response with a second. A request that is held for a minute therefore does not
+//! occupy a slot for requests between nodes.
 
 mod session;
 
@@ -23,31 +24,34 @@ use super::{C2s, WebClient, WebPeer};
 use session::{BoshSession, Request};
 
 const HTTPBIND: &str = "http://jabber.org/protocol/httpbind";
-/// A request may be as large as so many stanzas.
+/// Size limit of a request, as a multiple of the stanza size limit.
 const STANZAS: usize = 4;
-/// Requests that a session's task has not looked at yet.
+/// Capacity of a session's request queue.
 const QUEUED: usize = 8;
-/// No node holds a request for so many seconds.
+/// Timeout for a relayed request, in seconds. It is longer than any node holds a request.
 const RELAY_SECONDS: u32 = 130;
-/// Section 17.3: the client repeats its request.
+/// A recoverable error, after which the client repeats its request (section 17.3).
 pub const TRY_AGAIN: &str = "<body xmlns='http://jabber.org/protocol/httpbind' type='error'/>";
 
 #[derive(Default)]
 pub(super) struct BoshSessions {
     by_sid: Mutex<HashMap<String, mpsc::Sender<Request>>>,
-    /// Requests that are with other nodes. Each has a connection here, which bounds them.
+    /// Requests relayed to other nodes. Each has an open connection here, which limits their
+    /// number.
     relayed: Mutex<HashMap<u64, oneshot::Sender<String>>>,
 }
 
-/// Forgets a relayed request, also when its client goes.
+/// Unregisters a relayed request when dropped, even if the client disconnects.
 struct Relay<'a>(&'a BoshSessions, u64);
 
 impl C2s {
+    /// Returns the size limit of a BOSH request body, in bytes.
     pub fn bosh_request_bytes(&self) -> usize {
         STANZAS * self.settings.load().limits.stanza_bytes
     }
 
-    /// Errors are answers like the others (section 17.2). No request is held longer than `longest`.
+    /// Handles a BOSH request, and returns the response body. Errors are ordinary responses
+    /// (section 17.2). No request is held longer than `longest`.
     pub async fn answer_bosh(
         self: &Arc<Self>,
         bytes: &[u8],
@@ -80,7 +84,7 @@ impl C2s {
         answer.await.unwrap_or_else(|_| terminate("item-not-found"))
     }
 
-    /// Another node has taken a request for a session of this one.
+    /// Handles a request that another node has relayed for a session of this node.
     pub fn handle_relayed_request(
         &self,
         from: NodeId,
@@ -104,6 +108,7 @@ impl C2s {
         });
     }
 
+    /// Completes the relayed request `number` with the response from the session's node.
     pub fn handle_relayed_answer(&self, number: u64, body: String) {
         _ = self
             .bosh
@@ -190,7 +195,7 @@ impl C2s {
             self.bosh_request_bytes(),
             peer.address,
         );
-        // Its requests come by many connections: there is no channel to bind to.
+        // A session's requests use many connections, so channel binding is not possible.
         let peer = WebPeer {
             tls: peer.tls.map(|_| xmpp_core::sasl::TlsInfo::of_proxy()),
             ..peer
@@ -217,7 +222,7 @@ impl C2s {
             body,
             is_encrypted,
         };
-        // In a task of its own, which clears up behind the command also if the client goes.
+        // Use a separate task, so that the command is cleaned up even if the client disconnects.
         if is_up()
             && matches!(
                 tokio::spawn(async move { own.command(node, &request, ANSWERED).await }).await,

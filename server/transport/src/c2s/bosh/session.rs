@@ -1,7 +1,8 @@
-//! One BOSH session: requests in the order of their `rid` become a stream, and what is written to that becomes answers.
+//! One BOSH session: turns requests into a stream in `rid` order, and the stream's output into
+//! responses.
 //!
-//! One request is held at most, and content always goes on the newest. So the client asks again behind each answer with
-//! content, and confirms it by that.
+//! At most one request is held, and content is always sent on the newest. The client therefore
+//! sends a new request after each response with content, which confirms that response.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -21,10 +22,11 @@ use xmpp_core::{Element, forms, ns};
 use super::{HTTPBIND, TRY_AGAIN, number, terminate};
 
 const XBOSH: &str = "urn:xmpp:xbosh";
-/// Requests that a client has under way, and answers that are kept for it to ask for again (section 14.3).
+/// Maximum number of concurrent requests, and of responses that are kept for retransmission
+/// (section 14.3).
 const REQUESTS: usize = 2;
 const VERSION: (u32, u32) = (1, 11);
-/// The first and the last request wait so long for the stream, whatever `wait` is.
+/// How long the first and the last request wait for the stream, regardless of `wait`.
 const BEGIN_OR_END: Duration = Duration::from_secs(5);
 
 pub struct Request {
@@ -37,23 +39,23 @@ pub struct Request {
 pub struct BoshSession {
     to_server: MemorySocket,
     to_client: Arc<Unpolled>,
-    /// The bytes that the stream has not taken yet, and their bound.
+    /// Bytes that the stream has not consumed yet, and their limit.
     input: Vec<u8>,
     input_bytes: usize,
     header: Element,
-    /// The attributes of the first answer, until that is sent.
+    /// The attributes of the session creation response, until it is sent.
     greeting: String,
-    /// Of the last request that was taken.
+    /// The `rid` of the last processed request.
     rid: u64,
     held: Option<oneshot::Sender<String>>,
-    /// It has overtaken the one before it.
+    /// A request that arrived before its predecessor.
     early: Option<Request>,
     answers: VecDeque<(u64, String)>,
     /// The hash of the next request's key (section 15).
     key: Option<String>,
     wait: Duration,
     inactivity: Duration,
-    /// The held request is answered then; without one the session ends.
+    /// The time at which the held request is answered. If none is held, the session ends then.
     until: Instant,
     is_encrypted: bool,
     stage: Stage,
@@ -62,13 +64,13 @@ pub struct BoshSession {
 #[derive(PartialEq)]
 enum Stage {
     Open,
-    /// The client has ended it, and its last request waits for the stream's end.
+    /// The client has terminated the session, and its last request waits for the end of the stream.
     Closing,
     Over,
 }
 
 impl BoshSession {
-    /// Section 7.
+    /// Creates a session from its first request (section 7).
     pub fn new(
         sid: &str,
         first: Request,
@@ -147,7 +149,7 @@ impl BoshSession {
                 () = self.to_client.written.notified() => {}
                 () = sleep_until(self.until) => self.handle_timeout(),
             }
-            // Nothing goes to a connection that is gone: the client repeats that request, if it lives.
+            // Do not send content on a closed connection: a live client repeats that request.
             if self.to_client.has_news() && self.held.as_ref().is_some_and(|held| !held.is_closed())
             {
                 self.answer_with_content();
@@ -164,10 +166,10 @@ impl BoshSession {
         }
     }
 
-    /// Section 14.
+    /// Orders requests by `rid`, and handles retransmissions (section 14).
     fn handle(&mut self, request: Request) {
         let repeated = match request.rid.checked_sub(self.rid) {
-            // Section 19.1: this ends nothing, or anybody who saw the sid could.
+            // Section 19.1. The session stays open, or anyone who saw the sid could end it.
             _ if self.is_encrypted && !request.is_encrypted => {
                 return drop(request.reply.send(terminate("policy-violation")));
             }
@@ -221,7 +223,7 @@ impl BoshSession {
         if body.elements().next().is_none() {
             self.input.push(b' ');
         }
-        // A stanza that names no namespace is taken for a client's.
+        // A stanza without a namespace is treated as `jabber:client`.
         body.elements()
             .for_each(|element| element.write(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
@@ -252,7 +254,7 @@ impl BoshSession {
         }
         match end {
             Some(_) => self.stage = Stage::Over,
-            // It is never confirmed, and waits for the next session.
+            // The content is never confirmed, so it stays queued for the next session.
             None if self.stage == Stage::Closing => return,
             None => {}
         }

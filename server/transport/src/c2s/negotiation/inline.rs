@@ -1,4 +1,4 @@
-//! The things that follow a login by SASL2 in the same request: new keys, a token, and a resumed or a new session.
+//! The inline steps of a SASL2 login: SCRAM upgrades, a token, and session resumption or binding.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::{Negotiator, Outcome};
 use crate::c2s::bind::{PREDECESSOR, bind};
 use crate::c2s::resume;
 
-/// `<bound/>` does without the archive's ends rather than wait longer for them.
+/// Timeout for reading the MAM metadata. After it, `<bound/>` is sent without the metadata.
 const METADATA: Duration = Duration::from_secs(1);
 
 impl Negotiator {
@@ -29,7 +29,7 @@ impl Negotiator {
                 .add_secrets(account, proved, std::mem::take(&mut inline.secrets))
                 .await
         {
-            tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
+            tracing::debug!(jid = %account, %error, "failed to store missing SCRAM credentials");
         }
         let mark = self.login.revocable.take();
         let mark = mark.or_else(|| Some(self.c2s.devices.mark(account, inline.agent.as_ref()?)));
@@ -44,9 +44,9 @@ impl Negotiator {
                 let error = StreamError::new(StreamCondition::ResourceConstraint);
                 return self
                     .negotiation
-                    .handle_error(error.with_text("the token cannot be ended now; try again"));
+                    .handle_error(error.with_text("failed to invalidate the token; try again"));
             }
-            // The client has its password, or its former token.
+            // On failure the client can still use its password or its previous token.
             token => token.unwrap_or_default(),
         };
         self.login.revocable = mark
@@ -75,7 +75,7 @@ impl Negotiator {
         let session = found
             .map_err(|h| results.extend(Element::parse(&sm::failed(Condition::ItemNotFound, h))))
             .ok()?;
-        // Its former reader has come to rest, so that the count stands.
+        // The previous reader has stopped, so the count is final.
         results.push(
             Element::new("resumed", ns::SM)
                 .attr("previd", &wanted.previd)
@@ -90,7 +90,8 @@ impl Negotiator {
         Some(InlineSession::Resumed(jid))
     }
 
-    /// The archive is read last: a message in between comes live and stands in it too, and none is missed.
+    /// Binds a resource with Bind 2. The MAM metadata is read last: a message that arrives in
+    /// between is both delivered live and archived, so none is missed.
     async fn bind_inline(
         &mut self,
         account: &BareJid,
@@ -158,7 +159,8 @@ impl Negotiator {
         Some(InlineSession::Bound { jid, is_managed })
     }
 
-    /// A device has one session, whatever its tag. The tabs of a page are one device, and each keeps its own.
+    /// Chooses the JID for a device. A device has one session, whatever its tag. Browser tabs share
+    /// a device, but each keeps its own session.
     async fn claim_address(&self, account: &BareJid, tag: &str, mark: &str) -> Option<Jid> {
         let router = &self.c2s.router;
         let stem = if tag.is_empty() {
@@ -187,7 +189,7 @@ impl Negotiator {
         None
     }
 
-    /// A device that has shown a token may have been revoked while its stream waited to bind.
+    /// Returns whether a device that logged in with a token was revoked before it bound a resource.
     pub(super) async fn is_revoked(
         &self,
         jid: &Jid,

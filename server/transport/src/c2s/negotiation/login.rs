@@ -1,4 +1,5 @@
-//! The answers to a login's questions: keys, passwords, tokens; and the count of its outcome.
+//! Looks up and verifies SCRAM credentials, passwords and tokens during a login, and records its
+//! outcome.
 
 use meerkat_services::accounts::hashing::Busy;
 use meerkat_services::devices::{Grant, Proof};
@@ -12,20 +13,22 @@ use xmpp_core::stream::{Lookup, UserAgent, Verdict};
 
 use super::Negotiator;
 
-/// The findings about the login that is under way, or has succeeded.
+/// The state of the current or completed login.
 #[derive(Default)]
 pub(super) struct LoginState {
     pub mechanism: Option<Mechanism>,
-    /// The keys by which it is checked, and all hashes of which the account has some.
+    /// The SCRAM credentials that verify the login, and all hash functions for which the account
+    /// has credentials.
     pub secret: Option<ScramSecret>,
     pub hashes: Vec<ScramHash>,
-    /// The mark of a device that has shown a token. Its session bears it, so that a revocation finds that.
+    /// The mark of a device that logged in with a token. It is part of the session's resource, so
+    /// that a revocation can find the session.
     pub revocable: Option<String>,
-    /// Of a token, or of a directory.
+    /// The proof from a token or an external authentication backend.
     proof: Option<Proof>,
-    /// The password that the client has shown by PLAIN, and that was right.
+    /// The password of a successful PLAIN login.
     password: Option<Password>,
-    /// It is refused because of those that failed before it.
+    /// The login was rejected by the rate limit on failed logins.
     limited: bool,
 }
 
@@ -45,7 +48,7 @@ impl LoginState {
 }
 
 impl Negotiator {
-    /// Whether a login may be looked at, after those that failed.
+    /// Returns whether the rate limits on failed logins allow this attempt.
     async fn may_log_in(&mut self, account: &BareJid) -> bool {
         let allowed = self.c2s.admission.may_log_in(self.peer.ip(), account).await;
         self.login.limited = allowed.is_err();
@@ -54,7 +57,8 @@ impl Negotiator {
             .is_ok()
     }
 
-    /// Asks the domain's directory. `named` is the domain itself where only the secret names the account.
+    /// Verifies a secret with the domain's authentication backend. `named` is the domain itself if
+    /// only the secret identifies the account.
     pub(super) async fn verify(
         &mut self,
         named: &BareJid,
@@ -97,7 +101,8 @@ impl Negotiator {
         proof: &TokenProof,
     ) -> Result<(BareJid, Vec<u8>), AuthError> {
         let mark = self.c2s.devices.mark(&account, agent);
-        // Failures count for the device and its address, not for the account: a forgotten phone locks nobody out.
+        // Count failures for the device and its IP address, not for the account: a forgotten phone
+        // must not lock the user out.
         let device = BareJid::new(Some(&mark), cluster::RESERVED_DOMAIN)
             .map_err(|_| AuthError::Unavailable)?;
         if !self.may_log_in(&device).await {
@@ -124,7 +129,7 @@ impl Negotiator {
         if !self.may_log_in(account).await {
             return Lookup::Unavailable;
         }
-        // Nothing else is asked of the store: a second question about an account that is there would take its time.
+        // Make only one query: the time of a second one would reveal that the account exists.
         let (secrets, banned) = match self.c2s.router.store.secrets(account).await {
             Ok(Some(secrets)) => (secrets.by_hash, secrets.banned),
             Ok(None) => return Lookup::Missing,
@@ -134,7 +139,7 @@ impl Negotiator {
         self.login.secret = secret_for(mechanism, secrets);
         match (self.login.secret.clone(), banned) {
             (None, _) => {
-                tracing::debug!(jid = %account, mechanism = mechanism.name(), "an account has no keys for a mechanism");
+                tracing::debug!(jid = %account, mechanism = mechanism.name(), "account has no SCRAM credentials for this mechanism");
                 Lookup::Missing
             }
             (Some(secret), true) => Lookup::Refused {
@@ -145,7 +150,8 @@ impl Negotiator {
         }
     }
 
-    /// Milliseconds of hashing, off the reactor's threads.
+    /// Checks a password. Hashing takes milliseconds, so it runs outside the async runtime's
+    /// threads.
     pub(super) async fn check_password(&mut self, check: PasswordCheck) {
         let verdict = match self.c2s.passwords.run(move || (check.run(), check)).await {
             Ok((true, check)) => {
@@ -165,7 +171,7 @@ impl Negotiator {
         self.login.mechanism = Some(mechanism);
         if let Some(password) = self.login.password.take() {
             self.login.hashes = ScramHash::ALL.into();
-            // On the heap: other logins need no room for it.
+            // Boxed, so that other logins do not pay for the size of this future.
             let completed = Box::pin(
                 self.c2s
                     .directory
@@ -173,8 +179,8 @@ impl Negotiator {
             )
             .await;
             if let Err(error) = completed {
-                // The account goes on with the keys that it has, and the next login tries again.
-                tracing::debug!(jid = %account, %error, "an account did not get the keys that it lacks");
+                // The account keeps its existing credentials, and the next login retries.
+                tracing::debug!(jid = %account, %error, "failed to store missing SCRAM credentials");
             }
         }
         if !mechanism.is_token() {
@@ -213,8 +219,8 @@ impl Negotiator {
     }
 }
 
-/// The secret by which a mechanism is checked. Any serves PLAIN; best the one that a fake would have (settings.rs), since
-/// others take another time.
+/// Selects the SCRAM credentials for a mechanism. PLAIN can use any, but prefers the hash function
+/// of the fake credentials (`settings.rs`), because the timing of others differs.
 fn secret_for(mechanism: Mechanism, mut secrets: Vec<ScramSecret>) -> Option<ScramSecret> {
     let hash = mechanism.hash().unwrap_or(ScramHash::Sha256);
     match secrets.iter().position(|secret| secret.hash == hash) {

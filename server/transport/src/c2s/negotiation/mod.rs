@@ -1,5 +1,6 @@
-//! Drives a client's stream from its first byte to its session: bytes in, actions out, answers from
-//! the store (the states themselves are `xmpp_core::stream`).
+//! Drives a client's stream from its first byte until it has a session. The state machine is in
+//! `xmpp_core::stream`; this module feeds it bytes, performs its actions, and answers its queries
+//! from the store.
 
 mod inline;
 mod login;
@@ -42,22 +43,23 @@ pub struct Negotiator {
     permit: Option<Permit>,
     login: LoginState,
     registration: RegistrationState,
-    /// Here, or at a trusted proxy.
+    /// Whether TLS is in use, here or at a trusted proxy.
     is_encrypted: bool,
     local_origin: Option<LocalOrigin>,
-    /// Answers are written when nothing more is to be read: requests that came together cost one write.
+    /// Output that is flushed when there is no more input, so that pipelined requests cost one
+    /// write.
     unsent: Vec<u8>,
-    /// Where the stream goes, as its header says: the certificate follows from it.
+    /// The `to` of the stream header, which selects the certificate.
     to: Option<String>,
-    /// Bytes that came so far.
+    /// Number of bytes received so far.
     received: usize,
     has_registered: bool,
     outcome: Option<Outcome>,
-    /// The connection is the session's now.
+    /// The session has taken over the connection.
     handed_over: bool,
 }
 
-/// What the negotiation came to.
+/// The result of a successful negotiation.
 enum Outcome {
     Bound(Bound),
     Resumed {
@@ -67,11 +69,11 @@ enum Outcome {
     },
 }
 
-/// Is there more to do?
+/// The state of the negotiation after one action.
 #[derive(PartialEq)]
 enum Progress {
     Going,
-    /// A frame, or bytes, are needed.
+    /// More input is needed.
     Hungry,
     Over,
 }
@@ -122,7 +124,7 @@ impl Negotiator {
         self
     }
 
-    /// Runs until the session is there, the client is gone, or its time is over.
+    /// Runs until a session is established, the client disconnects, or the deadline passes.
     pub async fn run(mut self, until: Instant) {
         let (mut stopping, mut until) = (self.c2s.stopping.clone(), until);
         let ended = loop {
@@ -143,7 +145,7 @@ impl Negotiator {
             }
         };
         if !ended {
-            // What is left to do is a last word.
+            // Only the final stream error remains to be written.
             let last = async { while self.act().await == Progress::Going {} };
             let _ = tokio::time::timeout(Duration::from_secs(2), last).await;
         }
@@ -151,14 +153,15 @@ impl Negotiator {
             self.c2s.router.metrics.stream_error(error);
         }
         if !self.handed_over {
-            // A session that its client was not told of, or cannot use any more, ends now.
+            // End a session that the client was not informed of, or can no longer use.
             self.outcome = None;
             self.socket.close();
             self.socket.linger().await;
         }
     }
 
-    /// False: an account was made. Whoever makes many has as long for the next one, and as many bytes.
+    /// Negotiates the stream. Returns false after a registration: a client that registers several
+    /// accounts gets a new deadline and byte limit for each.
     async fn negotiate(&mut self) -> bool {
         loop {
             match self.act().await {
@@ -217,13 +220,13 @@ impl Negotiator {
         if self.received > self.settings.config.limits.unauthenticated_bytes as usize {
             self.c2s.router.metrics.refused(Limit::UnauthenticatedBytes);
             let error = StreamError::new(StreamCondition::PolicyViolation)
-                .with_text("too much before authentication");
+                .with_text("too much data before authentication");
             return self.negotiation.handle_error(error);
         }
         self.scanner.feed(&buffer[..read]);
     }
 
-    /// Does the next action.
+    /// Performs the next action of the state machine.
     async fn act(&mut self) -> Progress {
         let Some(action) = self.negotiation.poll_action() else {
             return Progress::Hungry;
@@ -310,7 +313,7 @@ impl Negotiator {
     }
 
     async fn start_tls(&mut self, proceed: &'static [u8]) -> Progress {
-        // RFC 6120 section 5.4.3.3: nothing that came in the clear is taken for encrypted.
+        // RFC 6120 section 5.4.3.3: plaintext input must not be treated as encrypted.
         if !self.scanner.take_rest().iter().all(u8::is_ascii_whitespace) {
             self.negotiation.handle_injection();
             return Progress::Going;
@@ -376,7 +379,7 @@ impl Negotiator {
                 if Box::pin(self.is_revoked(&bound.session.jid, bound.session.account)).await =>
             {
                 self.negotiation.bind_refused(
-                    &StanzaError::not_allowed().with_text("this device's token holds no more"),
+                    &StanzaError::not_allowed().with_text("this device's token is no longer valid"),
                 )
             }
             Ok(bound) => {
@@ -404,7 +407,8 @@ impl Negotiator {
         }
     }
 
-    /// Starts the session's task and its reader; this task is over then, and its state freed.
+    /// Starts the session's task and its reader. The negotiation task then exits, which frees its
+    /// state.
     fn established(&mut self, established: Established) {
         let Some(outcome) = self.outcome.take() else {
             return;

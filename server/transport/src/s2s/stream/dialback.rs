@@ -10,7 +10,8 @@ use super::Stream;
 use crate::s2s::connect::Ground;
 use crate::s2s::handle::{Authenticated, Command};
 
-/// Keys that a stream without any authenticated pair may have verified. Each has this server call an address.
+/// Maximum number of keys that a stream without an authenticated pair can submit. Each causes an
+/// outgoing connection.
 const UNAUTHENTICATED_CLAIMS: usize = 4;
 
 impl Stream {
@@ -66,13 +67,13 @@ impl Stream {
             })
     }
 
-    /// The error is the verdict, where that is known at once.
+    /// Starts verifying a key. Returns the verdict as an error if it is known immediately.
     fn begin_verifying(&mut self, pair: &Pair, key: String) -> Result<(), Verdict> {
         self.admit(pair)?;
         if !self.handle.is_incoming {
             return Err(Verdict::Error(
                 Condition::NotAllowed,
-                "open a stream of your own".into(),
+                "dialback requests are accepted only on a stream that you opened".into(),
             ));
         }
         if self.handle.find(pair).is_some() {
@@ -89,7 +90,7 @@ impl Stream {
             self.s2s.router.metrics.refused(Bound::Pairs);
             return Err(Verdict::Error(
                 Condition::ResourceConstraint,
-                "too many pairs of domains on this stream".into(),
+                "too many domain pairs on this stream".into(),
             ));
         }
         self.verifying.push(pair.clone());
@@ -120,7 +121,8 @@ impl Stream {
                     ground,
                 })
                 .map(|()| Verdict::Valid)?,
-            // XEP-0220 section 2.2.1: a wrong key ends the stream, unless that carries other pairs.
+            // XEP-0220 section 2.2.1: an invalid key closes the stream, unless it carries other
+            // pairs.
             Err(Verdict::Invalid) if self.pairs.is_empty() => {
                 self.write(Dialback::ClaimAnswer {
                     pair,

@@ -1,5 +1,5 @@
-//! The task of a server stream behind its negotiation, whoever opened it: it keeps the pairs of domains that may use it,
-//! and adds others by dialback.
+//! The task of an s2s stream after negotiation, in either direction. It tracks the domain pairs
+//! that may use the stream, and adds further ones by dialback.
 
 mod dialback;
 
@@ -31,7 +31,8 @@ use crate::admission::Permit;
 use crate::exchange::Exchange;
 use crate::exchange::sender::Attachment;
 
-/// The other server knows best when it is done with a stream of its own, and loses nothing by closing it.
+/// Incoming streams get a longer idle timeout: the peer can best decide when it is done, and can
+/// close its own stream without losing stanzas.
 const INCOMING_IDLE_FACTOR: u32 = 6;
 
 pub struct Stream {
@@ -40,10 +41,10 @@ pub struct Stream {
     handle: Arc<StreamHandle>,
     id: String,
     pairs: Vec<(Authenticated, Arc<RecentMessages>)>,
-    /// Incoming: claims that are being verified, and how many there were in all.
+    /// Incoming streams: the dialback requests being verified, and the total number so far.
     verifying: Vec<Pair>,
     claims: usize,
-    /// Outgoing: routes whose claim has no answer yet, and until when they wait for it.
+    /// Outgoing streams: routes whose dialback request is unanswered, with their deadlines.
     claiming: Vec<(Attachment, Instant)>,
     idle: Duration,
     authenticate_by: Instant,
@@ -51,7 +52,7 @@ pub struct Stream {
 }
 
 impl Stream {
-    /// Starts the task of a stream that another server opened. `step` is the last of its negotiation.
+    /// Starts the task of an incoming stream. `step` is the last step of its negotiation.
     pub fn accept(
         s2s: &Arc<S2s>,
         xml: XmlStream,
@@ -83,7 +84,7 @@ impl Stream {
         tokio::spawn(stream.run(begun));
     }
 
-    /// Starts the task of a stream that this server opened.
+    /// Starts the task of an outgoing stream.
     pub fn initiate(s2s: &Arc<S2s>, pair: Pair, connected: Connected) -> Arc<StreamHandle> {
         let Connected {
             xml,
@@ -195,8 +196,9 @@ impl Stream {
         !self.handle.is_incoming && !self.handle.is_bidi
     }
 
-    /// ejabberd answers a stanza that it cannot decode on the stream that carried it, even if that stream is one-way. The
-    /// peer was authenticated for these pairs when the stream was opened.
+    /// Handles an error stanza on a send-only stream. ejabberd rejects a stanza that it cannot
+    /// decode on the stream that carried it, even if that stream is one-way. The peer was
+    /// authenticated for these pairs when the stream was opened.
     fn handle_bounce(&mut self, stanza: Stanza) {
         match find_pair(self.pairs.iter().map(|(known, _)| &known.pair), &stanza) {
             Ok(_) => self.exchange.submit(stanza, None),
@@ -213,7 +215,7 @@ impl Stream {
         if self.is_send_only() {
             return Err(StreamEnd::fault(
                 StreamCondition::NotAuthorized,
-                "this stream carries stanzas one way",
+                "this stream is not bidirectional",
             ));
         }
         Ok(find_pair(
@@ -222,7 +224,8 @@ impl Stream {
         )?)
     }
 
-    /// Servers do not agree on which addresses are valid. One nick in a room is not to cost everybody's stream.
+    /// Handles a malformed stanza. Servers disagree on which JIDs are valid, and one bad nick in a
+    /// room must not close the stream for all users.
     fn handle_malformed(
         &mut self,
         Malformed {
@@ -268,7 +271,8 @@ impl Stream {
         match (element.ns(), element.name()) {
             (ns::DIALBACK, _) => self.handle_dialback(Dialback::read(&element)?)?,
             (ns::SM, "enable") if may_enable => {
-                // The other direction would have to stand still until then.
+                // A bidirectional stream is not resumable: the other direction would stall until
+                // the resumption.
                 let id =
                     (sm::Enable::parse(&element).resume && !self.handle.is_bidi).then(random_id);
                 let max = id.as_ref().map(|_| RESUMABLE.as_secs() as u32);
@@ -296,14 +300,15 @@ impl Stream {
                 .xml
                 .out
                 .extend(sm::failed(Condition::UnexpectedRequest, None)),
-            // It comes too late, and this server may always use a stream of its own.
+            // Ignore a late request: this server can always open its own stream instead.
             (ns::BIDI, "bidi") => {}
             _ => return Err(StreamError::new(StreamCondition::UnsupportedStanzaType).into()),
         }
         Ok(())
     }
 
-    /// XEP-0198 section 5. A stream that only receives has nothing to resume but its count.
+    /// Resumes a stream (XEP-0198 section 5). A receive-only stream has no state to restore except
+    /// its count.
     async fn resume(&mut self, request: &Element) -> Option<()> {
         let id = sm::Resume::parse(request)
             .filter(|_| !self.handle.is_bidi)?
@@ -340,7 +345,7 @@ impl Stream {
         };
         tracing::info!(
             ours = %pair.ours, theirs = %pair.theirs, address = %self.handle.security.address,
-            incoming = self.handle.is_incoming, proof = known.proof.as_str(), "a server stream is open"
+            incoming = self.handle.is_incoming, proof = known.proof.as_str(), "s2s stream opened"
         );
         self.exchange.xml.allow_stanzas(&config);
         self.exchange.bucket.get_or_insert(shared.bucket);
@@ -364,7 +369,8 @@ impl Stream {
         Ok(())
     }
 
-    /// Does the commands, and closes a stream that has no more use or right. Gives the time of the next look.
+    /// Executes queued commands, and closes the stream if it is idle or no longer allowed. Returns
+    /// the time of the next check.
     fn look_around(&mut self) -> Result<Instant, StreamEnd> {
         let commands = std::mem::take(&mut self.handle.state.lock().commands);
         for command in commands {
@@ -417,7 +423,8 @@ impl Stream {
             .fold(idle_at, Instant::min))
     }
 
-    /// The time that is left of the certificate, where the stream rests on it.
+    /// Returns the remaining validity of the peer's certificate, if the stream's authentication
+    /// depends on it.
     fn certificate_lasts(&self) -> Option<Duration> {
         let (first, _) = self.pairs.first()?;
         let rests_on_it = matches!(
@@ -430,7 +437,8 @@ impl Stream {
         ))
     }
 
-    /// A reload or an operator may have taken a domain away, or changed a policy.
+    /// Rechecks the pairs, because a reload or an operator may have removed a domain or changed a
+    /// policy.
     fn check_pairs(&self) -> Result<(), StreamEnd> {
         for (Authenticated { pair, ground, .. }, _) in &self.pairs {
             if !self.s2s.router.is_ours(pair.ours.as_str()) {
@@ -468,7 +476,7 @@ impl Stream {
             matches!(end, StreamEnd::Broken(_)) && self.handle.state.lock().resume_id.is_some();
         for (Authenticated { pair, .. }, recent) in &self.pairs {
             let is_incoming = self.handle.is_incoming;
-            tracing::info!(ours = %pair.ours, theirs = %pair.theirs, incoming = is_incoming, "a server stream is over: {end}");
+            tracing::info!(ours = %pair.ours, theirs = %pair.theirs, incoming = is_incoming, "s2s stream closed: {end}");
             self.s2s
                 .domains
                 .remove(&pair.theirs, &self.handle, is_resumable);
