@@ -37,7 +37,8 @@ impl Module for Disco {
             },
             Scope::Account,
         );
-        // Profanity checks the domain for this PEP feature before it makes its OMEMO keys readable for everyone.
+        // Profanity checks the domain for this PEP feature before it makes its OMEMO keys readable
+        // for everyone.
         if self.pep.is_some() {
             host.feature(
                 "http://jabber.org/protocol/pubsub#publish-options",

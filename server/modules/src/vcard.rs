@@ -48,7 +48,8 @@ impl AnswerIq for Vcard {
             (Target::Own(account), true) => Answer::later(self.set(account, iq, router)),
             // Section 3.2. The error is the same whether or not the account exists.
             (_, true) => Answer::Now(Err(StanzaError::forbidden())),
-            // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new user.
+            // Section 3.1 allows an error or an empty vCard. Psi+ shows the error to every new
+            // user.
             (Target::Own(account), false) => Answer::later(self.read(
                 account,
                 iq,

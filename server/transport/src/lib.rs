@@ -1,6 +1,7 @@
 //! Listeners and connections: clients (`c2s`), federation (`s2s`), components, HTTP and SOCKS5.
 //!
-//! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does not depend on the modules.
+//! This crate turns bytes into stanzas for the router, and the router's stanzas into bytes. It does
+//! not depend on the modules.
 
 pub mod admission;
 pub mod c2s;

@@ -102,7 +102,8 @@ impl Listener {
         })
     }
 
-    /// Answers the telnet health check even while other connections are refused for lack of descriptors.
+    /// Answers the telnet health check even while other connections are refused for lack of
+    /// descriptors.
     pub fn with_health_checks(self) -> Listener {
         Listener {
             health_checks: Some(VecDeque::new()),

@@ -25,7 +25,8 @@ pub fn outbound(account: &AccountInfo, routed: &RoutedStanza, router: &Router) -
             false => Verdict::Drop,
         };
     }
-    // A session that has hidden its presence must still be able to leave the rooms that it had joined.
+    // A session that has hidden its presence must still be able to leave the rooms that it had
+    // joined.
     let is_leaving = stanza.type_ == Type::Unavailable
         && (router.has_rooms_at(to.domain())
             || session.is_some_and(|session| session.has_directed(to)));

@@ -203,7 +203,8 @@ async fn change(
     Ok(None)
 }
 
-/// Pushes the change that an edit of the default privacy list has made to the block list (section 5).
+/// Pushes the change that an edit of the default privacy list has made to the block list
+/// (section 5).
 pub fn push_difference(before: &AccountInfo, after: &AccountInfo, router: &Router) {
     let (old, new): (BTreeSet<&Jid>, BTreeSet<&Jid>) = (
         before.blocked.iter().collect(),

@@ -1,4 +1,5 @@
-//! Spam and abuse reports inside a block request (XEP-0377): they are stored, and the admins are notified.
+//! Spam and abuse reports inside a block request (XEP-0377): they are stored, and the admins are
+//! notified.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -90,7 +91,8 @@ impl Reports {
         }
     }
 
-    /// Returns how many more notifications this reporter can cause in the window, or `None` if a limit forbids this one.
+    /// Returns how many more notifications this reporter can cause in the window, or `None` if a
+    /// limit forbids this one.
     fn count_notification(&self, reporter: &BareJid, limit: u32, now: Millis) -> Option<u32> {
         let mut window = self.window.lock();
         if now.saturating_sub(window.since) >= WINDOW {

@@ -380,7 +380,8 @@ impl Conversations<'_> {
         }
     }
 
-    /// Reads backwards until the last message and all unread ones are known. The flag is false if the pages end first.
+    /// Reads backwards until the last message and all unread ones are known. The flag is false if
+    /// the pages end first.
     async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
         let Tail {
             archive,
@@ -556,8 +557,8 @@ impl Conversations<'_> {
     }
 }
 
-/// MUC Light archives one notification with all affiliation changes, but sends a new member only its own. The inbox
-/// shows the notification as the member received it.
+/// MUC Light archives one notification with all affiliation changes, but sends a new member only
+/// its own. The inbox shows the notification as the member received it.
 fn keep_own_affiliation(stanza: &mut Stanza, account: &BareJid) {
     let Some(all) = stanza.payload.get("x", LIGHT_AFFILIATIONS) else {
         return;

@@ -1,5 +1,5 @@
-//! The read position that an account sets outside its archive: by the inbox's own requests, or by Message Displayed
-//! Synchronization (XEP-0490), which clients use even when they send no markers.
+//! The read position that an account sets outside its archive: by the inbox's own requests, or by
+//! Message Displayed Synchronization (XEP-0490), which clients use even when they send no markers.
 
 use std::collections::HashMap;
 
@@ -82,7 +82,8 @@ impl Synchronized {
 }
 
 impl ReadPosition {
-    /// Drops an "unread" mark that later reading has cancelled. `seen` is the time of the last own message or marker.
+    /// Drops an "unread" mark that later reading has cancelled. `seen` is the time of the last own
+    /// message or marker.
     pub fn as_of(self, seen: Millis) -> ReadPosition {
         let mark = self
             .mark

@@ -109,7 +109,8 @@ impl Replay {
                     } else if known_ids.contains(id.as_str()) {
                         None
                     } else if is_whole {
-                        // Clients show such a correction as a message. Later edits still name the original.
+                        // Clients show such a correction as a message. Later edits still name the
+                        // original.
                         let index = replay.add(event, &mut messages);
                         replay.orphans.extend((!event.is_own).then_some(event.id));
                         by_author.insert((&event.author, id.as_str()), index);
@@ -144,7 +145,8 @@ impl Replay {
                     by_author.insert((&event.author, id.as_str()), index);
                     known_ids.insert(id);
                 }
-                // An older client shows the fallback body of a reaction or retraction, and marks it as displayed.
+                // An older client shows the fallback body of a reaction or retraction, and marks it
+                // as displayed.
                 if !event.is_own && (index.is_some() || event.has_content) {
                     positions.insert(id, index.map_or(event.id, |index| messages[index].event.id));
                 }

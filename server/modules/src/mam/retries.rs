@@ -24,7 +24,8 @@ use xmpp_core::Stanza;
 const LATEST: usize = 1024;
 /// Number of sessions whose recent messages are cached. After an eviction they are read again.
 const SESSIONS: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
-/// How long the check waits for a database that is unavailable, as during a switchover, before the stream is ended.
+/// How long the check waits for a database that is unavailable, as during a switchover, before the
+/// stream is ended.
 const PATIENCE: Duration = Duration::from_secs(5);
 const READ_AGAIN: Duration = Duration::from_millis(250);
 

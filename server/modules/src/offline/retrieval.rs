@@ -1,5 +1,5 @@
-//! Flexible Offline Message Retrieval (XEP-0013). Conversations and Monal only purge, because they catch up from the
-//! archive. Apps built on Smack count, fetch and then remove their messages.
+//! Flexible Offline Message Retrieval (XEP-0013). Conversations and Monal only purge, because they
+//! catch up from the archive. Apps built on Smack count, fetch and then remove their messages.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

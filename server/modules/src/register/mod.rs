@@ -1,5 +1,5 @@
-//! In-band registration (XEP-0077): account creation, password change and account deletion. Creation is
-//! disabled by default, and rate-limited per IP address.
+//! In-band registration (XEP-0077): account creation, password change and account deletion.
+//! Creation is disabled by default, and rate-limited per IP address.
 
 mod captcha;
 mod form;

@@ -297,8 +297,8 @@ impl RosterModule {
     }
 }
 
-/// Stores an item with its subscription. A contact that gains or loses the right to see the account's presence is
-/// notified, as in sections 3.1.5 and 3.2.2.
+/// Stores an item with its subscription. A contact that gains or loses the right to see the
+/// account's presence is notified, as in sections 3.1.5 and 3.2.2.
 async fn put_item(
     account: &AccountInfo,
     item: RosterItem,

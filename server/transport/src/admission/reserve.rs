@@ -1,8 +1,8 @@
 //! Reserves file descriptors for probes, the control socket, the database and cluster peers by
 //! refusing public connections.
 //!
-//! The kernel always allocates the lowest free descriptor. The number of an accepted socket therefore shows how full the
-//! table is, whatever filled it, and nothing has to be counted.
+//! The kernel always allocates the lowest free descriptor. The number of an accepted socket
+//! therefore shows how full the table is, whatever filled it, and nothing has to be counted.
 
 use std::os::fd::AsRawFd;
 use std::sync::Arc;

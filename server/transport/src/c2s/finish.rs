@@ -168,7 +168,8 @@ impl Task {
                 self.encode(delivery, &mut out.0, &mut written);
             }
         }
-        // Some clients send unacknowledged stanzas again only after a broken connection, and not after a closed stream.
+        // Some clients send unacknowledged stanzas again only after a broken connection, and not
+        // after a closed stream.
         if end != End::InDoubt || self.session.sm_id.get().is_none() {
             if let Some(error) = stream_error(end, self.session.end_reason()) {
                 self.router.metrics.stream_error(&error);

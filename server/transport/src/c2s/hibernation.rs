@@ -14,7 +14,8 @@ use xmpp_core::{Kind, StreamCondition, StreamError, ns};
 use super::resume::{close_with_conflict, extended_seconds, tell_end};
 use super::task::{Connection, Task};
 
-/// A long hibernation is extended in steps, so that it ends soon after the device's push registration does.
+/// A long hibernation is extended in steps, so that it ends soon after the device's push
+/// registration does.
 const EXTENSION: Duration = Duration::from_secs(600);
 
 impl Task {

@@ -69,7 +69,8 @@ async fn redirect(
         header::LOCATION,
         format!("{base}{}", path.unwrap_or("/")),
     );
-    // Browsers follow a cross-origin redirect to host-meta only with this header (XEP-0156 section 3.2).
+    // Browsers follow a cross-origin redirect to host-meta only with this header (XEP-0156
+    // section 3.2).
     set(&mut response, header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
     response
 }

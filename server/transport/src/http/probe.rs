@@ -1,6 +1,7 @@
 //! Answers the requests that `meerkatctl doctor` sends to this server's public URLs.
 //!
-//! There is one path below the uploads and one below the pages, because a reverse proxy may forward only one of the two.
+//! There is one path below the uploads and one below the pages, because a reverse proxy may forward
+//! only one of the two.
 
 use std::sync::Arc;
 

@@ -150,7 +150,8 @@ impl S2s {
                 LAST_TARGET
             };
             let mut tried = Box::pin(self.try_target(pair, &purpose, target, limits, false)).await;
-            // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its operator spelled it.
+            // RFC 7622 section 3.2.1 requires U-labels, but Prosody serves a name only as its
+            // operator spelled it.
             if !pair.theirs.as_str().is_ascii()
                 && tried.as_ref().is_err_and(Failure::is_host_unknown)
             {

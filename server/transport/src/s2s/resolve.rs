@@ -70,8 +70,9 @@ impl S2s {
             if !records.is_empty() {
                 return Ok(in_order(records, &mut rand::rng()));
             }
-            // RFC 6120 section 3.2.1 would also fall back to the domain after a failed `_xmpp-server` query, but that
-            // address is often a web server. Here the fallback needs that record to be absent.
+            // RFC 6120 section 3.2.1 would also fall back to the domain after a failed
+            // `_xmpp-server` query, but that address is often a web server. Here the fallback needs
+            // that record to be absent.
             let is_denied = !starttls?.is_empty();
             match direct {
                 Ok(records) if is_denied || !records.is_empty() => return Err(Failure::NotOffered),

@@ -56,7 +56,8 @@ impl AnswerIq for PrivacyModule {
 }
 
 impl OnSession for PrivacyModule {
-    /// Section 2.2: a new session does not inherit the active list of the last session with its resource.
+    /// Section 2.2: a new session does not inherit the active list of the last session with its
+    /// resource.
     fn on_bound<'a>(
         &'a self,
         session: &'a Arc<Session>,

@@ -80,7 +80,8 @@ async fn store(
         if after == before {
             return Ok(());
         }
-        // Nodes of an older release would not enforce the lists, and would leave them out of the shared cache.
+        // Nodes of an older release would not enforce the lists, and would leave them out of the
+        // shared cache.
         if expected.is_none() && !router.store.schema().await.map_err(failed)?.is_finished() {
             return Err(wait().with_text(
                 "privacy lists are unavailable until the server's upgrade is finished",
@@ -113,7 +114,8 @@ async fn store(
     Err(wait())
 }
 
-/// Adds before it removes, so that a failure in between leaves too much blocked rather than too little.
+/// Adds before it removes, so that a failure in between leaves too much blocked rather than too
+/// little.
 async fn replace_block_list(
     account: &AccountInfo,
     old: &BTreeSet<Jid>,

@@ -161,7 +161,8 @@ fn read_subject(item: &Element) -> Result<Subject, StanzaError> {
             Ok(jid) => Ok(Subject::Jid(jid)),
             Err(_) => Err(StanzaError::jid_malformed()),
         },
-        // The group need not exist yet, as in MongooseIM: apps create the list first and fill the group later.
+        // The group need not exist yet, as in MongooseIM: apps create the list first and fill the
+        // group later.
         (Some("group"), Some(value)) => Ok(Subject::Group(value.to_owned())),
         (Some("subscription"), Some(value)) => {
             let all = [

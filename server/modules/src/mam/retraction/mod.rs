@@ -1,6 +1,8 @@
-//! Message Retraction (XEP-0424) in one-to-one chats: tombstones replace the original and its corrections.
+//! Message Retraction (XEP-0424) in one-to-one chats: tombstones replace the original and its
+//! corrections.
 //!
-//! The two archives and the offline queue share one stored copy of a message, so one write replaces it in all of them.
+//! The two archives and the offline queue share one stored copy of a message, so one write replaces
+//! it in all of them.
 
 mod search;
 
@@ -29,7 +31,8 @@ const SAVE_POLL: Duration = Duration::from_millis(5);
 
 /// Part of the MAM module. If MAM is disabled, it is installed on its own, for the offline queue.
 pub struct Retractions {
-    /// One permit: retractions with unknown ids must not occupy more than one database connection with long searches.
+    /// One permit: retractions with unknown ids must not occupy more than one database connection
+    /// with long searches.
     deep_search: Semaphore,
 }
 
@@ -96,8 +99,8 @@ pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
 }
 
 impl Retractions {
-    /// Applies a retraction to the messages that this server stores. It changes nothing if its original is unknown or
-    /// has another sender.
+    /// Applies a retraction to the messages that this server stores. It changes nothing if its
+    /// original is unknown or has another sender.
     async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<(), StoreError> {
         let retraction = &routed.stanza;
         let (Kind::Message, Type::None | Type::Normal | Type::Chat) =

@@ -1,5 +1,5 @@
-//! Finds the stored versions of a retracted message. No store indexes the ids that senders assign, so the conversation
-//! is read backwards.
+//! Finds the stored versions of a retracted message. No store indexes the ids that senders assign,
+//! so the conversation is read backwards.
 
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
@@ -170,7 +170,8 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Limits the memory of a deep search. Any correction may still turn out to belong to the original.
+    /// Limits the memory of a deep search. Any correction may still turn out to belong to the
+    /// original.
     fn forget_unrelated(&mut self) {
         let original = self.original();
         self.candidates
@@ -193,7 +194,8 @@ impl<'a> Search<'a> {
         let corrects = match Reference::of(&stanza) {
             None => None,
             Some(Reference::Correction(id)) => Some(id),
-            // Section 5: the archive keeps retractions. Markers and reactions are not messages to retract.
+            // Section 5: the archive keeps retractions. Markers and reactions are not messages to
+            // retract.
             Some(_) => return,
         };
         let ids = sender_ids(&stanza);

@@ -219,7 +219,8 @@ impl BoshSession {
         {
             return self.header.write("", &mut self.input);
         }
-        // An empty request counts as a whitespace keepalive. A hidden browser tab could not answer a ping in time.
+        // An empty request counts as a whitespace keepalive. A hidden browser tab could not answer
+        // a ping in time.
         if body.elements().next().is_none() {
             self.input.push(b' ');
         }

@@ -1,4 +1,5 @@
-//! Dialback on an open stream (XEP-0220), in all three roles: initiating, receiving and authoritative server.
+//! Dialback on an open stream (XEP-0220), in all three roles: initiating, receiving and
+//! authoritative server.
 
 use meerkat_net::xml_stream::StreamEnd;
 use meerkat_telemetry::limit::Bound;
