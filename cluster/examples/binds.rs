@@ -1,7 +1,7 @@
-//! How fast sessions bind through agreement: three nodes in one process, logs on a disk with every
-//! commit flushed, over the network in memory (without delays of its own).
+//! Measures session bind latency and throughput through Raft. Three nodes run in one process, flush
+//! every commit to disk, and use the in-memory network without added delay.
 //!
-//! `cargo run --release -p cluster --example binds [folder]`
+//! `cargo run --release -p cluster --example binds [directory]`
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -77,12 +77,12 @@ async fn at_rest(name: &str, member: &Arc<Member>) {
     }
     took.sort();
     println!(
-        "one bind at rest on a {name}: p50 {:?}, p99 {:?}",
+        "single bind on an idle {name}: p50 {:?}, p99 {:?}",
         took[250], took[495]
     );
 }
 
-/// So many clients at once, on all nodes, each binding one session after the other.
+/// Runs `at_once` concurrent clients, spread over all nodes. Each binds sessions sequentially.
 async fn storm(members: &[Arc<Member>], at_once: usize) {
     const BINDS: usize = 60_000;
     let begun = Instant::now();
@@ -111,5 +111,5 @@ async fn storm(members: &[Arc<Member>], at_once: usize) {
     }
     let took = begun.elapsed();
     let rate = (BINDS / at_once * at_once) as f64 / took.as_secs_f64();
-    println!("{at_once} at once: {rate:.0} binds/s, the longest {longest:?}");
+    println!("{at_once} concurrent: {rate:.0} binds/s, max {longest:?}");
 }

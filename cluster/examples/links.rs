@@ -1,4 +1,5 @@
-//! What a hop costs: CPU per peer message, both nodes together, its latency, and heartbeats beside a flood.
+//! Measures the cost of one hop between nodes: CPU per peer message (both nodes together), message
+//! latency, and heartbeat latency during a message flood.
 //!
 //! `cargo run --release -p cluster --example links`
 
@@ -28,7 +29,7 @@ impl Answers for Echo {
     }
 }
 
-/// Counts, and notes how long each was under way: a peer message begins with its time.
+/// Counts received peer messages and records their latency. Each message starts with its send time.
 struct Clock {
     begin: Instant,
     count: AtomicU64,
@@ -56,7 +57,7 @@ impl MessageReceiver for Clock {
 struct Node {
     links: Arc<Links>,
     clock: Arc<Clock>,
-    /// Ends when the node does.
+    /// Keeps the runtimes alive until the node is dropped.
     _runtimes: (Runtime, Runtime),
 }
 
@@ -128,7 +129,7 @@ fn main() {
     two.links.stop();
 }
 
-/// Peer messages at an even rate: latency, and CPU per peer message.
+/// Sends peer messages at a constant rate, and prints their latency and the CPU time per message.
 fn at_rate(one: &Node, two: &Node, rate: u64) {
     const SECONDS: u64 = 4;
     two.clock.is_timed.store(true, Ordering::Relaxed);
@@ -170,7 +171,7 @@ fn at_rate(one: &Node, two: &Node, rate: u64) {
     );
 }
 
-/// As much as goes, or so many bytes in a second, and a heartbeat every 10 ms.
+/// Sends as fast as possible, or at `bytes_per_second`, with a heartbeat every 10 ms.
 fn flood(one: &Node, two: &Node, bytes_per_second: Option<u64>) {
     const LASTS: Duration = Duration::from_secs(20);
     let is_over = Arc::new(AtomicBool::new(false));
@@ -244,7 +245,7 @@ fn micros(sorted: &[u64], part: f64) -> String {
     format!("{} us", sorted.get(at).copied().unwrap_or(0) / 1000)
 }
 
-/// What this process used: user and system, in hundredths.
+/// Returns the user and system CPU time of this process, at a resolution of 10 ms.
 fn cpu_seconds() -> f64 {
     let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let fields: Vec<&str> = stat

@@ -1,5 +1,6 @@
-//! What the leader of fifty nodes has to do for a bind: it runs on a thread of its own, whose time is
-//! counted, and the other forty-nine bind, each at its own place, and keep the whole table.
+//! Measures the leader's CPU time per bind in a cluster of 50 nodes. The leader runs on a dedicated
+//! thread, whose CPU time is measured. The other 49 nodes bind sessions, and each keeps the whole
+//! session table.
 //!
 //! `cargo run --release -p cluster --example scale [sessions]`
 
@@ -15,7 +16,7 @@ use xmpp_core::Jid;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 50;
-/// Clients that bind at the same time.
+/// Number of clients that bind concurrently.
 const AT_ONCE: u64 = 980;
 
 fn main() {
@@ -65,7 +66,7 @@ fn main() {
         (cpu_of(&of_leader) - cpu).as_secs_f64() / begun.elapsed().as_secs_f64()
     };
     println!(
-        "at rest the leader of {NODES} nodes takes {:.1} % of a core",
+        "when idle, the leader of {NODES} nodes uses {:.1} % of a core",
         idle * 100.0
     );
 
@@ -73,11 +74,11 @@ fn main() {
     of_others.block_on(binds(&others, sessions));
     let (took, cpu) = (begun.elapsed(), cpu_of(&of_leader) - cpu);
     println!(
-        "{sessions} binds of {} nodes in {took:.1?}: all together on this machine",
+        "{sessions} binds of {} nodes in {took:.1?}, all on this machine",
         NODES - 1
     );
     println!(
-        "the leader's work: {:.1} us a bind",
+        "leader CPU time: {:.1} us per bind",
         cpu.as_secs_f64() * 1e6 / sessions as f64
     );
 
@@ -92,7 +93,7 @@ fn main() {
     }
     let took = begun.elapsed();
     println!(
-        "a node of {had} sessions was gone {took:.1?} after its end ({:?} of it is patience)",
+        "{had} sessions removed {took:.1?} after their node stopped (node timeout: {:?})",
         settings.node_timeout
     );
     std::process::exit(0);
@@ -118,7 +119,7 @@ fn start(runtime: &Runtime, network: &MemoryNetwork, id: u32) -> Arc<Member> {
             table: Arc::default(),
             events: Arc::new(NoEvents),
         };
-        // On the runtime's own threads, as all that it starts.
+        // Start on the runtime's worker thread, where the tasks it spawns will also run.
         let member = tokio::spawn(Member::start(parts))
             .await
             .expect("a task")
@@ -148,7 +149,7 @@ async fn binds(members: &[Arc<Member>], sessions: u64) {
     }
 }
 
-/// What the runtime's worker has used of a core so far.
+/// Returns the CPU time that the runtime's worker thread has used so far.
 fn cpu_of(runtime: &Runtime) -> Duration {
     let used = runtime.block_on(async {
         tokio::spawn(async { std::fs::read_to_string("/proc/thread-self/schedstat") })

@@ -1,4 +1,4 @@
-//! What a million sessions weigh, and how long a snapshot of them takes.
+//! Measures the memory use of a million sessions, and the time needed to snapshot them.
 //!
 //! `cargo run --release -p cluster --example table [sessions]`
 
@@ -57,11 +57,11 @@ fn main() {
     println!(
         "snapshot in {:?}, {} bytes",
         begun.elapsed(),
-        file.metadata().expect("its size").len()
+        file.metadata().expect("file metadata").len()
     );
     drop(frozen);
 
-    file.rewind().expect("its beginning");
+    file.rewind().expect("a seekable file");
     let other = SessionTable::default();
     let begun = Instant::now();
     other
@@ -82,7 +82,7 @@ fn main() {
         panic!("{down:?}")
     };
     println!(
-        "a node of {} sessions down in {:?}",
+        "node with {} sessions declared down in {:?}",
         gone.len(),
         begun.elapsed()
     );

@@ -1,4 +1,4 @@
-//! What may happen to the session table, and how it is written into the log.
+//! Commands that change the session table, and their encoding in the Raft log.
 
 use bytes::Bytes;
 use xmpp_core::Jid;
@@ -6,83 +6,122 @@ use xmpp_core::Jid;
 use crate::wire::{Malformed, Reader, put_number, put_text};
 use crate::{Boot, Entry, NodeId, Opened, Presence, SessionId, WillingChange};
 
-/// What may happen to the table. In a cluster these are what the log's entries are made of.
+/// A change to the session table. In a cluster, log entries consist of these commands.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Command {
+    /// Binds a session to a full JID, replacing any other session that has this JID.
     Open {
+        /// The full JID to bind.
         jid: Jid,
+        /// The new session.
         session: SessionId,
     },
+    /// Sets the presence state of a session.
     Presence {
+        /// The session's full JID.
         jid: Jid,
+        /// The session to update.
         session: SessionId,
+        /// The new presence state.
         presence: Presence,
     },
+    /// Removes a session from the table.
     Close {
+        /// The session's full JID.
         jid: Jid,
+        /// The session to remove.
         session: SessionId,
     },
-    /// A session goes on as this one, on another node, with its presence and its place among the account's
-    /// sessions. Only if it is still there: whoever took the address meanwhile keeps it.
+    /// Transfers a session to another node, keeping its presence and its position among the
+    /// account's sessions. Has no effect unless `from` still holds the JID, so a session that has
+    /// bound the JID in the meantime keeps it.
     Move {
+        /// The session's full JID.
         jid: Jid,
+        /// The session's id on its new node.
         session: SessionId,
+        /// The session's id on its previous node.
         from: SessionId,
     },
-    /// A claim, or a session of a node that was declared down while it lived. Unlike `Open` it replaces nobody:
-    /// whoever took the address meanwhile keeps it.
+    /// Adds a claim, or restores a session of a node that was declared down while still running.
+    /// Unlike `Open`, it never replaces a session: one that has bound the JID in the meantime keeps
+    /// it.
     Reopen {
+        /// The full JID of the session or claim.
         jid: Jid,
+        /// The session or claim to add.
         session: SessionId,
+        /// The presence state to give the entry.
         presence: Presence,
     },
-    /// A node starts, or comes back after it was declared down. `start` grows with each time, so that
-    /// one that is repeated changes nothing, and one that comes late is refused.
+    /// Marks a node as up, when it starts or rejoins after being declared down. `start` increases
+    /// each time, so a duplicate has no effect and a stale command is rejected.
     NodeUp {
+        /// The node that is up.
         node: NodeId,
+        /// The node's start number, based on its start time in microseconds since the Unix epoch.
         start: u64,
     },
-    /// Only if it is this boot that is up: what came back meanwhile stays.
+    /// Marks a node as down and removes its sessions. Has no effect unless `boot` is the node's
+    /// current boot, so a node that has rejoined in the meantime stays up.
     NodeDown {
+        /// The node to declare down.
         node: NodeId,
+        /// The boot that stopped responding.
         boot: Boot,
     },
-    /// The node was taken out of the cluster, for ever: its id never comes again. Answered as `NodeDown`.
+    /// Removes a node from the cluster permanently; its id is never reused. The reply is
+    /// [`Reply::NodeDown`].
     Remove {
+        /// The node to remove.
         node: NodeId,
     },
-    /// From here on everything is written in this version. Every member reads it.
+    /// Raises the cluster version, in which all later data is encoded. Every member must support
+    /// it.
     Upgrade {
+        /// The new cluster version.
         version: u8,
     },
 }
 
+/// The result of applying a [`Command`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reply {
+    /// `Open` bound the session.
     Opened(Opened),
+    /// `Presence` updated the session.
     Presence(WillingChange),
+    /// `Close` removed the session.
     Closed {
+        /// The account's new first `Willing` session, if the closed session was the first.
         next_willing: Option<SessionId>,
     },
+    /// `Reopen` added the session or claim, or found it already present.
     Reopened(WillingChange),
+    /// `Move` transferred the session.
     Moved,
-    /// `Reopen` found another session under its address.
+    /// `Reopen` found another session bound to the JID.
     Taken,
-    /// Sessions of an earlier boot of the node went with its coming.
+    /// `NodeUp` marked the node as up, and removed the sessions of its previous boot.
     NodeUp {
+        /// The node's new boot.
         boot: Boot,
+        /// The sessions of the previous boot.
         gone: Vec<LostSession>,
     },
+    /// `NodeDown` or `Remove` marked the node as down.
     NodeDown {
+        /// The sessions that were removed with the node.
         gone: Vec<LostSession>,
     },
+    /// `Upgrade` was applied.
     Upgraded,
-    /// The command spoke of a session, a boot or a node that is not there.
+    /// The command referred to a session, boot or node that is not in the table.
     Unknown,
 }
 
 impl Reply {
-    /// Whether a `Reopen` has got its address.
+    /// Returns whether a `Reopen` obtained its JID, or `None` for any other reply.
     pub(crate) fn claimed(self) -> Option<bool> {
         match self {
             Reply::Reopened(_) => Some(true),
@@ -92,14 +131,17 @@ impl Reply {
     }
 }
 
-/// A session that went with its node, and who is to be given what waits if it was the first willing one.
+/// A session that was removed together with its node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LostSession {
+    /// The removed table entry.
     pub entry: Entry,
+    /// The session that takes over the account's offline messages, if the removed session was the
+    /// first `Willing` one.
     pub next_willing: Option<SessionId>,
 }
 
-/// Commands of one node that are applied together or not at all.
+/// Commands from one node that are applied atomically.
 ///
 /// ```text
 /// version | node | boot | number | count | count x command
@@ -108,20 +150,27 @@ pub struct LostSession {
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Batch {
+    /// The node that proposed the batch.
     pub node: NodeId,
+    /// The boot of `node` in which the batch was proposed.
     pub boot: Boot,
-    /// Grows with each batch of this boot: one that was sent twice is applied once, and one that
-    /// its node gave up cannot come after the next. Zero is outside this order (a node's coming and going).
+    /// Sequence number within this boot. It ensures that a batch sent twice is applied once, and
+    /// that an abandoned batch cannot be applied after its successor. Zero exempts the batch from
+    /// this ordering, as for `NodeUp` and `NodeDown`.
     pub number: u64,
+    /// The commands, in the order in which they are applied.
     pub commands: Vec<Command>,
 }
 
-/// An entry of the log holds at most so many commands, and a batch of bytes at most so many of them.
+/// Maximum number of commands in a log entry. [`Batch::decode`] rejects a batch with more.
 pub const BATCH_MAX_COMMANDS: usize = 512;
 
 impl Batch {
-    /// By which a node says which version it reads: without commands, and with that version in the place of the boot. A
-    /// server of version 1 puts it into its log and passes over it, since it looks at the boot of no batch of number 0.
+    /// Creates a batch that announces the newest version a node supports.
+    ///
+    /// The batch has no commands and carries the version in its boot field. A version 1 node
+    /// appends it to its log and ignores it, because it never checks the boot of a batch with
+    /// number 0.
     pub fn telling(node: NodeId, reads: u8) -> Batch {
         Batch {
             node,
@@ -131,7 +180,7 @@ impl Batch {
         }
     }
 
-    /// What a batch of that kind says.
+    /// Returns the announced version if this batch was created by [`Batch::telling`].
     pub fn told_version(&self) -> Option<u8> {
         let is_telling = self.number == 0 && self.commands.is_empty();
         u8::try_from(self.boot.0)
@@ -139,7 +188,8 @@ impl Batch {
             .filter(|version| is_telling && *version > 0)
     }
 
-    /// In the cluster's version; a batch that raises it in the one that it raises it to.
+    /// Encodes the batch. `version` is the cluster version, or the new version if the batch raises
+    /// it.
     pub fn encode(&self, version: u8) -> Bytes {
         let mut out = Vec::with_capacity(32 + 64 * self.commands.len());
         out.push(version);
@@ -153,6 +203,8 @@ impl Batch {
         out.into()
     }
 
+    /// Decodes a batch. Fails on an unsupported version, truncated or trailing bytes, or too many
+    /// commands.
     pub fn decode(bytes: Bytes) -> Result<Batch, Malformed> {
         let mut reader = Reader::versioned(bytes)?;
         let node = NodeId(reader.small()?);
@@ -217,7 +269,8 @@ fn put_command(out: &mut Vec<u8>, command: &Command) {
     }
 }
 
-/// A session in a batch is one of the batch's node: nobody can speak for another's.
+/// Decodes one command. Its session always belongs to the batch's node, so a node cannot act for
+/// the sessions of another.
 fn read_command(reader: &mut Reader, node: NodeId) -> Result<Command, Malformed> {
     let tag = reader.byte()?;
     match tag {
@@ -302,7 +355,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_batch_comes_back_and_no_prefix_of_it_is_one() {
+    fn batch_round_trips_and_truncated_batch_is_rejected() {
         let (node, boot) = (NodeId(7), Boot(1_700_000_000_000_000));
         let session = |number| SessionId { node, number };
         let jid = Jid::parse("romeo@montague.example/orchard").unwrap();
@@ -347,7 +400,7 @@ mod tests {
             commands,
         };
         let bytes = batch.encode(1);
-        // These bytes stay as they are for ever: they are in the logs of version 1.
+        // These bytes must never change: version 1 logs contain them.
         let stored = b"\x01\x07\x80\x80\xf9\xc0\xc1\xc4\x82\x03\x03\x08\
             O\x01\x1eromeo@montague.example/orchard\
             P\x01\x02\x1eromeo@montague.example/orchard\
@@ -364,9 +417,9 @@ mod tests {
         }
     }
 
-    /// These bytes stay as they are for ever, too.
+    /// These bytes must never change either.
     #[test]
-    fn the_stored_bytes_by_which_a_version_rises_are_read() {
+    fn version_upgrade_batches_keep_their_encoding() {
         let telling = Batch::telling(NodeId(7), 2);
         assert_eq!(telling.encode(1), &b"\x01\x07\x02\x00\x00"[..]);
         assert_eq!(telling.told_version(), Some(2));

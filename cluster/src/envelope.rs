@@ -1,10 +1,10 @@
-//! What nodes ask of each other, and what they answer, around Raft's own messages.
+//! The envelope of requests and replies between nodes: Raft RPCs, and requests to the leader.
 //!
 //! ```text
 //! version | kind | ...
-//! request: R + Raft's   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
-//!          V + version (raise the cluster's to this one; from version 2 on)
-//! answer:  R + Raft's   Y (done)    N + the leader, if known  T (cannot now)   X (you were removed)
+//! request: R + Raft RPC   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
+//!          V + version (raise the cluster version; since version 2)
+//! reply:   R + Raft RPC   Y (done)    N + leader, if known   T (retry)   X (sender was removed)
 //! ```
 
 use bytes::Bytes;
@@ -14,31 +14,32 @@ use crate::{NodeAddress, NodeId};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LeaderRequest {
-    /// Put this batch into the log.
+    /// Append this batch to the log.
     Propose(Bytes),
-    /// Take the node in as a learner.
+    /// Add the node as a learner.
     Join { node: NodeId, peer: NodeAddress },
-    /// Take the node out.
+    /// Remove the node from the cluster.
     Remove { node: NodeId },
-    /// Let the node lead.
+    /// Transfer leadership to the node.
     Lead { node: NodeId },
-    /// Raise the cluster's version. Asked only of a leader that reads version 2.
+    /// Raise the cluster version. Sent only to a leader that supports version 2.
     Upgrade { version: u8 },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum LeaderReply {
     Done,
-    /// Ask the leader, if there is one.
+    /// This node is not the leader. Names the leader, if known.
     NotLeader(Option<NodeId>),
-    /// It may have been done or not: ask again later.
+    /// The outcome is unknown; retry later.
     NotNow,
-    /// Who asks was taken out of the cluster. Any node may say so that knows.
+    /// The sender was removed from the cluster. Any node that has applied the removal may send this
+    /// reply.
     Removed,
 }
 
 pub(crate) enum Received {
-    /// What follows is Raft's.
+    /// A Raft RPC. The reader is positioned at its start.
     Raft(Reader),
     Ask(LeaderRequest),
 }
@@ -93,7 +94,8 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<Received, Malformed> {
 }
 
 impl LeaderRequest {
-    /// In the cluster's version, or in the first that has this request.
+    /// Encodes the request in the cluster version, or in the version that introduced the request if
+    /// that is newer.
     pub fn encode(&self, version: u8) -> Bytes {
         let since = if matches!(self, LeaderRequest::Upgrade { .. }) {
             2
@@ -162,9 +164,9 @@ mod tests {
     use super::*;
     use crate::wire::READS;
 
-    /// These bytes stay as they are for ever: nodes of version 1 send them.
+    /// These bytes must never change: version 1 nodes send them.
     #[test]
-    fn the_stored_bytes_of_version_1_are_read() {
+    fn version_1_envelopes_keep_their_encoding() {
         let peer = NodeAddress {
             name: "meerkat@a".into(),
             address: "a:4369".into(),
@@ -209,18 +211,18 @@ mod tests {
         let to_come = [READS + 1, b'P', 0];
         assert!(
             read_request(Bytes::copy_from_slice(&to_come)).is_err(),
-            "a version to come"
+            "a future version is rejected"
         );
     }
 
-    /// So do these, of version 2.
+    /// These bytes must never change: version 2 nodes send them.
     #[test]
-    fn the_stored_request_of_version_2_is_read() {
+    fn version_2_request_keeps_its_encoding() {
         let ask = LeaderRequest::Upgrade { version: 3 };
         assert_eq!(
             ask.encode(1),
             &b"\x02V\x03"[..],
-            "whatever the cluster's version is"
+            "encoded as version 2 even in a version 1 cluster"
         );
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
         assert!(matches!(read, Ok(Received::Ask(read)) if read == ask));

@@ -1,8 +1,9 @@
-//! Which session is on which node, and peer messages between nodes.
+//! The replicated session table, which maps sessions to nodes, and peer messages between nodes.
 //!
-//! The doors that pass through agreement (`open`, `presence`, `close`) are futures and rare; the
-//! doors on a message's path (`find`, `send`) are not, so that they can never wait for it. This crate
-//! knows addresses and sessions; it never looks inside a peer message, and knows no accounts, rooms or XEPs.
+//! Operations that need consensus (`open`, `presence`, `close`) are asynchronous and rare.
+//! Operations on the message path (`find`, `send`) are synchronous, so they can never wait for
+//! consensus. This crate deals with JIDs and sessions only: it never inspects a peer message, and
+//! has no notion of accounts, MUC rooms or XEPs.
 
 mod command;
 mod envelope;
@@ -37,67 +38,83 @@ pub use stall::Stall;
 pub use table::{BatchReply, Frozen, NodeRecord, SessionTable, SnapshotError};
 pub use wire::Malformed;
 
-/// Where a node keeps its log and its snapshots.
+/// Storage for a node's Raft log and snapshots.
 #[derive(Clone)]
 pub enum Disk {
-    /// For simulations.
+    /// In-memory storage, for simulations.
     Memory(MemoryDisk),
-    /// A folder of its own, made when it is not there.
+    /// A dedicated directory, created if it does not exist.
     Folder(std::path::PathBuf),
 }
 
-/// A future on the heap. Functions that others rarely call give one instead of being `async`: the code of an `async`
-/// function is compiled where it is first polled, and so again in each program that calls it.
+/// A boxed future.
+///
+/// Rarely called functions return this type instead of being `async`. The body of an `async`
+/// function is compiled where it is first polled, and therefore again in every program that calls
+/// it.
 pub type Fut<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
+/// The id of a cluster node. The id of a removed node is never reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct NodeId(pub u32);
 
-/// Grows with each start of a node and with each return after it was declared down.
+/// Identifies one period in which a node is up. It increases each time the node starts, or rejoins
+/// after being declared down.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Boot(pub u64);
 
-/// Names a session for ever: a later session of the same address has another id, and a node gives no
-/// number twice (a process counts from the time of its start). A session that outlives its node's
-/// return under a new boot keeps its id.
+/// A session id that is never reused.
+///
+/// A later session with the same JID has a different id, and a node never issues a number twice,
+/// because each process counts up from its start time. A session keeps its id when its node rejoins
+/// with a new boot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct SessionId {
+    /// The node that hosts the session.
     pub node: NodeId,
+    /// A number that is unique on that node.
     pub number: u64,
 }
 
-/// What a session's presence means to the table: who gets presence, and who gets messages.
+/// The part of a session's presence that routing needs: whether it receives presence and messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Presence {
-    /// No presence yet, or unavailable.
+    /// The session has not sent initial presence, or is unavailable.
     None,
-    /// Available with a negative priority: presence yes, messages to the bare address no.
+    /// Available with negative priority: receives presence, but no messages addressed to the bare
+    /// JID.
     Present,
-    /// Available with a priority of zero or more.
+    /// Available with non-negative priority.
     Willing,
 }
 
-/// One session of an account, as every node sees it.
+/// One session of an account, as recorded in the session table on every node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
+    /// The session's full JID.
     pub jid: Jid,
+    /// The session's id, which names its node.
     pub session: SessionId,
+    /// The session's presence state.
     pub presence: Presence,
-    /// When it became willing: the smallest one is given what waits.
+    /// When the session became [`Presence::Willing`]. The `Willing` session with the smallest value
+    /// (the "first `Willing` session") receives the account's offline messages.
     pub willing_since: Since,
 }
 
-/// A place in the table's order of commands, in seven bytes: an entry has 48. The order is a time in
-/// microseconds and goes on so for two thousand years.
+/// A position in the table's command order, stored in seven bytes so that an [`Entry`] fits in 48.
+/// Positions are times in microseconds, for which seven bytes last 2,000 years.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default)]
 pub struct Since([u8; 7]);
 
 impl Since {
+    /// Creates a position from the low seven bytes of `place`.
     pub fn new(place: u64) -> Since {
         let [_, place @ ..] = place.to_be_bytes();
         Since(place)
     }
 
+    /// Returns the position as an integer.
     pub fn place(self) -> u64 {
         self.0
             .iter()
@@ -111,53 +128,61 @@ impl std::fmt::Debug for Since {
     }
 }
 
-/// The sessions of an account, in the order of their binding. Shared, never changed in place.
+/// The sessions of an account, in bind order. The list is shared and never modified in place.
 pub type AccountSessions = Arc<[Entry]>;
 
-/// The answer to `open`.
+/// The result of [`Cluster::open`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Opened {
-    /// The session that had this full address until now. It is to end with `conflict`.
+    /// The session that previously held the full JID. It must be closed with `conflict`.
     pub replaced: Option<SessionId>,
 }
 
-/// The answer to `presence`.
+/// The result of [`Cluster::presence`]: any change in which session receives the offline messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WillingChange {
-    /// The session has just become the first willing one of its account: what waits is for it.
+    /// Whether the session has just become the first `Willing` session of its account, and so
+    /// receives the offline messages.
     pub first_willing: bool,
-    /// It was the first willing one and is willing no more: this one is to be given what waits.
+    /// The session that takes over the offline messages, if this session was the first `Willing`
+    /// one and has left that state.
     pub next_willing: Option<SessionId>,
 }
 
-/// Bytes from one node's router to another's.
+/// An opaque peer message from one node's router to another's.
 #[derive(Debug, Clone)]
 pub struct EncodedMessage(pub Bytes);
 
+/// The reason why a change to the session table failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ClusterError {
-    /// No majority of nodes can be reached: a new bind waits, open sessions go on.
+    /// No quorum is reachable. New binds fail temporarily; existing sessions continue.
     NoQuorum,
-    /// The session is not in the table (any more).
+    /// The session is not in the table.
     Unknown,
     /// The node is stopping.
     Stopped,
 }
 
+/// The cluster as the router uses it: the session table and peer messages. Implemented by
+/// [`Member`] and [`SingleNode`].
 pub trait Cluster: Send + Sync {
-    /// This node, and this start of it.
+    /// Returns this node's id and current boot.
     fn this_node(&self) -> (NodeId, Boot);
-    /// A session id of this node that was never given before.
+    /// Allocates a new session id on this node.
     fn next_session(&self) -> SessionId;
-    /// Binds. Idempotent by session id.
+    /// Binds `session` to `jid`, replacing any session that has this JID. Idempotent per session
+    /// id.
     fn open<'a>(
         &'a self,
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Opened, ClusterError>>;
-    /// Takes an address of [`RESERVED_DOMAIN`] unless somebody has it: false then. Idempotent by session id. After an error
-    /// the claim may still come about, so that its caller asks again or closes it. The `willing_since` of a claim that is
-    /// willing is its epoch: that of each later holder is greater.
+    /// Claims a JID in [`RESERVED_DOMAIN`]. Returns `false` if another session holds it. Idempotent
+    /// per session id.
+    ///
+    /// After an error the claim may still take effect, so the caller must retry or close it. The
+    /// `willing_since` of a `Willing` claim is its epoch: every later holder has a greater one.
     fn claim<'a>(
         &'a self,
         jid: &'a Jid,
@@ -165,59 +190,71 @@ pub trait Cluster: Send + Sync {
         presence: Presence,
     ) -> Fut<'a, Result<bool, ClusterError>>;
 
-    /// Goes on here, as `session`, with what was `from` on another node: its presence and its place stay as they
-    /// are, and nobody is replaced. `Unknown`: `from` has ended, or another session has its address.
+    /// Transfers the session `from` of another node to this node, where it continues as `session`.
+    /// Its presence and position are kept, and no session is replaced.
+    ///
+    /// Fails with [`ClusterError::Unknown`] if `from` has ended or another session holds its JID.
     fn take_over<'a>(
         &'a self,
         jid: &'a Jid,
         session: SessionId,
         from: SessionId,
     ) -> Fut<'a, Result<(), ClusterError>>;
+    /// Sets the presence state of a session. The change is retried even after
+    /// [`ClusterError::NoQuorum`]; see [`Events::applied_late`].
     fn presence<'a>(
         &'a self,
         jid: &'a Jid,
         session: SessionId,
         presence: Presence,
     ) -> Fut<'a, Result<WillingChange, ClusterError>>;
-    /// Takes the session out. The answer names the session that is now the first willing one, if this
-    /// one was: it is to be given what waits.
+    /// Removes the session. If it was the first `Willing` session, returns its successor, which
+    /// receives the offline messages.
     fn close<'a>(
         &'a self,
         jid: &'a Jid,
         session: SessionId,
     ) -> Fut<'a, Result<Option<SessionId>, ClusterError>>;
-    /// Everybody who is there, willing or not. From memory.
+    /// Returns all sessions of the account, in any presence state. Reads local memory only.
     fn find(&self, account: &BareJid) -> AccountSessions;
-    /// As `find`. When nobody of the account is willing, it is watched for a minute, in one step with the
-    /// look: sessions that become willing are told through `Events::became_willing`.
+    /// Like `find`, but if the account has no `Willing` session, also watches it for a minute,
+    /// atomically with the lookup. [`Events::became_willing`] then reports sessions that become
+    /// `Willing`.
     fn find_or_watch(&self, account: &BareJid) -> AccountSessions;
-    /// The account is watched for a minute, though somebody be willing by this table, which may be behind.
+    /// Watches the account for a minute even if the local table, which may be stale, shows a
+    /// `Willing` session.
     fn watch(&self, account: &BareJid);
-    /// The nodes that are up, this one too, in the order of their ids. From memory.
+    /// Returns the nodes that are up, including this one, ordered by id. Reads local memory only.
     fn nodes(&self) -> Arc<[NodeId]>;
-    /// Whether a leader was heard lately, so that what passes through agreement can come to pass.
+    /// Returns whether there was recent contact with a leader, so that changes can be committed.
     fn hears_leader(&self) -> bool {
         true
     }
-    /// The version in which everything between nodes is written, the lowest that all of them read (`wire.rs` says what
-    /// each has). What needs a later one is not sent until it is there. From memory, and cheap.
+    /// Returns the cluster version, in which all data between nodes is encoded. Cheap; reads local
+    /// memory only.
+    ///
+    /// Every member supports this version; `wire.rs` lists what each version adds. Do not send data
+    /// that needs a later version until the cluster has reached it.
     fn version(&self) -> u8 {
         wire::READS
     }
-    /// Resolves when the version is this one or a later one.
+    /// Waits until the cluster version is at least the given one.
     fn until_version(&self, _version: u8) -> Fut<'_, ()> {
         Box::pin(std::future::ready(()))
     }
-    /// What the table knows of a node. From memory.
+    /// Returns the table's record of a node. Reads local memory only.
     fn node(&self, _node: NodeId) -> Option<NodeRecord> {
         None
     }
-    /// The sessions of a node without its claims, in no order. From memory.
+    /// Returns the sessions of a node, excluding claims, in arbitrary order. Reads local memory
+    /// only.
     fn sessions_on(&self, _node: NodeId) -> Vec<Entry> {
         Vec::new()
     }
-    /// The node that does what one node is to do for this account: one of the [`CANDIDATES`], or without any, one of those
-    /// that are up. The same answer on every node whose table is as far.
+    /// Returns the node responsible for the account's single-node tasks.
+    ///
+    /// The owner is chosen from the [`CANDIDATES`] or, if there are none, from the nodes that are
+    /// up. All nodes that have applied the same log entries choose the same owner.
     fn owner_node(&self, account: &BareJid) -> NodeId {
         let candidates: Vec<NodeId> = self
             .find(&CANDIDATES)
@@ -230,6 +267,7 @@ pub trait Cluster: Send + Sync {
             .unwrap_or(self.this_node().0)
     }
 
-    /// Gives the peer message back when the link's queue is full or the node is not known.
+    /// Queues a peer message for `node`. Returns the message as the error if the link's queue is
+    /// full or the node is unknown.
     fn send(&self, node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage>;
 }

@@ -1,21 +1,27 @@
-//! How peer messages go from node to node: of one pair in their order, each once, or back.
+//! Peer message delivery. Between two nodes, messages arrive in order and at most once, or are
+//! returned to the sender.
 
 use crate::{EncodedMessage, NodeId};
 
-/// The sending end. What it took is brought, or comes back through `MessageReceiver::returned`.
+/// Sends peer messages. An accepted message is delivered, or returned through
+/// [`MessageReceiver::returned`].
 pub trait MessageSender: Send + Sync + 'static {
-    /// Takes the peer message, or gives it back: the node's queue is full, or the node is not known.
+    /// Queues a peer message. Returns it as the error if the node's queue is full or the node is
+    /// unknown.
     fn send(&self, to: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage>;
 
-    /// The node left the table: what it has not confirmed is given back.
+    /// Reports that a node is down. Its unacknowledged messages go to
+    /// [`MessageReceiver::returned`].
     fn node_down(&self, node: NodeId);
 }
 
-/// The receiving end: the router.
+/// Receives peer messages. Implemented by the router.
 pub trait MessageReceiver: Send + Sync + 'static {
-    /// Called in the order in which `from` sent them. It must not wait: the link behind it does.
+    /// Handles a message. Called in the order in which `from` sent them. Must not block, because
+    /// that stalls the link.
     fn received(&self, from: NodeId, message: EncodedMessage);
 
-    /// Messages that did not surely arrive, in their order: their node is gone or has begun anew.
+    /// Handles messages, in send order, that may not have arrived because their destination went
+    /// down or restarted.
     fn returned(&self, to: NodeId, messages: Vec<EncodedMessage>);
 }

@@ -1,5 +1,5 @@
-//! Which node does what one node is to do for an account: rendezvous hashing, so that a node's coming
-//! or going moves only what it takes or leaves.
+//! Assigns each account's single-node tasks to an owner node. Rendezvous hashing ensures that
+//! adding or removing a node moves only the accounts that this node gains or loses.
 
 use std::sync::LazyLock;
 
@@ -7,15 +7,17 @@ use xmpp_core::{BareJid, Jid};
 
 use crate::NodeId;
 
-/// The domain of claims: entries of the session table by which one node, and no other, has a task. No DNS has it
-/// (RFC 6761 section 6.4).
+/// The domain of claims: session table entries that assign a task to exactly one node. It never
+/// resolves in DNS (RFC 6761 section 6.4).
 pub const RESERVED_DOMAIN: &str = "meerkat.invalid";
 
-/// A node is a candidate for owner node while it claims a resource of this address: from its start until it drains.
+/// The bare JID of owner node candidates. A node is a candidate while it claims a resource of this
+/// JID, from its start until it is drained.
 pub static CANDIDATES: LazyLock<BareJid> = LazyLock::new(|| {
     BareJid::new(Some("candidates"), RESERVED_DOMAIN).expect("a constant address")
 });
 
+/// Returns whether `jid` belongs to a claim, that is, whether its domain is [`RESERVED_DOMAIN`].
 pub fn is_claim(jid: &Jid) -> bool {
     jid.domain() == RESERVED_DOMAIN
 }
@@ -27,19 +29,20 @@ pub fn owner_node(nodes: &[NodeId], account: &BareJid) -> Option<NodeId> {
         .max_by_key(|node| (rendezvous(account.as_str(), node.0.into()), *node))
 }
 
-/// The weight of a candidate for a key. The heaviest has the key.
+/// Returns the rendezvous hash weight of a candidate for a key. The candidate with the highest
+/// weight owns the key.
 pub fn rendezvous(key: &str, candidate: u64) -> u64 {
     mix(hash(key.as_bytes()) ^ mix(candidate))
 }
 
-/// FNV-1a: every node must come to the same number, now and with later versions.
+/// FNV-1a. The result must be identical on every node and in every future release.
 fn hash(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
     })
 }
 
-/// The finish of SplitMix64.
+/// The SplitMix64 finalizer.
 fn mix(mut z: u64) -> u64 {
     z = z.wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -52,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_that_goes_moves_only_what_it_owned_and_all_have_their_share() {
+    fn accounts_are_balanced_and_removing_a_node_moves_only_its_accounts() {
         let nodes: Vec<NodeId> = (1..=5).map(NodeId).collect();
         let mut shares = [0; 6];
         for number in 0..5_000 {

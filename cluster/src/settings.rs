@@ -1,25 +1,26 @@
-//! The times and sizes of a cluster, each with its bounds.
+//! Cluster timeouts and limits, with their valid ranges.
 
 use std::time::Duration;
 
-/// What an operator may turn. `check` says what is out of bounds.
+/// Cluster settings that an operator can tune. [`Settings::check`] validates them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
-    /// A leader is heard from so often: 20 ms to 5 s.
+    /// Interval between the leader's heartbeats: 20 ms to 5 s.
     pub heartbeat: Duration,
-    /// A node that hears no leader for a time between these asks for votes. At least 3 heartbeats, at
-    /// most 60 s.
+    /// Minimum election timeout: at least 3 heartbeats. A follower starts an election after a
+    /// random time between this and `election_max` without contact with a leader.
     pub election_min: Duration,
+    /// Maximum election timeout: greater than `election_min`, and at most 60 s.
     pub election_max: Duration,
-    /// A node not heard from for so long is declared down: at least `election_max`, at most 60 s.
+    /// Time after which an unresponsive node is declared down: from `election_max` to 60 s.
     pub node_timeout: Duration,
-    /// A bind that finds no majority is refused after so long: 100 ms to 60 s.
+    /// How long a bind waits for a quorum before it fails: 100 ms to 60 s.
     pub quorum_wait: Duration,
-    /// A voter that is down for so long gives its vote to a learner: at least `node_timeout`.
+    /// Time after which an unresponsive voter is replaced by a learner: at least `node_timeout`.
     pub replace_voter_after: Duration,
-    /// How many voters: 1, 3 or 5. Chosen by the number of nodes when absent.
+    /// Maximum number of voters: 1, 3 or 5. If `None`, only the number of nodes determines it.
     pub voters: Option<usize>,
-    /// A snapshot is made when the log has grown by so many bytes since the last: 64 KiB to 1 GiB.
+    /// Log growth since the last snapshot that triggers a new one: 64 KiB to 1 GiB.
     pub snapshot_after_bytes: u64,
 }
 
@@ -38,11 +39,12 @@ impl Default for Settings {
     }
 }
 
-/// A setting that is out of its bounds, in words.
+/// A setting that is out of range. The text names the setting and its valid range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BadSetting(pub &'static str);
 
 impl Settings {
+    /// Validates the settings, and reports the first one that is out of range.
     pub fn check(&self) -> Result<(), BadSetting> {
         let most = Duration::from_secs(60);
         let bounds = [
@@ -92,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_within_bounds_and_nonsense_is_not() {
+    fn defaults_are_valid_and_out_of_range_values_are_rejected() {
         assert_eq!(Settings::default().check(), Ok(()));
         let refused = |change: fn(&mut Settings)| {
             let mut settings = Settings::default();

@@ -1,4 +1,4 @@
-//! A cluster of one: the same table, with nobody to agree with.
+//! Single-node operation: the same session table, without consensus.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,6 +10,7 @@ use crate::{
     Presence, Reply, SessionId, SessionTable, WillingChange,
 };
 
+/// A [`Cluster`] of one node, which applies commands directly to its session table.
 pub struct SingleNode {
     table: SessionTable,
     boot: Boot,
@@ -18,12 +19,15 @@ pub struct SingleNode {
 }
 
 impl SingleNode {
-    /// `boot` is greater than at every earlier start, and by more than the sessions of a process
-    /// (microseconds since 1970 will do): it is the first session's number too, so that the session
-    /// and stream-management ids of an earlier process mean nothing to this one.
+    /// Creates the node with an empty session table.
+    ///
+    /// `boot` is also the first session number. It must exceed that of every earlier start by more
+    /// than the number of sessions a process can create; microseconds since the Unix epoch will do.
+    /// This keeps the session and stream management ids of an earlier process from matching those
+    /// of this one.
     pub fn new(boot: Boot) -> SingleNode {
         let table = SessionTable::default();
-        // The first of all starts: its boot is the number that it gives.
+        // In an empty table, the resulting boot equals the start number.
         let up = table.apply(Command::NodeUp {
             node: NodeId(1),
             start: boot.0,
@@ -41,6 +45,7 @@ impl SingleNode {
         }
     }
 
+    /// Returns the session table.
     pub fn table(&self) -> &SessionTable {
         &self.table
     }
@@ -162,8 +167,8 @@ impl Cluster for SingleNode {
     }
 
     fn find_or_watch(&self, account: &BareJid) -> AccountSessions {
-        // A message is saved before this look, and a session's backlog is read after its presence was
-        // applied here: whichever comes second sees the other.
+        // No watch is needed. A message is saved before this lookup, and a session reads its
+        // offline queue after its presence is applied, so whichever happens second sees the other.
         self.table.find(account)
     }
 
@@ -176,7 +181,7 @@ impl Cluster for SingleNode {
     }
 
     fn send(&self, _node: NodeId, message: EncodedMessage) -> Result<(), EncodedMessage> {
-        // There is no other node: what is meant for one comes back, and the router looks again.
+        // There is no other node. Return the message, so that the router repeats its lookup.
         Err(message)
     }
 }

@@ -1,7 +1,7 @@
-//! A process that stands still and goes on, as by SIGSTOP or in a machine that sleeps: for simulations.
+//! Simulates a process that is suspended and resumed, as by SIGSTOP or a sleeping machine.
 //!
-//! The tasks of a node that was started within `Stall::scope` are not polled while it stalls. Its timers go
-//! off together when it goes on: to itself, the clock has jumped.
+//! The tasks of a node started within `Stall::scope` are not polled during a stall. When it
+//! resumes, its expired timers fire together, so the node observes a clock jump.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ tokio::task_local! {
     static HERE: Stall;
 }
 
-/// One process. Clones are the same.
+/// A handle for suspending one simulated process. Clones refer to the same process.
 #[derive(Clone, Default)]
 pub struct Stall {
     state: Arc<Mutex<State>>,
@@ -29,12 +29,12 @@ struct State {
 }
 
 impl Stall {
-    /// What is started in this future belongs to the process.
+    /// Runs a future so that the cluster tasks it spawns belong to this process.
     pub async fn scope<F: Future>(&self, within: F) -> F::Output {
         HERE.scope(self.clone(), within).await
     }
 
-    /// It stands still from now on, for so long.
+    /// Suspends the process for `time`, starting now.
     pub fn stall(&self, time: Duration) {
         let until = Instant::now() + time;
         {
@@ -56,7 +56,7 @@ impl Stall {
         }
     }
 
-    /// Polls what belongs to the process only while it goes on.
+    /// Wraps a future so that it is polled only while the process is running.
     pub(crate) fn gate<F: Future>(&self, future: F) -> Gated<F> {
         Gated {
             stall: self.clone(),
@@ -89,7 +89,7 @@ impl<F: Future> Future for Gated<F> {
     }
 }
 
-/// As tokio's, and the task belongs to the process that starts it. Outside of a simulation there is none.
+/// Like `tokio::spawn`, but in a simulation the task belongs to the process that spawns it.
 pub(crate) fn spawn<F>(future: F) -> JoinHandle<F::Output>
 where
     F: Future + Send + 'static,

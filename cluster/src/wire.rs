@@ -1,32 +1,35 @@
-//! Bytes for disks and links: numbers as LEB128, text with its length before it.
+//! Encoding primitives for disk and wire formats: LEB128 numbers and length-prefixed text.
 //!
-//! What is read may come from a peer or a damaged disk, so every read can fail and none can panic.
+//! Input may come from a peer or a corrupt disk, so every read is fallible and none panics.
 //!
-//! Requests, batches, snapshots and peer messages begin with the version in which they are written. That is the cluster's
-//! version (`table/version.rs`), the lowest that all its members read: a batch goes into the log of all nodes, and a
-//! peer message may go another way than it was meant to, so that nothing is written for one reader alone.
+//! Requests, batches, snapshots and peer messages start with the version in which they are encoded.
+//! This is the cluster version (`table/version.rs`), which every member supports. It cannot be
+//! chosen per recipient, because a batch goes into the log of every node, and a peer message may be
+//! rerouted.
 //!
-//! What each version has that the one before it has not:
+//! Each version adds the following:
 //!
 //! ```text
-//! 1  what the first release writes
-//! 2  the command V and the request V, by which the version rises (`command.rs`, `envelope.rs`)
-//! 3  claims in the session table (`owner_node.rs`); the peer messages of routes to other servers and components, of rooms and of PubSub
+//! 1  the format of the first release
+//! 2  the command V and the request V, which raise the version (`command.rs`, `envelope.rs`)
+//! 3  claims in the session table (`owner_node.rs`); peer messages for routes to other servers and
+//!    components, for MUC rooms and for PubSub
 //! ```
 //!
-//! A new kind of command, request or peer message, and another form of one, belongs to the newest version of this table; once
-//! a release has been made with that version it is closed, and the next one begins here and in `READS`. Whoever writes
-//! something new asks `Cluster::version` before, or awaits `Cluster::until_version`.
+//! Add any new or changed command, request or peer message to the newest version in this table.
+//! Once a version has been released it is frozen; start the next one here and in `READS`. Before
+//! sending a new format, check `Cluster::version` or await `Cluster::until_version`.
 
 use bytes::Bytes;
 use xmpp_core::Jid;
 
-/// The version of a cluster that says nothing of versions.
+/// The version of a cluster whose log contains no upgrade.
 pub const FIRST: u8 = 1;
-/// The newest version that this build reads. It reads all before it, too: they are on disks. A new cluster begins with it.
+/// The newest version that this build supports, and the version of a new cluster. All earlier
+/// versions are supported too, because they may be on disk.
 pub const READS: u8 = 3;
 
-/// The bytes are not what their version says they are.
+/// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Malformed;
 
@@ -38,7 +41,8 @@ impl std::fmt::Display for Malformed {
 
 impl std::error::Error for Malformed {}
 
-/// Bytes of a later version: a newer server wrote them, and an older one was started in its place.
+/// Data has this unsupported, later version: a newer release wrote it, and the node was then
+/// downgraded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TooNew(pub u8);
 
@@ -47,7 +51,7 @@ impl std::fmt::Display for TooNew {
         let TooNew(version) = self;
         write!(
             f,
-            "it is written in version {version} of the cluster, and this server reads up to {READS}: start the newer \
+            "written in cluster version {version}, but this node supports only up to {READS}: start the newer \
              release here again"
         )
     }
@@ -61,6 +65,7 @@ impl From<Malformed> for std::io::Error {
     }
 }
 
+/// Appends an unsigned LEB128 number.
 pub fn put_number(out: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
@@ -69,16 +74,18 @@ pub fn put_number(out: &mut Vec<u8>, mut number: u64) {
     out.push(number as u8);
 }
 
+/// Appends bytes, prefixed with their LEB128 length.
 pub fn put_bytes(out: &mut Vec<u8>, bytes: &[u8]) {
     put_number(out, bytes.len() as u64);
     out.extend_from_slice(bytes);
 }
 
+/// Appends UTF-8 text, prefixed with its LEB128 length in bytes.
 pub fn put_text(out: &mut Vec<u8>, text: &str) {
     put_bytes(out, text.as_bytes());
 }
 
-/// What may be absent is preceded by a byte that says whether it is there.
+/// Appends an optional value: a flag byte, followed by the value if it is present.
 pub fn put_option<T>(out: &mut Vec<u8>, value: Option<T>, put: impl FnOnce(&mut Vec<u8>, T)) {
     out.push(u8::from(value.is_some()));
     if let Some(value) = value {
@@ -86,19 +93,20 @@ pub fn put_option<T>(out: &mut Vec<u8>, value: Option<T>, put: impl FnOnce(&mut 
     }
 }
 
-/// Reads from the front. Slices of it share the bytes it was made of.
+/// A sequential decoder. The slices that it returns share the input buffer.
 pub struct Reader {
     bytes: Bytes,
-    /// What was read so far. Not taken off the bytes: that counts a reference each time.
+    /// The read offset. Splitting `bytes` instead would update a reference count on every read.
     at: usize,
 }
 
 impl Reader {
+    /// Creates a reader positioned at the start of `bytes`.
     pub fn new(bytes: Bytes) -> Reader {
         Reader { bytes, at: 0 }
     }
 
-    /// Of bytes that begin with their version.
+    /// Creates a reader and consumes the leading version byte. Fails if the version is unsupported.
     pub fn versioned(bytes: Bytes) -> Result<Reader, Malformed> {
         let mut reader = Reader::new(bytes);
         if (FIRST..=READS).contains(&reader.byte()?) {
@@ -112,12 +120,14 @@ impl Reader {
         self.bytes.get(self.at..).unwrap_or_default()
     }
 
+    /// Reads one byte.
     pub fn byte(&mut self) -> Result<u8, Malformed> {
         let first = *self.rest().first().ok_or(Malformed)?;
         self.at += 1;
         Ok(first)
     }
 
+    /// Reads a boolean, which must be encoded as 0 or 1.
     pub fn flag(&mut self) -> Result<bool, Malformed> {
         match self.byte()? {
             0 => Ok(false),
@@ -126,6 +136,7 @@ impl Reader {
         }
     }
 
+    /// Reads an unsigned LEB128 number. Fails if it exceeds 64 bits.
     pub fn number(&mut self) -> Result<u64, Malformed> {
         let mut number = 0u64;
         for shift in (0..64).step_by(7) {
@@ -142,11 +153,13 @@ impl Reader {
         Err(Malformed)
     }
 
+    /// Reads an unsigned LEB128 number. Fails if it exceeds 32 bits.
     pub fn small(&mut self) -> Result<u32, Malformed> {
         u32::try_from(self.number()?).map_err(|_| Malformed)
     }
 
-    /// How many of something follow. Each takes a byte at least, so a lie cannot ask for memory.
+    /// Reads an element count. Each element takes at least one byte, so a count beyond the
+    /// remaining input is rejected and cannot cause a large allocation.
     pub fn count(&mut self) -> Result<usize, Malformed> {
         let count = usize::try_from(self.number()?).map_err(|_| Malformed)?;
         if count > self.rest().len() {
@@ -156,12 +169,13 @@ impl Reader {
         }
     }
 
+    /// Reads bytes with a LEB128 length prefix.
     pub fn bytes(&mut self) -> Result<Bytes, Malformed> {
         let length = self.count()?;
         Ok(self.slice(length))
     }
 
-    /// With a length of four bytes before it.
+    /// Reads bytes with a four-byte big-endian length prefix.
     pub fn sized(&mut self) -> Result<Bytes, Malformed> {
         let length = *self.rest().first_chunk::<4>().ok_or(Malformed)?;
         let length = u32::from_be_bytes(length) as usize;
@@ -173,14 +187,15 @@ impl Reader {
         }
     }
 
-    /// So many bytes are there.
+    /// Consumes `length` bytes. The caller must have checked that they are available.
     fn slice(&mut self, length: usize) -> Bytes {
         let from = self.at;
         self.at += length;
         self.bytes.slice(from..self.at)
     }
 
-    /// What `read` makes of the text that is next.
+    /// Reads length-prefixed UTF-8 text and converts it with `read`. Fails if `read` returns
+    /// `None`.
     pub fn text_as<T>(&mut self, read: impl FnOnce(&str) -> Option<T>) -> Result<T, Malformed> {
         let length = self.count()?;
         let bytes = self.rest().get(..length).ok_or(Malformed)?;
@@ -189,14 +204,17 @@ impl Reader {
         Ok(value)
     }
 
+    /// Reads length-prefixed UTF-8 text.
     pub fn text(&mut self) -> Result<String, Malformed> {
         self.text_as(|text| Some(text.to_owned()))
     }
 
+    /// Reads length-prefixed text, and parses it with `Jid::parse_stored`.
     pub fn jid(&mut self) -> Result<Jid, Malformed> {
         self.text_as(|text| Jid::parse_stored(text).ok())
     }
 
+    /// Reads an optional value written by [`put_option`].
     pub fn option<T>(
         &mut self,
         read: impl FnOnce(&mut Reader) -> Result<T, Malformed>,
@@ -208,12 +226,13 @@ impl Reader {
         }
     }
 
-    /// Whether something follows: a later server may have more to say than an earlier one reads.
+    /// Returns whether input remains. A later version may append fields that an earlier one does
+    /// not read.
     pub fn has_more(&self) -> bool {
         !self.rest().is_empty()
     }
 
-    /// Nothing may follow.
+    /// Finishes reading. Fails if there are trailing bytes.
     pub fn end(self) -> Result<(), Malformed> {
         if self.rest().is_empty() {
             Ok(())
@@ -228,7 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_come_back_and_their_prefixes_do_not() {
+    fn numbers_round_trip_and_truncated_numbers_are_rejected() {
         for number in [
             0,
             1,
@@ -253,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_length_that_lies_asks_for_no_memory() {
+    fn oversized_length_is_rejected_without_allocating() {
         let mut out = Vec::new();
         put_number(&mut out, u64::MAX / 2);
         assert_eq!(Reader::new(out.into()).bytes(), Err(Malformed));

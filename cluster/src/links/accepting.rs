@@ -1,4 +1,5 @@
-//! Connections from other nodes: unproven at first, few of them, and for a short time.
+//! Accepts connections from other nodes, and limits the number and lifetime of unauthenticated
+//! ones.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -19,8 +20,8 @@ use super::reason::{ConnectError, Reason};
 use super::socket::move_here;
 use super::{Inner, receiving, request_server};
 
-/// Those who have not proved themselves, the oldest first. One too many, and the oldest has to go: a node
-/// needs a few milliseconds.
+/// Connections that have not authenticated yet, oldest first. At the limit the oldest is dropped,
+/// because a real node needs only a few milliseconds to authenticate.
 #[derive(Default)]
 pub struct UnprovenConnections {
     waiting: Mutex<VecDeque<AbortHandle>>,
@@ -59,7 +60,7 @@ pub async fn accept(inner: Arc<Inner>, listener: TcpListener) {
             }
             Err(error) => {
                 if inner.log_limiter.allows("accept") {
-                    tracing::warn!(%error, "the cluster port cannot take a connection");
+                    tracing::warn!(%error, "failed to accept a connection on the cluster port");
                 }
                 sleep(Duration::from_millis(100)).await;
             }
@@ -84,7 +85,7 @@ async fn meet(inner: Arc<Inner>, stream: TcpStream, from: SocketAddr) {
     }
 }
 
-/// The caller is one of us: whether it may call now, and what it is told.
+/// Runs the admission checks on an authenticated peer, and replies with a welcome or a refusal.
 async fn introduce(
     inner: &Inner,
     called: Called,
@@ -120,7 +121,7 @@ async fn introduce(
     Some((peer_link, made, kind, connection))
 }
 
-/// The peer's earlier connection of this kind ends, and this one is served.
+/// Serves the connection, and closes the peer's previous connection of the same kind.
 fn begin(
     inner: &Arc<Inner>,
     peer_link: Arc<PeerLink>,
@@ -136,7 +137,7 @@ fn begin(
     let own = inner.clone();
     inner.spawn(runtime, async move {
         if let Err(error) = move_here(&mut made.channel) {
-            tracing::warn!(%error, "a link cannot change its thread");
+            tracing::warn!(%error, "failed to move a cluster link to its runtime");
             return;
         }
         let outdated = own.until_later_than(made.speaker.versions.1);
@@ -149,9 +150,9 @@ fn begin(
         let error = tokio::select! {
             error = conversation => error,
             error = outdated => error,
-            () = replaced(present.subscribe(), connection) => std::io::Error::other("it called again"),
+            () = replaced(present.subscribe(), connection) => std::io::Error::other("the peer reconnected"),
         };
-        tracing::debug!(node = peer_link.node.0, ?kind, %error, "a link from another node broke");
+        tracing::debug!(node = peer_link.node.0, ?kind, %error, "incoming cluster link closed");
     });
 }
 
@@ -166,11 +167,11 @@ fn log_failed(inner: &Inner, from: SocketAddr, name: Option<&str>, error: &Conne
         ConnectError::Refused(reason) => {
             if inner.log_limiter.allows(&format!("called {}", from.ip())) {
                 let check = reason.check();
-                tracing::warn!(node = name, %from, %reason, %check, "a call to the cluster port was refused");
+                tracing::warn!(node = name, %from, %reason, %check, "incoming cluster connection refused");
             }
         }
         ConnectError::Unreachable(why) => {
-            tracing::debug!(%from, %why, "a call to the cluster port came to nothing");
+            tracing::debug!(%from, %why, "incoming cluster connection failed");
         }
     }
 }

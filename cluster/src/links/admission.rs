@@ -1,4 +1,4 @@
-//! Whether two nodes that have proved themselves may have a link.
+//! Admission checks, which decide whether two authenticated nodes may establish a link.
 
 use rustls::pki_types::CertificateDer;
 
@@ -10,7 +10,7 @@ use super::reason::Reason;
 use crate::NodeId;
 
 impl Inner {
-    /// The version to be spoken with a caller.
+    /// Checks the peer of an incoming connection, and returns the wire version to use.
     pub(super) fn check_caller(
         &self,
         hello: &Hello,
@@ -32,7 +32,7 @@ impl Inner {
         }
     }
 
-    /// The version to be spoken with one that was called.
+    /// Checks the peer of an outgoing connection, and returns the wire version to use.
     pub(super) fn check_called(
         &self,
         speaker: &NodeInfo,
@@ -69,7 +69,7 @@ impl Inner {
         }
     }
 
-    /// Whether the id is that of a node of another name.
+    /// Returns whether `id` belongs to a node with a different name.
     fn is_taken(&self, id: NodeId, here: Option<NodeId>, name: &str) -> bool {
         if here == Some(id) {
             return name != self.name;

@@ -1,4 +1,4 @@
-//! Calls other nodes, again and again while they are known.
+//! Connects to other nodes, and reconnects for as long as they are known.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -18,7 +18,7 @@ use super::reason::{ConnectError, Reason};
 use super::{Inner, request_client, sending};
 use crate::{NodeAddress, NodeId};
 
-/// Calls whoever answers at `HOST:PORT`: every address that the name has, until one is right.
+/// Connects to `HOST:PORT`, trying each resolved address until a handshake succeeds.
 pub async fn call(
     inner: &Inner,
     address: &str,
@@ -26,7 +26,7 @@ pub async fn call(
     to: Option<NodeId>,
     limit: Duration,
 ) -> Result<Made, ConnectError> {
-    let late = || Err(ConnectError::Unreachable("no answer in time".into()));
+    let late = || Err(ConnectError::Unreachable("timed out".into()));
     timeout(limit, call_each(inner, address, kind, to))
         .await
         .unwrap_or_else(|_| late())
@@ -38,11 +38,11 @@ async fn call_each(
     kind: Kind,
     to: Option<NodeId>,
 ) -> Result<Made, ConnectError> {
-    let mut error = ConnectError::Unreachable("the name has no address".into());
+    let mut error = ConnectError::Unreachable("the host name has no address".into());
     for address in lookup(address, inner.known_addresses).await? {
         match call_one(inner, address, kind, to).await {
             Ok(made) => return Ok(made),
-            // A refusal says more than silence at another address.
+            // A refusal is more informative than a failure to reach another address.
             Err(ConnectError::Unreachable(_)) if matches!(error, ConnectError::Refused(_)) => {}
             Err(other) => error = other,
         }
@@ -50,7 +50,7 @@ async fn call_each(
     Err(error)
 }
 
-/// The addresses of `HOST:PORT`: those that are known here, or else the system's.
+/// Resolves `HOST:PORT` with `known_addresses`, falling back to the system resolver.
 pub async fn lookup(
     address: &str,
     known_addresses: fn(&str) -> Vec<IpAddr>,
@@ -75,13 +75,13 @@ async fn call_one(
     kind: Kind,
     to: Option<NodeId>,
 ) -> Result<Made, ConnectError> {
-    // Nor is the well-known cookie proved to the internet.
+    // Never send a proof of the well-known default cookie to a public address.
     if inner.only_private_peers && !is_private(address.ip()) {
         return Err(ConnectError::Refused(Reason::NotPrivate));
     }
     let connecting = timeout(inner.bounds.connect, TcpStream::connect(address)).await;
     let stream =
-        connecting.map_err(|_| ConnectError::Unreachable("no connection in time".into()))??;
+        connecting.map_err(|_| ConnectError::Unreachable("connection timed out".into()))??;
     handshake::call(
         inner,
         stream,
@@ -94,7 +94,7 @@ async fn call_one(
     .await
 }
 
-/// Keeps a connection to the peer, until it is forgotten.
+/// Maintains a connection to the peer until the peer is forgotten.
 pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round: u64) {
     let mut place = peer_link.place.subscribe();
     let mut pause = Pause::new(
@@ -124,8 +124,8 @@ pub async fn keep(inner: Arc<Inner>, peer_link: Arc<PeerLink>, kind: Kind, round
                 peer_link.met(&made.speaker, made.wire_version);
                 let begin = Instant::now();
                 let error = run_link(&inner, &peer_link, made, kind, &mut place).await;
-                tracing::debug!(node = %peer.name, ?kind, %error, "a link to another node broke");
-                // One that broke at once is not called as if nothing had been.
+                tracing::debug!(node = %peer.name, ?kind, %error, "outgoing cluster link closed");
+                // Keep backing off if the link failed soon after it was established.
                 if begin.elapsed() >= inner.bounds.pause.1 {
                     pause.reset();
                 }
@@ -158,7 +158,7 @@ async fn run_link(
     let error = tokio::select! {
         error = conversation => error,
         error = outdated => error,
-        _ = place.changed() => std::io::Error::other("it moved"),
+        _ = place.changed() => std::io::Error::other("the peer's address changed"),
     };
     up.store(false, Ordering::Relaxed);
     if kind == Kind::Raft {
@@ -184,21 +184,21 @@ fn failed(
             if *reason == Reason::NotReady {
                 return;
             }
-            // It changes when somebody changes it.
+            // The refusal will persist until an operator fixes its cause.
             pause.lengthen();
             if inner.log_limiter.allows(&format!("call {}", peer.address)) {
                 let (node, address, check) = (&peer.name, &peer.address, reason.check());
-                tracing::warn!(%node, %address, %reason, %check, "no link to another node: refused");
+                tracing::warn!(%node, %address, %reason, %check, "outgoing cluster connection refused");
             }
         }
         ConnectError::Unreachable(why) => {
             peer_link.set_refused(None);
-            tracing::debug!(node = %peer.name, address = %peer.address, %why, "another node does not answer");
+            tracing::debug!(node = %peer.name, address = %peer.address, %why, "failed to connect to another node");
         }
     }
 }
 
-/// Between two calls: doubles, with some chance in it, so that many nodes do not call in step.
+/// Exponential reconnect backoff, with jitter so that nodes do not reconnect in lockstep.
 struct Pause {
     bounds: (Duration, Duration),
     next: Duration,
@@ -222,9 +222,9 @@ impl Pause {
         self.next = self.bounds.1;
     }
 
-    /// From half of it to the whole.
+    /// Returns a delay between 50% and 100% of the current backoff, and doubles the backoff.
     fn next(&mut self) -> Duration {
-        // The step of Knuth's MMIX generator; its high bits are the good ones.
+        // Knuth's MMIX generator. Only its high bits are sufficiently random.
         self.chance = self
             .chance
             .wrapping_mul(6_364_136_223_846_793_005)
@@ -242,7 +242,7 @@ mod tests {
     use crate::links::Bounds;
 
     #[test]
-    fn pauses_grow_from_50_ms_to_a_second() {
+    fn backoff_grows_from_50_ms_to_a_second() {
         let bounds = Bounds::default().pause;
         let mut pause = Pause::new(bounds, 7);
         for most in [50, 100, 200, 400, 800, 1000, 1000] {

@@ -1,7 +1,8 @@
-//! The cluster's own authority, and its nodes' certificates.
+//! The cluster's private certificate authority (CA), and node certificates.
 //!
-//! A certificate is for the node `name@host` when it names `host`: as a DNS name, or as an address where
-//! the host is one. That is what every authority can issue, one for Kubernetes too.
+//! A certificate is valid for the node `name@host` if it names `host`, as a DNS name or, if the
+//! host is an IP address, as that address. Any CA can issue such a certificate, including one in
+//! Kubernetes.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -13,26 +14,29 @@ use rcgen::{
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
-/// A certificate and its key, in PEM.
+/// A certificate and its private key.
 #[derive(Clone)]
 pub struct Pair {
+    /// The certificate, in PEM format.
     pub certificate: String,
+    /// The private key, in PEM format.
     pub key: String,
 }
 
-/// Why no certificate could be made.
+/// The reason why a certificate could not be created.
 #[derive(Debug)]
 pub enum MakeError {
-    /// The node's name has no host that a certificate could name.
+    /// The host part of the node name is not a valid DNS name or IP address.
     Name,
-    /// The authority's files cannot be read, or something in it cannot be signed.
+    /// The CA's certificate or key could not be parsed, or signing failed.
     Authority(String),
 }
 
-/// For clocks that are behind.
+/// How far the start of validity lies in the past, to tolerate slow clocks.
 const BACKDATED: Duration = Duration::from_secs(86_400);
 
-/// An authority of the cluster's own. `now` since 1970, as everywhere here.
+/// Creates a private CA for the cluster. Throughout this module, `now` is the time since the Unix
+/// epoch.
 pub fn make_authority(now: Duration, valid: Duration) -> Result<Pair, MakeError> {
     let mut parameters = CertificateParams::default();
     parameters
@@ -48,7 +52,7 @@ pub fn make_authority(now: Duration, valid: Duration) -> Result<Pair, MakeError>
     })
 }
 
-/// A certificate for the node `name@host`.
+/// Creates a certificate for the node `name@host`, signed by `authority`.
 pub fn make_certificate(
     authority: &Pair,
     node: &str,
@@ -67,7 +71,7 @@ pub fn make_certificate(
     parameters.distinguished_name.push(DnType::CommonName, node);
     parameters.subject_alt_names = vec![name];
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-    // A node calls and is called.
+    // A node acts as both TLS server and TLS client.
     parameters.extended_key_usages = vec![
         ExtendedKeyUsagePurpose::ServerAuth,
         ExtendedKeyUsagePurpose::ClientAuth,
@@ -82,7 +86,7 @@ pub fn make_certificate(
     })
 }
 
-/// Whether the certificate is for this node.
+/// Returns whether the certificate names the host of `node`.
 pub fn is_for(certificate: &CertificateDer<'_>, node: &str) -> bool {
     let Ok(certificate) = ParsedCertificate::try_from(certificate) else {
         return false;
@@ -93,7 +97,7 @@ pub fn is_for(certificate: &CertificateDer<'_>, node: &str) -> bool {
     rustls::client::verify_server_name(&certificate, &name).is_ok()
 }
 
-/// What follows the last `@`; all of it when there is none.
+/// Returns the part after the last `@`, or the whole name if it has no `@`.
 fn host(node: &str) -> &str {
     node.rsplit_once('@').map_or(node, |(_, host)| host)
 }
@@ -108,9 +112,9 @@ impl std::fmt::Display for MakeError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             MakeError::Name => {
-                f.write_str("the node's name has no host that a certificate could name")
+                f.write_str("the node name has no host that is valid in a certificate")
             }
-            MakeError::Authority(why) => write!(f, "the authority cannot sign: {why}"),
+            MakeError::Authority(why) => write!(f, "failed to sign with the cluster CA: {why}"),
         }
     }
 }
@@ -130,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_names_the_host_of_its_node_alone() {
+    fn certificate_is_valid_only_for_its_nodes_host() {
         let (now, day) = (
             Duration::from_secs(1_800_000_000),
             Duration::from_secs(86_400),

@@ -1,29 +1,29 @@
-//! What goes over a link once both have proved themselves.
+//! Frames exchanged on a link after both peers have authenticated.
 //!
 //! ```text
-//! length of what follows (4 bytes) | kind | number (8 bytes) | bytes
-//! R request   A answer   F failed (no answer will come)    numbered by who asks
-//! P peer message    C confirmed up to this number                numbered by who sends, growing
-//! I are you there   O here                                 the number comes back
+//! length of the rest (4 bytes) | kind | number (8 bytes) | body
+//! R request       A response   F failed (no response will follow)   numbered by the requester
+//! P peer message  C acknowledged up to this number                  numbered by the sender, rising
+//! I ping          O pong                                            the pong echoes the number
 //! ```
-//! All of version 1, big-endian.
+//! All kinds exist since version 1. Integers are big-endian.
 
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
-/// A longer frame breaks the link.
+/// Maximum frame size. A larger frame closes the link.
 pub const FRAME_MAX_BYTES: usize = 16 * 1024 * 1024;
-/// Before the bytes of a frame.
+/// Size of the header that precedes a frame's body.
 pub const HEADER_BYTES: usize = 13;
-/// What a frame can hold.
+/// Maximum size of a frame's body.
 pub const BODY_MAX_BYTES: usize = FRAME_MAX_BYTES - HEADER_BYTES;
 
-/// What is read at once. It is also what a link that is quiet keeps.
+/// Buffer space reserved for each read. An idle link retains this much.
 const READ_BYTES: usize = 64 * 1024;
-/// A buffer that was larger is given back.
+/// An empty read buffer with a larger capacity is freed.
 const KEPT_BYTES: usize = 1024 * 1024;
-/// A body above this shares the buffer it was read into; a smaller one is copied out, so that a small
-/// peer message that lives long never holds much more than itself.
+/// A body of at least this size shares the read buffer. A smaller one is copied, so that a small,
+/// long-lived peer message does not keep a large buffer alive.
 const SHARED_MIN_BYTES: usize = READ_BYTES;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub struct Frame {
     pub body: Bytes,
 }
 
-/// The peer does not speak as we do.
+/// The peer sent a frame that violates the protocol.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BadFrame;
 
@@ -52,7 +52,7 @@ impl From<BadFrame> for std::io::Error {
     fn from(BadFrame: BadFrame) -> std::io::Error {
         std::io::Error::new(
             std::io::ErrorKind::InvalidData,
-            "a frame that cannot be read",
+            "malformed frame",
         )
     }
 }
@@ -84,7 +84,7 @@ impl FrameKind {
     }
 }
 
-/// Everything of a frame but its body, which is to follow: at most `BODY_MAX_BYTES`.
+/// Encodes the header for a body of `body_bytes`, which must not exceed `BODY_MAX_BYTES`.
 pub fn header(what: FrameKind, number: u64, body_bytes: usize) -> [u8; HEADER_BYTES] {
     let mut out = [0; HEADER_BYTES];
     let length = (HEADER_BYTES - 4 + body_bytes) as u32;
@@ -99,7 +99,7 @@ pub fn put(out: &mut Vec<u8>, what: FrameKind, number: u64, body: &[u8]) {
     out.extend_from_slice(body);
 }
 
-/// Frames from a stream of bytes.
+/// Decodes frames from a byte stream.
 pub struct Frames {
     buffer: BytesMut,
 }
@@ -118,12 +118,12 @@ impl Frames {
         }
     }
 
-    /// Reads once. Safe to be dropped while it waits.
+    /// Reads once from the stream into the buffer. Cancel-safe.
     pub async fn fill(&mut self, from: &mut (impl AsyncRead + Unpin)) -> std::io::Result<usize> {
         if self.buffer.is_empty() && self.buffer.capacity() > KEPT_BYTES {
             self.buffer = BytesMut::new();
         }
-        // Not more than is there is asked for: a length is only a claim.
+        // Reserve a fixed amount, because the length in a frame header is untrusted.
         self.buffer.reserve(READ_BYTES);
         match from.read_buf(&mut self.buffer).await? {
             0 => Err(std::io::ErrorKind::UnexpectedEof.into()),
@@ -131,7 +131,7 @@ impl Frames {
         }
     }
 
-    /// The next frame that is whole.
+    /// Returns the next complete frame, or `None` if more bytes are needed.
     pub fn next(&mut self) -> Result<Option<Frame>, BadFrame> {
         let Some((length, rest)) = self.buffer.split_first_chunk::<4>() else {
             return Ok(None);
@@ -143,7 +143,7 @@ impl Frames {
         let Some((kind, number)) = rest.split_first() else {
             return Ok(None);
         };
-        // A kind that is none is noticed before a large frame is awaited.
+        // Reject an unknown kind before waiting for a large body.
         let what = FrameKind::of_byte(*kind)?;
         let Some((number, _)) = number.split_first_chunk::<8>() else {
             return Ok(None);
@@ -178,9 +178,9 @@ mod tests {
         std::iter::from_fn(|| frames.next().transpose()).collect()
     }
 
-    /// These bytes stay as they are for ever: nodes of version 1 send them.
+    /// These bytes must never change: version 1 nodes send them.
     #[test]
-    fn the_stored_bytes_of_version_1_are_read() {
+    fn version_1_frames_keep_their_encoding() {
         let stored: [(FrameKind, u64, &[u8], &[u8]); 7] = [
             (
                 FrameKind::Request,
@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_awaited_and_nonsense_is_not() {
+    fn partial_frame_is_buffered_and_invalid_header_is_rejected() {
         let mut whole = Vec::new();
         put(&mut whole, FrameKind::Message, 77, &[3; 100_000]);
         for cut in [0, 1, 4, 5, 12, 13, 14, whole.len() - 1] {
@@ -248,11 +248,11 @@ mod tests {
             "shorter than its header"
         );
         assert_eq!(frames(b"\xff\0\0\0P"), Err(BadFrame), "longer than allowed");
-        assert_eq!(frames(b"\0\0\0\x20Z"), Err(BadFrame), "of no kind");
+        assert_eq!(frames(b"\0\0\0\x20Z"), Err(BadFrame), "unknown kind");
     }
 
     #[test]
-    fn any_byte_may_be_wrong_and_nothing_panics() {
+    fn corrupting_any_byte_does_not_panic() {
         let mut whole = Vec::new();
         put(&mut whole, FrameKind::Message, 1, b"one");
         put(&mut whole, FrameKind::Message, 2, b"two");
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_frame_passes() {
+    fn maximum_frame_is_accepted_and_larger_frame_is_rejected() {
         let mut whole = Vec::new();
         put(&mut whole, FrameKind::Request, 1, &vec![0; BODY_MAX_BYTES]);
         assert_eq!(frames(&whole).map(|frames| frames.len()), Ok(1));

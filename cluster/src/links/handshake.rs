@@ -1,10 +1,10 @@
-//! From a TCP connection to a link: TLS, who is there, and the proof of it.
+//! The handshake that turns a TCP connection into a link: TLS, identification and authentication.
 //!
 //! ```text
-//! caller                      called
+//! client                           server
 //!   ---- TLS 1.3 handshake ----
-//!   call, proof  -------------->  nothing was answered until here
-//!                <--------------  welcome, proof; or refused, and why
+//!   hello, proof  -------------->  sends no application data before this point
+//!                 <--------------  welcome, proof; or a refusal with its reason
 //! ```
 
 use std::io;
@@ -23,16 +23,16 @@ use super::reason::{ConnectError, Reason};
 use super::socket::{Channel, Socket};
 use super::{Inner, tls};
 
-/// A link on which both sides know each other.
+/// An established link, on which both peers are authenticated.
 pub struct Made {
     pub channel: Channel,
     pub speaker: NodeInfo,
     pub wire_version: u8,
-    /// The last peer message that the called one has of this start of ours.
+    /// The number of the last peer message that the server received from the client's incarnation.
     pub last: Option<u64>,
 }
 
-/// A call whose proof was right. It is to be answered.
+/// An incoming connection with a valid proof, awaiting a welcome or a refusal.
 pub struct Called {
     pub hello: Hello,
     pub certificate: Option<CertificateDer<'static>>,
@@ -41,9 +41,9 @@ pub struct Called {
     body: Bytes,
 }
 
-/// Who called, as far as it is known, and why nothing came of it.
+/// A failed incoming handshake: the error, and the peer's name if known.
 pub struct Failed {
-    /// What it calls itself. Not proved.
+    /// The name that the peer claimed. Not authenticated.
     pub name: Option<String>,
     pub error: ConnectError,
 }
@@ -52,7 +52,7 @@ fn unreadable() -> ConnectError {
     ConnectError::Refused(Reason::Malformed)
 }
 
-/// The calling side.
+/// Runs the client side of the handshake.
 pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Made, ConnectError> {
     let connect = inner
         .tls
@@ -64,7 +64,8 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
     let (material, certificate) = channel_facts(session)?;
     let body = hello.encode();
     let proof = inner.prover.prove(Side::Caller, &material, &[&body]);
-    // Who did not take our certificate says so, even if our words do not reach it any more.
+    // Read before checking the write: a peer that rejects our certificate sends an alert, even if
+    // our write fails.
     let sent = write(&mut stream, &message(&body, &proof)).await;
     let answer = read(&mut stream).await?;
     sent?;
@@ -92,7 +93,7 @@ pub async fn call(inner: &Inner, stream: TcpStream, hello: &Hello) -> Result<Mad
     }
 }
 
-/// The called side, until the caller has proved itself.
+/// Runs the server side of the handshake, until the client has authenticated.
 pub async fn hear(inner: &Inner, stream: TcpStream, is_welcome: bool) -> Result<Called, Failed> {
     let anonymous = |error: ConnectError| Failed { name: None, error };
     let socket = Socket::new(stream).map_err(|error| anonymous(error.into()))?;
@@ -155,7 +156,7 @@ impl Called {
         })
     }
 
-    /// A refusal that the caller can believe.
+    /// Sends an authenticated refusal, which the client can trust.
     pub async fn refuse(self, inner: &Inner, reason: Reason) {
         if let Ok((stream, _)) = self.answer(inner, &Answer::Refused(reason)).await {
             linger(stream).await;
@@ -193,7 +194,8 @@ async fn refuse_unproven(mut stream: server::TlsStream<Socket>, reason: Reason) 
     ConnectError::Refused(reason)
 }
 
-/// Closes so that the last words arrive: what the peer sent is read, for a while, before the socket goes.
+/// Closes the stream gracefully. Drains the peer's data for a limited time before dropping the
+/// socket, so that our last bytes reach the peer.
 async fn linger(mut stream: impl AsyncRead + AsyncWrite + Unpin) {
     const ENOUGH_READS: usize = 64;
     const ENOUGH: Duration = Duration::from_secs(1);

@@ -1,15 +1,15 @@
-//! What two nodes say to each other first, and the proof that goes with it.
+//! The handshake messages that open a link, and the framing that carries their proofs.
 //!
 //! ```text
 //! message: length (4 bytes) | bytes body | bytes proof
-//! called:  "MRKT" | writes | reads | kind R, P or K | name | incarnation | software
-//!          | option id | option cluster | option id of who is called | ...
+//! hello:   "MRKT" | writes | reads | kind R, P or K | name | incarnation | software
+//!          | option id | option cluster | option id of the target node | ...
 //! answer:  W | writes | reads | name | incarnation | software | option id | option cluster
 //!          | option last seq | ...
 //!          X | reason
 //! ```
-//! Versions to come append to a body: what follows is passed over. Numbers, text and options are those
-//! of `wire.rs`.
+//! Future versions may append to a body; trailing bytes are ignored. Numbers, text and options are
+//! encoded as in `wire.rs`.
 
 use bytes::Bytes;
 
@@ -17,7 +17,7 @@ use super::reason::Reason;
 use crate::NodeId;
 use crate::wire::{Malformed, Reader, put_bytes, put_number, put_option, put_text};
 
-/// Nothing that comes over an unproven connection may be longer.
+/// Maximum size of a message on an unauthenticated connection.
 pub const MESSAGE_MAX_BYTES: usize = 4096;
 
 const MAGIC: &[u8; 4] = b"MRKT";
@@ -26,18 +26,19 @@ const IDENTITY_MAX_BYTES: usize = 64;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// Requests and their answers.
+    /// Carries requests and their responses.
     Raft,
-    /// Peer messages and their confirmations.
+    /// Carries peer messages and their acknowledgements.
     Messages,
-    /// Only to learn who answers.
+    /// Only identifies the node that listens at an address.
     Probe,
 }
 
-/// Who speaks.
+/// The identity and versions that a node presents in the handshake.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeInfo {
-    /// What it writes, which is its cluster's version, and the newest that it reads (`wire.rs`).
+    /// The version that the node writes (its cluster version), and the newest version that it reads
+    /// (`wire.rs`).
     pub versions: (u8, u8),
     pub name: String,
     pub incarnation: u64,
@@ -50,13 +51,14 @@ pub struct NodeInfo {
 pub struct Hello {
     pub kind: Kind,
     pub speaker: NodeInfo,
-    /// Who is meant, if the caller knows.
+    /// The node that the client intends to reach, if known.
     pub to: Option<NodeId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Answer {
-    /// With the last peer message that came from this incarnation of the caller.
+    /// Accepts the connection. `last` is the number of the last peer message received from this
+    /// incarnation of the client.
     Welcome {
         speaker: NodeInfo,
         last: Option<u64>,
@@ -64,13 +66,14 @@ pub enum Answer {
     Refused(Reason),
 }
 
-/// The newest version that both read, where each reads what the other one writes.
+/// Returns the newest version that both nodes read, or `None` if either cannot read the version
+/// that the other writes.
 pub fn common_version(ours: (u8, u8), theirs: (u8, u8)) -> Option<u8> {
     let newest = ours.1.min(theirs.1);
     (newest >= ours.0.max(theirs.0)).then_some(newest)
 }
 
-/// Whether it can be shown to people and put into a log.
+/// Returns whether `name` is safe to display and to log.
 pub fn is_name(name: &str) -> bool {
     !name.is_empty()
         && name.len() <= NAME_MAX_BYTES
@@ -144,7 +147,7 @@ impl Answer {
     }
 }
 
-/// A body and its proof, as they go over the link.
+/// Encodes a body and its proof as a length-prefixed handshake message.
 pub fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
     let mut out = vec![0; 4];
     put_bytes(&mut out, body);
@@ -154,7 +157,7 @@ pub fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Reads what `message` made, without the length.
+/// Splits the output of `message`, without its length prefix, into body and proof.
 pub fn read_message(message: Bytes) -> Result<(Bytes, Bytes), Malformed> {
     let mut reader = Reader::new(message);
     Ok((reader.bytes()?, reader.bytes()?))
@@ -213,9 +216,9 @@ mod tests {
         }
     }
 
-    /// These bytes stay as they are for ever: nodes of version 1 send them.
+    /// These bytes must never change: version 1 nodes send them.
     #[test]
-    fn the_stored_bytes_of_version_1_are_read() {
+    fn version_1_handshake_keeps_its_encoding() {
         let stored_hello =
             b"MRKT\x01\x01P\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\x03";
@@ -247,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_version_may_say_more_and_no_prefix_is_enough() {
+    fn hello_ignores_trailing_bytes_and_rejects_truncation() {
         let hello = Hello {
             kind: Kind::Raft,
             speaker: speaker(),
@@ -266,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn any_byte_may_be_wrong_and_nothing_panics() {
+    fn corrupting_any_byte_does_not_panic() {
         let bytes = Hello {
             kind: Kind::Messages,
             speaker: speaker(),
@@ -285,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn names_for_logs_only() {
+    fn only_names_that_are_safe_to_log_are_valid() {
         assert!(is_name("meerkat@meerkat-0"));
         assert!(
             !is_name("")
@@ -295,9 +298,10 @@ mod tests {
         );
     }
 
-    /// What nodes say while the servers of a cluster are upgraded, and when its version has risen.
+    /// The stages are the versions that nodes present during a rolling upgrade, and after the
+    /// cluster version is raised.
     #[test]
-    fn each_release_talks_to_the_one_before_it() {
+    fn each_release_is_compatible_with_its_predecessor() {
         let stages = [(1, 1), (1, 2), (2, 2), (2, 3), (3, 3)];
         for pair in stages.windows(2) {
             assert!(common_version(pair[0], pair[1]).is_some(), "{pair:?}");
@@ -305,16 +309,16 @@ mod tests {
         assert_eq!(
             common_version(stages[0], stages[2]),
             None,
-            "what one writes the other cannot read"
+            "the older node cannot read the version that the newer one writes"
         );
         assert!(
             common_version((2, 3), (1, 3)).is_some(),
-            "one that joins has no version yet"
+            "a joining node does not have the cluster version yet"
         );
     }
 
     #[test]
-    fn the_newest_version_that_both_read() {
+    fn common_version_is_the_newest_that_both_read() {
         assert_eq!(common_version((1, 1), (1, 1)), Some(1));
         assert_eq!(common_version((1, 2), (2, 3)), Some(2));
         assert_eq!(common_version((2, 3), (1, 2)), Some(2));

@@ -1,4 +1,5 @@
-//! Lines in the log that a peer or an unproven connection causes: one per cause and while.
+//! Rate limit for log lines that a peer or an unauthenticated connection can trigger: one line per
+//! cause and interval.
 
 use std::net::{IpAddr, Ipv6Addr};
 use std::time::Duration;
@@ -7,9 +8,9 @@ use ahash::AHashMap;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// One line of each in this time.
+/// Minimum interval between two lines with the same cause.
 const WHILE: Duration = Duration::from_secs(30);
-/// Beyond so many causes, all the others are one.
+/// Maximum number of causes tracked. All further causes share one limit.
 const CAUSES_MAX: usize = 256;
 
 #[derive(Default)]
@@ -18,7 +19,7 @@ pub struct LogLimiter {
 }
 
 impl LogLimiter {
-    /// Whether it may be said now.
+    /// Returns whether a line for `cause` may be logged now, and records it if so.
     pub fn allows(&self, cause: &str) -> bool {
         let now = Instant::now();
         let mut said = self.said.lock();
@@ -40,8 +41,9 @@ impl LogLimiter {
     }
 }
 
-/// Addresses that cannot come from the internet: loopback, RFC 1918, RFC 6598 (carriers' NAT, also used
-/// inside clouds), RFC 3927 and RFC 4291 (link-local), RFC 4193 (unique local).
+/// Returns whether the address is unroutable on the internet: loopback, RFC 1918, RFC 6598
+/// (carrier-grade NAT, also used inside clouds), RFC 3927 and RFC 4291 (link-local), or RFC 4193
+/// (unique local).
 pub fn is_private(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(v4) => {
@@ -61,7 +63,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn one_line_per_cause_and_while() {
+    async fn allows_one_line_per_cause_and_interval() {
         let limiter = LogLimiter::default();
         assert!(limiter.allows("one") && limiter.allows("two") && !limiter.allows("one"));
         tokio::time::advance(WHILE).await;
@@ -69,7 +71,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn many_causes_ask_for_no_memory_and_are_not_all_said() {
+    async fn many_causes_use_bounded_memory_and_are_rate_limited() {
         let limiter = LogLimiter::default();
         let said = (0..10 * CAUSES_MAX)
             .filter(|cause| limiter.allows(&cause.to_string()))
@@ -79,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn public_and_private() {
+    fn classifies_public_and_private_addresses() {
         let all = |addresses: &[&str]| {
             addresses
                 .iter()

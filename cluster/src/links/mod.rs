@@ -1,9 +1,10 @@
-//! Links between nodes: requests with answers, and peer messages, over TCP and TLS 1.3.
+//! Links between nodes, which carry requests, responses and peer messages over TCP and TLS 1.3.
 //!
-//! Each node calls every other one twice: for its requests, and for its peer messages, so that a flood of
-//! peer messages never holds up a heartbeat. Connections are made, proved (`handshake.rs`), kept and made again
-//! by themselves; what was under way when one broke goes out again, and arrives once. A link knows
-//! nothing of what it carries.
+//! Each node opens two connections to every other node, one for requests and one for peer messages,
+//! so that a flood of peer messages never delays a heartbeat. Connections are established,
+//! authenticated (`handshake.rs`) and re-established automatically. Peer messages that were in
+//! flight when a connection failed are retransmitted and delivered once. Payloads are opaque to a
+//! link.
 
 mod accepting;
 mod admission;
@@ -55,20 +56,20 @@ pub use resend_window::ResendBounds;
 pub use status::LinkStatus;
 use tls::Tls;
 
-/// Sizes and times of links.
+/// Size limits and timeouts of links.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bounds {
-    /// Peer messages that wait or are not confirmed, for each node.
+    /// Limits on the queued and unacknowledged peer messages for each node.
     pub outbox: ResendBounds,
-    /// A peer that says nothing for so long is not there, though asked.
+    /// A connection is closed if the peer sends nothing for this long, despite pings.
     pub silence: Duration,
-    /// From the first byte until both have proved themselves.
+    /// Timeout from the first byte until both peers have authenticated.
     pub handshake: Duration,
-    /// To one address.
+    /// TCP connect timeout for each address.
     pub connect: Duration,
-    /// Between two calls of a node that does not answer: the first, and the longest.
+    /// Initial and maximum reconnect backoff.
     pub pause: (Duration, Duration),
-    /// So many connections may be open that have not proved themselves.
+    /// Maximum number of concurrent unauthenticated connections.
     pub unproven_connections: usize,
 }
 
@@ -88,64 +89,76 @@ impl Default for Bounds {
     }
 }
 
+/// Arguments of [`Links::start`].
 pub struct LinksParts {
-    /// Absent until this node has one (`set_id`): then it can only probe others.
+    /// This node's id. If `None`, the node can only probe others until [`Links::set_id`] is called.
     pub id: Option<NodeId>,
-    /// As in `meerkat@meerkat-0`.
+    /// This node's name, such as `meerkat@meerkat-0`.
     pub name: String,
-    /// When this process began, in microseconds since 1970: no other start of this node has it.
+    /// The start time of this process, in microseconds since the Unix epoch. Must be unique among
+    /// the starts of this node.
     pub incarnation: u64,
-    /// What all nodes of one cluster share. Absent until this node is in one (`set_identity`).
+    /// The cluster identity, shared by all its nodes. `None` until this node belongs to a cluster
+    /// ([`Links::set_identity`]).
     pub identity: Option<Bytes>,
-    /// The version of this program, for people.
+    /// The software version, for display.
     pub software: String,
-    /// The cluster's version, as it rises (`SessionTable::watch_version`): who does not read it is refused.
+    /// The current cluster version (`SessionTable::watch_version`). Peers that do not support it
+    /// are refused.
     pub version: watch::Receiver<u8>,
+    /// The address of the cluster port. Port 0 selects a free port.
     pub listen: SocketAddr,
+    /// The credentials with which nodes authenticate each other.
     pub proof: Proof,
-    /// Where Raft runs: requests and answers are read and written there.
+    /// The Raft runtime, which reads and writes requests and responses.
     pub raft: Handle,
-    /// Where peer messages are read and written, and unproven connections are examined.
+    /// The runtime that reads and writes peer messages, and authenticates incoming connections.
     pub messages: Handle,
+    /// Size limits and timeouts.
     pub bounds: Bounds,
-    /// The cookie is one that everybody knows: nobody outside of private networks is called or heard.
+    /// Refuses connections to and from public addresses. Set when the cookie is the well-known
+    /// default.
     pub only_private_peers: bool,
-    /// Addresses of a host that the system's resolver does not know, and is not asked for.
+    /// Resolves a host locally. The system resolver is queried only if this returns no address.
     pub known_addresses: fn(&str) -> Vec<IpAddr>,
 }
 
-/// The node that answered a probe.
+/// The identity of a node that responded to a probe.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProbeReply {
-    /// Absent while it is in no cluster.
+    /// The node's id, or `None` if it is not in a cluster.
     pub id: Option<NodeId>,
+    /// The node's name.
     pub name: String,
+    /// The identity of the node's cluster, or `None` if it is not in a cluster.
     pub identity: Option<Bytes>,
-    /// Ours, when this node probed itself.
+    /// The node's incarnation. Equals the local one if this node probed itself.
     pub incarnation: u64,
+    /// The node's software version.
     pub software: String,
 }
 
-/// The links of this node. To be stopped: what is attached to it holds it, and it holds that.
+/// The links of this node. Call [`Links::stop`] when done: the attached handlers and the links form
+/// a reference cycle.
 pub struct Links {
     inner: Arc<Inner>,
     address: SocketAddr,
 }
 
-/// Who is given what comes.
+/// The handlers of incoming requests and peer messages.
 #[derive(Clone)]
 struct Handlers {
     answers: Arc<dyn Answers>,
     receives: Arc<dyn MessageReceiver>,
 }
 
-/// What the tasks of the links share.
+/// State shared by the link tasks.
 struct Inner {
     name: String,
     incarnation: u64,
     software: String,
     version: watch::Receiver<u8>,
-    /// This node's id and its cluster, as far as they are known.
+    /// This node's id and cluster identity, once known.
     standing: RwLock<(Option<NodeId>, Option<Bytes>)>,
     tls: Tls,
     prover: Prover,
@@ -155,7 +168,7 @@ struct Inner {
     raft: Handle,
     messages: Handle,
     peers: RwLock<AHashMap<NodeId, Arc<PeerLink>>>,
-    /// They are refused, and told why.
+    /// Removed nodes. Their connections are refused with `Reason::Removed`.
     removed: Mutex<BTreeSet<NodeId>>,
     handlers: watch::Sender<Option<Handlers>>,
     unproven: UnprovenConnections,
@@ -164,7 +177,8 @@ struct Inner {
 }
 
 impl Links {
-    /// Opens the port. Until something is attached, whoever calls for more than a probe is asked to come again.
+    /// Opens the cluster port. Until [`Links::attach`] is called, connections other than probes are
+    /// refused with [`Reason::NotReady`].
     pub fn start(parts: LinksParts) -> Result<Arc<Links>, LinksError> {
         if !is_name(&parts.name) {
             return Err(LinksError::Name);
@@ -198,27 +212,29 @@ impl Links {
         Ok(Arc::new(Links { inner, address }))
     }
 
-    /// Where it listens, with the port that was chosen if none was given.
+    /// Returns the listening address, including the assigned port if port 0 was requested.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// From now on requests are answered and peer messages are taken.
+    /// Sets the handlers, and starts serving requests and receiving peer messages.
     pub fn attach(&self, answers: Arc<dyn Answers>, receives: Arc<dyn MessageReceiver>) {
         self.inner
             .handlers
             .send_replace(Some(Handlers { answers, receives }));
     }
 
+    /// Sets this node's id, which it needs for any connection other than a probe.
     pub fn set_id(&self, id: NodeId) {
         self.inner.standing.write().0 = Some(id);
     }
 
+    /// Sets the cluster identity. Peers with a different identity are refused.
     pub fn set_identity(&self, identity: Bytes) {
         self.inner.standing.write().1 = Some(identity);
     }
 
-    /// Asks who answers at `HOST:PORT`.
+    /// Identifies the node that listens at `HOST:PORT`.
     pub async fn probe(&self, address: &str, limit: Duration) -> Result<ProbeReply, ConnectError> {
         let (inner, address) = (self.inner.clone(), address.to_owned());
         let probing = async move {
@@ -246,7 +262,8 @@ impl Links {
         })
     }
 
-    /// The node is called no more, and everything that waited for it comes back.
+    /// Stops connecting to the node, and returns its queued peer messages through
+    /// [`MessageReceiver::returned`].
     pub fn forget(&self, node: NodeId) {
         if let Some(peer_link) = self.inner.known(node) {
             peer_link.place.send_replace(None);
@@ -255,7 +272,9 @@ impl Links {
         self.node_down(node);
     }
 
-    /// As `forget`, and when it calls it is told that it was removed. Not to be called from `arrived`.
+    /// Like [`Links::forget`], but also refuses the node's connections with [`Reason::Removed`].
+    /// Must not be called from [`MessageReceiver::received`], which runs under a lock that this
+    /// method takes.
     pub fn removed(&self, node: NodeId) {
         self.inner.removed.lock().insert(node);
         self.forget(node);
@@ -266,6 +285,7 @@ impl Links {
         }
     }
 
+    /// Returns the status of the links to each peer, ordered by node id.
     pub fn status(&self) -> Vec<LinkStatus> {
         let peer_links: Vec<_> = self.inner.peers.read().values().cloned().collect();
         let mut all: Vec<_> = peer_links
@@ -276,12 +296,12 @@ impl Links {
         all
     }
 
-    /// Connections that have not proved themselves.
+    /// Returns the number of connections that have not authenticated yet.
     pub fn unproven(&self) -> usize {
         self.inner.unproven.count()
     }
 
-    /// Ends every link, and lets go of what was attached. What waited to be sent is lost.
+    /// Closes all links and releases the attached handlers. Queued data is discarded.
     pub fn stop(&self) {
         self.inner.is_stopped.send_replace(true);
         self.inner.handlers.send_replace(None);
@@ -330,7 +350,8 @@ impl Transport for Links {
         }
     }
 
-    /// A node that left is called no more. Whoever calls from there is still heard: it may not know yet.
+    /// Stops connecting to a node that has left. Its incoming connections are still accepted,
+    /// because it may not have learned of its removal yet.
     fn forget(&self, node: NodeId) {
         Links::forget(self, node);
     }
@@ -356,7 +377,7 @@ impl MessageSender for Links {
             peer_link.outbox.forget_receiver();
         }
         if let (false, Some(ears)) = (messages.is_empty(), self.inner.handlers()) {
-            // Not here: the log is being applied.
+            // Run the callback in a separate task: the caller is applying the Raft log.
             self.inner
                 .messages
                 .spawn(async move { ears.receives.returned(node, messages) });
@@ -381,14 +402,15 @@ impl Inner {
         }
     }
 
-    /// What this node writes, and the newest that it reads.
+    /// Returns the version that this node writes, and the newest version that it reads.
     fn versions(&self) -> (u8, u8) {
         (*self.version.borrow(), READS)
     }
 
-    /// Ends a conversation with a node that reads no later version than this one, when the cluster's becomes one.
+    /// Waits until the cluster version exceeds `reads`, the newest version that a peer supports,
+    /// and returns the error that closes the connection.
     async fn until_later_than(&self, reads: u8) -> std::io::Error {
-        // What `wait_for` returns locks the value: it is dropped here.
+        // The guard that `wait_for` returns locks the value, so drop it within this statement.
         let has_risen = self
             .version
             .clone()
@@ -396,8 +418,8 @@ impl Inner {
             .await
             .is_ok();
         match has_risen {
-            true => std::io::Error::other("it does not read the version that the cluster has now"),
-            // Nobody is there any more who could raise it.
+            true => std::io::Error::other("the peer does not support the new cluster version"),
+            // The sender was dropped, so the version cannot change.
             false => std::future::pending().await,
         }
     }
@@ -425,11 +447,12 @@ impl Inner {
         let _ = self.handlers.subscribe().wait_for(Option::is_some).await;
     }
 
-    /// Runs until it ends or the links are stopped.
+    /// Spawns a task that runs until it completes or the links are stopped.
     fn spawn(&self, runtime: &Handle, task: impl Future<Output = ()> + Send + 'static) {
         let mut is_stopped = self.is_stopped.subscribe();
-        // What `wait_for` returns locks the value, and `select!` would keep it while it drops the task: with the task
-        // may go the last that has these links, whose end writes the value.
+        // Drop the guard that `wait_for` returns. It locks the value, and `select!` would hold it
+        // while dropping the task. The task may own the last reference to these links, whose `Drop`
+        // writes the value and would deadlock.
         let stopped = async move {
             let _ = is_stopped.wait_for(|is_stopped| *is_stopped).await;
         };

@@ -1,4 +1,4 @@
-//! Another node, as the links know it: where it is, what waits for it, what came from it.
+//! Link state for one peer: its address, outgoing queues and receive window.
 
 use std::collections::VecDeque;
 use std::io;
@@ -19,26 +19,29 @@ use super::resend_window::ResendWindow;
 use super::status::LinkStatus;
 use crate::{NodeAddress, NodeId};
 
-/// Of so many starts of a node it is known how far their peer messages came.
+/// Number of a peer's earlier incarnations for which the last received message number is kept.
 const STARTS_MAX: usize = 4;
 
 pub struct PeerLink {
     pub node: NodeId,
-    /// Where it is called. `None`: nobody said so yet, or it is to be forgotten.
+    /// The address to connect to. `None` if it is not known yet, or the peer was forgotten.
     pub place: watch::Sender<Option<NodeAddress>>,
-    /// It may be sent to.
+    /// Whether this node maintains connections to the peer, and so accepts messages for it.
     pub is_called: AtomicBool,
-    /// The round of calls: callers of an earlier one end.
+    /// Generation of the connection tasks. Tasks of an earlier generation exit.
     pub round: AtomicU64,
-    /// Requests to it.
+    /// Requests to the peer.
     pub asking: RequestClient,
-    /// Peer messages to it.
+    /// Peer messages to the peer.
     pub outbox: ResendWindow,
-    /// Peer messages from it. Held while they are handed over, so that two connections never mix theirs.
+    /// Tracks peer messages from the peer. Locked during delivery, so that messages from two
+    /// connections never interleave.
     pub arrivals: Mutex<ReceiveWindow>,
-    /// Peer messages that were handed over. Not under the lock: who is handed one may ask for the status.
+    /// Number of peer messages delivered. Kept outside the lock, because the handler may query the
+    /// status.
     pub received: AtomicU64,
-    /// Its present connection of either kind; an older one ends when this grows.
+    /// Number of the current incoming connection of each kind. An older connection closes when this
+    /// increases.
     pub raft_in: watch::Sender<u64>,
     pub messages_in: watch::Sender<u64>,
     pub is_raft_up: AtomicBool,
@@ -47,7 +50,7 @@ pub struct PeerLink {
     facts: Mutex<Facts>,
 }
 
-/// The peer's own words about itself, and the outcome of the last call.
+/// Details from the peer's last handshake, and the outcome of the last connection attempt.
 #[derive(Default)]
 struct Facts {
     name: String,
@@ -59,20 +62,20 @@ struct Facts {
 
 #[derive(Default)]
 pub struct ReceiveWindow {
-    /// The connection whose peer messages are taken.
+    /// Number of the connection whose peer messages are accepted.
     pub connection: u64,
-    /// The newest connection for requests.
+    /// Number of the newest request connection.
     requests: u64,
     pub incarnation: u64,
-    /// The last peer message of this incarnation.
+    /// Number of the last peer message received from this incarnation.
     pub last: u64,
-    /// The last peer messages of earlier incarnations, should one of them still live.
+    /// Last message numbers of earlier incarnations, in case one of them is still running.
     earlier: VecDeque<(u64, u64)>,
 }
 
 impl ReceiveWindow {
-    /// The peer messages of a new connection are taken from now on, and no other's. The last one that came from
-    /// its start.
+    /// Makes a new connection the only source of peer messages. Returns its number, and the number
+    /// of the last message received from `incarnation`.
     pub fn begin(&mut self, incarnation: u64) -> (u64, u64) {
         if incarnation != self.incarnation {
             self.earlier.push_back((self.incarnation, self.last));
@@ -89,19 +92,20 @@ impl ReceiveWindow {
         (self.connection, self.last)
     }
 
-    /// Likewise for requests, of which none needs to be told apart.
+    /// Returns the number of a new request connection. Requests need no deduplication.
     pub fn begin_requests(&mut self) -> u64 {
         self.requests += 1;
         self.requests
     }
 
-    /// The present connections are to end: what takes the place of either is nothing.
+    /// Invalidates both current connections. Returns new request and message connection numbers
+    /// that no connection has.
     pub fn end(&mut self) -> (u64, u64) {
         self.connection += 1;
         (self.begin_requests(), self.connection)
     }
 
-    /// Whether it is taken: its number was not seen before.
+    /// Records a message number. Returns `false` for a duplicate.
     pub fn take(&mut self, number: u64) -> bool {
         let is_new = number > self.last;
         if is_new {
@@ -139,7 +143,8 @@ impl PeerLink {
         }
     }
 
-    /// The name it has by the members' list; else the one it was heard under not long ago.
+    /// Returns the peer's name from the membership or, failing that, from its handshake if it was
+    /// recently active.
     pub fn name(&self, bounds: &Bounds) -> Option<String> {
         if let Some(peer) = &*self.place.borrow() {
             return Some(peer.name.clone());
@@ -153,7 +158,7 @@ impl PeerLink {
         self.facts.lock().heard = Some(Instant::now());
     }
 
-    /// It proved itself and was taken.
+    /// Records a successful handshake with the peer.
     pub fn met(&self, speaker: &NodeInfo, wire_version: u8) {
         let mut facts = self.facts.lock();
         facts.name.clone_from(&speaker.name);
@@ -193,11 +198,11 @@ impl PeerLink {
     }
 }
 
-/// Says of one connection when something last came.
+/// Tracks when a connection last received data.
 pub struct Liveness<'a> {
     peer_link: &'a PeerLink,
     last: Mutex<Instant>,
-    /// When this side last gave a sign that it hears.
+    /// When this side last sent an unsolicited pong.
     signed: Mutex<Instant>,
 }
 
@@ -216,8 +221,8 @@ impl Liveness<'_> {
         self.peer_link.heard();
     }
 
-    /// As `beat`, at the called end. Whether a sign is due: something large may be long under way, and with
-    /// it the question whether anybody is there.
+    /// Like `beat`, for the accepting side. Returns whether an unsolicited pong is due, because the
+    /// peer's ping may be stuck behind a large frame.
     pub fn beat_and_sign(&self) -> bool {
         const OFTEN: Duration = Duration::from_secs(1);
         self.beat();
@@ -229,7 +234,7 @@ impl Liveness<'_> {
         is_due
     }
 
-    /// Hands over every frame that comes, until the connection breaks.
+    /// Passes each incoming frame to `take` until the connection fails.
     pub async fn hear(
         &self,
         reader: &mut (impl AsyncRead + Unpin),
@@ -251,7 +256,8 @@ impl Liveness<'_> {
         }
     }
 
-    /// Ends when nothing came for too long. Asks the peer for a sign now and then.
+    /// Calls `ask` periodically to ping the peer, and returns an error once nothing has arrived for
+    /// `limit`.
     pub async fn silence(&self, limit: Duration, ask: impl Fn()) -> io::Error {
         let mut ticks = tokio::time::interval((limit / 20).max(Duration::from_millis(1)));
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -261,7 +267,7 @@ impl Liveness<'_> {
             let last = *self.last.lock();
             let quiet = last.elapsed();
             if quiet >= limit {
-                return io::Error::new(io::ErrorKind::TimedOut, "nothing was heard for too long");
+                return io::Error::new(io::ErrorKind::TimedOut, "the peer stopped responding");
             }
             if asked.is_none_or(|at| at.elapsed() >= limit / 3) {
                 asked = Some(Instant::now());
@@ -276,13 +282,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_that_were_seen_are_not_taken_again() {
+    fn duplicate_message_numbers_are_rejected() {
         let mut arrivals = ReceiveWindow::default();
         assert_eq!(arrivals.begin(10), (1, 0));
         assert!(arrivals.take(1) && arrivals.take(2) && !arrivals.take(2) && arrivals.take(5));
         assert_eq!(arrivals.begin(10), (2, 5));
         assert!(!arrivals.take(4));
-        // A later start begins at nothing; the earlier one, should it live, goes on where it was.
+        // A new incarnation starts at zero. The earlier one resumes where it left off if it is
+        // still running.
         assert_eq!(arrivals.begin(11), (3, 0));
         assert!(arrivals.take(1));
         assert_eq!(arrivals.begin(10), (4, 5));
@@ -290,7 +297,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_peer_is_asked_three_times_and_then_given_up() {
+    async fn silent_peer_is_pinged_three_times_and_then_times_out() {
         let peer_link = PeerLink::new(NodeId(1), &Bounds::default());
         let pulse = Liveness::new(&peer_link);
         let (begin, asked) = (Instant::now(), AtomicU64::new(0));

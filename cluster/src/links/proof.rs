@@ -1,28 +1,34 @@
-//! The proof that a peer belongs to us.
+//! Authentication of cluster peers.
 //!
-//! `HMAC-SHA-256(cookie, side | keying material of the channel | body of the call | body of the answer)`. The keying
-//! material (RFC 8446 section 7.5) differs for every channel, so that a proof is worth nothing on another one and a man
-//! in the middle, who has two channels, has nothing to pass on. The caller proves itself first: who calls without the
-//! cookie gets no proof to try others on.
+//! A proof is `HMAC-SHA-256(cookie, side | TLS keying material | hello body | answer body)`.
+//!
+//! The exported keying material (RFC 8446 section 7.5) is unique to each TLS connection. A proof is
+//! therefore invalid on any other connection, and a man in the middle, who has two connections,
+//! cannot relay it. The client authenticates first, so a client without the cookie never receives a
+//! proof on which to run an offline guessing attack.
 
 use aws_lc_rs::hmac;
 use rustls::ConnectionCommon;
 
-/// How nodes know each other.
+/// The credentials with which nodes authenticate each other.
 #[derive(Clone)]
 pub enum Proof {
-    /// A secret that all nodes share. It is never sent. Whoever pretends to be a node's address can try
-    /// cookies on its call as fast as it computes: it is to be long and random.
+    /// A secret shared by all nodes, which is never transmitted. It must be long and random: an
+    /// attacker who impersonates a node's address receives a proof, and can guess cookies against
+    /// it offline.
     Cookie(String),
-    /// Certificates of a private authority, in PEM, each for its node's host (`certificate.rs`).
+    /// Certificates from a private CA, each naming its node's host (`certificate.rs`).
     Certificates {
+        /// The trusted CA certificates, in PEM format.
         ca: Vec<u8>,
+        /// This node's certificate chain, in PEM format.
         certificate: Vec<u8>,
+        /// This node's private key, in PEM format.
         key: Vec<u8>,
     },
 }
 
-/// Never shows what it holds.
+/// Redacts the secrets.
 impl std::fmt::Debug for Proof {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
@@ -34,7 +40,7 @@ impl std::fmt::Debug for Proof {
 
 const LABEL: &[u8] = b"EXPORTER-meerkat-cluster-link";
 
-/// What both ends of one channel have, and nobody else.
+/// Keying material that only the two ends of one TLS connection share.
 pub type Material = [u8; 32];
 
 pub fn material<Data>(session: &ConnectionCommon<Data>) -> Option<Material> {
@@ -47,7 +53,8 @@ pub enum Side {
     Called,
 }
 
-/// Makes and checks proofs. With certificates there is nothing more to prove.
+/// Creates and verifies proofs. With certificates the proof is empty, because TLS has authenticated
+/// the peer.
 pub enum Prover {
     Cookie(Box<hmac::Key>),
     Certificates,
@@ -64,7 +71,7 @@ impl Prover {
         }
     }
 
-    /// `bodies`: the call alone, or the call and the answer.
+    /// Computes the proof for `bodies`: the hello alone, or the hello and the answer.
     pub fn prove(&self, side: Side, material: &Material, bodies: &[&[u8]]) -> Vec<u8> {
         match self {
             Prover::Cookie(key) => hmac::sign(key, &told(side, material, bodies))
@@ -74,7 +81,7 @@ impl Prover {
         }
     }
 
-    /// In a time that does not depend on what is wrong.
+    /// Verifies a proof in constant time.
     pub fn is_proved(
         &self,
         side: Side,
@@ -107,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_proof_holds_for_its_cookie_side_channel_and_words_alone() {
+    fn proof_is_bound_to_cookie_side_channel_and_messages() {
         let prover = Prover::new(&Proof::Cookie("secret".into()));
         let other = Prover::new(&Proof::Cookie("Secret".into()));
         let (here, elsewhere) = ([1; 32], [2; 32]);
@@ -123,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_is_not_shown() {
+    fn debug_output_redacts_the_cookie() {
         assert_eq!(
             format!("{:?}", Proof::Cookie("secret".into())),
             "Cookie(***)"

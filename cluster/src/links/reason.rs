@@ -1,31 +1,31 @@
-//! Why a link is not made, in a byte for the peer and in words for people.
+//! Reasons why a link cannot be established, as a wire code for the peer and as text for operators.
 
 use std::fmt;
 
-/// Why a node was refused, here or there. Its byte is for ever.
+/// The reason why either side refused a connection. The wire codes must never change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Reason {
-    /// The two do not have the same cookie.
+    /// The nodes have different cookies.
     OtherCookie,
-    /// It belongs to another cluster.
+    /// The node belongs to another cluster.
     OtherCluster,
-    /// Its node id is that of a node of another name.
+    /// The node's id belongs to a node with a different name.
     TakenId,
-    /// One of the two writes in its cluster's version, and the other one does not read that.
+    /// One node writes a cluster version that the other does not support.
     NoCommonVersion,
-    /// It was removed from the cluster.
+    /// The node was removed from the cluster.
     Removed,
-    /// Its address is public, and the cookie is one that everybody knows.
+    /// The node's address is public, and the cookie is the well-known default.
     NotPrivate,
-    /// What it said cannot be read.
+    /// The node sent a malformed handshake message.
     Malformed,
-    /// It is only starting, or stopping: to be tried again.
+    /// The node is starting or stopping; retry later.
     NotReady,
-    /// The node that answers at the address is not the one that was called.
+    /// A different node than the intended one listens at the address.
     OtherNode,
-    /// Its certificate is not from our certificate authority, or ours not from its.
+    /// One node's certificate is not trusted by the other node's CA.
     OtherAuthority,
-    /// Its certificate is for another node.
+    /// The node's certificate was issued for another node.
     OtherName,
 }
 
@@ -51,7 +51,8 @@ impl Reason {
             .map_or(0, |(_, byte)| *byte)
     }
 
-    /// A reason that a later version has is read as the vaguest of ours.
+    /// Decodes a wire code. An unknown code, from a later version, maps to the least specific
+    /// reason.
     pub(super) fn of_byte(byte: u8) -> Reason {
         BYTES
             .iter()
@@ -59,7 +60,8 @@ impl Reason {
             .map_or(Reason::NotReady, |(reason, _)| *reason)
     }
 
-    /// Said before the peer could know who speaks: it is believed as far as it goes.
+    /// Returns whether this refusal is sent before authentication, and must therefore be accepted
+    /// without a proof.
     pub(super) fn needs_no_proof(self) -> bool {
         matches!(
             self,
@@ -67,25 +69,25 @@ impl Reason {
         )
     }
 
-    /// What the operator is to look at.
+    /// Returns a hint about what the operator should check.
     pub fn check(self) -> &'static str {
         match self {
             Reason::OtherCookie => "cluster.cookie must be the same on all nodes",
             Reason::OtherCluster => {
-                "the two have different databases or data folders; look at storage.postgres.url"
+                "the nodes use different databases or data directories; check storage.postgres.url"
             }
-            Reason::TakenId => "two data folders claim the same node id; was one copied?",
+            Reason::TakenId => "two data directories claim the same node id; was one copied?",
             Reason::NoCommonVersion => {
-                "start the newer release on the node that is refused; `meerkatctl cluster status` on the others shows \
-                 the cluster's version"
+                "start the newer release on the refused node; `meerkatctl cluster status` on the other nodes shows \
+                 the cluster version"
             }
-            Reason::Removed => "to let it in again, empty its DATA/cluster folder",
+            Reason::Removed => "to let the node rejoin, empty its DATA/cluster directory",
             Reason::NotPrivate => "set a cluster.cookie of your own",
             Reason::Malformed => "cluster.seeds must name cluster ports",
-            Reason::NotReady => "nothing: it is tried again",
+            Reason::NotReady => "nothing: the connection is retried",
             Reason::OtherNode => "cluster.node and the addresses of nodes",
             Reason::OtherAuthority => "cluster.ca, cluster.certificate and clocks",
-            Reason::OtherName => "the names in cluster.certificate, against cluster.node",
+            Reason::OtherName => "cluster.certificate must name the host in cluster.node",
         }
     }
 }
@@ -94,39 +96,39 @@ impl fmt::Display for Reason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Reason::OtherCookie => "the cookies differ",
-            Reason::OtherCluster => "it belongs to another cluster",
-            Reason::TakenId => "the node id belongs to a node of another name",
+            Reason::OtherCluster => "the node belongs to another cluster",
+            Reason::TakenId => "the node id belongs to a node with a different name",
             Reason::NoCommonVersion => {
-                "the cluster's version has risen, and the older of the two servers does not read it"
+                "the cluster version was raised, and the older node does not support it"
             }
-            Reason::Removed => "it was removed from the cluster",
-            Reason::NotPrivate => "a public address, while the cookie is the well-known one",
-            Reason::Malformed => "what it says cannot be read",
-            Reason::NotReady => "it is not ready yet",
-            Reason::OtherNode => "another node answers at this address",
-            Reason::OtherAuthority => "the certificate is not from the cluster's authority",
+            Reason::Removed => "the node was removed from the cluster",
+            Reason::NotPrivate => "public addresses are not allowed with the default cookie",
+            Reason::Malformed => "malformed handshake message",
+            Reason::NotReady => "the node is not ready yet",
+            Reason::OtherNode => "a different node listens at this address",
+            Reason::OtherAuthority => "the certificate is not from the cluster's CA",
             Reason::OtherName => "the certificate is for another node",
         })
     }
 }
 
-/// Why the links cannot start.
+/// The reason why [`Links::start`](super::Links::start) failed.
 #[derive(Debug)]
 pub enum LinksError {
-    /// The port is taken, or the address is not this machine's.
+    /// The port is in use, or the address is not local to this machine.
     Listen(std::io::Error),
     /// The cookie is empty.
     NoCookie,
-    /// The authority, the certificate or the key cannot be used.
+    /// The CA certificate, the node certificate or the key is invalid.
     Certificate(String),
-    /// The node's name is empty, too long, or has characters that no name has.
+    /// The node name is empty or too long, or contains whitespace or control characters.
     Name,
 }
 
 impl fmt::Display for LinksError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            LinksError::Listen(error) => write!(f, "the cluster port cannot be opened: {error}"),
+            LinksError::Listen(error) => write!(f, "failed to open the cluster port: {error}"),
             LinksError::NoCookie => f.write_str("the cluster's cookie is empty"),
             LinksError::Certificate(why) => {
                 write!(f, "the cluster's certificate cannot be used: {why}")
@@ -140,12 +142,13 @@ impl fmt::Display for LinksError {
 
 impl std::error::Error for LinksError {}
 
-/// Why there is no link.
+/// The reason why a connection attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ConnectError {
-    /// One of the two does not want the other. It will not change by itself, but for `NotReady`.
+    /// One node rejected the other. Except for [`Reason::NotReady`], retrying will not help until
+    /// the cause is fixed.
     Refused(Reason),
-    /// Nobody answers, or not in time, or not as a node does.
+    /// The connection failed or timed out, or the peer is not a cluster node.
     Unreachable(String),
 }
 
@@ -174,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_reason_comes_back_from_its_byte() {
+    fn every_reason_round_trips_through_its_wire_code() {
         for (reason, byte) in BYTES {
             assert_eq!((reason.byte(), Reason::of_byte(byte)), (byte, reason));
         }

@@ -1,8 +1,8 @@
-//! A peer's peer messages: each handed over once, in its order, and confirmed a little later.
+//! Receives peer messages: delivers each once and in order, and sends delayed acknowledgements.
 //!
-//! A confirmation costs a write here and a read there, as much as a peer message does, and nobody waits for it:
-//! it only lets the sender forget. So it goes out after 64 KiB, or 10 ms after the first peer message that it
-//! confirms.
+//! An acknowledgement costs a write here and a read on the peer, as much as a peer message. Nothing
+//! waits for it; it only lets the sender free its copies. It is therefore sent after 64 KiB, or 10
+//! ms after the first message that it covers.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -23,7 +23,7 @@ use crate::{EncodedMessage, MessageReceiver};
 const CONFIRM_BYTES: usize = 64 * 1024;
 const CONFIRM_AFTER: Duration = Duration::from_millis(10);
 
-/// Until the connection breaks, or another one took its place.
+/// Receives peer messages until the connection fails or is replaced.
 pub async fn run_receiver(
     inner: &Inner,
     peer_link: &PeerLink,
@@ -57,7 +57,7 @@ struct Intake<'a> {
     connection: u64,
 }
 
-/// Something came that is not confirmed.
+/// Received messages that have not been acknowledged yet.
 #[derive(Default)]
 struct Due {
     bytes: usize,
@@ -90,7 +90,7 @@ async fn hear(
         let was_due = due.bytes > 0;
         match intake.take_all(&mut frames, &mut due) {
             Ok(true) => {}
-            Ok(false) => return io::Error::other("another connection took its place"),
+            Ok(false) => return io::Error::other("replaced by a newer connection"),
             Err(bad) => return bad.into(),
         }
         if due.bytes >= CONFIRM_BYTES {
@@ -102,7 +102,8 @@ async fn hear(
 }
 
 impl Intake<'_> {
-    /// Hands over every peer message that is whole. `false`: they are not to be taken from here any more.
+    /// Delivers every complete peer message in the buffer. Returns `false` if this connection has
+    /// been replaced.
     fn take_all(&self, frames: &mut Frames, due: &mut Due) -> Result<bool, BadFrame> {
         let mut arrivals = self.peer_link.arrivals.lock();
         if arrivals.connection != self.connection {
@@ -111,7 +112,7 @@ impl Intake<'_> {
         while let Some(frame) = frames.next()? {
             match frame.what {
                 FrameKind::Message => {
-                    // One that is known is confirmed again: the word about it was lost.
+                    // Acknowledge duplicates too: the earlier acknowledgement was lost.
                     due.bytes += frame.body.len() + super::frame::HEADER_BYTES;
                     if arrivals.take(frame.number) {
                         self.peer_link.received.fetch_add(1, Ordering::Relaxed);

@@ -1,4 +1,5 @@
-//! Requests to a peer, many at a time on one connection, and their answers in any order.
+//! Sends requests to a peer. Requests are multiplexed on one connection, and responses may arrive
+//! in any order.
 
 use std::io;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use super::peer::{Liveness, PeerLink};
 use super::write_queue::WriteQueue;
 use crate::transport::TransportError;
 
-/// Requests that wait for their answers.
+/// Maximum number of requests awaiting a response.
 const WAITING_MAX: usize = 4096;
 
 type Reply = oneshot::Sender<Result<Bytes, TransportError>>;
@@ -30,7 +31,7 @@ pub struct RequestClient {
 struct Waiting {
     replies: AHashMap<u64, Reply>,
     numbers: u64,
-    /// The last call came to nothing, and the next one is not due.
+    /// Whether the last connection attempt failed. If so, new requests fail immediately.
     is_unreachable: bool,
 }
 
@@ -42,12 +43,12 @@ impl RequestClient {
         }
     }
 
-    /// The link broke: what was asked may have been carried out or not.
+    /// Fails all pending requests after the link broke. The peer may or may not have executed them.
     pub fn broke(&self) {
         self.end_all(false, TransportError::TimedOut);
     }
 
-    /// Nobody answers the call: nothing that waits has left.
+    /// Fails all pending requests after a failed connection attempt. None of them was sent.
     pub fn unreachable(&self) {
         self.end_all(true, TransportError::Unreachable);
     }
@@ -73,7 +74,7 @@ impl RequestClient {
         }
         waiting.numbers += 1;
         let number = waiting.numbers;
-        // Under the lock, so that a link that breaks now ends this one too.
+        // Enqueue under the lock, so that a concurrent link failure also fails this request.
         if !self.write_queue.put(FrameKind::Request, number, request) {
             return Err(TransportError::Unreachable);
         }
@@ -91,14 +92,14 @@ impl RequestClient {
     }
 
     fn end(&self, number: u64, answer: Result<Bytes, TransportError>) {
-        // A late answer is for nobody.
+        // A late response is discarded.
         if let Some(reply) = self.waiting.lock().replies.remove(&number) {
             let _ = reply.send(answer);
         }
     }
 }
 
-/// Takes the reply's place back when nobody waits for it any more.
+/// Removes a request from the pending map when its caller stops waiting.
 struct Place {
     peer_link: Arc<PeerLink>,
     number: u64,
@@ -129,7 +130,7 @@ pub async fn ask(
     }
 }
 
-/// Until the connection breaks.
+/// Sends requests and receives responses until the connection fails.
 pub async fn run_requests(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
     let asking = &peer_link.asking;
     asking.waiting.lock().is_unreachable = false;

@@ -1,4 +1,4 @@
-//! A peer's requests, and our answers to them.
+//! Serves a peer's requests.
 
 use std::io;
 use std::sync::Arc;
@@ -14,11 +14,12 @@ use super::write_queue::WriteQueue;
 use crate::NodeId;
 use crate::transport::Answers;
 
-/// The requests of one peer that may be under way: 64 MiB of requests, and a thousand of them.
+/// Budget for one peer's in-flight requests: 64 MiB. Each request counts as at least
+/// `REQUEST_KIB_MIN`, which allows 1,024 of them.
 const ROOM_KIB: usize = 64 * 1024;
 const REQUEST_KIB_MIN: usize = 64;
 
-/// Until the connection breaks.
+/// Serves requests until the connection fails.
 pub async fn run_answers(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
     let Some(ears) = inner.handlers() else {
         return io::ErrorKind::NotConnected.into();
@@ -31,7 +32,7 @@ pub async fn run_answers(inner: &Inner, peer_link: &PeerLink, made: Made) -> io:
         answers: ears.answers,
         write_queue: write_queue.clone(),
     };
-    // Only who calls asks for signs: twice its time, and it is gone.
+    // Only the connecting side sends pings, so allow twice its timeout.
     let limit = inner.bounds.silence * 2;
     tokio::select! {
         error = hear(office, &pulse, &mut reader) => error,
@@ -76,7 +77,7 @@ async fn hear(
     }
 }
 
-/// Begins to work on it, when there is room.
+/// Waits until the request fits in the budget, then spawns a task to handle it.
 async fn answer(office: &Office, room: &Arc<Semaphore>, frame: Frame) {
     let cost = (frame.body.len() / 1024).max(REQUEST_KIB_MIN) as u32;
     let Ok(permit) = room.clone().acquire_many_owned(cost).await else {

@@ -1,8 +1,9 @@
-//! Peer messages for one node: those that wait, and those that were sent and not confirmed.
+//! The outgoing peer messages for one node: queued, or sent but not yet acknowledged.
 //!
-//! Peer messages are numbered from 1 on, over all connections and for as long as this process lives; a number
-//! is never given twice. Whoever receives takes numbers that grow and passes over the others, so what is
-//! sent again after a broken connection is taken once. A gap is what came back in between.
+//! Messages are numbered from 1, across all connections of this process, and a number is never
+//! reused. The receiver accepts only increasing numbers, so a message retransmitted after a
+//! reconnect is delivered once. A gap in the numbers stands for messages that were returned to the
+//! sender.
 
 use std::collections::VecDeque;
 
@@ -13,20 +14,23 @@ use tokio::sync::Notify;
 use super::frame::{self, FrameKind};
 use crate::EncodedMessage;
 
-/// So much is copied under the lock, so that senders never wait long for it.
+/// Bytes copied per lock acquisition, so that senders are never blocked for long.
 const SLICE_BYTES: usize = 64 * 1024;
-/// Peer messages from this size on are not copied: the channel reads them where they are.
+/// Messages of at least this size are written directly from their own buffer, without a copy.
 const LARGE_BYTES: usize = 64 * 1024;
-/// A queue that was long gives its memory back when it is short.
+/// Capacity to which the queue shrinks once it is short again.
 const KEPT_PLACES: usize = 4096;
 
+/// Limits on the queued and unacknowledged peer messages for one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ResendBounds {
+    /// Maximum number of messages.
     pub messages: usize,
+    /// Maximum total size of the messages.
     pub bytes: usize,
 }
 
-/// Counts of all peer messages, by their outcome.
+/// Peer message counters, by outcome.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     pub sent: u64,
@@ -37,23 +41,23 @@ pub struct Tally {
 
 pub struct ResendWindow {
     bounds: ResendBounds,
-    /// Short sections on the path of messages: a lock that is not async.
+    /// A synchronous mutex, because the critical sections are short and on the message path.
     state: Mutex<State>,
-    /// The writer waits here while `is_idle`.
+    /// Wakes the writer, which waits here while `is_idle` is set.
     wake: Notify,
 }
 
 struct State {
-    /// The unconfirmed first, then those that wait.
+    /// Unacknowledged messages, followed by unsent ones.
     messages: VecDeque<Bytes>,
     bytes: usize,
-    /// The number of the first of them.
+    /// Sequence number of the first element of `messages`.
     first: u64,
-    /// So many of them went out on the present connection.
+    /// How many of `messages` were sent on the current connection.
     sent: usize,
-    /// The highest number that ever went out.
+    /// The highest sequence number ever sent.
     highest: u64,
-    /// The start of the receiver for which these peer messages are.
+    /// The incarnation of the receiver for which these messages are intended.
     to: Option<u64>,
     is_idle: bool,
     tally: Tally,
@@ -95,8 +99,8 @@ impl ResendWindow {
         Ok(())
     }
 
-    /// A connection to this start of the receiver, who has everything up to `last`. What comes back was
-    /// meant for an earlier start.
+    /// Starts a new connection to `incarnation` of the receiver, which has received all messages up
+    /// to `last`. Returns the messages that were intended for a different incarnation.
     pub fn connected(&self, incarnation: u64, last: u64) -> Vec<EncodedMessage> {
         let mut state = self.state.lock();
         let is_other = state.to.is_some_and(|to| to != incarnation);
@@ -106,7 +110,8 @@ impl ResendWindow {
         }
         let highest = state.highest;
         let confirmed = state.take_confirmed(last.min(highest));
-        // It knows numbers that were never given: a start of ours with the same time. They are passed over.
+        // The receiver may have seen numbers that this process never used, from an earlier process
+        // with the same incarnation. Skip them.
         let above = last.saturating_add(1);
         state.first = state.first.max(above);
         state.sent = 0;
@@ -115,12 +120,13 @@ impl ResendWindow {
         Vec::new()
     }
 
-    /// Everything that waits for the node, sent or not.
+    /// Removes and returns all messages, sent or not.
     pub fn take_back(&self) -> Vec<EncodedMessage> {
         self.state.lock().take_all()
     }
 
-    /// The next connection is for whoever answers: the node is not connected, and the start that was known is over.
+    /// Forgets the receiver's incarnation, so that the next connection gets the queue whichever
+    /// incarnation accepts it. Called when the node is down and disconnected.
     pub fn forget_receiver(&self) {
         self.state.lock().to = None;
     }
@@ -130,12 +136,12 @@ impl ResendWindow {
         let last = last.min(state.highest);
         let confirmed = state.take_confirmed(last);
         drop(state);
-        // Their memory is given back when others may have the lock.
+        // Free the messages after releasing the lock.
         drop(confirmed);
     }
 
-    /// Appends frames to `out` until it has `most` bytes. A large peer message's body comes back, to be written
-    /// after `out`.
+    /// Appends frames to `out` until it holds `most` bytes. For a large message, appends only the
+    /// header and returns the body, which must be written after `out`.
     pub fn fill(&self, out: &mut Vec<u8>, most: usize) -> Option<Bytes> {
         loop {
             let slice = out.len().saturating_add(SLICE_BYTES).min(most);
@@ -159,7 +165,7 @@ impl ResendWindow {
         }
     }
 
-    /// Waits for something to send; returns at once when there is something.
+    /// Waits until there is a message to send. Returns immediately if there already is one.
     pub async fn until_some(&self) {
         {
             let mut state = self.state.lock();
@@ -171,12 +177,12 @@ impl ResendWindow {
         self.wake.notified().await;
     }
 
-    /// Wakes the writer for another reason.
+    /// Wakes the writer even if no message is queued.
     pub fn poke(&self) {
         self.wake.notify_one();
     }
 
-    /// Peer messages and bytes, and what became of the others.
+    /// Returns the number and total size of the held messages, and the counters.
     pub fn status(&self) -> (usize, usize, Tally) {
         let state = self.state.lock();
         (state.messages.len(), state.bytes, state.tally)
@@ -210,7 +216,7 @@ impl State {
 
     fn take_all(&mut self) -> Vec<EncodedMessage> {
         let messages: Vec<EncodedMessage> = self.messages.drain(..).map(EncodedMessage).collect();
-        // No number of these is given again: it may have arrived.
+        // Never reuse these numbers: the messages may have arrived.
         self.first += messages.len() as u64;
         (self.sent, self.bytes) = (0, 0);
         self.tally.came_back += messages.len() as u64;
@@ -244,7 +250,7 @@ mod tests {
         texts.iter().for_each(|text| push(outbox, text));
     }
 
-    /// The numbers and bodies that go out now.
+    /// Returns the numbers and bodies of the messages that would be sent now.
     fn out(outbox: &ResendWindow) -> Vec<(u64, String)> {
         let mut bytes = Vec::new();
         assert!(outbox.fill(&mut bytes, usize::MAX).is_none());
@@ -267,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_break_the_unconfirmed_go_again_from_the_receivers_last() {
+    fn reconnect_resends_messages_after_the_last_received() {
         let outbox = outbox(10, 1000);
         assert!(outbox.connected(5, 0).is_empty());
         push_all(&outbox, &["a", "b", "c"]);
@@ -287,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_receiver_that_began_anew_gives_everything_back_and_numbers_go_on() {
+    fn receiver_restart_returns_all_messages_and_numbering_continues() {
         let outbox = outbox(10, 1000);
         outbox.connected(5, 0);
         push_all(&outbox, &["a", "b"]);
@@ -299,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn what_waited_for_nobody_yet_goes_to_the_first_who_answers() {
+    fn messages_queued_before_the_first_connection_are_sent_on_it() {
         let outbox = outbox(10, 1000);
         push(&outbox, "a");
         assert!(outbox.connected(5, 0).is_empty());
@@ -307,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn after_gone_nothing_is_sent_twice_under_one_number() {
+    fn numbers_of_returned_messages_are_not_reused() {
         let outbox = outbox(10, 1000);
         outbox.connected(5, 0);
         push_all(&outbox, &["a", "b"]);
@@ -315,7 +321,7 @@ mod tests {
         assert_eq!(texts(outbox.take_back()), ["a", "b"]);
         push(&outbox, "c");
         assert_eq!(out(&outbox), [(3, "c".into())]);
-        // A late word about the earlier ones changes nothing.
+        // A late acknowledgement of the returned messages has no effect.
         outbox.confirmed(2);
         assert_eq!(outbox.status().0, 1);
         // The receiver had only the first when the connection broke.
@@ -324,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn both_bounds_hold_and_count_the_unconfirmed() {
+    fn count_and_size_limits_include_unacknowledged_messages() {
         let few = outbox(2, 1000);
         few.connected(5, 0);
         push_all(&few, &["a", "b"]);
@@ -353,12 +359,12 @@ mod tests {
     }
 
     #[test]
-    fn confirmations_that_lie_do_no_harm() {
+    fn acknowledgements_of_unsent_messages_are_harmless() {
         let outbox = outbox(10, 1000);
         outbox.connected(5, 0);
         push(&outbox, "a");
         outbox.confirmed(u64::MAX);
-        assert_eq!(outbox.status().0, 1, "it never went out");
+        assert_eq!(outbox.status().0, 1, "the message was never sent");
         out(&outbox);
         outbox.confirmed(u64::MAX);
         assert_eq!(outbox.status().0, 0);
@@ -367,7 +373,7 @@ mod tests {
         assert_eq!(
             out(&outbox),
             [(101, "b".into())],
-            "numbers that the receiver knows are passed over"
+            "numbers that the receiver has seen are skipped"
         );
     }
 

@@ -1,4 +1,4 @@
-//! Peer messages to a peer: all there is in one write, and again what is not confirmed after a break.
+//! Sends peer messages in batched writes, and retransmits unacknowledged ones after a reconnect.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,10 +11,10 @@ use super::handshake::Made;
 use super::peer::{Liveness, PeerLink};
 use super::resend_window::ResendWindow;
 
-/// What one write takes.
+/// Size at which a batch is closed and written.
 const WRITE_MAX_BYTES: usize = 256 * 1024;
 
-/// Until the connection breaks.
+/// Sends peer messages until the connection fails.
 pub async fn run_sender(inner: &Inner, peer_link: &PeerLink, made: Made) -> io::Error {
     let Some(ears) = inner.handlers() else {
         return io::ErrorKind::NotConnected.into();
@@ -57,8 +57,9 @@ async fn send(
         let large = outbox.fill(&mut batch, WRITE_MAX_BYTES);
         if batch.is_empty() {
             outbox.until_some().await;
-            // Whoever put the first one in may have more, and others too, who are at work now: each write costs both ends
-            // as much as several peer messages do. Where nobody is at work this takes no time.
+            // Yield so that the task that queued the first message, and other ready tasks, can
+            // queue more: each write costs both ends as much as several peer messages. On an idle
+            // runtime this adds no delay.
             tokio::task::yield_now().await;
             continue;
         }

@@ -1,7 +1,8 @@
-//! A TCP socket that can change the runtime that drives it.
+//! A TCP socket that can move between Tokio runtimes.
 //!
-//! Strangers are dealt with on the runtime of peer messages, so that they never hold up Raft; a connection of
-//! Raft's goes to its own runtime once it is known to be one.
+//! Unauthenticated connections are handled on the peer message runtime, so that they never delay
+//! Raft. A connection moves to the Raft runtime once the handshake has identified it as a Raft
+//! connection.
 
 use std::io;
 use std::pin::Pin;
@@ -10,10 +11,10 @@ use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 
-/// Empty only when a change of runtime failed.
+/// A TCP stream. Holds `None` only after a failed move to another runtime.
 pub struct Socket(Option<TcpStream>);
 
-/// A link's end, whoever called.
+/// The TLS stream of a link, on either the client or the server side.
 pub type Channel = tokio_rustls::TlsStream<Socket>;
 
 impl Socket {
@@ -22,7 +23,7 @@ impl Socket {
         Ok(Socket(Some(stream)))
     }
 
-    /// From now on the runtime in which this is called drives it.
+    /// Registers the socket with the current runtime.
     pub fn move_here(&mut self) -> io::Result<()> {
         let stream = self.0.take().ok_or(io::ErrorKind::NotConnected)?;
         self.0 = Some(TcpStream::from_std(stream.into_std()?)?);

@@ -1,35 +1,45 @@
-//! What people and metrics are told of a link.
+//! Link status, for operators and metrics.
 
 use std::time::Duration;
 
 use super::reason::Reason;
 use crate::NodeId;
 
+/// The state of the links to one peer. Counters start at zero when this process starts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LinkStatus {
+    /// The peer's id.
     pub node: NodeId,
+    /// The peer's name.
     pub name: String,
-    /// Where it is called, unless only it calls us.
+    /// The address to which this node connects, or `None` if only the peer opens connections.
     pub address: Option<String>,
-    /// Our connections to it.
+    /// Whether the outgoing connection for requests is established.
     pub is_raft_connected: bool,
+    /// Whether the outgoing connection for peer messages is established.
     pub is_message_link_connected: bool,
-    /// Peer messages that wait or are not confirmed.
+    /// Number of queued or unacknowledged peer messages.
     pub queued_messages: usize,
+    /// Total size of the queued or unacknowledged peer messages.
     pub queue_bytes: usize,
-    /// Peer messages, since this process began.
+    /// Peer messages sent, excluding retransmissions.
     pub sent: u64,
+    /// Peer messages that the peer acknowledged.
     pub confirmed: u64,
+    /// Peer messages retransmitted after a reconnect.
     pub resent: u64,
+    /// Peer messages returned to the sender without an acknowledgement.
     pub came_back: u64,
+    /// Peer messages received from the peer, excluding duplicates.
     pub received: u64,
-    /// How often it was called.
+    /// Number of connection attempts to the peer.
     pub dials: u64,
-    /// Why the last call came to nothing, if it was refused here or there.
+    /// The reason for the refusal, if either side refused the last connection attempt.
     pub refused: Option<Reason>,
-    /// Since something came from it, by whichever connection.
+    /// Time since data last arrived from the peer, on any connection.
     pub last_contact: Option<Duration>,
-    /// Of the link, and of its program. 0 and empty until it was met.
+    /// The negotiated wire version, or 0 before the first handshake.
     pub wire_version: u8,
+    /// The peer's software version, or empty before the first handshake.
     pub software: String,
 }

@@ -1,8 +1,8 @@
-//! The channel: TLS 1.3 and nothing below, with the same provider everywhere.
+//! TLS configuration for links: TLS 1.3 only, with the same crypto provider on all nodes.
 //!
-//! With a cookie the certificates prove nothing: they are thrown away with the process, and the cookie
-//! is proved inside the channel (`proof.rs`). With an authority both sides prove themselves here; whose
-//! certificate it is, is looked at when the peer has said its name.
+//! With a cookie, certificates are ephemeral and authenticate nothing; the cookie is verified
+//! inside the TLS connection (`proof.rs`). With a CA, TLS authenticates both sides, and the name in
+//! the certificate is checked after the peer has sent its node name.
 
 use std::io;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use super::Proof;
 use super::reason::{LinksError, Reason};
 
-/// The most that waits in a channel for its socket: one write of peer messages.
+/// Limit on the TLS send buffer, sized to hold one batch of peer messages.
 const BUFFER_BYTES: usize = 512 * 1024;
 
 pub struct Tls {
@@ -74,7 +74,7 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
             )
         }
     };
-    // Links last: nothing is resumed.
+    // Links are long-lived, so session resumption is disabled.
     server.send_tls13_tickets = 0;
     client.resumption = Resumption::disabled();
     client.enable_sni = false;
@@ -84,7 +84,8 @@ pub fn tls(proof: &Proof) -> Result<Tls, LinksError> {
     })
 }
 
-/// A name must be given, and means nothing: nodes are told apart by what they say inside.
+/// Returns a placeholder for the server name that rustls requires. Nodes identify themselves in the
+/// link handshake instead.
 pub fn nobody() -> ServerName<'static> {
     ServerName::IpAddress(std::net::Ipv4Addr::UNSPECIFIED.into())
 }
@@ -93,7 +94,7 @@ pub fn set_buffer<Data>(session: &mut rustls::ConnectionCommon<Data>) {
     session.set_buffer_limit(Some(BUFFER_BYTES));
 }
 
-/// What an error of the channel says about certificates: ours was not taken, or we did not take theirs.
+/// Maps a TLS error to a refusal if either side rejected the other's certificate.
 pub fn refusal(error: &io::Error) -> Option<Reason> {
     match error.get_ref()?.downcast_ref::<Error>()? {
         Error::InvalidCertificate(_) | Error::NoCertificatesPresented => {
@@ -113,7 +114,7 @@ pub fn refusal(error: &io::Error) -> Option<Reason> {
     }
 }
 
-/// AES of 128 bits first: between servers that is the fastest.
+/// Returns the crypto provider, with AES-128 preferred because it is the fastest cipher on servers.
 fn provider() -> CryptoProvider {
     let mut provider = aws_lc_rs::default_provider();
     provider
@@ -156,13 +157,14 @@ fn roots(ca: &[u8]) -> Result<RootCertStore, LinksError> {
     }
     if roots.is_empty() {
         return Err(LinksError::Certificate(
-            "the authority's file holds no certificate".into(),
+            "the CA file contains no certificate".into(),
         ));
     }
     Ok(roots)
 }
 
-/// Takes whoever has a certificate of our authority; with a cookie, anybody. The name is looked at later.
+/// Accepts any certificate issued by the cluster CA or, with a cookie, any certificate at all. The
+/// name is checked later.
 #[derive(Debug)]
 struct FromAuthority {
     roots: Option<Arc<RootCertStore>>,

@@ -1,4 +1,4 @@
-//! Bytes on their way out: whoever has something appends it, one writer takes all there is.
+//! A buffer of outgoing frames. Any task may append to it; a single writer drains it in batches.
 
 use std::convert::Infallible;
 use std::io;
@@ -9,9 +9,9 @@ use tokio::sync::Notify;
 
 use super::frame::{self, FrameKind};
 
-/// A frame that does not fit is refused: nobody waits here.
+/// Maximum buffered size. A frame that does not fit is rejected, so callers never wait.
 const PIPE_MAX_BYTES: usize = 64 * 1024 * 1024;
-/// A buffer that was larger is given back.
+/// Capacity to which a buffer shrinks after it is written.
 const KEPT_BYTES: usize = 1024 * 1024;
 
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub struct WriteQueue {
 }
 
 impl WriteQueue {
-    /// Whether there was room.
+    /// Appends a frame. Returns `false` if it does not fit.
     pub fn put(&self, what: FrameKind, number: u64, body: &[u8]) -> bool {
         let mut buffer = self.buffer.lock();
         if buffer.len().saturating_add(body.len()) > PIPE_MAX_BYTES
@@ -38,12 +38,12 @@ impl WriteQueue {
         true
     }
 
-    /// Frames that were not written are for nobody: their connection is gone.
+    /// Discards the unwritten frames, after their connection has closed.
     pub fn clear(&self) {
         *self.buffer.lock() = Vec::new();
     }
 
-    /// Writes until it fails.
+    /// Writes queued frames until a write fails.
     pub async fn drain_to(&self, writer: &mut (impl AsyncWrite + Unpin)) -> io::Result<Infallible> {
         let mut taken = Vec::new();
         loop {

@@ -1,4 +1,4 @@
-//! What this node answers to others.
+//! Handles requests from other nodes.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ impl Answers for Inner {
             answer.unwrap_or_else(|_| {
                 tracing::warn!(
                     node = from.0,
-                    "a request from another node that cannot be read"
+                    "failed to decode a request from another node"
                 );
                 LeaderReply::NotNow.encode(self.table.version())
             })
@@ -33,7 +33,8 @@ impl Answers for Inner {
 
 impl Inner {
     pub(super) async fn answer_request(&self, from: NodeId, ask: LeaderRequest) -> LeaderReply {
-        // Who leaves asks until everything of it is done, of which the end of its id is the first part.
+        // A leaving node retries until its removal is complete. Marking its id as removed is only
+        // the first step, so its retries must not be rejected.
         let is_leaving = matches!(ask, LeaderRequest::Remove { node } if node == from);
         if !is_leaving && self.table.node(from).is_some_and(|seen| seen.is_removed) {
             return LeaderReply::Removed;
@@ -67,7 +68,7 @@ impl Inner {
         if members.get(&node) == Some(&peer) {
             return LeaderReply::Done;
         }
-        // Its disk was lost, and with it the id that it had.
+        // A member with the same name but another id is this node before it lost its disk.
         let before = members
             .iter()
             .find(|(other, known)| **other != node && known.name == peer.name);
@@ -76,7 +77,7 @@ impl Inner {
                 name = peer.name,
                 old = before.0,
                 new = node.0,
-                "a node comes with a new id"
+                "node is rejoining with a new id"
             );
             if leader_duties::remove(self, *before).await != LeaderReply::Done {
                 return LeaderReply::NotNow;
@@ -92,7 +93,7 @@ impl Inner {
         }
     }
 
-    /// Done when this node leads no more.
+    /// Transfers leadership to `node`. Replies `Done` once `node` is the leader.
     async fn hand_leadership(&self, node: NodeId) -> LeaderReply {
         if node == self.id {
             return LeaderReply::Done;
@@ -104,8 +105,11 @@ impl Inner {
     }
 }
 
-/// What goes into the log is read by every node: it is whole, and its node's own. Only the leader
-/// declares others down, takes them out, or raises the version. Its number, if all that is so.
+/// Validates a proposed batch, and returns its number if it is acceptable.
+///
+/// Every node must be able to decode a log entry, so the batch must be well-formed. It must also
+/// belong to the sender, and contain no commands reserved for the leader: declaring a node down,
+/// removing a node, or raising the version.
 fn number_of_own(from: NodeId, batch: &Bytes) -> Option<u64> {
     let is_leaders = |command: &Command| {
         matches!(

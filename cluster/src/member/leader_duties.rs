@@ -1,4 +1,5 @@
-//! The duties of nodes: the leader looks after silent nodes and votes, every node after its own log.
+//! Periodic maintenance. The leader detects failed nodes and selects voters; every node snapshots
+//! its own log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,9 +14,10 @@ use crate::raft::RaftStatus;
 use crate::{Batch, Boot, Command, NodeId};
 
 const TICK: Duration = Duration::from_millis(200);
-/// This process itself was asleep when a tick comes so late: what it did not hear proves nothing.
+/// A longer gap between ticks means that this process was suspended, so missed heartbeats are no
+/// evidence of a peer's failure.
 const ASLEEP: Duration = Duration::from_secs(1);
-/// While a leader goes, it gives and takes no votes of its own accord.
+/// How long the leader suspends automatic voter changes during a leadership transfer.
 const LEAVE_VOTES: Duration = Duration::from_secs(5);
 
 pub async fn run(inner: Arc<Inner>) {
@@ -43,14 +45,14 @@ pub async fn run(inner: Arc<Inner>) {
     }
 }
 
-/// The nodes that this leader has heard, since it leads.
+/// The failure detector: when this leader last had contact with each node in its term.
 #[derive(Default)]
 struct Watch {
     term: u64,
     heard: BTreeMap<NodeId, Instant>,
-    /// Those whom the log was told of.
+    /// Nodes for which the "declared down" warning has been logged.
     named: BTreeSet<NodeId>,
-    /// Since when votes are half changed.
+    /// Since when the membership has been in joint consensus.
     half_changed: Option<Instant>,
 }
 
@@ -72,7 +74,7 @@ impl Watch {
             .copied()
             .chain(known.iter().map(|(node, _)| *node));
         for node in nodes {
-            // One that was never heard of is given its time from the first look.
+            // For a node that has never responded, the timeout starts at the first check.
             let heard = self.heard.entry(node).or_insert(now);
             if let Some(later) = status.heard.get(&node) {
                 *heard = (*heard).max(*later);
@@ -99,13 +101,14 @@ async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
         .map(|(node, seen)| (node, seen.boot))
         .take(crate::BATCH_MAX_COMMANDS)
         .collect();
-    // A leader without a majority says it again and again, and nobody hears.
+    // A leader without a quorum proposes this on every tick without committing it, so log it only
+    // once.
     watch
         .named
         .retain(|node| silent.iter().any(|(silent, _)| silent == node));
     for (node, _) in &silent {
         if watch.named.insert(*node) {
-            tracing::warn!(node = node.0, "not heard from, declared down");
+            tracing::warn!(node = node.0, "node is not responding, declared down");
         }
     }
     let commands: Vec<Command> = silent
@@ -113,7 +116,7 @@ async fn declare_down(inner: &Inner, watch: &mut Watch, now: Instant) {
         .map(|(node, boot)| Command::NodeDown { node, boot })
         .collect();
     if !commands.is_empty() {
-        // Not heard, or not leading any more: the next look says the same again, or another leader does.
+        // On a timeout or loss of leadership, the next tick or the next leader proposes it again.
         let _ = inner
             .propose_here(of_leader(inner, commands).encode(inner.table.version()))
             .await;
@@ -133,7 +136,8 @@ async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Inst
     if !status.is_membership_committed || inner.log_observer.are_votes_left(now) {
         return;
     }
-    // Whoever was changing them does the rest, unless he died over it.
+    // The task that started the change will finish it. Step in only if that takes too long, since
+    // its node may have failed.
     if watch
         .half_changed
         .is_some_and(|since| now.duration_since(since) < inner.settings.quorum_wait)
@@ -155,15 +159,15 @@ async fn give_votes(inner: &Inner, status: &RaftStatus, watch: &Watch, now: Inst
         .collect();
     let voters = choose_voters(&nodes, &status.voters, inner.id, inner.settings.voters);
     if voters != status.voters || status.is_membership_half_changed {
-        tracing::info!(?voters, "other nodes have votes");
-        // It is looked at again when this was done, or could not be.
+        tracing::info!(?voters, "changing the set of voters");
+        // The next tick checks again, whether or not the change succeeds.
         let change = inner.raft.set_voters(&voters);
         let _ = tokio::time::timeout(inner.settings.quorum_wait, change).await;
     }
 }
 
-/// Takes a node out, on the leader: its id, with its sessions, then its vote, then its membership. What
-/// was done in part is done to the end when it is asked for again.
+/// Removes a node; runs on the leader. Marks its id as removed and drops its sessions, then demotes
+/// it to a learner, then removes it from the membership. A retry completes a partial removal.
 pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
     let status = inner.raft.status();
     if node == inner.id {
@@ -198,7 +202,8 @@ pub async fn remove(inner: &Inner, node: NodeId) -> LeaderReply {
     }
 }
 
-/// A leader cannot take itself out: another is to lead, and to do it.
+/// Transfers leadership, because a leader cannot remove itself. The new leader performs the
+/// removal.
 async fn leave_to_another(inner: &Inner, status: &RaftStatus) -> LeaderReply {
     let is_up = |node: &NodeId| inner.table.node(*node).is_some_and(|seen| seen.is_up);
     let others = || {
@@ -217,15 +222,18 @@ async fn leave_to_another(inner: &Inner, status: &RaftStatus) -> LeaderReply {
     LeaderReply::NotLeader(transfer_leadership(inner, other).await)
 }
 
-/// Has that member lead in the place of this node, and says who leads then, if another one does. Of two nodes one alone
-/// has a vote: the other one is given one first, and the new leader takes back what is too many.
+/// Transfers leadership to `other`. Returns the resulting leader, if there is one other than this
+/// node.
+///
+/// A learner is promoted first, as is needed in a two-node cluster, which has a single voter. The
+/// new leader then demotes the surplus voter.
 pub async fn transfer_leadership(inner: &Inner, other: NodeId) -> Option<NodeId> {
     let status = inner.raft.status();
     if !status.members.contains_key(&other) {
         return None;
     }
     if !status.voters.contains(&other) {
-        // Nobody is to take it back while it changes hands.
+        // Keep `give_votes` from demoting the node during the transfer.
         inner.log_observer.leave_votes(LEAVE_VOTES);
         let more = status.voters.iter().copied().chain([other]).collect();
         inner.raft.set_voters(&more).await.ok()?;

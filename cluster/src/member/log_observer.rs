@@ -1,4 +1,4 @@
-//! The news that an entry of the log brings when it is applied here.
+//! Turns locally applied log entries into events and replies.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,29 +24,30 @@ pub struct LogObserver {
     message_sender: Arc<dyn MessageSender>,
     transport: Arc<dyn Transport>,
     state: Mutex<State>,
-    /// The boot that is up, if this node is.
+    /// This node's current boot, or `None` while it is not up.
     up: watch::Sender<Option<Boot>>,
-    /// The last boot of this process: 0 before the first.
+    /// The latest boot of this process, or 0 before the first.
     boot: AtomicU64,
-    /// Growth of the log since the last snapshot.
+    /// Bytes applied since the last snapshot.
     bytes: AtomicU64,
-    /// Those whom the transport was told of.
+    /// The members that have been announced to the transport.
     members: Mutex<BTreeMap<NodeId, NodeAddress>>,
-    /// This node was taken out of the cluster, for ever.
+    /// Whether this node was permanently removed from the cluster.
     is_removed: AtomicBool,
 }
 
 #[derive(Default)]
 struct State {
-    /// The start that this process gave, while it waits to be up.
+    /// The start number that this process proposed in its `NodeUp`.
     start: Option<u64>,
-    /// The batch that is under way, under one number or several.
+    /// The in-flight batch, which may have been proposed under several numbers.
     waits: Option<Waits>,
-    /// Sessions of this process that went from the table because it was declared down.
+    /// Sessions of this process that were removed from the table because this node was declared
+    /// down.
     away: Vec<Entry>,
     /// The table that a snapshot is about to replace.
     before: Option<Frozen>,
-    /// Until then the leader leaves votes alone.
+    /// The leader makes no automatic voter changes until this time.
     votes_left_until: Option<Instant>,
 }
 
@@ -56,7 +57,8 @@ struct Waits {
     replies: mpsc::Sender<(u64, BatchReply)>,
 }
 
-/// The outcome of a batch, by its number. `Repeated`: this one and those before it are in a snapshot.
+/// Receives the outcome of each batch, with its number. `Repeated` means that this batch and all
+/// earlier ones were applied through a snapshot.
 pub type Replies = mpsc::Receiver<(u64, BatchReply)>;
 
 impl LogObserver {
@@ -97,7 +99,7 @@ impl LogObserver {
         self.is_removed.load(Ordering::Acquire)
     }
 
-    /// Another node or our own table says that we are no member any more.
+    /// Records that this node was removed, as reported by another node or by the local table.
     pub fn removed(&self) {
         if !self.is_removed.swap(true, Ordering::AcqRel) {
             self.down();
@@ -106,7 +108,7 @@ impl LogObserver {
     }
 
     pub async fn until_up(&self) {
-        // The sender is here: it cannot be gone.
+        // Cannot fail: `self` owns the sender.
         let _ = self.up.subscribe().wait_for(Option::is_some).await;
     }
 
@@ -114,14 +116,15 @@ impl LogObserver {
         let _ = self.up.subscribe().wait_for(Option::is_none).await;
     }
 
-    /// From now on a `NodeUp` with this start is ours.
+    /// Registers the start number that identifies this process's `NodeUp`.
     pub fn expect_start(&self, start: u64) {
         self.state.lock().start = Some(start);
     }
 
-    /// The outcomes of the batches from this number on are expected here, in the place of those expected before.
+    /// Subscribes to the outcomes of the batches numbered `from` and higher, replacing any earlier
+    /// subscription.
     pub fn expect(&self, boot: Boot, from: u64) -> Replies {
-        // Each number is answered once, and the proposer has few of them under way.
+        // Each number gets one reply, and the proposer has only a few in flight.
         let (replies, receiver) = mpsc::channel(64);
         self.state.lock().waits = Some(Waits {
             boot,
@@ -206,7 +209,8 @@ impl LogObserver {
 
     fn went(&self, node: NodeId, gone: &[LostSession]) {
         if node == self.id {
-            // A node's sessions are all of its last boot: those of an earlier process are nobody's.
+            // A node's sessions all belong to its latest boot. Those of an earlier process must not
+            // be restored.
             let is_ours = self.boot() != Boot(0);
             self.state
                 .lock()
@@ -257,7 +261,7 @@ impl Applied for LogObserver {
         }
         let state = self.state.lock();
         let is_awaited = |w: &&Waits| w.boot == batch.boot && w.from <= batch.number;
-        // A repeated batch was answered when it was applied.
+        // A duplicate batch already got its reply when it was first applied.
         if let (Some(waits), true) = (
             state.waits.as_ref().filter(is_awaited),
             *reply != BatchReply::Repeated,
@@ -295,8 +299,8 @@ impl LogObserver {
             .for_each(|entry| self.events.became_willing(entry));
     }
 
-    /// The news that the log would have brought, had it been read: nodes that went, sessions of ours that were
-    /// replaced.
+    /// Emits the events of the log entries that a snapshot skipped: nodes that went down, and local
+    /// sessions that were replaced.
     fn tell_difference(&self, before: &Frozen) {
         let is_there = |e: &Entry| {
             self.table
@@ -348,7 +352,7 @@ impl LogObserver {
         }
     }
 
-    /// Our own `NodeUp` may be in what was restored.
+    /// Marks this node as up if the restored snapshot includes its `NodeUp`.
     fn handle_restore_while_down(&self, seen: Option<crate::NodeRecord>) {
         let start = self.state.lock().start;
         if let Some(seen) = seen.filter(|seen| seen.is_up && Some(seen.start) == start) {

@@ -1,8 +1,8 @@
-//! A node of a cluster: what a `SingleNode` is, with others to agree with.
+//! A cluster member: the counterpart of `SingleNode` that replicates its session table with Raft.
 //!
-//! Every node asks for what it wants through its own `proposer`, one batch after the other, and learns
-//! what became of it from its own table, when the log's entry is applied here: who is answered can also
-//! `find` what he was answered. The leader's `duties` notices nodes that are silent and chooses voters.
+//! Each node submits its commands through its own `proposer`, one batch at a time. The result comes
+//! from the local table when the log entry is applied, so a caller that has a reply also sees the
+//! change in `find`. On the leader, `leader_duties` detects failed nodes and selects voters.
 
 mod answers;
 mod leader_duties;
@@ -35,39 +35,48 @@ use proposer::{Overflow, PendingCommand, Proposer};
 pub use status::{ClusterStatus, NodeStatus, Role};
 pub use upgrade::UpgradeError;
 
-/// Commands that may wait for the proposer. Others wait for quieter times, or are refused.
+/// Maximum number of commands queued for the proposer. Beyond it, `Presence` and `Close` go to the
+/// overflow map, and other commands are rejected.
 const QUEUE_MAX: usize = 16 * 1024;
 
-/// What a node is told that nobody asked for. Called where the log is applied: it must not wait.
-/// Nothing has a default: who passes events on could leave one out, and nobody would see it.
+/// Callbacks for unsolicited cluster events. They run while the log is applied and must not block.
+///
+/// No method has a default implementation, so that a wrapper cannot silently fail to forward an
+/// event.
 pub trait Events: Send + Sync {
-    /// A session of this node lost its address to another one, which is in the table by now: end it with
-    /// `conflict`; or it goes on as that one.
+    /// Reports that another session, already in the table, has taken the JID of a local session.
+    /// Either the local session must be closed with `conflict`, or it was transferred and continues
+    /// as that session.
     fn replaced(&self, session: SessionId);
-    /// A node went, or came anew, and took these sessions with it.
+    /// Reports that a node went down or restarted, and that the sessions in `gone` were removed.
     fn node_down(&self, node: NodeId, gone: &[LostSession]);
-    /// A session of the address is shown no more, on whatever node: it is unavailable, closed, or another one has
-    /// taken the address.
+    /// Reports that the session with this JID, on any node, became unavailable, was closed or was
+    /// replaced.
     fn unavailable(&self, jid: &Jid);
-    /// A session goes on on another node.
+    /// Reports that a session was transferred to another node.
     fn moved(&self, jid: &Jid, to: SessionId);
-    /// A snapshot took the table's place: what `unavailable` and `moved` would have told was not read.
+    /// Reports that a snapshot replaced the table. The `unavailable` and `moved` events of the
+    /// skipped log entries are not emitted.
     fn snapshot_installed(&self);
-    /// This node had been declared down and is back under this boot, with the sessions that were not
-    /// replaced. Their ids are what they were.
+    /// Reports that this node rejoined as `boot` after being declared down. `kept` lists the
+    /// sessions that were not replaced; their ids are unchanged.
     fn rejoined(&self, boot: Boot, kept: &[SessionId]);
-    /// A session of a watched account has become willing (`Cluster::find_or_watch`), or the first that is, on
-    /// whatever node: each one that does within the minute, since the first to appear may be gone already on
-    /// its node.
-    /// When a snapshot took the table's place, every willing session of a watched account.
+    /// Reports that a session of a watched account ([`Cluster::find_or_watch`]), on any node,
+    /// became `Willing` or became the first `Willing` session.
+    ///
+    /// Called for every such session while the account is watched, because the first to appear may
+    /// already have ended on its own node. After a snapshot is installed, called for every
+    /// `Willing` session of a watched account.
     fn became_willing(&self, entry: &Entry);
-    /// This node was taken out of the cluster: it never comes back under its id. Told once.
+    /// Reports that this node was removed from the cluster, and can never rejoin with its id.
+    /// Called once.
     fn removed(&self);
-    /// A session's presence, or its end, whose caller had been told `NoQuorum`, has reached the table after all.
+    /// Reports that a presence change or close was applied after its caller had received
+    /// `NoQuorum`.
     fn applied_late(&self, session: SessionId, first: WillingChange);
 }
 
-/// For those who need no events.
+/// An [`Events`] implementation that ignores all events.
 pub struct NoEvents;
 
 impl Events for NoEvents {
@@ -82,28 +91,39 @@ impl Events for NoEvents {
     fn applied_late(&self, _session: SessionId, _first: WillingChange) {}
 }
 
+/// Arguments of [`Member::start`].
 pub struct MemberParts {
+    /// This node's id.
     pub id: NodeId,
+    /// This node's name, and the address at which other nodes reach it.
     pub peer: NodeAddress,
+    /// Storage for the Raft log and snapshots.
     pub disk: Disk,
+    /// Carries Raft RPCs and requests to the leader.
     pub transport: Arc<dyn Transport>,
+    /// Carries peer messages.
     pub sender: Arc<dyn MessageSender>,
+    /// Timeouts and limits.
     pub settings: Settings,
-    /// Chance: the same seed, the same elections.
+    /// Seed for Raft's random election timeouts. The same seed produces the same elections.
     pub seed: u64,
-    /// Greater than at every earlier start of this node, by more than the sessions of a process:
-    /// microseconds since 1970. It is the first session's number, too.
+    /// The start number, which is also the first session number. It must exceed that of every
+    /// earlier start of this node by more than the number of sessions a process can create; use
+    /// microseconds since the Unix epoch.
     pub start: u64,
+    /// The session table to which the log is applied.
     pub table: Arc<SessionTable>,
+    /// The receiver of cluster events.
     pub events: Arc<dyn Events>,
 }
 
+/// A node of a Raft cluster that replicates the session table.
 pub struct Member {
     inner: Arc<Inner>,
     tasks: Mutex<Vec<JoinHandle<()>>>,
 }
 
-/// What the tasks of a member share.
+/// State shared by a member's tasks.
 struct Inner {
     id: NodeId,
     peer: NodeAddress,
@@ -115,15 +135,17 @@ struct Inner {
     log_observer: Arc<LogObserver>,
     events: Arc<dyn Events>,
     queue: mpsc::Sender<PendingCommand>,
-    /// What must not be lost and found the queue full.
+    /// Commands that did not fit in the queue but must not be lost.
     overflow: Overflow,
     numbers: AtomicU64,
-    /// Held by each node that is taken in or comes up, while this one leads. Who raises the version has it alone.
+    /// On the leader, read-locked while a node joins or comes up, and write-locked while the
+    /// cluster version is raised.
     coming: tokio::sync::RwLock<()>,
 }
 
 impl Member {
-    /// Starts, from what its disk holds. A node that is in no cluster waits to be taken into one.
+    /// Starts the node from the state on its disk. A node that is not in a cluster stays idle until
+    /// it bootstraps or joins one.
     pub fn start(parts: MemberParts) -> Fut<'static, Result<Member, StartError>> {
         Box::pin(Member::start_now(parts))
     }
@@ -184,13 +206,13 @@ impl Member {
         })
     }
 
-    /// What answers the other nodes: to be attached to the transport.
+    /// Returns the handler for requests from other nodes. Attach it to the transport.
     pub fn answers(&self) -> Arc<impl Answers + use<>> {
         self.inner.clone()
     }
 
-    /// Makes a cluster of this node alone, in the newest version that it reads. Who may do this is settled elsewhere: only
-    /// one node ever may.
+    /// Creates a cluster with this node as its only member, at the newest version it supports. The
+    /// caller must ensure that only one node ever does this.
     pub fn bootstrap(&self) -> Fut<'_, Result<(), String>> {
         Box::pin(async {
             self.inner.raft.bootstrap(self.inner.peer.clone()).await?;
@@ -199,19 +221,21 @@ impl Member {
         })
     }
 
-    /// Raises the cluster's version to the newest that all members read, and gives it.
+    /// Raises the cluster version to the newest that all members support, and returns it.
     pub fn upgrade(&self, limit: Duration) -> Fut<'_, Result<u8, UpgradeError>> {
         Box::pin(upgrade::upgrade(&self.inner, limit))
     }
 
-    /// Whether this node was ever in a cluster.
+    /// Returns whether this node has ever been part of a cluster.
     pub fn is_in_cluster(&self) -> Fut<'_, bool> {
         Box::pin(self.inner.raft.is_initialized())
     }
 
-    /// Asks to be taken in, by way of a member whom the transport knows. Another member of the same name,
-    /// which is this node before its disk was lost, is taken out first. `false`: not in this time, or never,
-    /// because this id was taken out of the cluster (`ClusterStatus::is_removed`).
+    /// Joins the cluster through the member `by`, which must be known to the transport.
+    ///
+    /// An existing member with the same name is this node before it lost its disk, and is removed
+    /// first. Returns `false` on a timeout, or if this id was removed from the cluster
+    /// ([`ClusterStatus::is_removed`]), which is permanent.
     pub async fn join(&self, by: NodeId, limit: Duration) -> bool {
         let ask = LeaderRequest::Join {
             node: self.inner.id,
@@ -220,31 +244,33 @@ impl Member {
         self.inner.ask_leader(by, &ask, limit).await
     }
 
-    /// Takes a node out of the cluster, this one or another. Its id never comes again. `false`: not in
-    /// this time.
+    /// Removes this or another node from the cluster. Its id can never be used again. Returns
+    /// `false` on a timeout.
     pub async fn remove(&self, node: NodeId, limit: Duration) -> bool {
         self.inner
             .ask_leader(self.inner.id, &LeaderRequest::Remove { node }, limit)
             .await
     }
 
-    /// Asks the leader to let that node lead, which must be there: it is given a vote where it has none. `false`: not in
-    /// this time.
+    /// Requests a leadership transfer to `to`, which must be a reachable member. A learner is
+    /// promoted to voter first. Returns `false` on a timeout.
     pub async fn transfer_leader(&self, to: NodeId, limit: Duration) -> bool {
         self.inner
             .ask_leader(self.inner.id, &LeaderRequest::Lead { node: to }, limit)
             .await
     }
 
-    /// Before this node goes while it leads: has that one lead, or whomever the others choose, and waits until they can
-    /// do without this one. `false`: not within a few elections.
+    /// Gives up leadership before this node shuts down. Transfers it to `to`, or lets the other
+    /// nodes elect a leader, and waits until they no longer need this node for a quorum. Returns
+    /// `false` if that takes longer than a few election timeouts.
     pub async fn give_up_leadership(&self, to: NodeId) -> bool {
         let inner = &self.inner;
         let given_up = async {
             leader_duties::transfer_leadership(inner, to).await;
             loop {
                 let status = inner.raft.status();
-                // Two votes are one too many, which the new leader takes back: until then it needs this one.
+                // With two voters, the new leader needs this node for a quorum until it has demoted
+                // it.
                 let is_needed = status.voters.len() == 2 && status.voters.contains(&inner.id);
                 if status.leader.is_some_and(|leader| leader != inner.id) && !is_needed {
                     return;
@@ -257,31 +283,35 @@ impl Member {
             .is_ok()
     }
 
+    /// Triggers a Raft snapshot, without waiting for it to complete.
     pub fn snapshot(&self) -> Fut<'_, ()> {
         Box::pin(self.inner.raft.snapshot())
     }
 
-    /// Whether this node was taken out of the cluster.
+    /// Returns whether this node was removed from the cluster.
     pub fn is_removed(&self) -> bool {
         self.inner.log_observer.is_removed()
     }
 
-    /// Whether this node takes part, waiting for it so long.
+    /// Waits up to `limit` for this node to be up in the session table, and returns whether it is.
     pub async fn is_up_within(&self, limit: Duration) -> bool {
         tokio::time::timeout(limit, self.inner.log_observer.until_up())
             .await
             .is_ok()
     }
 
+    /// Returns this node's current view of the cluster.
     pub fn status(&self) -> ClusterStatus {
         status::status(&self.inner)
     }
 
+    /// Returns the local replica of the session table.
     pub fn table(&self) -> &SessionTable {
         &self.inner.table
     }
 
-    /// Ends everything. Its sessions stay in the others' tables until it is missed.
+    /// Stops Raft and all tasks. This node's sessions stay in the other nodes' tables until it is
+    /// declared down.
     pub fn stop(&self) -> Fut<'_, ()> {
         self.end_tasks();
         Box::pin(self.inner.raft.stop())
@@ -299,7 +329,8 @@ impl Member {
         let reply = self.inner.ask(command)?;
         match tokio::time::timeout(self.inner.settings.quorum_wait, reply).await {
             Ok(Ok(Some(reply))) => expect(reply).ok_or(ClusterError::Unknown),
-            // Declared down meanwhile: who binds is to come again.
+            // The request timed out, or this node was declared down meanwhile. The client must
+            // retry its bind.
             Ok(Ok(None)) | Err(_) => Err(ClusterError::NoQuorum),
             Ok(Err(_)) => Err(ClusterError::Stopped),
         }
@@ -313,7 +344,7 @@ impl Drop for Member {
 }
 
 impl Cluster for Member {
-    /// Boot 0 until the node was up for the first time.
+    /// The boot is 0 until the node is up for the first time.
     fn this_node(&self) -> (NodeId, Boot) {
         (self.inner.id, self.inner.log_observer.boot())
     }
@@ -429,7 +460,7 @@ impl Cluster for Member {
 
     fn until_version(&self, version: u8) -> Fut<'_, ()> {
         Box::pin(async move {
-            // The sender is in the table, which is here.
+            // Cannot fail: the table owns the sender and outlives this future.
             let _ = self
                 .inner
                 .table
@@ -455,7 +486,8 @@ impl Cluster for Member {
 }
 
 impl Inner {
-    /// Asks the leader for a change of members, by whoever knows him.
+    /// Sends a request to the leader, starting at `by` and following redirects. Retries until it
+    /// succeeds or `limit` expires.
     async fn ask_leader(&self, by: NodeId, ask: &LeaderRequest, limit: Duration) -> bool {
         let mut next = by;
         let asking = async {
@@ -477,7 +509,7 @@ impl Inner {
         tokio::time::timeout(limit, asking).await.unwrap_or(false)
     }
 
-    /// Another node, or this one.
+    /// Sends a request once to `node`, which may be this node.
     async fn ask_one(&self, node: NodeId, ask: &LeaderRequest) -> Option<LeaderReply> {
         const LIMIT: Duration = Duration::from_secs(5);
         if node == self.id {

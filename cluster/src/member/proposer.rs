@@ -1,10 +1,12 @@
-//! The commands that this node puts into the log: one batch at a time, the rest gathers meanwhile.
+//! Proposes this node's commands to the leader. One batch is in flight at a time; further commands
+//! accumulate for the next.
 //!
-//! A batch is asked for until it was applied here. `Presence` and `Close` are never given up: a
-//! table that does not know that a session went would send messages nowhere. An `Open` or a `Move` is given up with
-//! its caller, so that it cannot replace another session minutes later; since it may have been applied
-//! all the same, a `Close` takes its place, in a batch with a higher number, behind which the old one
-//! cannot come any more.
+//! A batch is retried until it has been applied locally. `Presence` and `Close` are never
+//! abandoned, because a table that missed the end of a session would route messages to nowhere.
+//!
+//! An `Open` or `Move` is abandoned when its caller gives up, so that it cannot replace another
+//! session minutes later. Since it may have been applied anyway, it is replaced by a `Close` in a
+//! batch with a higher number. The old batch cannot be applied after that one.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,22 +27,23 @@ use crate::{
     Reply, SessionId, WillingChange,
 };
 
-/// Between two attempts, unless another leader is heard of before.
+/// Delay between two attempts. A leader change ends it early.
 const PAUSE: Duration = Duration::from_millis(100);
-/// A leader that was asked answers in this time, or is asked again.
+/// Timeout of one attempt, after which the proposal is retried.
 const ATTEMPT: Duration = Duration::from_secs(1);
-/// A start that is behind its node's last one is set so far before it, in numbers of sessions: more
-/// than a process gives.
+/// If the clock went back, the new start number is set this far beyond the node's previous one.
+/// This exceeds the number of session ids that a process issues.
 const CLOCK_WENT_BACK: u64 = 1 << 32;
 
-/// A command of a batch. The batch may be in the log under two numbers, since it gets another one with each change:
+/// A command in a batch. A batch gets a new number whenever it changes, so it may be in the log
+/// under two numbers:
 ///
 /// ```text
-/// number 7: Open juliet, Close romeo        asked for; no answer
-///                                           juliet's client leaves
-/// number 8: Close juliet, Close romeo       asked for
-///           number 7 is applied             romeo's caller is answered, juliet's `Open` was for nobody
-///           number 8 is applied             juliet's session is closed; romeo's second reply is passed over
+/// number 7: Open juliet, Close romeo        proposed; no reply
+///                                           juliet's client disconnects
+/// number 8: Close juliet, Close romeo       proposed
+///           number 7 is applied             romeo's caller gets a reply; juliet's is discarded
+///           number 8 is applied             juliet's session is closed; romeo's reply is ignored
 /// ```
 pub struct PendingCommand {
     command: Command,
@@ -48,12 +51,13 @@ pub struct PendingCommand {
 }
 
 enum Caller {
-    /// `None` in the place of a reply is for a session that the table no longer knows.
+    /// The caller awaits the reply. It gets `None` if this node was declared down first.
     Waiting(oneshot::Sender<Option<Reply>>),
     Nobody,
-    /// It was answered under an earlier number. The command stays, so that the batch is what was asked for.
+    /// The caller got its reply under an earlier batch number. The command stays, so that the batch
+    /// matches what was proposed.
     Answered,
-    /// It asked for an `Open` or a `Move` and left; the command is a `Close` now.
+    /// The caller gave up on an `Open` or `Move`, and the command was replaced by a `Close`.
     Abandoned,
 }
 
@@ -66,11 +70,13 @@ impl PendingCommand {
     }
 }
 
-/// Presences (the last of each session) and closes (without presence) that found the queue full.
+/// Commands that did not fit in the queue: for each session, its latest presence, or `None` for a
+/// close.
 pub type Overflow = Mutex<BTreeMap<SessionId, (Jid, Option<Presence>)>>;
 
 impl Inner {
-    /// Puts it into the queue. A command that must not be lost and finds it full waits in the overflow.
+    /// Queues a command for the proposer. If the queue is full, returns `NoQuorum`, but keeps a
+    /// `Presence` or `Close` in the overflow map.
     pub(super) fn ask(
         &self,
         command: Command,
@@ -120,9 +126,9 @@ pub struct Proposer {
     start: u64,
     boot: Boot,
     number: u64,
-    /// Asked for, and not known to be applied.
+    /// Commands that were proposed but are not known to be applied.
     batch: Vec<PendingCommand>,
-    /// The commands of the next one.
+    /// Commands for the next batch.
     later: Vec<PendingCommand>,
 }
 
@@ -142,7 +148,8 @@ impl Proposer {
     pub async fn run(mut self) {
         loop {
             match self.inner.log_observer.up() {
-                // It never comes up again: who asked is not answered, and nobody asks any more.
+                // A removed node never comes up again. Pending callers get no reply, and new
+                // commands are rejected.
                 None if self.inner.log_observer.is_removed() => {
                     return std::future::pending().await;
                 }
@@ -163,7 +170,7 @@ impl Proposer {
         }
     }
 
-    /// Says that this node is there, until it is heard.
+    /// Proposes `NodeUp` until it is committed.
     async fn come_up(&mut self) {
         let (node, start) = (self.inner.id, self.start);
         self.inner.log_observer.expect_start(start);
@@ -177,7 +184,7 @@ impl Proposer {
         .encode(self.inner.table.version());
         loop {
             let said = self.inner.propose(batch.clone()).await;
-            // Applied here a moment after the leader's word.
+            // The entry is applied locally shortly after the leader confirms it.
             let wait = if said { ATTEMPT } else { Duration::ZERO };
             if timeout(wait, self.inner.log_observer.until_up())
                 .await
@@ -187,7 +194,7 @@ impl Proposer {
                 break;
             }
             if said {
-                // Refused, because a later start is known: a clock that went back.
+                // The table rejected it because it has a later start number: the clock went back.
                 break;
             }
             if self.inner.log_observer.is_removed() {
@@ -198,11 +205,11 @@ impl Proposer {
         let known = self.inner.table.node(node).map_or(0, |seen| seen.start);
         let is_behind =
             self.boot == Boot(0) && self.inner.log_observer.up().is_none() && known >= self.start;
-        // Behind the numbers of the sessions of an earlier process, too.
+        // Also skip past the session numbers that an earlier process may have issued.
         self.start = self.start.max(known) + if is_behind { CLOCK_WENT_BACK } else { 1 };
     }
 
-    /// Brings the sessions back that went when this node was declared down.
+    /// Restores the sessions that were removed when this node was declared down.
     async fn reopen(&mut self) {
         let mut away = self.inner.log_observer.take_away();
         let again = |e: &Entry| Command::Reopen {
@@ -218,7 +225,7 @@ impl Proposer {
             let replies = match self.apply_whole(commands).await {
                 BatchReply::Applied(replies) => replies,
                 BatchReply::Repeated => away.iter().map(|e| self.outcome(&again(e))).collect(),
-                // Down once more: the next return brings all that is left.
+                // Declared down again. The next rejoin restores the remaining sessions.
                 BatchReply::Stale => {
                     away.extend(rest);
                     self.inner.log_observer.give_back_away(away);
@@ -233,13 +240,14 @@ impl Proposer {
             }
             away = rest;
         }
-        // Down once more, behind the last of them: the next return brings them all again.
+        // If the node was declared down again after the last batch, the next rejoin restores all
+        // sessions.
         if self.inner.log_observer.up() == Some(self.boot) {
             self.inner.events.rejoined(self.boot, &kept);
         }
     }
 
-    /// Fills the batch: awaits one, drains the rest.
+    /// Fills the batch: waits for one command, then takes all that are ready.
     async fn gather(&mut self) {
         if self.batch.is_empty() && self.inner.overflow.lock().is_empty() {
             tokio::select! {
@@ -247,7 +255,7 @@ impl Proposer {
                 () = self.inner.log_observer.until_down() => return,
                 first = self.asked.recv() => match first {
                     Some(first) => self.batch.push(first),
-                    // The member was dropped: its tasks are ended.
+                    // The member was dropped, and its tasks are being aborted.
                     None => return std::future::pending().await,
                 },
             }
@@ -258,7 +266,7 @@ impl Proposer {
             self.batch.push(next);
         }
         let mut overflow = self.inner.overflow.lock();
-        // Only behind everything that was asked before.
+        // Overflow commands must follow all commands queued before them.
         while self.batch.len() < BATCH_MAX_COMMANDS
             && let Some((session, (jid, presence))) = overflow.pop_first()
         {
@@ -274,7 +282,7 @@ impl Proposer {
         }
     }
 
-    /// Asks for the batch until it was applied here, or this node is no longer up.
+    /// Proposes the batch until it has been applied locally, or this node is declared down.
     async fn commit_batch(&mut self) {
         self.number += 1;
         let mut replies = self.inner.log_observer.expect(self.boot, self.number);
@@ -302,7 +310,8 @@ impl Proposer {
                 }
                 Some((_, BatchReply::Stale)) => {
                     self.keep_what_must_stay();
-                    // The table says that this node is not up; the news is here, or on its way.
+                    // The table has this node as down. Wait for the observer to report that, if it
+                    // has not yet.
                     let _ = timeout(ATTEMPT, self.inner.log_observer.until_down()).await;
                     return;
                 }
@@ -311,8 +320,8 @@ impl Proposer {
         }
     }
 
-    /// Answers what was applied under this number. What was changed since then is asked for under another one
-    /// already, and so the batch stays what it is until that one was applied.
+    /// Replies to the callers of the batch applied as `number`. If the batch has since been changed
+    /// and proposed under a later number, it is kept unchanged until that number is applied.
     fn answer_applied(&mut self, number: u64, replies: Vec<Option<Reply>>) {
         if number == self.number {
             for (asked, reply) in std::mem::take(&mut self.batch).into_iter().zip(replies) {
@@ -350,7 +359,7 @@ impl Proposer {
         match (unheard, asked.command) {
             (Some(Reply::Opened(_)), Command::Open { jid, session })
             | (Some(Reply::Moved), Command::Move { jid, session, .. }) => {
-                // Nobody will ever close it but us.
+                // The caller is gone, so nothing else will close this session.
                 self.later
                     .push(PendingCommand::for_nobody(Command::Close { jid, session }));
             }
@@ -372,7 +381,8 @@ impl Proposer {
         }
     }
 
-    /// A client that asked to bind and has left was told that it failed.
+    /// Replaces each `Open` or `Move` whose caller has given up by a `Close`, because the client
+    /// was sent an error.
     fn cancel_abandoned_binds(&mut self) {
         let mut gave_up = false;
         for asked in &mut self.batch {
@@ -392,12 +402,13 @@ impl Proposer {
             }
         }
         if gave_up {
-            // Another content needs another number; under the old one it may still come, or be too late.
+            // Different content needs a new number. The old batch may still be applied first, and
+            // is rejected if it arrives later.
             self.number += 1;
         }
     }
 
-    /// Commands that nobody waits for, until they were applied here.
+    /// Proposes commands that have no caller until they have been applied locally.
     async fn apply_whole(&mut self, commands: Vec<Command>) -> BatchReply {
         let mut replies = self.inner.log_observer.expect(self.boot, self.number);
         loop {
@@ -407,13 +418,15 @@ impl Proposer {
         }
     }
 
-    /// Asks the leader once, and looks whether it was applied here. `None`: try again.
+    /// Proposes the batch once, and waits for it to be applied locally. Returns `None` if the
+    /// caller should retry.
     async fn attempt(
         &mut self,
         commands: Vec<Command>,
         replies: &mut Replies,
     ) -> Option<(u64, BatchReply)> {
-        // Before all else: what was applied before this node was declared down is so, and comes back with it.
+        // Check for a reply first: a batch applied before this node was declared down took effect,
+        // and its sessions are restored on rejoin.
         if let Ok(reply) = replies.try_recv() {
             return Some(reply);
         }
@@ -451,8 +464,10 @@ impl Proposer {
         None
     }
 
-    /// The outcome of a command whose reply went by in a snapshot. Whoever is the first willing one by now may not have
-    /// been told: who looks twice for what waits finds nothing new.
+    /// Reconstructs the reply to a command that was applied through a snapshot.
+    ///
+    /// Always reports the current first `Willing` session, which may not have been notified. A
+    /// duplicate notification is harmless: a second check of the offline queue finds nothing new.
     fn outcome(&self, command: &Command) -> Reply {
         let is_there = |jid: &Jid, session: &SessionId| {
             self.inner
@@ -486,7 +501,8 @@ impl Proposer {
         }
     }
 
-    /// The node was declared down under the batch: binds come again, the rest goes on after the return.
+    /// Handles a batch in flight when this node was declared down. Binds fail and must be retried;
+    /// `Presence` and `Close` are kept for after the rejoin.
     fn keep_what_must_stay(&mut self) {
         let whole = std::mem::take(&mut self.batch)
             .into_iter()
@@ -507,7 +523,8 @@ impl Proposer {
 }
 
 impl Inner {
-    /// Puts a batch before the leader. `false`: it may be in the log or not.
+    /// Submits a batch to the leader. If this returns `false`, the batch may or may not be in the
+    /// log.
     pub(super) async fn propose(&self, batch: bytes::Bytes) -> bool {
         match self.raft.leader() {
             Some(leader) if leader == self.id => {

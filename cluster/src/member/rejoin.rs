@@ -1,7 +1,9 @@
-//! A node that hears no leader, or is not where its fellows believe it, asks them.
+//! Contacts the other members when this node has no contact with a leader, or its recorded address
+//! is outdated.
 //!
-//! Nobody tells a node that was removed while it was away, and nobody finds one that came back under
-//! another address: it has to ask, and the question is the same as that of a node that joins.
+//! A node that was removed while it was down is not notified, and a node that restarted at a new
+//! address cannot be reached. In both cases the node must take the initiative, which it does with
+//! an ordinary join request.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +15,7 @@ use crate::NodeId;
 use crate::envelope::LeaderRequest;
 
 const LOOK: Duration = Duration::from_millis(500);
-/// An election takes less, mostly.
+/// Time without leader contact before other members are contacted. Most elections are shorter.
 const SILENT_FOR: Duration = Duration::from_secs(2);
 const LIMIT: Duration = Duration::from_secs(2);
 
@@ -22,12 +24,12 @@ pub async fn run(inner: Arc<Inner>) {
     while !inner.log_observer.is_removed() {
         sleep(LOOK).await;
         let status = inner.raft.status();
-        // One that was never a member waits for its server to ask.
+        // A node that has never been a member waits for the server to call `Member::join`.
         let Some(me) = status.members.get(&inner.id) else {
             continue;
         };
         let is_moved = *me != inner.peer;
-        // A learner that was forgotten goes on believing in the leader that it had.
+        // A removed learner keeps reporting its last leader, so check the time of the last contact.
         let is_silent = status.leader != Some(inner.id) && status.led_ago >= SILENT_FOR;
         if !is_moved && !is_silent {
             continue;

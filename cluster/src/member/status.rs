@@ -1,46 +1,62 @@
-//! What an operator is shown.
+//! Cluster status, for operators.
 
 use super::Inner;
 use crate::{Boot, NodeAddress, NodeId};
 
+/// A node's role in Raft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
+    /// The current leader.
     Leader,
+    /// A follower that votes and counts towards the quorum.
     Voter,
+    /// A node that replicates the log but does not vote.
     Learner,
 }
 
+/// The status of one member, as seen by the local node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeStatus {
+    /// The member's id.
     pub node: NodeId,
+    /// The member's name and address.
     pub peer: NodeAddress,
+    /// The member's role in Raft.
     pub role: Role,
-    /// By the table: it counts sessions on this node.
+    /// Whether the session table has the node as up, so that it can host sessions.
     pub is_up: bool,
+    /// The member's latest boot, or 0 if it has never been up.
     pub boot: Boot,
+    /// Number of client sessions on the member, excluding claims.
     pub sessions: usize,
-    /// The newest version that it reads, by what it said when it came last.
+    /// The newest version that the member supports, as announced since it last came up.
     pub reads: u8,
 }
 
+/// The status of the cluster, as seen by the local node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClusterStatus {
+    /// The current leader, if known.
     pub leader: Option<NodeId>,
-    /// There is a leader, and he was heard of lately: what is asked for can come to pass.
+    /// Whether there was recent contact with a leader, so that changes can be committed.
     pub has_quorum: bool,
+    /// The current Raft term.
     pub term: u64,
+    /// Index of the last entry in the local log.
     pub last_log: u64,
+    /// Index of the last entry applied to the local table.
     pub applied: u64,
-    /// How far the log is that was agreed upon and is on this node's disk.
+    /// Index of the last entry that is both committed and flushed to this node's disk.
     pub durable: u64,
+    /// Index of the last entry covered by the latest snapshot, or 0 if there is none.
     pub snapshot: u64,
-    /// In which everything between nodes is written.
+    /// The cluster version, in which all data between nodes is encoded.
     pub version: u8,
-    /// Every member, in the order of ids.
+    /// All members, ordered by id.
     pub nodes: Vec<NodeStatus>,
-    /// This node's disk failed, or it was stopped.
+    /// Whether Raft has stopped on this node, after a disk failure or a shutdown.
     pub is_dead: bool,
-    /// This node was taken out of the cluster.
+    /// Whether this node was removed from the cluster.
     pub is_removed: bool,
 }
 

@@ -1,12 +1,13 @@
-//! How the cluster's version rises (`table/version.rs`): each node says in the log what it reads, and the leader raises
-//! the version when all members read a later one and somebody asks for it.
+//! Raises the cluster version (`table/version.rs`). Each node announces in the log the newest
+//! version that it supports. On request, the leader raises the cluster version if all members
+//! support a later one.
 //!
 //! ```text
-//! follower                     leader                                      log
-//!   what I read  ------------> (a leader of version 1 passes it on, too)   "node 3 reads 2"
-//!   raise it to 2  ----------> nobody is taken in or comes up now
-//!                              what earlier leaders left is applied        "node 1 reads 2"
-//!                              each member reads 2                         "version 2", written in version 2
+//! follower                leader                                  log
+//!   announce version ---> (a version 1 leader appends it too)     "node 3 reads 2"
+//!   raise to 2 ---------> blocks joins and `NodeUp`
+//!                         applies entries of earlier leaders      "node 1 reads 2"
+//!                         checks that every member reads 2        "version 2", in version 2
 //! ```
 
 use std::sync::Arc;
@@ -19,22 +20,22 @@ use super::{ClusterStatus, Inner, NodeStatus};
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::{Batch, Command, NodeId};
 
-/// How often a node looks whether it has to say what it reads.
+/// How often a node checks whether it must announce its version.
 const LOOK: Duration = Duration::from_millis(200);
 
-/// Why the version does not rise.
+/// The reason why the cluster version was not raised.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum UpgradeError {
-    /// No member reads a later one.
+    /// No member supports a later version.
     Newest,
-    /// These members read no later one, while others do.
+    /// These members do not support a later version, although others do.
     KeptBy(Vec<NodeStatus>),
-    /// No majority of the nodes could be reached, or a node was just coming in: it may rise or not.
+    /// No quorum was reachable, or a node was joining. The version may or may not be raised.
     NotNow,
 }
 
 impl ClusterStatus {
-    /// The newest version that all members read.
+    /// Returns the newest version that all members support.
     pub fn common_version(&self) -> u8 {
         self.nodes
             .iter()
@@ -43,7 +44,8 @@ impl ClusterStatus {
             .unwrap_or(self.version)
     }
 
-    /// Those who keep the version from rising: they read no later one, while others do.
+    /// Returns the members that block an upgrade: they do not support a later version, although
+    /// others do.
     pub fn kept_by(&self) -> impl Iterator<Item = &NodeStatus> {
         let is_ahead = self.nodes.iter().any(|node| node.reads > self.version);
         self.nodes
@@ -52,8 +54,11 @@ impl ClusterStatus {
     }
 }
 
-/// Says what this node reads, until the cluster's version is that. Again for each leader and after each node that came,
-/// though the log has it: a snapshot that a server of version 1 made does not, and may be all that they were given.
+/// Announces the newest version that this node supports, until the cluster reaches that version.
+///
+/// The announcement is repeated in each term and whenever a node comes up, even though it is
+/// already in the log. A snapshot written by a version 1 node omits it, and may be all that the new
+/// leader or node has received.
 pub async fn tell(inner: Arc<Inner>) {
     let mut told = None;
     while inner.table.version() < inner.table.reads() {
@@ -67,7 +72,7 @@ pub async fn tell(inner: Arc<Inner>) {
             .max();
         let audience = (status.term, newest_boot);
         let is_known = told == Some(audience) && inner.table.reads_of(inner.id) == reads;
-        // Its coming is in the log before: a node that comes has said nothing yet.
+        // Announce only after this node's `NodeUp`, which resets its announced version.
         if is_known || inner.log_observer.up().is_none() || status.leader.is_none() {
             continue;
         }
@@ -78,8 +83,8 @@ pub async fn tell(inner: Arc<Inner>) {
     }
 }
 
-/// A cluster begins in the newest version that its first node reads. Where it does not come to that in this time, the
-/// version rises later, as after an upgrade.
+/// Raises a new cluster to the newest version that its first node supports. If this times out, the
+/// version is raised later, as after a rolling upgrade.
 pub async fn begin(inner: &Inner) {
     let ask = LeaderRequest::Upgrade {
         version: inner.table.reads(),
@@ -89,7 +94,8 @@ pub async fn begin(inner: &Inner) {
         .await;
 }
 
-/// Raises the version to the newest that all members read, by way of whoever leads, and gives it when it holds here.
+/// Requests that the leader raise the version to the newest that all members support. Returns that
+/// version once the change has been applied locally.
 pub async fn upgrade(inner: &Inner, limit: Duration) -> Result<u8, UpgradeError> {
     let status = super::status::status(inner);
     let version = status.common_version();
@@ -118,16 +124,17 @@ pub async fn upgrade(inner: &Inner, limit: Duration) -> Result<u8, UpgradeError>
     }
 }
 
-/// The leader's part.
+/// Raises the cluster version; runs on the leader.
 pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     if inner.table.version() >= version {
         return LeaderReply::Done;
     }
-    // Who comes now may be an older server than the one that was there: it waits, and is refused by the links.
+    // A node that comes up now may run an older release than before. Block it until the version is
+    // raised; the links then refuse it.
     let Ok(_nobody_comes) = inner.coming.try_write() else {
         return LeaderReply::NotNow;
     };
-    // When this is applied, so is all that an earlier leader had in its log.
+    // Once this entry is applied, so are all entries from earlier leaders.
     let telling = Batch::telling(inner.id, inner.table.reads()).encode(inner.table.version());
     if inner.propose_here(telling).await != LeaderReply::Done {
         return LeaderReply::NotNow;
@@ -143,14 +150,14 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     }
     tracing::info!(
         version,
-        "all members read a later version, in which the cluster writes from now on"
+        "raising the cluster version: all members support it"
     );
     let raising = of_leader(inner, vec![Command::Upgrade { version }]);
     inner.propose_here(raising.encode(version)).await
 }
 
 impl Inner {
-    /// The newest version that a member reads.
+    /// Returns the newest version that a member supports.
     pub(super) fn reads_of(&self, node: NodeId) -> u8 {
         if node == self.id {
             self.table.reads()

@@ -1,21 +1,23 @@
-//! Who has a vote.
+//! Selects which members are voters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::NodeId;
 
-/// How much a node can be relied on.
+/// A node's health, as seen by the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Health {
     Up,
-    /// Away, but not for long enough to lose its vote.
+    /// Unresponsive, but not for long enough to be replaced as a voter.
     Missed,
     Lost,
 }
 
-/// One voter of two nodes, three of three or four, five of more; or as many as were pinned, if there are
-/// so many nodes. Those that have a vote keep it while they are not lost; then those that are up,
-/// in the order of their ids. The vote of a lost node passes to one that is up, or stays.
+/// Chooses the voters: one for up to two nodes, three for three or four nodes, and five for more.
+/// `pinned` caps that number.
+///
+/// Current voters are kept unless they are lost. Remaining seats go to nodes that are up, in id
+/// order. A lost voter is replaced only if such a node is available.
 pub fn choose_voters(
     nodes: &BTreeMap<NodeId, Health>,
     voters: &BTreeSet<NodeId>,
@@ -30,7 +32,7 @@ pub fn choose_voters(
     };
     let wanted = wanted.min(most);
     let rank = |node: &NodeId, health: Health| match (voters.contains(node), health) {
-        // It leads: taking its vote would cost an election.
+        // Demoting the leader would force an election.
         _ if *node == leader => 0,
         (true, Health::Up) => 1,
         (true, Health::Missed) => 2,
@@ -44,7 +46,7 @@ pub fn choose_voters(
         .collect();
     ranked.sort_unstable();
     let chosen: BTreeSet<NodeId> = ranked.iter().take(wanted).map(|(_, node)| *node).collect();
-    // A vote for a node that is away takes from what a majority can be made of.
+    // Promoting an unresponsive node would make a quorum harder to reach.
     let is_sound = |node: &NodeId| voters.contains(node) || nodes.get(node) == Some(&Health::Up);
     if chosen.iter().all(is_sound) {
         chosen
@@ -66,11 +68,11 @@ mod tests {
     }
 
     #[test]
-    fn as_nodes_come_there_are_one_three_and_five() {
+    fn voter_count_grows_from_one_to_three_to_five() {
         let mut voters = ids(&[1]);
         for (count, wanted) in [(1, 1), (2, 1), (3, 3), (4, 3), (5, 5), (6, 5), (9, 5)] {
             voters = choose_voters(&all_up(count), &voters, NodeId(1), None);
-            assert_eq!(voters.len(), wanted, "of {count}");
+            assert_eq!(voters.len(), wanted, "with {count} nodes");
         }
         assert_eq!(choose_voters(&all_up(4), &voters, NodeId(4), None).len(), 3);
         assert_eq!(
@@ -86,14 +88,14 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_voter_gives_its_vote_to_one_that_is_up() {
+    fn lost_voter_is_replaced_by_a_node_that_is_up() {
         let mut nodes = all_up(7);
         let voters = ids(&[1, 2, 3, 4, 5]);
         nodes.insert(NodeId(3), Health::Missed);
         assert_eq!(
             choose_voters(&nodes, &voters, NodeId(1), None),
             voters,
-            "it may come back"
+            "the voter may still recover"
         );
         nodes.insert(NodeId(3), Health::Lost);
         assert_eq!(
@@ -105,12 +107,12 @@ mod tests {
         assert_eq!(
             choose_voters(&three, &ids(&[1, 2, 3]), NodeId(1), None),
             ids(&[1, 2, 3]),
-            "nobody else"
+            "no replacement is available"
         );
         assert_eq!(
             choose_voters(&three, &ids(&[1]), NodeId(1), None),
             ids(&[1]),
-            "not with one that is away"
+            "a lost node is not promoted"
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Raft's own data as bytes, the same on links and on disks.
+//! Encoding of Raft's data types, used both on the wire and on disk.
 //!
 //! ```text
 //! vote:       term | node | is committed
@@ -129,7 +129,7 @@ fn read_membership(reader: &mut Reader) -> Result<Membership, Malformed> {
     Membership::new(configs, nodes).map_err(|_| Malformed)
 }
 
-/// A node's id has 32 bits everywhere but in openraft.
+/// Reads a node id, which has 32 bits everywhere except in openraft.
 fn read_node(reader: &mut Reader) -> Result<u64, Malformed> {
     reader.small().map(u64::from)
 }

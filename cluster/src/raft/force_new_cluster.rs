@@ -1,4 +1,4 @@
-//! A new cluster out of one node's log, when most disks are lost.
+//! Disaster recovery: forms a new cluster from one node's log after a majority of disks is lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -13,15 +13,17 @@ use super::snapshots::{SnapshotStore, write_snapshot};
 use super::{Membership, NodeAddress, Proposal, Runtime, SnapshotMeta, StoredMembership, Types};
 use crate::{Batch, Command, Disk, NodeId, SessionTable};
 
-/// Makes of what this disk holds a cluster of its node alone, while the node is stopped. `false`: there is
-/// nothing on it, and nothing was done.
+/// Turns the state on `disk` into a cluster whose only member is this node. The node must be
+/// stopped. Returns `false`, and changes nothing, if the disk is empty.
 ///
-/// Its snapshot and its log are kept, the log's end too that may never have been agreed upon: the
-/// order of boots and of session numbers, and who was removed. Every other node is removed for ever, and with
-/// it its sessions: it joins again under a new id, with an empty disk. What the lost majority
-/// had agreed upon without this node is not known and not missed, for sessions end with their processes.
-/// Two nodes that do this, or one beside a majority that lives, make two clusters: who calls it
-/// must give the new one another identity first, so that the others are refused.
+/// The snapshot and the whole log are applied, including entries that may never have been
+/// committed. This preserves the order of boots and session numbers, and the ids of removed nodes.
+/// Every other node is permanently removed with its sessions, and must rejoin with a new id and an
+/// empty disk. Entries that the lost quorum committed without this node are lost, which is harmless
+/// because sessions end with their processes.
+///
+/// Running this on two nodes, or while a quorum is still alive, creates two clusters. The caller
+/// must first give the new cluster a new identity, so that nodes of the other one are refused.
 pub async fn force_new_cluster(
     disk: Disk,
     id: NodeId,
@@ -36,7 +38,7 @@ pub async fn force_new_cluster(
         }
         Disk::Folder(folder) => {
             let place = SnapshotStore::Folder(folder.clone());
-            // The log's runtime is asked for chance, which nothing here needs.
+            // The log's runtime requires a random seed, although nothing here depends on it.
             let log = open_log(folder).await?;
             let begun = Runtime::scope(0, begin_alone(log, place, id, peer)).await;
             begun.map_err(StartError::Snapshot)

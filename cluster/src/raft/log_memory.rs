@@ -1,4 +1,4 @@
-//! A log in memory: for simulations, where a disk is what survives its node's end.
+//! An in-memory Raft log for simulations. Like a disk, it outlives the node that uses it.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{Entry, LogId, Proposal, Types, Vote};
 
-/// One read returns about so many bytes, and at least one entry.
+/// Approximate size limit of one read. A read returns at least one entry.
 pub const READ_MAX_BYTES: usize = 2 * 1024 * 1024;
 
 #[derive(Clone, Default)]
@@ -28,10 +28,11 @@ struct Kept {
     vote: Option<Vote>,
     committed: Option<LogId>,
     purged: Option<LogId>,
-    /// A flush takes so long. They go one after the other.
+    /// Duration of a simulated flush. Flushes run sequentially.
     flush_delay: Duration,
     busy_until: Option<Instant>,
-    /// Flushes that are under way, by their numbers: entries from theirs on are lost with the process.
+    /// The first log index of each flush in progress, by flush number. A crash loses the entries
+    /// from that index on.
     under_way: BTreeMap<u64, u64>,
     flushes: u64,
 }
@@ -41,7 +42,7 @@ impl MemoryLog {
         self.kept.lock().flush_delay = delay;
     }
 
-    /// What a process leaves behind that ends without warning.
+    /// Simulates a crash by discarding the entries that are not flushed yet.
     pub fn lose_unflushed(&self) {
         let mut kept = self.kept.lock();
         if let Some(from) = std::mem::take(&mut kept.under_way).into_values().min() {
@@ -51,7 +52,7 @@ impl MemoryLog {
         kept.busy_until = None;
     }
 
-    /// When a flush that begins now ends; nothing, when the disk is a quick one.
+    /// Schedules a flush and returns when it will complete, or `None` if it completes immediately.
     fn flush(&self) -> Option<Instant> {
         let mut kept = self.kept.lock();
         let now = Instant::now();
@@ -59,14 +60,14 @@ impl MemoryLog {
             return None;
         }
         let until = kept.busy_until.map_or(now, |until| until.max(now)) + kept.flush_delay;
-        // Timers of the same time have no order.
+        // Timers with the same deadline fire in no defined order, so keep the deadlines distinct.
         let until = until + Duration::from_micros(1);
         kept.busy_until = Some(until);
         Some(until)
     }
 }
 
-/// What an entry weighs in a cache and in a message, about.
+/// Returns the approximate size of an entry in a cache or message, in bytes.
 pub fn weight(entry: &Entry) -> usize {
     match &entry.payload {
         EntryPayload::Normal(Proposal(bytes)) => 64 + bytes.len(),

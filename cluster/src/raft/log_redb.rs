@@ -1,5 +1,5 @@
-//! The log on a disk, in one redb file. One thread writes: whatever was asked for while the last
-//! transaction was on its way to the disk goes there with the next.
+//! The on-disk Raft log, stored in one redb file. A single writer thread does group commit: all
+//! writes queued during one transaction go into the next.
 
 use std::fmt::Debug;
 use std::io;
@@ -22,15 +22,18 @@ use crate::wire::{Malformed, Reader};
 
 const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
 const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
-/// Jobs that may wait for the disk, and that go there together.
+/// Maximum number of queued write jobs, and of jobs in one transaction.
 const JOBS_MAX: usize = 1024;
-/// The newest entries stay in memory, for the followers that are nearly there.
+/// Size of the in-memory cache of recent entries, which serves followers that are nearly up to
+/// date.
 const TAIL_MAX_BYTES: usize = 16 * 1024 * 1024;
 
-/// Why a log cannot be opened. It names the file.
+/// A failure to open the Raft log.
 #[derive(Debug)]
 pub struct LogError {
+    /// The file or directory that could not be opened.
     pub path: PathBuf,
+    /// The underlying error message.
     pub reason: String,
 }
 
@@ -43,17 +46,17 @@ struct Shared {
     path: PathBuf,
     database: Arc<Database>,
     memory: Arc<Mutex<Memory>>,
-    /// Taken when the log is closed: the writer ends when it has written everything.
+    /// Dropped when the log is closed. The writer then finishes the queued jobs and exits.
     jobs: Mutex<Option<mpsc::Sender<Job>>>,
     writer: Mutex<Option<JoinHandle<()>>>,
 }
 
 #[derive(Default)]
 struct Memory {
-    /// The newest entries; those that are not on the disk are among them.
+    /// The most recent entries, including all that are not flushed yet.
     tail: std::collections::BTreeMap<u64, Entry>,
     tail_bytes: usize,
-    /// Entries up to this one are on the disk.
+    /// Index of the last entry flushed to disk.
     flushed: u64,
     last: Option<LogId>,
     purged: Option<LogId>,
@@ -61,12 +64,12 @@ struct Memory {
     committed: Option<LogId>,
 }
 
-/// How much of the log is on the disk. It does not keep the file open.
+/// A handle that reports how much of the log is flushed. It does not keep the file open.
 #[derive(Clone)]
 pub(crate) struct OnDisk(Arc<Mutex<Memory>>);
 
 impl OnDisk {
-    /// The index of the newest entry there.
+    /// Returns the index of the last flushed entry.
     pub fn last(&self) -> u64 {
         self.0.lock().flushed
     }
@@ -74,9 +77,9 @@ impl OnDisk {
 
 enum Job {
     Append(Vec<(u64, Vec<u8>)>, IOFlushed<Types>),
-    /// Forgets entries from there on.
+    /// Deletes the entries from this index on.
     Truncate(u64, Done),
-    /// Forgets entries up to that one, which is remembered.
+    /// Deletes the entries up to and including this index, and stores its log id.
     Purge(u64, Vec<u8>, Done),
     Mark(&'static str, Vec<u8>, Option<Done>),
 }
@@ -84,7 +87,7 @@ enum Job {
 type Done = oneshot::Sender<io::Result<()>>;
 
 impl RedbLog {
-    /// Opens the file, or makes it.
+    /// Opens the log file, creating it if necessary.
     pub fn open(path: &Path) -> Result<RedbLog, LogError> {
         let fail = |reason: String| LogError {
             path: path.to_owned(),
@@ -126,7 +129,7 @@ impl RedbLog {
         is_done.await.map_err(|_| closed())?
     }
 
-    /// From the disk, for a follower that is far behind or a start.
+    /// Reads entries from disk, at startup or for a follower that is far behind.
     fn read_disk(
         &self,
         from: u64,
@@ -171,7 +174,8 @@ impl RedbLog {
         if from < tail_from {
             let mut older = Vec::new();
             self.read_disk(from, to.min(tail_from), most_bytes, &mut older)?;
-            // What is limited goes on with the next read; nothing on the disk: the log begins in memory.
+            // A size-limited read leaves the cached entries to the next call, unless the disk had
+            // none and the log starts in the cache.
             if older.is_empty() || most_bytes == usize::MAX {
                 older.append(&mut found);
             }
@@ -236,7 +240,8 @@ impl RaftLogStorage<Types> for RedbLog {
         Ok(())
     }
 
-    /// It goes to the disk with whatever is next: an older one costs a start some repeated work.
+    /// Records the commit index, which is written with the next transaction. A stale value only
+    /// causes some repeated work at startup.
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
         let Some(committed) = committed else {
             return Ok(());
@@ -312,7 +317,7 @@ impl Memory {
 impl Drop for Shared {
     fn drop(&mut self) {
         drop(self.jobs.lock().take());
-        // The file is free for the next one when this returns.
+        // Join the writer, so that the file can be reopened once this returns.
         if let Some(writer) = self.writer.lock().take() {
             let _ = writer.join();
         }
@@ -351,7 +356,8 @@ fn decode<T>(
     read(&mut reader).map_err(|error| redb::Error::Corrupted(error.to_string()))
 }
 
-/// The writer: awaits one job, drains the rest, and writes them in one transaction.
+/// Runs the writer thread: waits for one job, takes all others that are ready, and writes them in
+/// one transaction.
 fn write_all(
     database: &Database,
     memory: &Mutex<Memory>,
@@ -369,7 +375,7 @@ fn write_all(
         let result = write(database, &jobs, committed)
             .map_err(|error| format!("{}: {error}", path.display()));
         if let Err(error) = &result {
-            tracing::error!(%error, "the log of the cluster cannot be written");
+            tracing::error!(%error, "failed to write the Raft log");
         }
         for job in jobs.drain(..) {
             if let (Job::Append(entries, _), Ok(())) = (&job, &result)
@@ -383,7 +389,7 @@ fn write_all(
             match job {
                 Job::Append(_, callback) => callback.io_completed(result),
                 Job::Truncate(_, done) | Job::Purge(_, _, done) | Job::Mark(_, _, Some(done)) => {
-                    // Who asked may have been stopped.
+                    // The requester may have been stopped.
                     let _ = done.send(result);
                 }
                 Job::Mark(_, _, None) => {}
@@ -412,7 +418,8 @@ fn write(database: &Database, jobs: &[Job], committed: Option<LogId>) -> Result<
                 Job::Mark(name, bytes, _) => drop(marks.insert(name, bytes.as_slice())?),
             }
         }
-        // What others have made certain may still be on its way to this disk: a start wants to read all of it.
+        // An entry committed by other nodes may not be on this disk yet. Do not store a commit
+        // index beyond the local log, because startup reads every entry up to it.
         let last = entries.last()?.map(|(index, _)| index.value());
         if let Some(committed) =
             committed.filter(|committed| last.is_some_and(|last| committed.index <= last))
@@ -434,7 +441,7 @@ impl std::fmt::Display for LogError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(
             f,
-            "the log of the cluster, {}: {}",
+            "failed to open the Raft log {}: {}",
             self.path.display(),
             self.reason
         )

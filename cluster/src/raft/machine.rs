@@ -1,4 +1,4 @@
-//! What the log does to the session table.
+//! The Raft state machine, which applies log entries to the session table.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,12 +15,13 @@ use super::{LogId, NodeAddress, Proposal, Snapshot, SnapshotMeta, StoredMembersh
 use crate::wire::TooNew;
 use crate::{Batch, BatchReply, Frozen, NodeId, SessionTable};
 
-/// Who learns what was applied, in the log's order, on the spot. It must not wait.
+/// An observer of the state machine, called synchronously and in log order. It must not block.
 pub(crate) trait Applied: Send + Sync {
     fn batch(&self, batch: &Batch, reply: &BatchReply, bytes: usize);
-    /// These are all members now, as far as the log was applied.
+    /// Reports the complete membership as of the last applied entry.
     fn members(&self, members: BTreeMap<NodeId, NodeAddress>);
-    /// The table is about to become another one, of which the log is not told.
+    /// Reports that a snapshot is about to replace the table. The entries that it covers are not
+    /// reported.
     fn before_restore(&self);
     fn restored(&self);
 }
@@ -40,7 +41,7 @@ pub struct Builder {
 }
 
 impl Machine {
-    /// With what the kept snapshot holds, if there is one.
+    /// Creates the state machine, and loads the current snapshot if there is one.
     pub fn open(
         table: Arc<SessionTable>,
         place: SnapshotStore,
@@ -79,17 +80,18 @@ impl Machine {
 
     fn apply_batch(&self, bytes: Bytes) -> io::Result<()> {
         let length = bytes.len();
-        // What every member read when it was written: another server was started here since.
+        // Every member supported this version when the entry was written, so this node has since
+        // been downgraded.
         if let Some(version) = bytes
             .first()
             .filter(|version| **version > self.table.reads())
         {
             let error = TooNew(*version);
-            tracing::error!(%error, "the log of the cluster cannot be read");
+            tracing::error!(%error, "failed to read the Raft log");
             return Err(io::Error::other(error));
         }
-        // The leader read it before it proposed it: what cannot be read now is damage, and to go on
-        // would make this node's table another one than its peers'.
+        // The leader decoded the batch before proposing it, so a failure here means corruption.
+        // Continuing would make this node's table diverge from its peers'.
         let batch = Batch::decode(bytes)?;
         let reply = self.table.apply_batch(&batch);
         self.applied.batch(&batch, &reply, length);
@@ -193,7 +195,8 @@ pub fn load(table: &SessionTable, body: &Body) -> io::Result<SnapshotMeta> {
     Ok(meta)
 }
 
-/// Where the disk is a disk, its work is not done on the threads that answer heartbeats.
+/// Runs file I/O on the blocking pool, so that it cannot delay heartbeats. In-memory work runs
+/// inline.
 async fn blocking<T: Send + 'static>(
     place: &SnapshotStore,
     work: impl FnOnce() -> io::Result<T> + Send + 'static,

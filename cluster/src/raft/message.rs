@@ -1,4 +1,4 @@
-//! What the Rafts of two nodes say to each other. The envelope around it has the version.
+//! Raft RPC messages. The surrounding envelope carries the version.
 
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
@@ -19,7 +19,7 @@ pub enum Request {
     TransferLeader(TransferLeaderRequest<Types>),
 }
 
-/// A part of a snapshot. The last one is answered when the snapshot is in place.
+/// A chunk of a snapshot. The response to the last chunk is sent after the snapshot is installed.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Piece {
     pub vote: Vote,
@@ -34,13 +34,13 @@ pub struct Piece {
 pub enum Answer {
     Append(AppendEntriesResponse<Types>),
     Vote(VoteResponse<Types>),
-    /// Go on with the next piece.
+    /// The chunk was stored; send the next one.
     More,
-    /// An earlier piece is missing: begin again.
+    /// An earlier chunk is missing; restart the transfer.
     Again,
     Installed(Vote),
     Transferred,
-    /// The node cannot answer: it stops, or its disk failed.
+    /// The node cannot handle the request, because it is stopping or its disk has failed.
     Failed,
 }
 
@@ -205,7 +205,8 @@ mod tests {
         read_log_id(&mut Reader::new(out.into())).unwrap()
     }
 
-    /// It is written as it was stored, read as the same, and no prefix of it can be read.
+    /// Checks that `request` encodes to `stored`, decodes to the same value, and is rejected if
+    /// truncated.
     fn check(request: Request, stored: &'static [u8]) {
         let mut out = Vec::new();
         request.put(&mut out);
@@ -223,10 +224,10 @@ mod tests {
         }
     }
 
-    /// These bytes, and those of the answers, stay as they are for ever: nodes of version 1 send them, and have the
-    /// entries among them on their disks.
+    /// These bytes, and those of the responses, must never change: version 1 nodes send them, and
+    /// store the entries among them on disk.
     #[test]
-    fn the_stored_requests_of_version_1_are_read() {
+    fn version_1_requests_keep_their_encoding() {
         let peer = |n: u64| NodeAddress {
             name: format!("meerkat@meerkat-{n}"),
             address: format!("10.0.0.{n}:4369"),
@@ -291,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn the_stored_answers_of_version_1_are_read() {
+    fn version_1_responses_keep_their_encoding() {
         let vote = Vote::new(8, 3);
         let answers: [(Answer, &[u8]); 11] = [
             (Answer::Append(AppendEntriesResponse::Success), b"0"),

@@ -1,6 +1,7 @@
-//! Agreement by Raft. The only folder that knows openraft, whose API is not settled before its 1.0.
+//! Raft consensus. Only this module uses openraft, whose API is unstable before 1.0.
 //!
-//! What the rest of the crate sees is `RaftNode`: propose bytes, learn who leads, change the members.
+//! The rest of the crate uses `RaftNode` to propose entries, find the leader and change the
+//! membership.
 
 mod codec;
 mod force_new_cluster;
@@ -27,16 +28,17 @@ pub(crate) use node::{Parts, ProposeError, RaftNode, RaftStatus};
 pub use node::{StartError, last_log};
 pub use snapshots::MemoryDisk;
 
-/// Where a node is reached, and what people call it.
+/// A node's name and network address.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct NodeAddress {
-    /// As in `meerkat@meerkat-0`.
+    /// The node name, such as `meerkat@meerkat-0`.
     pub name: String,
-    /// Host and port, or whatever the transport understands.
+    /// `HOST:PORT`, or another address format that the transport accepts.
     pub address: String,
 }
 
-/// Chance comes from a seed that is given at the start: a simulation gives a fixed one.
+/// The async runtime for openraft. Its randomness comes from a seed given at startup, which
+/// simulations fix.
 pub(crate) type Runtime = DeterministicRng<runtime::Tasks>;
 
 openraft::declare_raft_types!(
@@ -56,7 +58,8 @@ pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<Types>;
 pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<Types>;
 pub(crate) type Snapshot = openraft::alias::SnapshotOf<Types, snapshots::Body>;
 
-/// A batch of commands as it goes over links and onto disks: encoded once, by its node.
+/// An encoded batch of commands. The proposing node encodes it once; the same bytes are replicated
+/// and stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Proposal(pub Bytes);
 

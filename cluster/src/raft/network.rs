@@ -1,4 +1,4 @@
-//! What our Raft asks of others, over the transport.
+//! Sends Raft RPCs to other nodes over the transport.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -21,17 +21,17 @@ use crate::transport::{Transport, TransportError};
 use crate::wire::Malformed;
 use crate::{NodeId, SessionTable};
 
-/// A snapshot goes in pieces of this size, one after the other.
+/// Size of a snapshot chunk. Chunks are sent sequentially.
 const PIECE_BYTES: usize = 256 * 1024;
 const PIECE_LIMIT: Duration = Duration::from_secs(5);
-/// The last piece is answered when the whole was read into memory.
+/// Timeout for the last chunk, whose response is sent only after the whole snapshot is loaded.
 const INSTALL_LIMIT: Duration = Duration::from_secs(60);
-/// A disk that is slower than this is as good as none.
+/// Timeout for appending entries. A follower with a slower disk is treated as unavailable.
 const APPEND_LIMIT: Duration = Duration::from_secs(1);
 
 pub struct RaftNetwork {
     pub transport: Arc<dyn Transport>,
-    /// It knows the version in which requests are written.
+    /// Provides the version in which requests are encoded.
     pub table: Arc<SessionTable>,
 }
 
@@ -57,12 +57,12 @@ impl RaftNetworkFactory<Types> for RaftNetwork {
     }
 }
 
-/// Why there was no answer that makes sense.
+/// The reason why an RPC got no usable response.
 #[derive(Debug)]
 enum LinkError {
     Transport(TransportError),
     Malformed,
-    /// It answered, but not what was asked.
+    /// The peer responded with a failure, or with the wrong type of response.
     Failed,
 }
 
@@ -86,7 +86,7 @@ impl RaftNetworkV2<Types> for RaftConnection {
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
-        // A heartbeat that takes long is useless; entries may wait for a disk.
+        // A slow heartbeat is useless, but entries may have to wait for a disk flush.
         let limit = if request.entries.is_empty() {
             option.soft_ttl()
         } else {
@@ -175,7 +175,8 @@ impl RaftNetworkV2<Types> for RaftConnection {
         }
     }
 
-    /// After a peer was away it is tried again soon: a heal is to be noticed within a second.
+    /// Retries an unreachable peer frequently, so that a healed partition is detected within a
+    /// second.
     fn backoff(&self) -> Option<Backoff> {
         Some(Backoff::new(std::iter::repeat(Duration::from_millis(200))))
     }
@@ -185,8 +186,8 @@ impl std::fmt::Display for LinkError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             LinkError::Transport(error) => write!(f, "{error}"),
-            LinkError::Malformed => f.write_str("an answer that cannot be read"),
-            LinkError::Failed => f.write_str("the peer cannot answer"),
+            LinkError::Malformed => f.write_str("malformed response"),
+            LinkError::Failed => f.write_str("the peer failed to handle the request"),
         }
     }
 }
@@ -207,7 +208,7 @@ impl From<LinkError> for RPCError<Types> {
 impl From<LinkError> for StreamingError<Types> {
     fn from(error: LinkError) -> StreamingError<Types> {
         match error {
-            // Not at once again: a snapshot is large.
+            // Back off before retrying, because snapshots are large.
             LinkError::Transport(_) => StreamingError::Unreachable(Unreachable::new(&error)),
             _ => StreamingError::Network(NetworkError::new(&error)),
         }

@@ -1,4 +1,4 @@
-//! One node's Raft, as the rest of the crate sees it.
+//! The local Raft node, as used by the rest of the crate.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -27,23 +27,24 @@ use crate::{BadSetting, Disk, NodeId, SessionTable, Settings, envelope};
 pub(super) type Raft = openraft::Raft<Types, Machine>;
 type Failure = RaftError<Types, ClientWriteError<Types>>;
 
-/// Why a node cannot start.
+/// The reason why a node failed to start.
 #[derive(Debug)]
 pub enum StartError {
+    /// A setting is out of range.
     Setting(BadSetting),
-    /// The log cannot be opened; the file is named.
+    /// The log could not be opened. The error names the file.
     Log(LogError),
-    /// The snapshot cannot be read; the file is named.
+    /// The snapshot could not be read, or written by `force_new_cluster`. The error names the file.
     Snapshot(io::Error),
-    /// Raft itself would not start.
+    /// Raft failed to initialize.
     Raft(String),
 }
 
-/// Why a proposal was not taken. It may have been applied in each case but the first.
+/// The reason why a proposal failed. Except for `NotLeader`, it may still have been applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ProposeError {
     NotLeader(Option<NodeId>),
-    /// Leadership was lost before it was committed.
+    /// Leadership was lost before the entry was committed.
     Unknown,
     Stopped,
 }
@@ -51,11 +52,11 @@ pub(crate) enum ProposeError {
 pub(crate) struct RaftNode {
     raft: Raft,
     incoming: Incoming,
-    /// It knows the version in which answers are written.
+    /// Provides the version in which responses are encoded.
     table: Arc<SessionTable>,
-    /// When a leader last spoke to this node.
+    /// When this node last received an append or snapshot RPC from a leader.
     led: Mutex<Instant>,
-    /// Nothing in a simulation, where memory is the disk.
+    /// `None` in simulations, which use an in-memory log.
     on_disk: Option<OnDisk>,
 }
 
@@ -68,7 +69,7 @@ pub(crate) struct Parts {
     pub seed: u64,
 }
 
-/// What a node knows of the cluster at this moment.
+/// This node's current view of the Raft cluster.
 #[derive(Debug, Clone)]
 pub(crate) struct RaftStatus {
     pub leader: Option<NodeId>,
@@ -76,18 +77,21 @@ pub(crate) struct RaftStatus {
     pub voters: BTreeSet<NodeId>,
     pub members: BTreeMap<NodeId, NodeAddress>,
     pub is_membership_committed: bool,
-    /// Votes change in two steps, and one is done: until the other is, those before and those after are needed.
+    /// Whether the membership is in joint consensus, where a commit needs a quorum of both the old
+    /// and the new voters.
     pub is_membership_half_changed: bool,
     pub last_log: u64,
     pub applied: u64,
-    /// What was agreed upon and is on this node's disk: it only grows, whatever happens to the process.
+    /// Index of the last entry that is both committed and on this node's disk. It never decreases,
+    /// even after a crash.
     pub durable: u64,
     pub snapshot: u64,
-    /// When the leader (here) last heard from each other node.
+    /// On the leader, when each other node last responded.
     pub heard: BTreeMap<NodeId, Instant>,
-    /// How long ago a leader spoke to this node, or most voters to this leader.
+    /// Time since the last contact with a leader or, on the leader, since the last acknowledgement
+    /// by a quorum.
     pub led_ago: Duration,
-    /// The disk failed, or the node was stopped.
+    /// Whether Raft has stopped, after a disk failure or a shutdown.
     pub is_dead: bool,
 }
 
@@ -140,7 +144,7 @@ impl RaftNode {
         })
     }
 
-    /// Makes a cluster of this node alone. Only ever once in a cluster's life.
+    /// Initializes a cluster with this node as its only member. Call at most once per cluster.
     pub async fn bootstrap(&self, peer: NodeAddress) -> Result<(), String> {
         let members = BTreeMap::from([(*self.raft.node_id(), peer)]);
         self.raft
@@ -160,13 +164,13 @@ impl RaftNode {
         }
     }
 
-    /// Takes a node in, without a vote. It is sent the table while it is asked nothing.
+    /// Adds a node as a learner, without waiting for it to catch up.
     pub async fn add_learner(&self, node: NodeId, peer: NodeAddress) -> Result<(), ProposeError> {
         let added = self.raft.add_learner(u64::from(node.0), peer, false).await;
         added.map(drop).map_err(|error| propose_error(&error))
     }
 
-    /// A member has another name or address from now on.
+    /// Updates a member's name and address.
     pub async fn set_node(&self, node: NodeId, peer: NodeAddress) -> Result<(), ProposeError> {
         let nodes = BTreeMap::from([(u64::from(node.0), peer)]);
         let changed = self
@@ -176,7 +180,7 @@ impl RaftNode {
         changed.map(drop).map_err(|error| propose_error(&error))
     }
 
-    /// These have a vote from now on, and others that had one stay as learners.
+    /// Replaces the set of voters. Demoted voters remain as learners.
     pub async fn set_voters(&self, voters: &BTreeSet<NodeId>) -> Result<(), ProposeError> {
         let voters: BTreeSet<u64> = voters.iter().map(|node| u64::from(node.0)).collect();
         let changed = self
@@ -186,7 +190,7 @@ impl RaftNode {
         changed.map(drop).map_err(|error| propose_error(&error))
     }
 
-    /// Forgets a learner.
+    /// Removes a learner from the membership.
     pub async fn remove_learner(&self, node: NodeId) -> Result<(), ProposeError> {
         let nodes = BTreeSet::from([u64::from(node.0)]);
         let changed = self
@@ -197,7 +201,7 @@ impl RaftNode {
     }
 
     pub async fn transfer_leader(&self, to: NodeId) {
-        // Nothing comes of it when this node does not lead.
+        // Has no effect unless this node is the leader.
         let _ = self.raft.trigger().transfer_leader(u64::from(to.0)).await;
     }
 
@@ -234,7 +238,8 @@ impl RaftNode {
         let acknowledged = metrics.last_quorum_acked.as_ref().map(tokio_instant);
         let leads = metrics.current_leader == Some(metrics.id);
         let led_ago = match acknowledged.filter(|_| leads) {
-            // Its own vote is enough, and is counted there only when another node answers.
+            // A sole voter is its own quorum, but the metric is updated only when another node
+            // responds.
             _ if leads && membership.voter_ids().eq([metrics.id]) => Duration::ZERO,
             Some(at) => at.elapsed(),
             None => self.led.lock().elapsed(),
@@ -253,7 +258,7 @@ impl RaftNode {
             is_membership_half_changed: membership.get_joint_config().len() > 1,
             last_log: metrics.last_log_index.unwrap_or(0),
             applied,
-            // Entries may be agreed upon, and applied, while they are on their way to this disk.
+            // Entries can be committed and applied before they are flushed to the local disk.
             durable: self
                 .on_disk
                 .as_ref()
@@ -267,11 +272,11 @@ impl RaftNode {
         }
     }
 
-    /// Returns when there may be another leader, or after this time.
+    /// Waits until the leader may have changed, or until `limit` expires.
     pub async fn leader_change(&self, limit: Duration) {
         use openraft::async_runtime::watch::WatchReceiver;
         let mut watched = self.raft.server_metrics();
-        // What it is now was seen by who asks.
+        // The caller has already seen the current state.
         drop(watched.borrow_and_update());
         let _ = tokio::time::timeout(limit, watched.changed()).await;
     }
@@ -289,12 +294,13 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
         election_timeout_min: millis(settings.election_min),
         election_timeout_max: millis(settings.election_max),
         enable_pre_vote: Some(true),
-        // Followers are sent entries while they are on their way to the leader's disk. One that lost them with its process
-        // and led on would give their numbers to others, in the same term: tables would differ, unnoticed.
+        // Entries are replicated before they reach the leader's own disk. If a leader lost them in
+        // a crash and resumed leading in the same term, it would reuse their indexes for other
+        // entries, and the tables would silently diverge.
         enable_leader_restore: Some(false),
         install_snapshot_timeout: 60_000,
         max_payload_entries: 256,
-        // By bytes, see `Settings::snapshot_after_bytes`: entries are of any size.
+        // Entries vary in size, so `Settings::snapshot_after_bytes` triggers snapshots instead.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: 256,
         replication_lag_threshold: 4096,
@@ -305,7 +311,7 @@ fn config(settings: &Settings) -> Result<Config, StartError> {
         .map_err(|error| StartError::Raft(error.to_string()))
 }
 
-/// The index of the newest entry of the log in a folder, while its node is stopped.
+/// Returns the index of the last log entry stored in a directory. The node must be stopped.
 pub async fn last_log(folder: PathBuf) -> Result<u64, StartError> {
     let mut log = open_log(folder).await?;
     let state = log
@@ -345,7 +351,7 @@ pub(super) fn narrow(id: u64) -> Option<NodeId> {
 }
 
 fn tokio_instant(at: &openraft::alias::SerdeInstantOf<Types>) -> Instant {
-    // openraft keeps tokio's own instants and shows only how long ago they were.
+    // openraft stores Tokio instants, but exposes only the elapsed time.
     use openraft::Instant as _;
     Instant::now() - at.elapsed()
 }
@@ -355,8 +361,8 @@ impl std::fmt::Display for StartError {
         match self {
             StartError::Setting(BadSetting(words)) => write!(f, "cluster: {words}"),
             StartError::Log(error) => write!(f, "{error}"),
-            StartError::Snapshot(error) => write!(f, "the snapshot of the cluster: {error}"),
-            StartError::Raft(error) => write!(f, "Raft does not start: {error}"),
+            StartError::Snapshot(error) => write!(f, "failed to read or write the Raft snapshot: {error}"),
+            StartError::Raft(error) => write!(f, "failed to start Raft: {error}"),
         }
     }
 }

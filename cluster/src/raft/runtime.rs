@@ -1,4 +1,5 @@
-//! Tokio as openraft sees it, with tasks that belong to a process (see `stall`) and an order that replays.
+//! The Tokio runtime adapter for openraft. Its tasks can be suspended with their simulated process
+//! (see `stall`), and wake in a deterministic order.
 
 use std::io;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What other Rafts ask of ours.
+//! Serves Raft RPCs from other nodes.
 
 use std::io::{self, Write};
 
@@ -11,7 +11,7 @@ use super::snapshots::{SnapshotStore, SnapshotWriter};
 use super::{Types, Vote};
 use crate::NodeId;
 
-/// A snapshot that is coming. There is one at a time: a newer one takes its place.
+/// Receives snapshots, one at a time. A new transfer replaces the one in progress.
 pub struct Incoming {
     place: SnapshotStore,
     growing: Mutex<Option<Part>>,
@@ -32,13 +32,15 @@ impl Incoming {
         }
     }
 
-    /// The whole, when this was the last piece; nothing, when a piece is missing before it.
+    /// Stores a chunk. Returns the complete snapshot after the last chunk, and `None` if more are
+    /// needed or the chunk is out of sequence.
     fn take(&self, from: NodeId, piece: &Piece) -> io::Result<Option<Part>> {
         let mut growing = self.growing.lock();
         let mut part = match growing.take() {
             before if piece.offset == 0 => {
                 before.into_iter().for_each(|before| before.bytes.discard());
-                // A name of its own: the last one may still be on its way into the table.
+                // Use a distinct file name, because the previous snapshot may still be being
+                // installed.
                 let bytes = self
                     .place
                     .begin(&format!("snapshot.{}.{}", from.0, piece.transfer))?;
@@ -55,7 +57,7 @@ impl Incoming {
             {
                 part
             }
-            // A late piece of another transfer does not disturb this one.
+            // A late chunk of another transfer must not disturb the current one.
             other => {
                 *growing = other;
                 return Ok(None);
@@ -100,14 +102,14 @@ async fn take_piece(raft: &Raft, incoming: &Incoming, from: NodeId, piece: Piece
         Ok(Some(whole)) => match install(raft, piece.vote, whole.bytes).await {
             Ok(vote) => Answer::Installed(vote),
             Err(error) => {
-                tracing::error!(%error, "a snapshot from another node cannot be taken in");
+                tracing::error!(%error, "failed to install a snapshot from another node");
                 Answer::Failed
             }
         },
         Ok(None) if incoming.is_at(from, &piece) => Answer::More,
         Ok(None) => Answer::Again,
         Err(error) => {
-            tracing::error!(%error, "a snapshot from another node cannot be written");
+            tracing::error!(%error, "failed to write a snapshot from another node");
             Answer::Failed
         }
     }
@@ -133,10 +135,10 @@ async fn transfer_leader(raft: &Raft, transfer: TransferLeaderRequest<Types>) ->
 mod tests {
     use super::*;
 
-    /// A new leader may begin while what the last one sent is being installed.
+    /// A new leader may start a transfer while the previous leader's snapshot is being installed.
     #[test]
     fn two_transfers_do_not_disturb_each_other() {
-        let folder = tempfile::TempDir::new().expect("a folder");
+        let folder = tempfile::TempDir::new().expect("a temporary directory");
         let incoming = Incoming::new(SnapshotStore::Folder(folder.path().to_owned()));
         let piece = |transfer, bytes: &'static [u8], is_last| Piece {
             vote: Vote::new(1, 1),
@@ -157,7 +159,7 @@ mod tests {
         );
         let first = first.bytes.finish().expect("on the disk");
         assert_eq!(first.read_at(0, 100).expect("reads"), "the first");
-        // Who sends again begins again.
+        // A retry starts a new transfer from the beginning.
         let second = incoming
             .take(NodeId(2), &piece(2, b"the second", true))
             .expect("written")
@@ -172,7 +174,7 @@ mod tests {
             "the second"
         );
         assert_eq!(
-            std::fs::read_dir(folder.path()).expect("a folder").count(),
+            std::fs::read_dir(folder.path()).expect("a directory").count(),
             2
         );
     }

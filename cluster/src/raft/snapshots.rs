@@ -1,8 +1,8 @@
-//! Snapshots as they lie on a disk and go over a link: what Raft says of them, then the table.
+//! The snapshot format on disk and on the wire: Raft metadata, followed by the session table.
 //!
 //! ```text
-//! "MKRS" | the cluster's version | length of the rest of the head (4 bytes, big-endian) | CRC-32 (4)
-//! last log id | membership        (the head; then the table's own format)
+//! "MKRS" | cluster version | length of the metadata (4 bytes, big-endian) | CRC-32 (4 bytes)
+//! last log id | membership        (the metadata; the table follows in its own format)
 //! ```
 
 use std::fs::{self, File};
@@ -21,11 +21,11 @@ use crate::Frozen;
 use crate::wire::{FIRST, Malformed, READS, Reader, TooNew, put_option};
 
 const MAGIC: &[u8; 4] = b"MKRS";
-/// Comparing and replacing are one step.
+/// Makes comparing with the current snapshot and replacing it atomic.
 static KEEPING: Mutex<()> = Mutex::new(());
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
 
-/// What survives a simulated node's end. Its clones are the same disk.
+/// A simulated disk, which outlives its node. Clones share the same state.
 #[derive(Clone, Default)]
 pub struct MemoryDisk {
     pub(super) log: MemoryLog,
@@ -33,32 +33,32 @@ pub struct MemoryDisk {
 }
 
 impl MemoryDisk {
-    /// From now on a flush takes so long.
+    /// Sets the duration of subsequent flushes.
     pub fn set_flush_delay(&self, delay: std::time::Duration) {
         self.log.set_flush_delay(delay);
     }
 
-    /// Its process ended without warning.
+    /// Simulates a crash by discarding the log entries that are not flushed yet.
     pub fn lose_unflushed(&self) {
         self.log.lose_unflushed();
     }
 }
 
-/// Where the current snapshot is kept.
+/// Storage for the current snapshot.
 #[derive(Clone)]
 pub enum SnapshotStore {
     Memory(Arc<Mutex<Option<Bytes>>>),
     Folder(PathBuf),
 }
 
-/// A whole snapshot, which stays readable when a newer one takes its place.
+/// A complete snapshot. It stays readable after a newer one has replaced it.
 #[derive(Debug, Clone)]
 pub enum Body {
     Memory(Bytes),
     File(Arc<File>, PathBuf),
 }
 
-/// A snapshot that is being written, or is coming over a link.
+/// A snapshot that is being built or received.
 pub enum SnapshotWriter {
     Memory(Vec<u8>),
     File(BufWriter<File>, PathBuf),
@@ -84,7 +84,7 @@ impl SnapshotStore {
         }
     }
 
-    /// Removes what snapshots left that did not come to their end. For a start.
+    /// Deletes the files of incomplete snapshots. Call only at startup.
     pub fn tidy(&self) -> io::Result<()> {
         let SnapshotStore::Folder(folder) = self else {
             return Ok(());
@@ -101,7 +101,7 @@ impl SnapshotStore {
         Ok(())
     }
 
-    /// The snapshot that was kept last, if there is one.
+    /// Returns the current snapshot, if there is one.
     pub fn current(&self) -> io::Result<Option<Body>> {
         match self {
             SnapshotStore::Memory(kept) => Ok(kept.lock().clone().map(Body::Memory)),
@@ -116,13 +116,15 @@ impl SnapshotStore {
         }
     }
 
-    /// From now on this is the current one, unless there is a newer one: while a snapshot is built, another may come from
-    /// the leader, and the log is purged up to that. It is on the disk before the last one goes.
+    /// Makes `body` the current snapshot, unless the current one is newer.
+    ///
+    /// A newer snapshot may arrive from the leader while a local one is being built, and the log is
+    /// then purged up to the newer one. The new snapshot is durable before the old one is deleted.
     pub fn keep(&self, body: &Body) -> io::Result<()> {
         let _one_at_a_time = KEEPING.lock();
         let last = |body: &Body| body.open().map(|(meta, _)| meta.last_log_id);
         let (new, current) = (last(body)?, self.current()?);
-        // One that cannot be read is to go.
+        // An unreadable current snapshot is replaced.
         if current.is_some_and(|current| last(&current).is_ok_and(|current| current > new)) {
             return body.discard();
         }
@@ -137,17 +139,17 @@ impl SnapshotStore {
                     File::open(folder).and_then(|folder| folder.sync_all()),
                 )?;
             }
-            _ => return Err(io::Error::other("a snapshot of another kind of disk")),
+            _ => return Err(io::Error::other("the snapshot belongs to a different type of storage")),
         }
         Ok(())
     }
 }
 
 impl SnapshotWriter {
-    /// It will not be whole.
+    /// Deletes the incomplete snapshot.
     pub fn discard(self) {
         if let SnapshotWriter::File(_, path) = self {
-            // What stays goes at the next start.
+            // If this fails, the file is deleted at the next start.
             let _ = fs::remove_file(path);
         }
     }
@@ -182,7 +184,7 @@ impl Write for SnapshotWriter {
 }
 
 impl Body {
-    /// At most so many bytes from there on; fewer only at the end.
+    /// Reads `most` bytes from `offset`, or fewer at the end of the snapshot.
     pub fn read_at(&self, offset: u64, most: usize) -> io::Result<Bytes> {
         match self {
             Body::Memory(bytes) => {
@@ -213,7 +215,7 @@ impl Body {
         }
     }
 
-    /// What Raft says of it, and a reader that stands where the table begins.
+    /// Returns the Raft metadata, and a reader positioned at the start of the table.
     pub fn open(&self) -> io::Result<(SnapshotMeta, Box<dyn Read + Send>)> {
         let mut reader: Box<dyn Read + Send> = Box::new(BufReader::with_capacity(
             128 * 1024,
@@ -304,7 +306,7 @@ fn read_head(reader: &mut dyn Read) -> io::Result<SnapshotMeta> {
     })
 }
 
-/// An error of the disk that names the file.
+/// Adds the file's path to an I/O error.
 pub fn named<T>(path: &Path, result: io::Result<T>) -> io::Result<T> {
     result.map_err(|error| at(path, error))
 }
@@ -366,9 +368,9 @@ mod tests {
         table
     }
 
-    /// These bytes stay as they are for ever: nodes of version 1 send them, and have them on their disks.
+    /// These bytes must never change: version 1 nodes send them and store them on disk.
     #[test]
-    fn the_stored_snapshot_of_version_1_is_read() {
+    fn version_1_snapshot_keeps_its_encoding() {
         let stored = b"MKRS\x01\x00\x00\x00\x1e,\xcc\x02\xe3\
             \x01\x02\x01\x09\x01\x02\x01\x09\x01\x01\x01\x01\x01\x09meerkat@a\x06a:4369\
             MKST\x01\x00\x00\x00\x161\x96|\xbf\
@@ -403,9 +405,9 @@ mod tests {
         assert_eq!(written(&restored), stored.escape_ascii().to_string());
     }
 
-    /// A server of an earlier release that was started in the place of a later one says what to do.
+    /// After a downgrade, the error explains how to recover.
     #[test]
-    fn a_snapshot_of_a_version_to_come_is_refused_in_words() {
+    fn snapshot_of_a_future_version_is_rejected_with_advice() {
         let stored = [&b"MKRS"[..], &[READS + 1], &[0; 8]].concat();
         let error = Body::Memory(stored.into())
             .open()

@@ -1,4 +1,4 @@
-//! openraft's own suite over both logs, and what the log on a disk must bear.
+//! Runs openraft's storage test suite on both logs, and tests the durability of the on-disk log.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -61,12 +61,12 @@ fn run<T>(play: impl Future<Output = T>) -> T {
 }
 
 #[test]
-fn the_log_in_memory_passes_the_suite() {
+fn memory_log_passes_the_openraft_suite() {
     run(Suite::test_all(InMemory)).unwrap();
 }
 
 #[test]
-fn the_log_on_a_disk_passes_the_suite() {
+fn disk_log_passes_the_openraft_suite() {
     run(Suite::test_all(OnDisk)).unwrap();
 }
 
@@ -96,7 +96,7 @@ async fn append(log: &mut RedbLog, entries: Vec<Entry>) {
 }
 
 #[test]
-fn what_was_flushed_is_there_after_a_restart() {
+fn flushed_state_survives_a_restart() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("raft.redb");
     run(async {
@@ -127,7 +127,7 @@ fn what_was_flushed_is_there_after_a_restart() {
 }
 
 #[test]
-fn what_is_certain_by_others_disks_is_not_marked_before_it_is_on_this_one() {
+fn stored_commit_index_never_exceeds_the_local_log() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("raft.redb");
     run(async {
@@ -136,7 +136,7 @@ fn what_is_certain_by_others_disks_is_not_marked_before_it_is_on_this_one() {
         log.save_committed(Some(log_id(1))).await.unwrap();
         append(&mut log, vec![entry(2, 100)]).await;
         log.save_committed(Some(log_id(9))).await.unwrap();
-        // The power goes after this transaction.
+        // Simulate a power failure after this transaction.
         append(&mut log, vec![entry(3, 100)]).await;
     });
     run(async {
@@ -150,7 +150,7 @@ fn what_is_certain_by_others_disks_is_not_marked_before_it_is_on_this_one() {
 }
 
 #[test]
-fn more_than_fits_in_memory_is_read_from_the_disk_in_parts() {
+fn entries_beyond_the_cache_are_read_from_disk_in_batches() {
     let folder = TempDir::new().unwrap();
     run(async {
         let mut log = RedbLog::open(&folder.path().join("raft.redb")).unwrap();
@@ -179,7 +179,7 @@ fn more_than_fits_in_memory_is_read_from_the_disk_in_parts() {
 }
 
 #[test]
-fn a_damaged_file_is_named() {
+fn error_names_the_corrupt_file() {
     let folder = TempDir::new().unwrap();
     let path = folder.path().join("raft.redb");
     std::fs::write(&path, b"this is not a database, whatever its name says").unwrap();
@@ -197,9 +197,9 @@ fn a_damaged_file_is_named() {
     assert!(error.contains("snapshot"), "{error}");
 }
 
-/// The log is purged up to the newer one: with the older in its place the node would never start again.
+/// The log is purged up to the newer snapshot, so the node could never restart from the older one.
 #[test]
-fn a_snapshot_that_was_built_meanwhile_does_not_take_the_place_of_a_newer_one() {
+fn locally_built_snapshot_does_not_replace_a_newer_installed_one() {
     let folder = TempDir::new().unwrap();
     for place in [
         SnapshotStore::Memory(Arc::default()),

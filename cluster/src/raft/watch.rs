@@ -1,5 +1,5 @@
-//! A value that is watched, as openraft wants it. Tokio's own wakes its watchers in an order by chance, and
-//! a simulation could not be replayed.
+//! A deterministic watch channel for openraft. Tokio's wakes its receivers in random order, which
+//! would make simulations irreproducible.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -20,7 +20,7 @@ pub struct Receiver<T> {
 
 struct Shared<T> {
     value: RwLock<T>,
-    /// Grows with each change, under the value's lock.
+    /// Incremented on each change, while the value is locked.
     version: AtomicU64,
     senders: AtomicUsize,
     receivers: AtomicUsize,
@@ -98,7 +98,7 @@ impl<T: OptionalSend + OptionalSync> WatchSender<InOrder, T> for Sender<T> {
 impl<T: OptionalSend + OptionalSync> WatchReceiver<InOrder, T> for Receiver<T> {
     async fn changed(&mut self) -> Result<(), RecvError> {
         loop {
-            // It hears of every change from here on.
+            // Register before checking the version, so that no change is missed.
             let changed = self.shared.changed.notified();
             let version = self.shared.version.load(Ordering::Acquire);
             if version != self.seen {
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_change_is_seen_once_and_the_end_is_told() {
+    async fn receiver_sees_each_change_once_and_detects_a_dropped_sender() {
         let (sender, mut receiver) = InOrder::channel(1);
         sender.send(2).unwrap();
         assert!(receiver.changed().await.is_ok());

@@ -1,8 +1,9 @@
-//! The session table: a plain function from commands to replies, over memory that many may read.
+//! The session table: a deterministic state machine from commands to replies, with concurrent
+//! readers.
 //!
-//! Readers take a shard's lock for the time of a lookup and get what they share with the table. An
-//! account lives in one shard, and a command changes an account under one hold of its lock, so nobody
-//! sees half of a command. Those who apply commands take turns.
+//! A reader holds a shard's lock only during a lookup, and gets a shared reference to the entries.
+//! Each account is in one shard, and a command changes an account under a single acquisition of
+//! that lock, so readers never see a partial change. Commands are applied one at a time.
 
 mod nodes;
 mod snapshot;
@@ -31,21 +32,24 @@ pub use snapshot::{Frozen, SnapshotError};
 use version::Version;
 use watch::Watched;
 
-/// Readers of different accounts do not meet: measured better than one lock, and than lock-free maps.
+/// Number of shards. Sharding reduces contention between readers, and measured faster than both a
+/// single lock and lock-free maps.
 const SHARDS: usize = 64;
 
-/// An account's address is that of its first entry: the table keeps no key beside it.
+/// The accounts of a shard. No separate key is stored: it is the bare JID of the account's first
+/// entry.
 type Accounts = HashTable<AccountSessions>;
 
 #[derive(Default)]
 struct Shard {
     accounts: RwLock<Accounts>,
-    /// Touched only by those who hold the lock of the accounts, to read or to write.
+    /// Accessed only while `accounts` is locked, for reading or writing.
     watched: Mutex<Watched>,
-    /// So that commands need not look where nothing is watched.
+    /// Lets commands skip locking `watched` when no account is watched.
     is_watching: AtomicBool,
 }
 
+/// The in-memory table of all sessions and claims in the cluster, and of the nodes that host them.
 pub struct SessionTable {
     shards: Vec<Shard>,
     hasher: RandomState,
@@ -57,24 +61,24 @@ pub struct SessionTable {
     version: Version,
 }
 
-/// What only those touch who apply commands.
+/// State that is protected by the lock that serializes commands.
 #[derive(Default)]
 struct Order {
-    /// The place in the order of commands; willingness and boots are dated with it.
+    /// The current position in the command order. It timestamps `willing_since` and boots.
     applied: u64,
     nodes: Nodes,
-    /// Sessions of watched accounts that have become willing, until somebody asks for them.
+    /// Sessions of watched accounts that became `Willing`, kept until `take_appeared` is called.
     appeared: Vec<Entry>,
 }
 
-/// What became of a batch.
+/// The result of applying a [`Batch`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BatchReply {
-    /// A reply for each command.
+    /// The batch was applied, with one reply per command.
     Applied(Vec<Reply>),
-    /// It, or a later one of its node, was applied before.
+    /// This batch, or a later one from the same node, was already applied.
     Repeated,
-    /// Its node is not up with this boot: nothing was applied.
+    /// The batch's node is not up with this boot, so nothing was applied.
     Stale,
 }
 
@@ -85,8 +89,8 @@ impl Default for SessionTable {
 }
 
 impl SessionTable {
-    /// With hash keys from this seed, for a simulation that is to replay. Everywhere else they are
-    /// random, because addresses are chosen by strangers.
+    /// Creates a table with hash keys derived from `seed`, for reproducible simulations. Otherwise
+    /// the keys must be random, because untrusted users choose JIDs.
     pub fn seeded(seed: u64) -> SessionTable {
         SessionTable::with_hasher(RandomState::with_seeds(seed, 1, 2, 3))
     }
@@ -103,6 +107,7 @@ impl SessionTable {
         }
     }
 
+    /// Returns all sessions of the account, in bind order.
     pub fn find(&self, account: &BareJid) -> AccountSessions {
         let hash = self.hash(account.as_str());
         let shard = self.shards[shard_of(hash)].accounts.read();
@@ -112,8 +117,8 @@ impl SessionTable {
             .clone()
     }
 
-    /// As `find`. When nobody is willing, the account is watched for a minute from now on: no session
-    /// becomes willing between the look and that.
+    /// Like [`SessionTable::find`], but if the account has no `Willing` session, also watches it
+    /// for a minute. No session can become `Willing` between the lookup and the start of the watch.
     pub fn find_or_watch(&self, account: &BareJid) -> AccountSessions {
         let hash = self.hash(account.as_str());
         let shard = &self.shards[shard_of(hash)];
@@ -128,7 +133,8 @@ impl SessionTable {
         found
     }
 
-    /// The account is watched for a minute from now on, whoever is willing by this table: it may be behind.
+    /// Watches the account for a minute even if it has a `Willing` session, because this table may
+    /// be stale.
     pub fn watch(&self, account: &BareJid) {
         let hash = self.hash(account.as_str());
         let shard = &self.shards[shard_of(hash)];
@@ -136,30 +142,34 @@ impl SessionTable {
         shard.watch(hash);
     }
 
-    /// The session that is given what waits for the account.
+    /// Returns the session that receives the account's offline messages: the one that has been
+    /// available with non-negative priority the longest.
     pub fn first_willing(&self, account: &BareJid) -> Option<SessionId> {
         first_willing(&self.find(account))
     }
 
-    /// The sessions of watched accounts that have become willing, or the first that is, since this was asked
-    /// last.
+    /// Returns the sessions of watched accounts that became `Willing`, or became the first
+    /// `Willing` session, since the last call.
     pub fn take_appeared(&self) -> Vec<Entry> {
         std::mem::take(&mut self.order.lock().appeared)
     }
 
+    /// Returns the number of entries on all nodes, including claims.
     pub fn len(&self) -> usize {
         self.sessions.load(Ordering::Relaxed)
     }
 
+    /// Returns whether the table has no sessions or claims.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
+    /// Applies a single command, without the duplicate detection of a batch.
     pub fn apply(&self, command: Command) -> Reply {
         self.apply_one(&mut self.order.lock(), command)
     }
 
-    /// Applies a batch of a node in its place of that node's order, or says why not.
+    /// Applies a batch, unless it is a duplicate, out of order, or from a boot that is not up.
     pub fn apply_batch(&self, batch: &Batch) -> BatchReply {
         let mut order = self.order.lock();
         if batch.number > 0 {
@@ -260,7 +270,8 @@ impl SessionTable {
         }
     }
 
-    /// Nobody sees a moment without the session, nor another presence, nor another order.
+    /// Transfers a session atomically: readers never see it missing, or with a different presence
+    /// or position.
     fn move_session(
         &self,
         order: &mut Order,
@@ -348,7 +359,8 @@ impl SessionTable {
         self.sessions.fetch_sub(1, Ordering::Relaxed);
     }
 
-    /// Half of it says all: the index by node keeps no more.
+    /// Hashes an account. The result has only 32 bits of information, because the per-node index
+    /// stores no more.
     fn hash(&self, account: &str) -> u64 {
         widened(self.hasher.hash_one(account) as u32)
     }
@@ -358,7 +370,7 @@ impl SessionTable {
         (hash, self.shards[shard_of(hash)].accounts.write())
     }
 
-    /// These are now the sessions of the account, which is not in the table when there are none.
+    /// Replaces the sessions of an account, and removes the account if there are none.
     fn put(&self, shard: &mut Accounts, hash: u64, account: &str, entries: Vec<Entry>) {
         let rehash = |sessions: &AccountSessions| self.hash(account_of(sessions));
         match shard.entry(hash, is(account), rehash) {
@@ -371,14 +383,14 @@ impl SessionTable {
 }
 
 impl Shard {
-    /// To be called under the lock of the accounts, as all of these.
+    /// Watches an account. Like all methods of `Shard`, it must be called with `accounts` locked.
     fn watch(&self, hash: u64) {
         let mut watched = self.watched.lock();
         watched.watch(hash, Instant::now());
         self.is_watching.store(true, Ordering::Relaxed);
     }
 
-    /// Whether the account is watched, once old watches have expired.
+    /// Expires old watches, and returns whether the account is watched.
     fn check_watch(&self, hash: u64) -> bool {
         if !self.is_watching.load(Ordering::Relaxed) {
             return false;
@@ -390,12 +402,13 @@ impl Shard {
     }
 }
 
-/// The tables go by the low bits of a hash and by its seven highest.
+/// Widens a hash to 64 bits by repeating it, because the hash tables use both the low bits and the
+/// top seven.
 fn widened(hash: u32) -> u64 {
     u64::from(hash) << 32 | u64::from(hash)
 }
 
-/// The high bits: the table within a shard goes by the low ones.
+/// Selects the shard by high bits of the hash, because the table within a shard uses the low bits.
 fn shard_of(hash: u64) -> usize {
     (hash >> 48) as usize % SHARDS
 }
@@ -415,7 +428,8 @@ fn entries_of(shard: &Accounts, hash: u64, account: &str) -> Vec<Entry> {
         .unwrap_or_default()
 }
 
-/// The session that is given what waits: the table's order decides (in whatever order sessions are listed).
+/// Returns the session that receives offline messages. The command order decides, not the order of
+/// `entries`.
 fn first_willing(entries: &[Entry]) -> Option<SessionId> {
     let willing = entries.iter().filter(|e| e.presence == Presence::Willing);
     willing.min_by_key(|e| e.willing_since).map(|e| e.session)

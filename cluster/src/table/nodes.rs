@@ -1,4 +1,4 @@
-//! The nodes that are up, and where their sessions are, so that a node's end needs no walk over the table.
+//! Node records, with a per-node session index so that a node failure needs no scan of the table.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,19 +8,22 @@ use hashbrown::HashTable;
 use super::{Order, SessionTable, account_of, first_willing, shard_of, widened};
 use crate::{AccountSessions, Boot, Entry, LostSession, NodeId, Reply};
 
-/// A node as the table knows it.
+/// The session table's record of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NodeRecord {
-    /// The number that its node gave when it came.
+    /// The start number from the node's latest `NodeUp`.
     pub start: u64,
+    /// The node's latest boot.
     pub boot: Boot,
-    /// The last batch of this boot that was applied.
+    /// Number of the last applied batch of this boot.
     pub batch: u64,
-    /// A node that went stays known: its start, so that its late `NodeUp` is refused.
+    /// Whether the node is up. The record of a node that is down is kept, so that its stale
+    /// `NodeUp` is rejected.
     pub is_up: bool,
-    /// It was taken out of the cluster and never comes again.
+    /// Whether the node was permanently removed from the cluster.
     pub is_removed: bool,
-    /// The newest version that it reads, if that is later than the cluster's, by what it said since it came.
+    /// The newest version that the node has announced since it came up, if that is later than the
+    /// cluster version.
     pub reads: Option<u8>,
 }
 
@@ -31,9 +34,10 @@ pub(super) struct Nodes {
 
 struct Node {
     seen: NodeRecord,
-    /// Half the hash of the account of each of its sessions, which is all of it: 6 to 11 bytes a session.
+    /// The account hash of each session on the node. 32 bits hold the whole hash, so the index
+    /// takes 6 to 11 bytes per session.
     accounts: HashTable<u32>,
-    /// So many of them are claims, and no client's.
+    /// Number of entries in `accounts` that are claims rather than client sessions.
     claims: usize,
 }
 
@@ -42,7 +46,7 @@ impl Nodes {
         self.known.get(&node).is_some_and(|n| n.seen.is_up)
     }
 
-    /// Only of a node that is up.
+    /// Returns the node's record only if the node is up.
     pub fn seen_mut(&mut self, node: NodeId) -> Option<&mut NodeRecord> {
         self.known
             .get_mut(&node)
@@ -83,7 +87,7 @@ impl Nodes {
         }
     }
 
-    /// One of them, if several sessions of the account are on the node.
+    /// Removes one session from the index, even if the account has several on the node.
     pub fn remove(&mut self, node: NodeId, hash: u64, is_claim: bool) {
         if let Some(node) = self.known.get_mut(&node)
             && let Ok(found) = node.accounts.find_entry(hash, |have| *have == hash as u32)
@@ -95,21 +99,23 @@ impl Nodes {
 }
 
 impl SessionTable {
-    /// Every node that ever came, in the order of their ids.
+    /// Returns the record of every node that the table has ever seen, ordered by id.
     pub fn nodes(&self) -> Vec<(NodeId, NodeRecord)> {
         self.order.lock().nodes.all().collect()
     }
 
+    /// Returns the record of a node, whether it is up, down or removed.
     pub fn node(&self, node: NodeId) -> Option<NodeRecord> {
         self.order.lock().nodes.known.get(&node).map(|n| n.seen)
     }
 
-    /// Those that are up.
+    /// Returns the nodes that are up, ordered by id.
     pub fn nodes_up(&self) -> Arc<[NodeId]> {
         self.up.read().clone()
     }
 
-    /// To be called with every change of them.
+    /// Rebuilds the cached list of nodes that are up. Must be called after every change to that
+    /// set.
     pub(super) fn note_up(&self, order: &Order) {
         let up: Vec<NodeId> = order
             .nodes
@@ -120,6 +126,7 @@ impl SessionTable {
         *self.up.write() = up.into();
     }
 
+    /// Returns the number of client sessions on a node, excluding claims.
     pub fn count_of(&self, node: NodeId) -> usize {
         self.order
             .lock()
@@ -129,7 +136,7 @@ impl SessionTable {
             .map_or(0, |n| n.accounts.len() - n.claims)
     }
 
-    /// Every session of a node.
+    /// Returns all sessions of a node, including claims.
     pub fn sessions_of(&self, node: NodeId) -> Vec<Entry> {
         let order = self.order.lock();
         let Some(known) = order.nodes.known.get(&node) else {
@@ -166,10 +173,12 @@ impl SessionTable {
             }
         }
         let gone = self.take_sessions(order, node);
-        // A start is a time, so that boots go on growing when a cluster begins again from nothing.
+        // The start number is a timestamp, so boots keep increasing even if the cluster is
+        // re-created with an empty log.
         order.applied = order.applied.max(start);
         let boot = Boot(order.applied);
-        // Another server may have been started in the place of the last one: it says itself what it reads.
+        // The node may have restarted with a different release, so it must announce its version
+        // again.
         let seen = NodeRecord {
             start,
             boot,
@@ -221,7 +230,7 @@ impl SessionTable {
         Reply::NodeDown { gone }
     }
 
-    /// Takes a node's sessions out, account by account, and says who went.
+    /// Removes all sessions of a node, account by account, and returns them.
     fn take_sessions(&self, order: &mut Order, node: NodeId) -> Vec<LostSession> {
         let Some(known) = order.nodes.known.get_mut(&node) else {
             return Vec::new();
@@ -231,7 +240,7 @@ impl SessionTable {
             .into_iter()
             .map(widened)
             .collect();
-        // An account with several sessions here is met once.
+        // Visit each account once, even if it has several sessions on the node.
         hashes.sort_unstable();
         hashes.dedup();
         let mut gone = Vec::with_capacity(hashes.len());

@@ -1,14 +1,14 @@
-//! The whole table as bytes, written and read in a stream.
+//! Streaming serialization of the whole session table.
 //!
 //! ```text
-//! "MKST" | the cluster's version
-//! block*: length (4 bytes, big-endian) | CRC-32 of the bytes (4) | bytes      an empty block is the end
+//! "MKST" | cluster version
+//! block*: length (4 bytes, big-endian) | CRC-32 (4 bytes) | bytes      the last block is empty
 //! first block: applied | count x node: id | start | boot | batch | 1 if up, 2 if removed
-//!              (count x node: id | version, of those that read a later one than the cluster's)?
-//! others:      count x account: bare address | count x session
+//!              (count x node: id | version, for nodes that support a later version)?
+//! others:      count x account: bare JID | count x session
 //! session:     resource | node | number | presence | willing since
 //! ```
-//! A server of version 1 passes over what stands in brackets, and its own snapshots do not have it.
+//! A version 1 node ignores the part in parentheses, and omits it from its own snapshots.
 
 use std::io::{self, Read, Write};
 use std::sync::atomic::Ordering;
@@ -25,21 +25,22 @@ use crate::wire::{FIRST, Malformed, Reader, TooNew, put_bytes, put_number, put_t
 use crate::{AccountSessions, Boot, Entry, NodeId, Presence, SessionId, Since};
 
 const MAGIC: &[u8; 4] = b"MKST";
-/// A block is closed when it has reached this size; one account more may be behind it.
+/// A block is written once it reaches this size, so it can be larger by up to one account.
 const BLOCK_BYTES: usize = 64 * 1024;
 const BLOCK_MAX_BYTES: usize = 16 * 1024 * 1024;
 
+/// The reason why a snapshot of the session table could not be restored.
 #[derive(Debug)]
 pub enum SnapshotError {
-    /// The disk or the link failed.
+    /// Reading the snapshot failed.
     Io(io::Error),
-    /// These are not the bytes of a snapshot, or they were damaged.
+    /// The data is not a snapshot, or is corrupt.
     Damaged,
-    /// A newer server wrote it.
+    /// The snapshot was written in a version that this release does not support.
     TooNew(TooNew),
 }
 
-/// The table as it was at one moment, shared with the live one.
+/// A point-in-time view of the session table. It shares its entries with the live table.
 pub struct Frozen {
     version: u8,
     applied: u64,
@@ -48,7 +49,8 @@ pub struct Frozen {
 }
 
 impl SessionTable {
-    /// Copies pointers, while commands wait: 1 000 000 sessions in about a tenth of a second.
+    /// Takes a point-in-time view by copying pointers. Commands are blocked meanwhile, for about
+    /// 0.1 s per million sessions.
     pub fn freeze(&self) -> Frozen {
         let order = self.order.lock();
         let mut accounts = Vec::with_capacity(self.len());
@@ -64,8 +66,8 @@ impl SessionTable {
         }
     }
 
-    /// Replaces everything by what a snapshot holds, or leaves everything as it was. A reader sees an
-    /// account before or after, never between.
+    /// Replaces the table's contents with a snapshot. On an error the table is unchanged. Each
+    /// account changes atomically for readers.
     pub fn restore(&self, from: &mut dyn Read) -> Result<(), SnapshotError> {
         let (mut magic, mut version) = ([0; MAGIC.len()], [0; 1]);
         from.read_exact(&mut magic)?;
@@ -114,7 +116,8 @@ impl SessionTable {
 }
 
 impl Shard {
-    /// Who became willing, and when, was not seen: whoever is willing now counts as having become so.
+    /// Reports every `Willing` session of a watched account, because a snapshot does not show which
+    /// of them are new.
     fn note_all_appeared(
         &self,
         accounts: &Accounts,
@@ -131,7 +134,7 @@ impl Shard {
         };
         match watched.is_all() {
             true => accounts.iter().for_each(note),
-            // The map compares a few bits of a hash.
+            // `iter_hash` matches only some bits of the hash, so compare it in full.
             false => watched.accounts().for_each(|hash| {
                 accounts
                     .iter_hash(hash)
@@ -143,16 +146,18 @@ impl Shard {
 }
 
 impl Frozen {
-    /// The cluster's, in which it is written.
+    /// Returns the cluster version, in which the snapshot is encoded.
     pub fn version(&self) -> u8 {
         self.version
     }
 
+    /// Returns the node records, ordered by id.
     pub fn nodes(&self) -> &[(NodeId, NodeRecord)] {
         &self.nodes
     }
 
-    /// Every session of the node, and whether what waits was for it. A walk over everything.
+    /// Returns every session of the node, and whether it is its account's first `Willing` session.
+    /// Scans the whole table.
     pub fn sessions_of(&self, node: NodeId) -> Vec<(Entry, bool)> {
         let of_account = |sessions: &AccountSessions| -> Vec<(Entry, bool)> {
             let first = first_willing(sessions);
@@ -164,6 +169,7 @@ impl Frozen {
         self.accounts.iter().flat_map(of_account).collect()
     }
 
+    /// Serializes the table in the format that [`SessionTable::restore`] reads.
     pub fn write(&self, to: &mut dyn Write) -> io::Result<()> {
         to.write_all(MAGIC)?;
         to.write_all(&[self.version])?;
@@ -193,7 +199,8 @@ impl Frozen {
         write_block(to, &[])
     }
 
-    /// Nothing where all read the cluster's version and no later one.
+    /// Appends the announced versions. Writes nothing if no node supports a version beyond the
+    /// cluster's.
     fn put_versions(&self, head: &mut Vec<u8>) {
         let ahead: Vec<(NodeId, u8)> = self
             .nodes
@@ -319,7 +326,7 @@ impl std::fmt::Display for SnapshotError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             SnapshotError::Io(error) => write!(f, "{error}"),
-            SnapshotError::Damaged => f.write_str("not a snapshot of sessions, or a damaged one"),
+            SnapshotError::Damaged => f.write_str("the session snapshot is invalid or corrupt"),
             SnapshotError::TooNew(too_new) => write!(f, "{too_new}"),
         }
     }

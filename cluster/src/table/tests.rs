@@ -12,7 +12,7 @@ fn jid(text: &str) -> Jid {
     Jid::parse(text).unwrap()
 }
 
-/// A table with node 1 up, whose boot is 1.
+/// Returns a table in which node 1 is up with boot 1.
 fn table() -> SessionTable {
     let table = SessionTable::default();
     assert_eq!(
@@ -48,7 +48,7 @@ fn presence(table: &SessionTable, text: &str, number: u64, presence: Presence) -
 }
 
 #[test]
-fn one_full_address_has_one_session() {
+fn full_jid_has_at_most_one_session() {
     let table = table();
     assert_eq!(
         open(&table, "r@m/a", 1),
@@ -67,7 +67,7 @@ fn one_full_address_has_one_session() {
     );
     assert_eq!(table.find(&jid("r@m").bare()).len(), 1);
     assert_eq!(table.len(), 1);
-    // The end of the replaced session does not take its successor with it.
+    // Closing the replaced session does not remove its successor.
     assert_eq!(
         table.apply(Command::Close {
             jid: jid("r@m/a"),
@@ -79,7 +79,7 @@ fn one_full_address_has_one_session() {
 }
 
 #[test]
-fn what_waits_is_for_the_first_that_became_willing_and_then_for_the_next() {
+fn offline_messages_go_to_the_first_available_session_then_to_the_next() {
     let table = table();
     open(&table, "r@m/a", 1);
     open(&table, "r@m/b", 2);
@@ -102,7 +102,7 @@ fn what_waits_is_for_the_first_that_became_willing_and_then_for_the_next() {
     assert_eq!(
         presence(&table, "r@m/b", 2, Presence::Willing),
         Reply::Presence(no),
-        "was willing before"
+        "the session was already available"
     );
     let closed = table.apply(Command::Close {
         jid: jid("r@m/b"),
@@ -122,12 +122,12 @@ fn what_waits_is_for_the_first_that_became_willing_and_then_for_the_next() {
 }
 
 #[test]
-fn a_node_that_goes_takes_its_sessions_and_says_who_is_next() {
+fn node_down_removes_its_sessions_and_reports_their_successors() {
     let table = table();
     let Reply::NodeUp { boot, .. } = up(&table, 2, 1000) else {
-        panic!("it comes")
+        panic!("expected NodeUp")
     };
-    assert_eq!(boot, Boot(1000), "a start is a time");
+    assert_eq!(boot, Boot(1000), "the boot is at least the start number");
     let there = |number| SessionId {
         node: NodeId(2),
         number,
@@ -153,7 +153,7 @@ fn a_node_that_goes_takes_its_sessions_and_says_who_is_next() {
         node: NodeId(2),
         boot,
     }) else {
-        panic!("it was up")
+        panic!("expected NodeDown")
     };
     gone.sort_by_key(|g: &LostSession| g.entry.session);
     assert_eq!(
@@ -163,7 +163,7 @@ fn a_node_that_goes_takes_its_sessions_and_says_who_is_next() {
     assert_eq!(
         gone[0].next_willing,
         Some(id(1)),
-        "what waits for romeo is for his session here"
+        "romeo's remaining session takes over the offline messages"
     );
     assert_eq!(gone[1].next_willing, None);
     assert_eq!((table.len(), table.sessions_of(NodeId(2)).len()), (1, 0));
@@ -174,21 +174,21 @@ fn a_node_that_goes_takes_its_sessions_and_says_who_is_next() {
             boot
         }),
         Reply::Unknown,
-        "once"
+        "a repeated NodeDown has no effect"
     );
 }
 
 #[test]
-fn what_a_dead_node_had_asked_for_comes_too_late() {
+fn late_commands_from_a_down_node_are_rejected() {
     let table = table();
     table.apply(Command::NodeDown {
         node: NodeId(1),
         boot: Boot(1),
     });
     assert_eq!(open(&table, "r@m/a", 1), Reply::Unknown);
-    assert_eq!(up(&table, 1, 1), Reply::Unknown, "its own coming too");
+    assert_eq!(up(&table, 1, 1), Reply::Unknown, "a stale NodeUp is rejected too");
     let Reply::NodeUp { boot, .. } = up(&table, 1, 2) else {
-        panic!("it comes back")
+        panic!("expected NodeUp")
     };
     assert_eq!(
         up(&table, 1, 2),
@@ -207,7 +207,7 @@ fn what_a_dead_node_had_asked_for_comes_too_late() {
 }
 
 #[test]
-fn who_comes_back_replaces_nobody() {
+fn reopen_never_replaces_a_session() {
     let table = table();
     up(&table, 2, 50);
     let session = |number| SessionId {
@@ -233,7 +233,7 @@ fn who_comes_back_replaces_nobody() {
 }
 
 #[test]
-fn a_batch_is_applied_once_and_in_its_order() {
+fn batch_is_applied_once_and_in_order() {
     let table = table();
     let batch = |number, commands| Batch {
         node: NodeId(1),
@@ -251,14 +251,14 @@ fn a_batch_is_applied_once_and_in_its_order() {
     };
     let second = batch(2, vec![open(1), close(1)]);
     let BatchReply::Applied(replies) = table.apply_batch(&second) else {
-        panic!("it is new")
+        panic!("expected the new batch to be applied")
     };
     assert_eq!(replies.len(), 2);
     assert_eq!(table.apply_batch(&second), BatchReply::Repeated);
     assert_eq!(
         table.apply_batch(&batch(1, vec![open(1)])),
         BatchReply::Repeated,
-        "given up, and late"
+        "an abandoned batch that arrives late is ignored"
     );
     assert!(table.is_empty());
     let other = Batch {
@@ -269,7 +269,7 @@ fn a_batch_is_applied_once_and_in_its_order() {
 }
 
 #[test]
-fn a_snapshot_brings_everything_back_and_damage_nothing() {
+fn snapshot_round_trips_and_corrupt_snapshot_changes_nothing() {
     let table = table();
     for number in 0..3000 {
         open(&table, &format!("user{number}@m/a"), number);
@@ -318,30 +318,30 @@ fn appeared(table: &SessionTable) -> Vec<u64> {
 }
 
 #[test]
-fn who_becomes_willing_after_a_look_is_told_and_before_it_is_seen() {
+fn available_session_is_found_by_a_lookup_or_reported_after_it() {
     let table = table();
     let look = |text: &str| first_willing(&table.find_or_watch(&jid(text).bare()));
     assert_eq!(look("r@m"), None);
     open(&table, "r@m/a", 1);
-    assert_eq!(appeared(&table), [0; 0], "it is not willing");
+    assert_eq!(appeared(&table), [0; 0], "the session has no presence");
     presence(&table, "r@m/a", 1, Presence::Present);
-    assert_eq!(appeared(&table), [0; 0], "nor is it now");
+    assert_eq!(appeared(&table), [0; 0], "the priority is negative");
     presence(&table, "r@m/a", 1, Presence::Willing);
     assert_eq!(appeared(&table), [1]);
     assert_eq!(look("r@m"), Some(id(1)));
-    // The first may be gone already on its own node, and so the next one is told too.
+    // The first session may already have ended on its own node, so the next is reported too.
     open(&table, "r@m/b", 2);
     presence(&table, "r@m/b", 2, Presence::Willing);
     presence(&table, "r@m/b", 2, Presence::Willing);
-    assert_eq!(appeared(&table), [2], "once");
-    // Nobody has looked for juliet while there was nobody.
+    assert_eq!(appeared(&table), [2], "reported once");
+    // Juliet is not watched, because no lookup happened while she was offline.
     open(&table, "j@c/a", 3);
     presence(&table, "j@c/a", 3, Presence::Willing);
     assert_eq!(look("j@c"), Some(id(3)));
     presence(&table, "j@c/a", 3, Presence::None);
     presence(&table, "j@c/a", 3, Presence::Willing);
     assert_eq!(appeared(&table), [0; 0]);
-    // The first is gone on its own node, which the table hears late.
+    // The first session has ended on its own node, but the table applies the close late.
     table.watch(&jid("j@c").bare());
     open(&table, "j@c/b", 5);
     presence(&table, "j@c/b", 5, Presence::Willing);
@@ -350,8 +350,8 @@ fn who_becomes_willing_after_a_look_is_told_and_before_it_is_seen() {
         jid: jid("j@c/a"),
         session: id(3),
     });
-    assert_eq!(appeared(&table), [5], "it is the next one");
-    // A session that comes back with its node.
+    assert_eq!(appeared(&table), [5], "the successor is reported");
+    // A session that is restored when its node rejoins.
     assert_eq!(look("t@c"), None);
     let presence = Presence::Willing;
     table.apply(Command::Reopen {
@@ -363,7 +363,7 @@ fn who_becomes_willing_after_a_look_is_told_and_before_it_is_seen() {
 }
 
 #[test]
-fn a_look_and_a_presence_at_the_same_time_do_not_miss_each_other() {
+fn concurrent_lookup_and_presence_do_not_miss_each_other() {
     const ROUNDS: u64 = 20_000;
     let table = table();
     let name = |number| format!("user{number}@m/a");
@@ -396,14 +396,14 @@ fn a_look_and_a_presence_at_the_same_time_do_not_miss_each_other() {
     assert_eq!(
         seen,
         (0..ROUNDS).collect::<Vec<_>>(),
-        "each was seen or told"
+        "each session was found or reported"
     );
-    // But for those who are watched by the hash of somebody else.
-    assert!(all - seen.len() < 10, "and not both");
+    // A few duplicates are allowed, for accounts whose hash collides with a watched account's.
+    assert!(all - seen.len() < 10, "few sessions were both found and reported");
 }
 
 #[test]
-fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
+fn restore_reports_available_sessions_of_watched_accounts() {
     let (table, other) = (table(), SessionTable::default());
     for number in 0..10 {
         open(&table, &format!("user{number}@m/a"), number);
@@ -422,7 +422,7 @@ fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
     }
     other.restore(&mut &bytes[..]).unwrap();
     assert_eq!(appeared(&other), [3]);
-    // Too many to be remembered one by one: all of them are watched.
+    // With too many accounts to track individually, all accounts are watched.
     (0..100_000)
         .for_each(|number| drop(other.find_or_watch(&jid(&format!("absent{number}@m")).bare())));
     other.restore(&mut &bytes[..]).unwrap();
@@ -432,7 +432,7 @@ fn a_snapshot_counts_as_the_coming_of_everybody_who_is_watched() {
 }
 
 #[test]
-fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
+fn move_is_atomic_and_keeps_presence_and_position() {
     let table = table();
     up(&table, 2, 2);
     let there = |number| SessionId {
@@ -470,7 +470,7 @@ fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
         ),
         (2, 1, 1)
     );
-    // Who has it no more gives it to nobody, and its end takes nobody along.
+    // The old session id can no longer be moved, and closing it has no effect.
     assert_eq!(moves(id(1), there(10)), Reply::Unknown);
     assert_eq!(
         table.apply(Command::Close {
@@ -479,7 +479,7 @@ fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
         }),
         Reply::Unknown
     );
-    // It is still the first, and goes with its node.
+    // The moved session is still the first `Willing` one, and is removed with its new node.
     let Reply::NodeDown { gone } = table.apply(Command::NodeDown {
         node: NodeId(2),
         boot: Boot(2),
@@ -487,6 +487,6 @@ fn a_session_moves_with_its_presence_and_its_place_or_not_at_all() {
         panic!("not down")
     };
     assert_eq!(gone[0].next_willing, Some(id(2)));
-    // What came too late for a node that is gone does not bring it back.
+    // A late move to a node that is down is rejected.
     assert_eq!(moves(id(2), there(11)), Reply::Unknown);
 }

@@ -1,7 +1,9 @@
-//! The cluster's version: in which everything is written that goes between its nodes and onto their disks (`wire.rs`).
+//! The cluster version, in which all data exchanged between nodes and stored on their disks is
+//! encoded (`wire.rs`).
 //!
-//! It is the lowest that all members read. A log that says nothing of it is one of version 1. Each node says in the log
-//! which version it reads, and the leader raises the cluster's when all of them read it (`member/upgrade.rs`).
+//! Every member supports the cluster version. A log without an upgrade entry is at version 1. Each
+//! node announces in the log the newest version that it supports, and the leader raises the cluster
+//! version once all members support a later one (`member/upgrade.rs`).
 
 use std::sync::atomic::{AtomicU8, Ordering};
 
@@ -12,11 +14,11 @@ use crate::wire::{FIRST, READS};
 use crate::{Batch, NodeId, Reply};
 
 pub(super) struct Version {
-    /// The newest that this server reads.
+    /// The newest version that this node supports.
     reads: u8,
-    /// Asked for each peer message, and so without a lock.
+    /// The current cluster version. Lock-free, because it is read for every peer message.
     now: AtomicU8,
-    /// The same, for those who wait for a later one.
+    /// The same value, for tasks that wait for an upgrade.
     rises: watch::Sender<u8>,
 }
 
@@ -31,35 +33,36 @@ impl Default for Version {
 }
 
 impl SessionTable {
-    /// The table of a server that reads no later version: for a simulation of an earlier release.
+    /// Limits the newest supported version, to simulate an earlier release.
     pub fn reading(mut self, version: u8) -> SessionTable {
         self.version.reads = version;
         self
     }
 
-    /// The cluster's version, as far as the log was applied.
+    /// Returns the cluster version as of the last applied log entry.
     pub fn version(&self) -> u8 {
         self.version.now.load(Ordering::Acquire)
     }
 
-    /// The newest version that this server reads.
+    /// Returns the newest version that this node supports.
     pub fn reads(&self) -> u8 {
         self.version.reads
     }
 
-    /// Wakes when the version rises.
+    /// Returns a receiver that is notified when the cluster version is raised.
     pub fn watch_version(&self) -> watch::Receiver<u8> {
         self.version.rises.subscribe()
     }
 
-    /// The newest version that a member reads, by what it said when it came last: the cluster's, if it said nothing.
+    /// Returns the newest version that a member has announced since it last came up, or the cluster
+    /// version if it has announced none.
     pub fn reads_of(&self, node: NodeId) -> u8 {
         self.node(node)
             .and_then(|seen| seen.reads)
             .unwrap_or(self.version())
     }
 
-    /// Whether what nodes say of what they read is understood: a server of version 1 passes over it.
+    /// Returns whether this node processes version announcements. A version 1 node ignores them.
     pub(super) fn hears_versions(&self) -> bool {
         self.version.reads > FIRST
     }
@@ -73,7 +76,7 @@ impl SessionTable {
     }
 
     pub(super) fn upgrade(&self, order: &mut Order, version: u8) -> Reply {
-        // One that was asked for twice may come behind a later one.
+        // A duplicate command may arrive after an upgrade to a later version.
         let version = version.max(self.version());
         self.set_version(version);
         order
@@ -83,7 +86,7 @@ impl SessionTable {
         Reply::Upgraded
     }
 
-    /// To be called by those who apply commands.
+    /// Sets the cluster version. The caller must hold the `order` lock.
     pub(super) fn set_version(&self, version: u8) {
         self.version.now.store(version, Ordering::Release);
         self.version
@@ -128,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_node_reads_is_known_until_another_server_comes_in_its_place() {
+    fn announced_version_is_kept_until_the_node_restarts() {
         let table = SessionTable::default();
         [1, 2, 3]
             .into_iter()
@@ -142,7 +145,8 @@ mod tests {
         });
         assert_eq!((table.version(), reads(&table)), (1, [1, 2, 3]));
 
-        // A snapshot has it; a server of version 1 reads the same bytes, without that, and writes them so.
+        // Snapshots include the announced versions. A version 1 node can read such a snapshot, but
+        // ignores them and omits them from its own.
         let bytes = packed(&table);
         assert_eq!(reads(&read(SessionTable::default(), &bytes)), [1, 2, 3]);
         let old = read(SessionTable::default().reading(1), &bytes);
@@ -154,12 +158,12 @@ mod tests {
         assert_eq!(
             reads(&table),
             [1, 1, 3],
-            "the server of before was started again"
+            "the node restarted with the older release"
         );
     }
 
     #[test]
-    fn the_version_rises_and_never_falls() {
+    fn cluster_version_never_decreases() {
         let table = SessionTable::default();
         [1, 2, 3]
             .into_iter()
@@ -180,7 +184,7 @@ mod tests {
         assert_eq!(
             reads(&table),
             [2, 2, 3],
-            "every member reads the cluster's version"
+            "every member supports the cluster version"
         );
 
         let bytes = packed(&table);

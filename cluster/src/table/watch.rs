@@ -1,32 +1,35 @@
-//! Accounts of whom nobody was willing when somebody looked (delivery: nobody-left-waiting).
+//! Watches accounts for which a lookup found no session available with non-negative priority
+//! (delivery: nobody-left-waiting).
 //!
-//! A look and its record are one step under the shard's lock, and a change of the account is checked
-//! against the records under the same lock: a session that becomes willing is seen by the look, or is told.
-//! It goes on being told for the whole minute: this table may lag behind its sessions' own nodes, and the
-//! first that appears here may be gone there.
+//! The lookup and the start of the watch are atomic under the shard's lock, and changes to the
+//! account are checked against the watches under the same lock. A session that becomes `Willing` is
+//! therefore either found by the lookup or reported later. Reporting continues for the whole
+//! minute, because this table may lag behind the sessions' own nodes: the first session to appear
+//! here may already have ended there.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// An account is watched for so long at least, and for twice as long at most.
+/// Minimum duration of a watch. The maximum is twice as long.
 const WATCHED_FOR: Duration = Duration::from_secs(60);
-/// Of each shard in each of the two generations. More than so many mean that all are watched.
+/// Maximum number of watched accounts per shard and generation. Beyond it, all accounts of the
+/// shard are watched.
 const ACCOUNTS_MAX: usize = 1024;
 
-/// The accounts of a shard, by their hashes.
+/// The watched accounts of one shard, by hash.
 #[derive(Default)]
 pub struct Watched {
     young: Generation,
     old: Generation,
-    /// When the young ones began to be.
+    /// When the young generation started.
     turned: Option<Instant>,
 }
 
 #[derive(Default)]
 struct Generation {
-    /// In an order that replays.
+    /// An ordered set, so that simulations are reproducible.
     accounts: BTreeSet<u64>,
     is_all: bool,
 }
@@ -50,12 +53,12 @@ impl Watched {
         self.young.has(account) || self.old.has(account)
     }
 
-    /// Nobody is watched.
+    /// Returns whether no account is watched.
     pub fn is_idle(&self) -> bool {
         self.turned.is_none()
     }
 
-    /// All are, because there were too many of them.
+    /// Returns whether all accounts are watched, because there were too many to track.
     pub fn is_all(&self) -> bool {
         self.young.is_all || self.old.is_all
     }
@@ -64,7 +67,7 @@ impl Watched {
         self.young.accounts.union(&self.old.accounts).copied()
     }
 
-    /// Forgets the accounts whose time is over.
+    /// Removes expired watches.
     pub fn expire(&mut self, now: Instant) -> &Watched {
         let Some(turned) = self.turned else {
             return self;
@@ -97,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_account_is_watched_for_a_minute_and_forgotten_after_two() {
+    fn watch_lasts_at_least_one_minute_and_at_most_two() {
         let mut watched = Watched::default();
         let begun = Instant::now();
         let at = |seconds| begun + Duration::from_secs(seconds);
@@ -111,16 +114,16 @@ mod tests {
         watched.watch(1, at(265));
         assert!(
             watched.expire(at(324)).is_watched(1),
-            "a later look counts for itself"
+            "a later lookup renews the watch"
         );
         assert!(
             !watched.expire(at(1000)).is_watched(1),
-            "nobody looked meanwhile"
+            "the watch expires without further lookups"
         );
     }
 
     #[test]
-    fn too_many_mean_all_for_as_long() {
+    fn overflow_watches_all_accounts_until_it_expires() {
         let mut watched = Watched::default();
         let begun = Instant::now();
         (0..ACCOUNTS_MAX as u64).for_each(|account| watched.watch(account, begun));

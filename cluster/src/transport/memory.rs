@@ -1,4 +1,5 @@
-//! Nodes in one process, and weather between them: delays, losses, cuts and deaths, from a seed.
+//! An in-memory network for nodes in one process. It simulates delay, packet loss, partitions and
+//! crashes, deterministically from a seed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -15,16 +16,17 @@ use super::{Answers, Transport, TransportError};
 use crate::links::common_version;
 use crate::{Fut, NodeAddress, NodeId, Stall};
 
-/// What happens to what is under way.
+/// Simulated network conditions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Weather {
-    /// Each request and each answer takes a time from here, so that they overtake each other.
+    /// Range of the random delay of each request and response, which can reorder them.
     pub delay: Range<Duration>,
-    /// Of a thousand requests or answers, so many are lost.
+    /// Number of requests or responses lost per thousand.
     pub lost_per_mille: u64,
 }
 
 impl Weather {
+    /// Returns conditions with no loss and a delay of 0.1 to 1 ms.
     pub fn calm() -> Weather {
         Weather {
             delay: Duration::from_micros(100)..Duration::from_millis(1),
@@ -33,22 +35,22 @@ impl Weather {
     }
 }
 
-/// All the nodes. Clones are the same network.
+/// A simulated network that connects all nodes. Clones share the same state.
 #[derive(Clone)]
 pub struct MemoryNetwork {
     inner: Arc<Mutex<Inner>>,
 }
 
 struct Inner {
-    /// Who answers, and on which runtime.
+    /// Each node's request handler, and the runtime on which it runs.
     nodes: BTreeMap<NodeId, (Weak<dyn Answers>, Handle)>,
-    /// What a node writes, and the newest version that it reads, if it says so.
+    /// For each node that has provided them, the version it writes and the newest it reads.
     versions: BTreeMap<NodeId, Versions>,
-    /// Processes that stand still now and then.
+    /// Handles for suspending each node's process.
     stalls: BTreeMap<NodeId, Stall>,
-    /// What passed so far, as one number: two runs with the same one are the same run.
+    /// A hash of all traffic so far. Two runs with the same hash are identical.
     trace: u64,
-    /// Nothing passes from the first to the second.
+    /// Blocked directions, as `(from, to)`.
     cuts: BTreeSet<(NodeId, NodeId)>,
     weather: Weather,
     chance: u64,
@@ -58,12 +60,14 @@ struct Inner {
 
 type Versions = Arc<dyn Fn() -> (u8, u8) + Send + Sync>;
 
+/// One node's [`Transport`] on a [`MemoryNetwork`].
 pub struct MemoryTransport {
     here: NodeId,
     network: MemoryNetwork,
 }
 
 impl MemoryNetwork {
+    /// Creates an empty network whose random delays and losses derive from `seed`.
     pub fn new(seed: u64, weather: Weather) -> MemoryNetwork {
         let (nodes, stalls, cuts) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
         let (trace, begun) = (0, Instant::now());
@@ -84,6 +88,7 @@ impl MemoryNetwork {
         }
     }
 
+    /// Returns the transport through which the node `here` sends requests.
     pub fn transport(&self, here: NodeId) -> MemoryTransport {
         MemoryTransport {
             here,
@@ -91,7 +96,8 @@ impl MemoryNetwork {
         }
     }
 
-    /// From now on the node answers, on the runtime that this is called on. What was under way to an earlier one of its name reaches this one.
+    /// Registers a node's request handler, to run on the current runtime. Requests in flight to an
+    /// earlier process with the same id reach this one.
     pub fn attach(&self, node: NodeId, answers: &Arc<impl Answers>) {
         let answers: Weak<dyn Answers> = Arc::downgrade(answers) as Weak<dyn Answers>;
         self.inner
@@ -100,42 +106,45 @@ impl MemoryNetwork {
             .insert(node, (answers, Handle::current()));
     }
 
-    /// The node tells the others what it writes and the newest version that it reads. As over links, nothing passes
-    /// between two of which one writes what the other does not read.
+    /// Registers the version that a node writes and the newest that it reads. As on real links,
+    /// requests between two nodes are blocked if one writes a version that the other cannot read.
     pub fn introduce(&self, node: NodeId, versions: impl Fn() -> (u8, u8) + Send + Sync + 'static) {
         self.inner.lock().versions.insert(node, Arc::new(versions));
     }
 
-    /// It answers nothing any more.
+    /// Unregisters a node's request handler, so that the node stops responding.
     pub fn detach(&self, node: NodeId) {
         self.inner.lock().nodes.remove(&node);
     }
 
+    /// Sets the delay and loss rate for subsequent traffic.
     pub fn set_weather(&self, weather: Weather) {
         self.inner.lock().weather = weather;
     }
 
-    /// Cuts one direction: what the first says does not reach the second.
+    /// Blocks traffic in one direction.
     pub fn cut_one_way(&self, from: NodeId, to: NodeId) {
         self.inner.lock().cuts.insert((from, to));
     }
 
+    /// Blocks traffic between two nodes in both directions.
     pub fn cut(&self, one: NodeId, other: NodeId) {
         self.cut_one_way(one, other);
         self.cut_one_way(other, one);
     }
 
-    /// Nothing passes between the two sides.
+    /// Blocks all traffic between two groups of nodes.
     pub fn partition(&self, side: &[NodeId], other: &[NodeId]) {
         side.iter()
             .for_each(|one| other.iter().for_each(|two| self.cut(*one, *two)));
     }
 
+    /// Removes all partitions.
     pub fn heal(&self) {
         self.inner.lock().cuts.clear();
     }
 
-    /// How long it takes from one to the other, if it arrives.
+    /// Returns the delay of one transmission, or `None` if it is lost or blocked.
     pub(super) fn pass(&self, from: NodeId, to: NodeId) -> Option<Duration> {
         let mut inner = self.inner.lock();
         let Range { start, end } = inner.weather.delay.clone();
@@ -157,21 +166,23 @@ impl MemoryNetwork {
         change(&mut self.inner.lock().messages)
     }
 
-    /// The process stands still for so long. It has to be started within `stalls_of`.
+    /// Suspends a node's process for `time`. The node must have been started in the scope of
+    /// [`MemoryNetwork::stalls_of`].
     pub fn stall(&self, node: NodeId, time: Duration) {
         self.stalls_of(node).stall(time);
     }
 
+    /// Returns the handle that suspends a node's process.
     pub fn stalls_of(&self, node: NodeId) -> Stall {
         self.inner.lock().stalls.entry(node).or_default().clone()
     }
 
-    /// A new process of the node stands still no more.
+    /// Resets a node's stall handle, so that its next process does not start suspended.
     pub fn forget_stalls(&self, node: NodeId) {
         self.inner.lock().stalls.remove(&node);
     }
 
-    /// A number that is the same for two runs in which the same passed at the same times.
+    /// Returns a hash that is equal for two runs with the same traffic at the same times.
     pub fn trace(&self) -> u64 {
         self.inner.lock().trace
     }
@@ -204,7 +215,7 @@ impl Inner {
         }
     }
 
-    /// SplitMix64: small, and the same everywhere.
+    /// Returns a random number less than `below`. Uses SplitMix64, which is small and portable.
     fn draw(&mut self, below: u64) -> u64 {
         self.chance = self.chance.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.chance;
@@ -214,7 +225,7 @@ impl Inner {
     }
 }
 
-/// A timer takes a millisecond, even for no time at all.
+/// Sleeps for `time`. Skips a zero delay, for which a timer would still take a millisecond.
 async fn wait(time: Duration) {
     if !time.is_zero() {
         sleep(time).await;
@@ -234,9 +245,9 @@ impl Transport for MemoryTransport {
             let exchange = async {
                 let there = network.pass(here, to)?;
                 wait(there).await;
-                // A cut stops what is under way, too.
+                // A partition also drops requests in flight.
                 let (answers, runtime) = network.node(to).filter(|_| !network.is_cut(here, to))?;
-                // The peer works on it whether or not we still wait.
+                // The peer handles the request even if the caller has stopped waiting.
                 let stall = network.stalls_of(to);
                 let work = stall
                     .clone()

@@ -1,4 +1,5 @@
-//! Peer messages on the network in memory: of one pair in their order, and back when their node goes.
+//! Peer messages on the in-memory network. They arrive in order between two nodes, and are returned
+//! when their destination is declared down.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
@@ -10,12 +11,12 @@ use super::memory::MemoryNetwork;
 use crate::messages::{MessageReceiver, MessageSender};
 use crate::{EncodedMessage, NodeId};
 
-/// Peer messages that may be on their way between two nodes.
+/// Maximum number of peer messages in flight from one node to another.
 const QUEUE: usize = 64 * 1024;
-/// How long a peer message waits that finds its way cut.
+/// Retry interval for a peer message that cannot be delivered.
 const TRY_AGAIN: Duration = Duration::from_millis(50);
 
-/// The place of a dead node.
+/// Placeholder for the receiver of a killed node.
 struct Nobody;
 
 impl MessageReceiver for Nobody {
@@ -27,16 +28,18 @@ impl MessageReceiver for Nobody {
 pub(super) struct MessageQueues {
     receivers: BTreeMap<NodeId, Weak<dyn MessageReceiver>>,
     under_way: BTreeMap<(NodeId, NodeId), VecDeque<EncodedMessage>>,
-    /// Their queues take nothing more.
+    /// Directions whose queue is simulated as full.
     full: BTreeSet<(NodeId, NodeId)>,
 }
 
+/// One node's [`MessageSender`] on a [`MemoryNetwork`].
 pub struct MemoryMessageSender {
     pub(super) here: NodeId,
     pub(super) network: MemoryNetwork,
 }
 
 impl MemoryNetwork {
+    /// Returns the sender through which the node `here` sends peer messages.
     pub fn message_sender(&self, here: NodeId) -> MemoryMessageSender {
         MemoryMessageSender {
             here,
@@ -44,12 +47,12 @@ impl MemoryNetwork {
         }
     }
 
-    /// From now on peer messages to the node are brought to this one.
+    /// Registers the receiver of a node's peer messages.
     pub fn receive(&self, node: NodeId, receives: &Arc<dyn MessageReceiver>) {
         self.with_messages(|messages| messages.receivers.insert(node, Arc::downgrade(receives)));
     }
 
-    /// The queue of peer messages from one to the other is full, or has room again.
+    /// Sets whether the peer message queue from `from` to `to` is simulated as full.
     pub fn fill(&self, from: NodeId, to: NodeId, is_full: bool) {
         self.with_messages(|messages| match is_full {
             true => messages.full.insert((from, to)),
@@ -57,7 +60,7 @@ impl MemoryNetwork {
         });
     }
 
-    /// The node is dead: what it sent is not brought any more, and to it nothing.
+    /// Simulates a crash: discards the node's messages in flight, and stops delivery to it.
     pub fn kill(&self, node: NodeId) {
         self.detach(node);
         self.with_messages(|messages| {
@@ -72,7 +75,7 @@ impl MemoryNetwork {
         self.with_messages(|messages| messages.receivers.get(&node).and_then(Weak::upgrade))
     }
 
-    /// Brings one after the other, as long as there are any.
+    /// Delivers queued messages in order until the queue is empty.
     async fn bring(self, from: NodeId, to: NodeId) {
         loop {
             match self.pass(from, to) {
@@ -83,7 +86,7 @@ impl MemoryNetwork {
                 }
             }
             let Some(receiver) = self.receiver(to) else {
-                // Nobody is there: they wait until the node is said to be gone.
+                // The node has no receiver. Keep the messages until it is declared down.
                 sleep(TRY_AGAIN).await;
                 if self.with_messages(|messages| !messages.under_way.contains_key(&(from, to))) {
                     return;

@@ -1,7 +1,7 @@
-//! How a node asks another: bytes go, bytes come back, or a time limit passes.
+//! Request-response transport between nodes, with a timeout for each request.
 //!
-//! A transport knows nothing of what it carries. It must not answer for a peer, and it may lose,
-//! delay and reorder: whoever asks lives with that.
+//! Payloads are opaque to a transport. It must never fabricate a response, but may lose, delay and
+//! reorder messages; callers must tolerate that.
 
 mod memory;
 mod memory_messages;
@@ -16,16 +16,18 @@ pub use memory_messages::MemoryMessageSender;
 
 use crate::{Fut, NodeAddress, NodeId};
 
+/// The reason why a request got no response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TransportError {
-    /// No answer came in time: it may have been carried out or not.
+    /// No response arrived in time. The peer may or may not have executed the request.
     TimedOut,
-    /// The request did not leave: there is no link to the peer.
+    /// The request was not sent, because there is no link to the peer.
     Unreachable,
 }
 
+/// Sends requests to other nodes.
 pub trait Transport: Send + Sync + 'static {
-    /// Sends a request and awaits its answer, `limit` at most.
+    /// Sends a request and waits up to `limit` for the response.
     fn request(
         &self,
         to: NodeId,
@@ -33,22 +35,24 @@ pub trait Transport: Send + Sync + 'static {
         limit: Duration,
     ) -> Fut<'static, Result<Bytes, TransportError>>;
 
-    /// Where a node is reached from now on: told before the first request to it, and when it moves.
+    /// Sets a node's address. Called before the first request to the node, and whenever the address
+    /// changes.
     fn know(&self, node: NodeId, peer: &NodeAddress);
 
-    /// It is no member any more.
+    /// Reports that a node has left the membership.
     fn forget(&self, _node: NodeId) {}
 }
 
-/// What answers the requests of others. Its transport says truly whose they are.
+/// Handles requests from other nodes. The transport authenticates the sender.
 pub trait Answers: Send + Sync + 'static {
+    /// Handles a request from the node `from`, and returns the response.
     fn answer(self: Arc<Self>, from: NodeId, request: Bytes) -> Fut<'static, Bytes>;
 }
 
 impl std::fmt::Display for TransportError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            TransportError::TimedOut => "no answer in time",
+            TransportError::TimedOut => "request timed out",
             TransportError::Unreachable => "no link",
         })
     }

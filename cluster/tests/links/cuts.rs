@@ -1,5 +1,5 @@
-//! Connections that are cut again and again, at any byte: nothing is lost, nothing comes twice, and the
-//! order stays.
+//! Connections are cut repeatedly at arbitrary byte offsets. No message may be lost, duplicated or
+//! reordered.
 
 use std::collections::HashMap;
 use std::sync::atomic::Ordering;
@@ -23,7 +23,7 @@ fn quick_to_call_again(number: u32) -> LinksParts {
     }
 }
 
-/// Its number, and up to 1500 bytes.
+/// Returns a message that consists of its number and up to 1,500 more bytes.
 fn message(number: u32) -> EncodedMessage {
     let mut bytes = number.to_be_bytes().to_vec();
     bytes.resize(4 + draw(u64::from(number), 1500) as usize, number as u8);
@@ -37,7 +37,7 @@ fn number(bytes: &[u8]) -> u32 {
 fn arrived(node: &Node) -> Vec<u32> {
     let arrived = node.inbox.arrived.lock();
     for (_, bytes) in arrived.iter() {
-        assert_eq!(*bytes, message(number(bytes)).0, "whole");
+        assert_eq!(*bytes, message(number(bytes)).0, "the message is intact");
     }
     arrived.iter().map(|(_, bytes)| number(bytes)).collect()
 }
@@ -47,7 +47,7 @@ fn grows(numbers: &[u32]) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn hundreds_of_cuts_lose_nothing_and_double_nothing() {
+async fn hundreds_of_disconnects_cause_no_loss_or_duplicates() {
     let (one, two) = (node(quick_to_call_again(1)), node(quick_to_call_again(2)));
     let between = Between::to(two.address()).await;
     between.cut_within.store(40_000, Ordering::Relaxed);
@@ -76,9 +76,10 @@ async fn hundreds_of_cuts_lose_nothing_and_double_nothing() {
     );
 }
 
-/// What a start of the receiver had not confirmed comes back. It may have arrived; nothing is missing.
+/// Messages that a receiver did not acknowledge before it restarted are returned. They may also
+/// have arrived, but none is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
+async fn every_message_is_delivered_or_returned_across_receiver_restarts() {
     const STARTS: u32 = 6;
     let one = node(quick_to_call_again(1));
     let mut two = node(quick_to_call_again(2));
@@ -89,7 +90,7 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
     let mut seen: HashMap<u32, u32> = HashMap::new();
     let mut restart = |two: &Node| {
         let arrived = arrived(two);
-        assert!(grows(&arrived), "in order, and none twice at one start");
+        assert!(grows(&arrived), "in order, and no duplicates per incarnation");
         arrived
             .into_iter()
             .for_each(|number| *seen.entry(number).or_default() += 1);
@@ -111,7 +112,7 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
             two = again(next).await;
         }
     }
-    until("nothing waits", || {
+    until("the queue is empty", || {
         one.links.status()[0].queued_messages == 0
     })
     .await;
@@ -123,7 +124,7 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
         .iter()
         .map(|bytes| number(bytes))
         .collect();
-    assert!(grows(&back) && !back.is_empty(), "in order, and none twice");
+    assert!(grows(&back) && !back.is_empty(), "in order, and no duplicates");
     for number in 0..STARTS * 1000 {
         let times = seen.get(&number).copied().unwrap_or(0);
         assert!(times <= 1, "{number} arrived {times} times");
@@ -134,7 +135,7 @@ async fn a_receiver_that_restarts_between_cuts_leaves_nothing_untold() {
     }
 }
 
-/// The port is free a moment after the earlier start let go of it.
+/// Restarts a node on the same port, which becomes free shortly after the previous one stops.
 async fn again(parts: LinksParts) -> Node {
     until("the port is free", || {
         std::net::TcpListener::bind(parts.listen).is_ok()

@@ -1,7 +1,8 @@
-//! Strangers, and peers that speak nonsense: they get nothing, and nobody else is disturbed.
+//! Unauthenticated clients and peers that violate the protocol get no service, and do not affect
+//! other peers.
 //!
-//! The caller here is written by hand from the tables in `hello.rs`, `frame.rs` and `proof.rs`: what it
-//! says is what a node of version 1 says.
+//! The client in this file is written directly from the format tables in `hello.rs`, `frame.rs` and
+//! `proof.rs`. It sends the same bytes as a version 1 node.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -23,7 +24,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use crate::mesh::{Node, SOON, node, parts, until};
 
-/// As a node of version 1 says it: the whole of it, but for its kind and the number of the caller.
+/// Returns the hello of a version 1 node. Only the connection kind and the node id vary.
 fn hello(kind: u8, id: u8) -> Vec<u8> {
     let mut out = b"MRKT\x01\x01".to_vec();
     out.push(kind);
@@ -35,7 +36,7 @@ fn hello(kind: u8, id: u8) -> Vec<u8> {
     out
 }
 
-/// What is short enough for lengths of one byte.
+/// Frames a handshake message. Body and proof must be short enough for one-byte lengths.
 fn message(body: &[u8], proof: &[u8]) -> Vec<u8> {
     let mut out = ((body.len() + proof.len() + 2) as u32)
         .to_be_bytes()
@@ -80,7 +81,7 @@ async fn stranger_13(to: SocketAddr) -> client::TlsStream<TcpStream> {
     unproven(to, &[&rustls::version::TLS13]).await.unwrap()
 }
 
-/// A caller that proves itself, and is welcome.
+/// Connects and authenticates, and checks that the node accepts the connection.
 async fn caller(to: SocketAddr, kind: u8, id: u8) -> client::TlsStream<TcpStream> {
     let (stream, answer) = call(to, kind, id).await;
     assert_eq!(&answer[1..4], [b'W', 1, READS], "{answer:?}");
@@ -104,11 +105,11 @@ async fn call(to: SocketAddr, kind: u8, id: u8) -> (client::TlsStream<TcpStream>
     (stream, answer)
 }
 
-/// Everything until it closes.
+/// Reads until the peer closes the connection.
 async fn rest(stream: &mut client::TlsStream<TcpStream>) -> Vec<u8> {
     let mut rest = Vec::new();
     let reading = tokio::time::timeout(SOON, stream.read_to_end(&mut rest));
-    let _ = reading.await.expect("it closes");
+    let _ = reading.await.expect("the node closes the connection");
     rest
 }
 
@@ -123,17 +124,17 @@ async fn goes_on(node: &Node) {
         .await
         .unwrap();
     assert_eq!(met.id, Some(NodeId(2)));
-    until("all strangers are gone", || node.links.unproven() == 0).await;
+    until("no client is unauthenticated", || node.links.unproven() == 0).await;
 }
 
 #[tokio::test]
-async fn a_node_of_version_1_is_understood() {
+async fn version_1_node_is_compatible() {
     let two = node(parts(2));
     let mut raft = caller(two.address(), b'R', 1).await;
     raft.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask\0\0\0\x09I\0\0\0\0\0\0\0\x05")
         .await
         .unwrap();
-    // The answer is worked out meanwhile: the sign may come before it.
+    // The request is handled concurrently, so the pong may arrive before the response.
     let mut answers = vec![0; 13 + 16];
     raft.read_exact(&mut answers).await.unwrap();
     let (answer, sign) = (
@@ -151,7 +152,7 @@ async fn a_node_of_version_1_is_understood() {
     messages.read_exact(&mut confirmed).await.unwrap();
     assert_eq!(confirmed, b"\0\0\0\x09C\0\0\0\0\0\0\0\x02");
     assert_eq!(two.inbox.texts(), ["a", "b"]);
-    // The same numbers on another connection are the same peer messages.
+    // Message numbers are deduplicated across connections.
     let mut messages = caller(two.address(), b'P', 1).await;
     messages
         .write_all(b"\0\0\0\x0aP\0\0\0\0\0\0\0\x02b\0\0\0\x0aP\0\0\0\0\0\0\0\x03c")
@@ -162,7 +163,7 @@ async fn a_node_of_version_1_is_understood() {
 }
 
 #[tokio::test]
-async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
+async fn version_1_node_is_refused_after_upgrade_to_version_2() {
     let (version, watched) = watch::channel(1);
     let two = node(LinksParts {
         version: watched,
@@ -174,7 +175,7 @@ async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
     );
     let friend = node(parts(3));
     friend.knows(2, two.address());
-    until("it has both links", || {
+    until("both links are connected", || {
         let status = &friend.links.status()[0];
         status.is_raft_connected && status.is_message_link_connected
     })
@@ -184,10 +185,10 @@ async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
     assert_eq!(
         (rest(&mut raft).await, rest(&mut messages).await),
         (vec![], vec![]),
-        "its links end"
+        "the old node's links are closed"
     );
     assert_eq!(&call(two.address(), b'R', 1).await.1[1..3], b"X\x04");
-    // Who reads version 2 and has not heard of it yet keeps its links.
+    // A node that supports version 2 keeps its links, even before it has applied the upgrade.
     assert_eq!(
         friend
             .links
@@ -200,7 +201,7 @@ async fn a_node_of_version_1_is_refused_when_the_cluster_writes_version_2() {
 }
 
 #[tokio::test]
-async fn without_a_proof_nothing_is_answered() {
+async fn requests_without_a_valid_proof_are_not_served() {
     let two = node(parts(2));
     for proof in [&b""[..], &[0; 32]] {
         let mut stream = stranger_13(two.address()).await;
@@ -218,8 +219,8 @@ async fn without_a_proof_nothing_is_answered() {
 }
 
 #[tokio::test]
-async fn a_proof_that_was_recorded_is_worth_nothing_on_another_channel() {
-    // Node 1 calls a false node 2, which passes on what it said.
+async fn replayed_proof_is_rejected_on_another_connection() {
+    // Node 1 connects to an impostor of node 2, which relays the hello to the real node 2.
     let (one, two) = (node(parts(1)), node(parts(2)));
     let listener = TcpListener::bind("127.61.0.3:0").await.unwrap();
     one.knows(2, listener.local_addr().unwrap());
@@ -237,7 +238,7 @@ async fn a_proof_that_was_recorded_is_worth_nothing_on_another_channel() {
 }
 
 #[tokio::test]
-async fn a_false_node_cannot_welcome_nor_say_who_was_removed() {
+async fn impostor_cannot_forge_a_welcome_or_a_removal() {
     let one = node(parts(1));
     let listener = TcpListener::bind("127.61.0.3:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
@@ -272,7 +273,7 @@ async fn false_node(listener: &TcpListener) -> server::TlsStream<TcpStream> {
 }
 
 #[tokio::test]
-async fn plain_bytes_and_tls_1_2_come_to_nothing() {
+async fn plaintext_and_tls_1_2_are_rejected() {
     let two = node(parts(2));
     for garbage in [
         &b"GET / HTTP/1.1\r\n\r\n"[..],
@@ -286,7 +287,7 @@ async fn plain_bytes_and_tls_1_2_come_to_nothing() {
         let _ = stream.shutdown().await;
         let mut said = Vec::new();
         let closing = tokio::time::timeout(SOON, stream.read_to_end(&mut said));
-        let _ = closing.await.expect("it closes");
+        let _ = closing.await.expect("the node closes the connection");
     }
     assert!(
         unproven(two.address(), &[&rustls::version::TLS12])
@@ -297,7 +298,7 @@ async fn plain_bytes_and_tls_1_2_come_to_nothing() {
 }
 
 #[tokio::test]
-async fn what_is_no_hello_is_refused_as_such() {
+async fn malformed_hello_is_refused() {
     let two = node(parts(2));
     let whole = message(&hello(b'R', 1), &[0; 32]);
     for cut in (0..whole.len()).step_by(7) {
@@ -321,9 +322,9 @@ async fn what_is_no_hello_is_refused_as_such() {
     goes_on(&two).await;
 }
 
-/// A version that is yet to be, and one that is too new.
+/// Covers a future release that still writes a supported version, and one that does not.
 #[tokio::test]
-async fn versions_that_have_one_in_common_and_versions_that_have_none() {
+async fn peer_is_accepted_only_with_a_common_version() {
     let two = node(parts(2));
     let refused = b"X\x04";
     for (writes, reads, answer) in [(1, 9, &[b'W', 1, READS][..]), (READS + 1, 9, refused)] {
@@ -346,7 +347,7 @@ async fn versions_that_have_one_in_common_and_versions_that_have_none() {
 }
 
 #[tokio::test]
-async fn a_peer_that_speaks_nonsense_loses_its_link_and_nobody_else_does() {
+async fn malformed_frame_closes_only_the_senders_link() {
     let two = node(parts(2));
     let nonsense = [
         &b"\xff\xff\xff\xffP"[..],
@@ -360,7 +361,7 @@ async fn a_peer_that_speaks_nonsense_loses_its_link_and_nobody_else_does() {
             stream.write_all(bytes).await.unwrap();
             assert_eq!(rest(&mut stream).await, b"");
         }
-        // Frames that make no sense here are passed over.
+        // Well-formed frames of an unexpected kind are ignored.
         let mut stream = caller(two.address(), kind, 1).await;
         let odd =
             b"\0\0\0\x09A\0\0\0\0\0\0\0\x01\0\0\0\x09C\xff\0\0\0\0\0\0\x01\0\0\0\x09I\0\0\0\0\0\0\0\x05";
@@ -383,7 +384,7 @@ async fn a_peer_that_speaks_nonsense_loses_its_link_and_nobody_else_does() {
 }
 
 #[tokio::test]
-async fn strangers_are_few_and_short_and_hold_up_nobody() {
+async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
     let handshake = Duration::from_secs(2);
     let bounds = Bounds {
         handshake,
@@ -394,18 +395,18 @@ async fn strangers_are_few_and_short_and_hold_up_nobody() {
     for _ in 0..150 {
         idle.push(TcpStream::connect(two.address()).await.unwrap());
     }
-    until("they were taken", || two.links.unproven() == 64).await;
+    until("the connections are accepted", || two.links.unproven() == 64).await;
     goes_on(&two).await;
     for stream in &mut idle {
         let mut said = [0; 1];
         let closing = tokio::time::timeout(SOON, stream.read(&mut said));
-        let closed = closing.await.expect("it closes");
+        let closed = closing.await.expect("the node closes the connection");
         assert!(matches!(closed, Ok(0) | Err(_)));
     }
 }
 
 #[tokio::test]
-async fn with_the_well_known_cookie_nobody_public_is_called() {
+async fn default_cookie_prevents_connections_to_public_addresses() {
     let one = node(LinksParts {
         only_private_peers: true,
         ..parts(1)
@@ -420,12 +421,12 @@ async fn with_the_well_known_cookie_nobody_public_is_called() {
             .await
             .is_ok()
     );
-    // An address for documentation (RFC 5737). Nothing is sent to it.
+    // An address reserved for documentation (RFC 5737). Nothing is sent to it.
     let refused = one.links.probe("203.0.113.1:4369", SOON).await;
     assert_eq!(refused, Err(ConnectError::Refused(Reason::NotPrivate)));
 }
 
-/// Takes every certificate.
+/// A verifier that accepts every certificate.
 mod anybody {
     use std::sync::Arc;
 

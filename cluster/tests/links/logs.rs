@@ -1,4 +1,4 @@
-//! What the operators of both nodes read when one refuses the other.
+//! The log lines that both nodes write when one refuses the other.
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -11,7 +11,7 @@ use tokio::sync::watch;
 
 use crate::mesh::{node, parts, until};
 
-/// Every line that any node of this process logs.
+/// Returns the captured log output of all nodes in this process.
 fn lines() -> &'static Arc<Mutex<Vec<u8>>> {
     static LINES: OnceLock<Arc<Mutex<Vec<u8>>>> = OnceLock::new();
     LINES.get_or_init(|| {
@@ -47,7 +47,7 @@ fn lines_with(words: &[&str]) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_wrong_cookie_is_one_line_in_either_log() {
+async fn wrong_cookie_is_logged_once_on_each_node() {
     lines();
     let often = Bounds {
         pause: (Duration::from_millis(5), Duration::from_millis(5)),
@@ -61,13 +61,13 @@ async fn a_wrong_cookie_is_one_line_in_either_log() {
     };
     let (wrong, right) = (node(wrong), node(parts(72)));
     wrong.knows(72, right.address());
-    until("it called several times", || {
+    until("the node has retried several times", || {
         wrong.links.status()[0].dials >= 10
     })
     .await;
     let check = "cluster.cookie must be the same on all nodes";
     let called = lines_with(&[
-        "a call to the cluster port was refused",
+        "incoming cluster connection refused",
         "meerkat@wrong-cookie",
         check,
     ]);
@@ -78,7 +78,7 @@ async fn a_wrong_cookie_is_one_line_in_either_log() {
     );
     let address = right.address().to_string();
     let calling = lines_with(&[
-        "no link to another node: refused",
+        "outgoing cluster connection refused",
         "meerkat@node-72",
         &address,
         check,
@@ -91,7 +91,7 @@ async fn a_wrong_cookie_is_one_line_in_either_log() {
 }
 
 #[tokio::test]
-async fn a_server_that_is_too_old_for_the_cluster_is_one_line_in_either_log() {
+async fn unsupported_cluster_version_is_logged_once_on_each_node() {
     lines();
     let version = watch::Sender::new(READS + 1).subscribe();
     let often = Bounds {
@@ -111,23 +111,23 @@ async fn a_server_that_is_too_old_for_the_cluster_is_one_line_in_either_log() {
         }),
     );
     old.knows(74, new.address());
-    until("it called several times", || {
+    until("the node has retried several times", || {
         old.links.status()[0].dials >= 10
     })
     .await;
     let (why, check) = (
-        "the cluster's version has risen, and the older of the two servers does not read it",
-        "start the newer release on the node that is refused",
+        "the cluster version was raised, and the older node does not support it",
+        "start the newer release on the refused node",
     );
     let called = lines_with(&[
-        "a call to the cluster port was refused",
+        "incoming cluster connection refused",
         "meerkat@too-old",
         why,
         check,
     ]);
     assert_eq!(called.len(), 1, "{called:?}");
     let calling = lines_with(&[
-        "no link to another node: refused",
+        "outgoing cluster connection refused",
         "meerkat@node-74",
         why,
         check,

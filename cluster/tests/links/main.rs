@@ -1,4 +1,5 @@
-//! Links over real sockets, in real time: what they promise whatever is between the two.
+//! Tests the guarantees of links over real sockets and in real time, including under network
+//! faults.
 
 mod cuts;
 mod hostile;

@@ -1,4 +1,4 @@
-//! Nodes of a test, and what stands between them.
+//! Test nodes, and a fault-injecting TCP proxy to put between them.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -19,10 +19,10 @@ use tokio::time::Instant;
 #[path = "../../../tests/src/ports.rs"]
 mod ports;
 
-/// Generous: a machine that builds something else is slow.
+/// A generous timeout, because the machine may be busy with a build.
 pub const SOON: Duration = Duration::from_secs(30);
 
-/// Answers with the request, after the milliseconds that it begins with (`0:...`).
+/// Echoes each request, after a delay in milliseconds given by its prefix (`0:...`).
 pub struct Echo;
 
 impl Answers for Echo {
@@ -38,12 +38,12 @@ impl Answers for Echo {
     }
 }
 
-/// Keeps what came.
+/// Records received and returned peer messages.
 #[derive(Default)]
 pub struct Inbox {
     pub arrived: Mutex<Vec<(NodeId, Bytes)>>,
     pub came_back: Mutex<Vec<Bytes>>,
-    /// Each peer message takes so many microseconds.
+    /// Simulated processing time per peer message, in microseconds.
     pub micros: AtomicU64,
 }
 
@@ -85,7 +85,8 @@ pub fn cookie() -> Proof {
     Proof::Cookie("a long and random cookie".into())
 }
 
-/// A node of this number, on a reserved port: tests restart nodes on the same address.
+/// Returns the parts of the node `number`. Its port is reserved, because tests restart nodes on the
+/// same address.
 pub fn parts(number: u32) -> LinksParts {
     LinksParts {
         id: Some(NodeId(number)),
@@ -120,7 +121,7 @@ impl Node {
         self.links.address()
     }
 
-    /// Calls the other one from now on, at this address.
+    /// Makes this node connect to the node `number` at `address`.
     pub fn knows(&self, number: u32, address: SocketAddr) {
         let peer = NodeAddress {
             name: format!("meerkat@node-{number}"),
@@ -136,7 +137,7 @@ impl Drop for Node {
     }
 }
 
-/// Two nodes that know each other.
+/// Starts two nodes that connect to each other.
 pub fn pair() -> (Node, Node) {
     let (one, two) = (node(parts(1)), node(parts(2)));
     one.knows(2, two.address());
@@ -144,11 +145,11 @@ pub fn pair() -> (Node, Node) {
     (one, two)
 }
 
-/// Waits until it is so.
+/// Polls until the condition holds. Panics after `SOON`.
 pub async fn until(what: &str, is_so: impl Fn() -> bool) {
     let end = Instant::now() + SOON;
     while !is_so() {
-        assert!(Instant::now() < end, "waited in vain until {what}");
+        assert!(Instant::now() < end, "timed out waiting until {what}");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }
@@ -157,14 +158,15 @@ pub fn text(text: impl Into<String>) -> EncodedMessage {
     EncodedMessage(Bytes::from(text.into()))
 }
 
-/// Stands between: passes bytes on, stops, or cuts.
+/// A TCP proxy that can forward, stall or cut connections.
 pub struct Between {
     pub address: SocketAddr,
-    /// Connections that were made through it.
+    /// Number of connections accepted.
     pub made: Arc<AtomicU64>,
-    /// A connection is cut when so many bytes passed at most, both ways together. 0: never.
+    /// Each connection is cut after a random number of bytes up to this limit, counting both
+    /// directions. 0 disables cutting.
     pub cut_within: Arc<AtomicU64>,
-    /// Nothing passes, and nothing is closed.
+    /// While set, connections stay open but no data is forwarded.
     pub is_frozen: Arc<AtomicBool>,
     cut_all: watch::Sender<u64>,
 }
@@ -207,7 +209,8 @@ impl Between {
     }
 }
 
-/// From 1 to `most`, the same for a number every time. 0 stays 0.
+/// Returns a pseudo-random value from 1 to `most`, determined by `number`. Returns 0 if `most` is
+/// 0.
 pub fn draw(number: u64, most: u64) -> u64 {
     let mixed = (number + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let mixed = (mixed ^ (mixed >> 32)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

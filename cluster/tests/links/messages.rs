@@ -1,4 +1,4 @@
-//! Peer messages: in order, once, bounded, or back.
+//! Peer messages are delivered once and in order through bounded queues, or returned to the sender.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use cluster::{EncodedMessage, MessageSender, NodeId};
 
 use crate::mesh::{Between, node, pair, parts, text, until};
 
-/// The queue of the one peer: peer messages that wait or are not confirmed.
+/// Returns the number of queued or unacknowledged messages for the only peer.
 fn queued(links: &Links) -> usize {
     links.status()[0].queued_messages
 }
@@ -58,7 +58,7 @@ async fn messages_arrive_in_order_and_are_confirmed() {
 }
 
 #[tokio::test]
-async fn large_and_small_ones_keep_their_order() {
+async fn large_and_small_messages_stay_in_order() {
     let (one, two) = pair();
     let sizes = [
         0,
@@ -99,7 +99,7 @@ async fn large_and_small_ones_keep_their_order() {
 }
 
 #[tokio::test]
-async fn an_unknown_node_and_a_full_queue_give_messages_back() {
+async fn send_fails_for_an_unknown_node_or_a_full_queue() {
     let mut small = parts(1);
     small.bounds.outbox = ResendBounds {
         messages: 3,
@@ -115,7 +115,7 @@ async fn an_unknown_node_and_a_full_queue_give_messages_back() {
     }
     assert_eq!(one.links.send(NodeId(2), text("d")).unwrap_err().0, "d");
     one.links.node_down(NodeId(2));
-    until("they came back", || {
+    until("the messages are returned", || {
         one.inbox.texts_back() == ["a", "b", "c"]
     })
     .await;
@@ -130,7 +130,7 @@ async fn an_unknown_node_and_a_full_queue_give_messages_back() {
 }
 
 #[tokio::test]
-async fn a_receiver_that_began_anew_gives_back_what_was_for_the_earlier_one() {
+async fn receiver_restart_returns_messages_for_the_previous_incarnation() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     one.knows(2, two.address());
     one.links.send(NodeId(2), text("before")).unwrap();
@@ -138,7 +138,7 @@ async fn a_receiver_that_began_anew_gives_back_what_was_for_the_earlier_one() {
     until("it is confirmed", || queued(&one.links) == 0).await;
     let address = two.address();
     drop(two);
-    until("it is noticed", || {
+    until("the disconnect is detected", || {
         !one.links.status()[0].is_message_link_connected
     })
     .await;
@@ -146,17 +146,17 @@ async fn a_receiver_that_began_anew_gives_back_what_was_for_the_earlier_one() {
     let mut again = parts(2);
     (again.listen, again.incarnation) = (address, 2000);
     let two = node(again);
-    until("what was between came back", || {
+    until("the queued message is returned", || {
         one.inbox.texts_back() == ["between"]
     })
     .await;
     one.links.send(NodeId(2), text("after")).unwrap();
-    until("what is new arrived", || two.inbox.texts() == ["after"]).await;
+    until("a new message arrives", || two.inbox.texts() == ["after"]).await;
     assert_eq!(one.links.status()[0].came_back, 1);
 }
 
 #[tokio::test]
-async fn a_sender_that_began_anew_is_heard_from_its_first_message() {
+async fn first_message_of_a_restarted_sender_is_delivered() {
     let two = node(parts(2));
     for incarnation in [1000, 2000] {
         let mut sender = parts(1);
@@ -172,11 +172,11 @@ async fn a_sender_that_began_anew_is_heard_from_its_first_message() {
 }
 
 #[tokio::test]
-async fn gone_gives_back_at_once_what_a_frozen_peer_has_not_confirmed() {
+async fn node_down_immediately_returns_messages_for_a_stalled_peer() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let between = Between::to(two.address()).await;
     one.knows(2, between.address);
-    until("the link is there", || {
+    until("the link is connected", || {
         one.links.status()[0].is_message_link_connected
     })
     .await;
@@ -186,20 +186,20 @@ async fn gone_gives_back_at_once_what_a_frozen_peer_has_not_confirmed() {
         one.links.send(NodeId(2), text(message.as_str())).unwrap();
     }
     one.links.node_down(NodeId(2));
-    until("they came back", || one.inbox.came_back.lock().len() == 100).await;
+    until("all are returned", || one.inbox.came_back.lock().len() == 100).await;
     assert_eq!(one.inbox.texts_back(), expected);
     assert_eq!(queued(&one.links), 0);
-    // It lived after all: what is sent from now on arrives, behind what was under way.
+    // The peer was still alive. New messages arrive after those that were in flight.
     one.links.send(NodeId(2), text("later")).unwrap();
     between.is_frozen.store(false, Ordering::Relaxed);
-    until("what came later arrived", || {
+    until("the later message arrives", || {
         two.inbox.texts().last().is_some_and(|last| last == "later")
     })
     .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_receiver_that_is_slow_fills_its_own_queue_and_no_other() {
+async fn slow_receiver_fills_only_its_own_queue() {
     let mut small = parts(1);
     small.bounds.outbox = ResendBounds {
         messages: 100_000,
@@ -224,38 +224,38 @@ async fn a_receiver_that_is_slow_fills_its_own_queue_and_no_other() {
         assert!(status.queue_bytes <= 1024 * 1024);
     }
     assert!(refused > 0, "the queue is bounded");
-    until("the other one has all", || {
+    until("the fast node has all its messages", || {
         quick.inbox.arrived.lock().len() == 30
     })
     .await;
-    until("the slow one has what was taken", || {
+    until("the slow node has all accepted messages", || {
         slow.inbox.arrived.lock().len() == taken
     })
     .await;
     let arrived = slow.inbox.arrived.lock();
     assert!(
         arrived.windows(2).all(|two| two[0].1[..4] < two[1].1[..4]),
-        "in order, none twice"
+        "in order, and no duplicates"
     );
 }
 
 #[tokio::test]
-async fn a_node_that_is_forgotten_and_known_again() {
+async fn forgotten_node_can_be_added_again() {
     let (one, two) = pair();
     one.links.send(NodeId(2), text("first")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first"]).await;
-    // As the log does when a node leaves.
+    // The log observer makes this call when a node leaves.
     Transport::forget(&*one.links, NodeId(2));
-    assert_eq!(one.links.status()[0].address, None, "it is called no more");
+    assert_eq!(one.links.status()[0].address, None, "the address is cleared");
     assert!(one.links.send(NodeId(2), text("no")).is_err());
     one.knows(2, two.address());
     one.links.send(NodeId(2), text("second")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first", "second"]).await;
 }
 
-/// Another place is called as soon as it is told.
+/// The link switches to a new address as soon as it is set.
 #[tokio::test]
-async fn a_node_that_moves() {
+async fn link_follows_an_address_change() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let (first, second) = (
         Between::to(two.address()).await,
@@ -265,7 +265,7 @@ async fn a_node_that_moves() {
     one.links.send(NodeId(2), text("first")).unwrap();
     until("it arrived", || two.inbox.texts() == ["first"]).await;
     one.knows(2, second.address);
-    until("it is called there", || {
+    until("both links use the new address", || {
         second.made.load(Ordering::Relaxed) == 2
     })
     .await;

@@ -1,4 +1,4 @@
-//! Who is let in, and what the others are told.
+//! Authentication and admission: which peers are accepted, and which reason the others receive.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ async fn probe(from: &Node, at: &Node) -> Result<ProbeReply, ConnectError> {
     from.links.probe(&at.address().to_string(), SOON).await
 }
 
-/// Both sides: a probe, and a link that is to be made.
+/// Checks that the link is refused with `reason`, and carries neither requests nor peer messages.
 async fn is_refused(caller: LinksParts, called: LinksParts, reason: Reason) {
     let number = called.id.unwrap().0;
     let (caller, called) = (node(caller), node(called));
@@ -69,7 +69,7 @@ fn now() -> Duration {
 }
 
 #[tokio::test]
-async fn the_same_cookie_on_both_sides() {
+async fn matching_cookies_are_accepted() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let met = probe(&one, &two).await.unwrap();
     let expected = ProbeReply {
@@ -91,7 +91,7 @@ async fn the_same_cookie_on_both_sides() {
 }
 
 #[tokio::test]
-async fn another_cookie_is_refused_by_whoever_is_called() {
+async fn different_cookie_is_refused_in_both_directions() {
     let (one, other) = (node(with_cookie(1, "ours")), node(with_cookie(2, "theirs")));
     assert_eq!(
         probe(&one, &other).await,
@@ -110,7 +110,7 @@ async fn another_cookie_is_refused_by_whoever_is_called() {
 }
 
 #[tokio::test]
-async fn a_node_that_is_new_knocks_and_learns_whom_it_met() {
+async fn node_without_an_id_can_only_probe() {
     let new = LinksParts {
         id: None,
         identity: None,
@@ -119,7 +119,7 @@ async fn a_node_that_is_new_knocks_and_learns_whom_it_met() {
     let (new, old) = (node(new), node(parts(2)));
     assert_eq!(probe(&new, &old).await.unwrap().id, Some(NodeId(2)));
     assert_eq!(probe(&old, &new).await.unwrap().id, None);
-    // It has no id under which it could be answered, until it is given one.
+    // The node cannot send requests until it has an id.
     new.knows(2, old.address());
     let asked = new
         .links
@@ -128,7 +128,7 @@ async fn a_node_that_is_new_knocks_and_learns_whom_it_met() {
     assert!(asked.is_err());
     new.links.set_id(NodeId(9));
     new.links.set_identity(Bytes::from_static(b"one cluster"));
-    until("it is taken", || new.links.status()[0].is_raft_connected).await;
+    until("it is accepted", || new.links.status()[0].is_raft_connected).await;
     assert_eq!(
         new.links
             .request(NodeId(2), "hello".into(), SOON)
@@ -139,12 +139,12 @@ async fn a_node_that_is_new_knocks_and_learns_whom_it_met() {
     assert_eq!(
         probe(&new, &new).await.unwrap().incarnation,
         1000,
-        "it meets itself"
+        "a node can probe itself"
     );
 }
 
 #[tokio::test]
-async fn whoever_belongs_elsewhere_is_told_so() {
+async fn other_cluster_and_other_name_are_refused_with_their_reasons() {
     let elsewhere = || LinksParts {
         identity: Some(Bytes::from_static(b"another")),
         ..parts(1)
@@ -158,10 +158,10 @@ async fn whoever_belongs_elsewhere_is_told_so() {
 }
 
 #[tokio::test]
-async fn an_id_that_another_name_has_is_refused() {
+async fn id_in_use_under_another_name_is_refused() {
     let (two, one) = (node(parts(2)), node(parts(1)));
     two.knows(1, one.address());
-    until("they know each other", || {
+    until("the nodes are connected", || {
         two.links.status()[0].is_raft_connected
     })
     .await;
@@ -184,11 +184,11 @@ async fn an_id_that_another_name_has_is_refused() {
 }
 
 #[tokio::test]
-async fn another_node_at_the_address_gets_nothing() {
+async fn wrong_node_at_the_address_receives_no_messages() {
     let (one, three) = (node(parts(1)), node(parts(3)));
     one.knows(2, three.address());
     one.links.send(NodeId(2), text("for two")).unwrap();
-    until("it is known", || {
+    until("the refusal is recorded", || {
         one.links.status()[0].refused == Some(Reason::OtherNode)
     })
     .await;
@@ -196,7 +196,7 @@ async fn another_node_at_the_address_gets_nothing() {
 }
 
 #[tokio::test]
-async fn a_removed_node_is_told_so_and_its_links_end() {
+async fn removed_node_is_disconnected_and_refused() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     one.knows(2, two.address());
     two.knows(1, one.address());
@@ -205,7 +205,7 @@ async fn a_removed_node_is_told_so_and_its_links_end() {
     })
     .await;
     one.links.removed(NodeId(2));
-    until("it is told", || {
+    until("the removed node is refused", || {
         two.links.status()[0].refused == Some(Reason::Removed)
     })
     .await;
@@ -213,7 +213,7 @@ async fn a_removed_node_is_told_so_and_its_links_end() {
         probe(&two, &one).await,
         Err(ConnectError::Refused(Reason::Removed))
     );
-    // With an id of its own it may come again.
+    // The node may rejoin with a new id.
     let again = node(LinksParts {
         id: Some(NodeId(7)),
         ..parts(2)
@@ -225,7 +225,7 @@ async fn a_removed_node_is_told_so_and_its_links_end() {
 }
 
 #[tokio::test]
-async fn before_anything_is_attached_callers_are_to_come_again() {
+async fn peers_get_not_ready_until_handlers_are_attached() {
     let (one, two) = (
         node(parts(1)),
         cluster::links::Links::start(parts(2)).unwrap(),
@@ -239,12 +239,12 @@ async fn before_anything_is_attached_callers_are_to_come_again() {
         std::sync::Arc::new(crate::mesh::Echo),
         std::sync::Arc::new(crate::mesh::Inbox::default()),
     );
-    until("it is", || one.links.status()[0].is_raft_connected).await;
+    until("it is ready", || one.links.status()[0].is_raft_connected).await;
     two.stop();
 }
 
 #[tokio::test]
-async fn certificates_of_one_authority() {
+async fn certificates_from_the_same_ca_are_accepted() {
     let authority = make_authority(now(), DAY).unwrap();
     let one = node(with_certificate(1, &authority, "meerkat@node-1"));
     let two = node(with_certificate(2, &authority, "meerkat@node-2"));
@@ -260,7 +260,7 @@ async fn certificates_of_one_authority() {
 }
 
 #[tokio::test]
-async fn certificates_of_two_authorities() {
+async fn certificates_from_different_cas_are_refused() {
     let (ours, theirs) = (
         make_authority(now(), DAY).unwrap(),
         make_authority(now(), DAY).unwrap(),
@@ -268,7 +268,8 @@ async fn certificates_of_two_authorities() {
     let one = || with_certificate(1, &ours, "meerkat@node-1");
     let two = || with_certificate(2, &theirs, "meerkat@node-2");
     is_refused(one(), two(), Reason::OtherAuthority).await;
-    // Who trusts the other's authority, but is not trusted, is told by the other.
+    // A node that trusts the peer's CA, but is not trusted by the peer, gets the refusal from the
+    // peer.
     let mut half = with_certificate(1, &ours, "meerkat@node-1");
     if let Proof::Certificates { ca, .. } = &mut half.proof {
         *ca = theirs.certificate.clone().into_bytes();
@@ -277,7 +278,7 @@ async fn certificates_of_two_authorities() {
 }
 
 #[tokio::test]
-async fn a_certificate_for_another_node() {
+async fn certificate_for_another_node_is_refused() {
     let authority = make_authority(now(), DAY).unwrap();
     let thief = || with_certificate(1, &authority, "meerkat@node-7");
     let two = || with_certificate(2, &authority, "meerkat@node-2");
@@ -286,7 +287,7 @@ async fn a_certificate_for_another_node() {
 }
 
 #[tokio::test]
-async fn a_certificate_that_has_ended() {
+async fn expired_certificate_is_refused() {
     let authority = make_authority(now(), DAY).unwrap();
     let old = make_certificate(&authority, "meerkat@node-1", now() - 3 * DAY, DAY).unwrap();
     let mut one = with_certificate(1, &authority, "meerkat@node-1");
@@ -305,7 +306,7 @@ async fn a_certificate_that_has_ended() {
 }
 
 #[tokio::test]
-async fn a_cookie_and_a_certificate_do_not_meet() {
+async fn cookie_and_certificate_nodes_refuse_each_other() {
     let authority = make_authority(now(), DAY).unwrap();
     let two = || with_certificate(2, &authority, "meerkat@node-2");
     is_refused(parts(1), two(), Reason::OtherAuthority).await;
@@ -313,7 +314,7 @@ async fn a_cookie_and_a_certificate_do_not_meet() {
 }
 
 #[tokio::test]
-async fn nonsense_does_not_start() {
+async fn start_fails_with_invalid_configuration() {
     use cluster::links::{Links, LinksError};
     assert!(matches!(
         Links::start(with_cookie(1, "")),

@@ -1,4 +1,4 @@
-//! Requests and their answers.
+//! Requests and responses.
 
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use crate::mesh::{Between, Inbox, SOON, node, pair, parts, until};
 
 #[tokio::test]
-async fn answers_come_to_their_requests_in_any_order() {
+async fn responses_match_their_requests_in_any_order() {
     let (one, two) = pair();
     let ask = |text: &'static str| {
         one.links
@@ -44,7 +44,7 @@ async fn answers_come_to_their_requests_in_any_order() {
 }
 
 #[tokio::test]
-async fn a_request_has_its_limit_and_the_link_goes_on() {
+async fn request_timeout_does_not_close_the_link() {
     let (one, _two) = pair();
     let ask = |text: &'static str, limit| {
         one.links
@@ -59,7 +59,7 @@ async fn a_request_has_its_limit_and_the_link_goes_on() {
 }
 
 #[tokio::test]
-async fn what_is_too_large_is_refused_and_16_mib_pass() {
+async fn request_size_is_limited_to_a_16_mib_frame() {
     let (one, _two) = pair();
     let ask = |bytes: usize| {
         one.links
@@ -76,7 +76,7 @@ async fn what_is_too_large_is_refused_and_16_mib_pass() {
 }
 
 #[tokio::test]
-async fn nobody_there_is_said_at_once_and_a_return_is_noticed() {
+async fn unreachable_peer_fails_fast_and_is_reconnected() {
     let one = node(parts(1));
     let limit = Duration::from_secs(20);
     assert_eq!(
@@ -96,7 +96,7 @@ async fn nobody_there_is_said_at_once_and_a_return_is_noticed() {
     let mut again = parts(2);
     again.listen = address;
     let _two = node(again);
-    until("the link is there", || {
+    until("the link is connected", || {
         one.links.status()[0].is_raft_connected
     })
     .await;
@@ -107,7 +107,7 @@ async fn nobody_there_is_said_at_once_and_a_return_is_noticed() {
 }
 
 #[tokio::test]
-async fn a_link_that_breaks_ends_what_was_asked() {
+async fn link_failure_fails_pending_requests() {
     let (one, two) = (node(parts(1)), node(parts(2)));
     let between = Between::to(two.address()).await;
     one.knows(2, between.address);
@@ -130,7 +130,7 @@ async fn a_link_that_breaks_ends_what_was_asked() {
         Err(TransportError::TimedOut)
     );
     assert!(begin.elapsed() < SOON);
-    until("the link is there again", || {
+    until("the link is reconnected", || {
         one.links.status()[0].is_raft_connected
     })
     .await;
@@ -140,8 +140,8 @@ async fn a_link_that_breaks_ends_what_was_asked() {
         .unwrap();
 }
 
-/// As a member does: it answers, and has the links by which it asks.
-struct Member(#[allow(dead_code, reason = "it is there to be dropped")] Arc<Links>);
+/// A request handler that, like a real member, holds a reference to its links.
+struct Member(#[allow(dead_code, reason = "held only to be dropped")] Arc<Links>);
 
 impl Answers for Member {
     fn answer(self: Arc<Self>, _from: NodeId, request: Bytes) -> Fut<'static, Bytes> {
@@ -149,11 +149,12 @@ impl Answers for Member {
     }
 }
 
-/// A server that stopped stood still for ever when a connection was the last that had its links.
+/// Regression test: shutdown deadlocked when a connection task held the last reference to the
+/// links.
 #[test]
-fn a_connection_that_has_its_own_links_last_ends() {
+fn connection_holding_the_last_links_reference_does_not_deadlock() {
     let (ended, end) = mpsc::channel();
-    // One thread for all tasks: none runs between `stop` and `drop`.
+    // Use one thread, so that no task runs between `stop` and `drop`.
     let run = move || {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
@@ -170,10 +171,10 @@ fn a_connection_that_has_its_own_links_last_ends() {
             let left = Arc::downgrade(&two);
             two.stop();
             drop(two);
-            until("nobody has them", || left.strong_count() == 0).await;
+            until("the links are dropped", || left.strong_count() == 0).await;
         });
         ended.send(()).unwrap();
     };
     std::thread::spawn(run);
-    end.recv_timeout(SOON).expect("their thread goes on");
+    end.recv_timeout(SOON).expect("the thread does not deadlock");
 }
