@@ -1,4 +1,4 @@
-//! Ten seconds after everybody can be reached again, everybody has the same table.
+//! Within ten seconds after all nodes are reachable again, they all have the same session table.
 
 use std::time::Duration;
 
@@ -7,7 +7,8 @@ use tokio::time::sleep;
 
 use super::sim::{Harm, Sim, bind, for_seeds, jid};
 
-/// Binds, presences and ends on all nodes in bad weather, while nodes are killed and come again.
+/// Binds, updates and closes sessions on all nodes during network faults, while nodes crash and
+/// restart.
 fn stormy(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let mut clients = Vec::new();
@@ -39,22 +40,22 @@ fn stormy(count: u32, seeds: u64) {
 }
 
 #[test]
-fn of_three() {
+fn tables_converge_with_three_nodes() {
     stormy(3, 4);
 }
 
 #[test]
-fn of_five() {
+fn tables_converge_with_five_nodes() {
     stormy(5, 2);
 }
 
 #[test]
-fn of_nine() {
+fn tables_converge_with_nine_nodes() {
     stormy(9, 1);
 }
 
 #[test]
-fn a_node_declared_down_while_it_lived_brings_its_sessions_back() {
+fn live_node_declared_down_restores_its_sessions() {
     for_seeds(6, 3, |mut sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
@@ -73,7 +74,7 @@ fn a_node_declared_down_while_it_lived_brings_its_sessions_back() {
             .await
             .unwrap();
         sim.partition(&[away], &rest);
-        sim.within(Duration::from_secs(5), "end", |sim| {
+        sim.within(Duration::from_secs(5), "session removal", |sim| {
             sim.member(leader).table().is_empty()
         })
         .await;
@@ -81,7 +82,7 @@ fn a_node_declared_down_while_it_lived_brings_its_sessions_back() {
         let delay = Duration::from_millis(sim.draw(5000));
         sleep(delay).await;
         sim.network.heal();
-        sim.within(Duration::from_secs(10), "return", |sim| {
+        sim.within(Duration::from_secs(10), "rejoin", |sim| {
             !sim.told(away).returned.lock().is_empty()
         })
         .await;

@@ -1,4 +1,4 @@
-//! A node that dies leaves nothing in the others' tables.
+//! The sessions of a crashed node are removed from every other node's table.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ fn dies(count: u32, seeds: u64) {
         }
         let dead = sim.draw_node();
         sim.kill(dead).await;
-        sim.within(Duration::from_secs(5), "end of its sessions", |sim| {
+        sim.within(Duration::from_secs(5), "session removal", |sim| {
             sim.members()
                 .all(|(_, m)| m.table().sessions_of(NodeId(dead)).is_empty())
         })
@@ -30,10 +30,10 @@ fn dies(count: u32, seeds: u64) {
             assert_eq!(
                 gone.iter().filter(|g| **g == (NodeId(dead), 3)).count(),
                 1,
-                "told once: {gone:?}"
+                "reported once: {gone:?}"
             );
         }
-        // It comes back, as a new boot without sessions.
+        // The node restarts with a new boot and no sessions.
         sim.start(dead).await;
         let back = sim.member(dead);
         assert!(back.is_up_within(Duration::from_secs(5)).await);
@@ -51,16 +51,16 @@ fn dies(count: u32, seeds: u64) {
 }
 
 #[test]
-fn of_three() {
+fn crash_removes_sessions_with_three_nodes() {
     dies(3, 4);
 }
 
 #[test]
-fn of_five() {
+fn crash_removes_sessions_with_five_nodes() {
     dies(5, 2);
 }
 
 #[test]
-fn of_nine() {
+fn crash_removes_sessions_with_nine_nodes() {
     dies(9, 1);
 }

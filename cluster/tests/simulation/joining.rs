@@ -1,4 +1,5 @@
-//! Who is a member, and who has a vote: nodes join at once, move, are wiped, leave, and begin again.
+//! Membership and voters when nodes join concurrently, change address, lose their disk, leave, or
+//! force a new cluster.
 
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use super::sim::{Sim, bind, for_seeds, for_seeds_with, jid, peer};
 const SOON: Duration = Duration::from_secs(10);
 const LIMIT: Duration = Duration::from_secs(20);
 
-/// Everybody agrees on who is a member, and how many have a vote.
+/// Returns whether every node sees exactly `ids` as members, all up, with `voters` voters.
 fn are_members(sim: &Sim, ids: &[u32], voters: usize) -> bool {
     sim.members().all(|(_, member)| {
         let nodes = member.status().nodes;
@@ -30,7 +31,7 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
             let delay = Duration::from_millis(sim.draw(50));
             sim.start(id).await;
             let member = sim.member(id);
-            // By whoever is there: he need not be a member himself yet.
+            // Join through any running node, which need not be a member yet.
             let by = NodeId(1 + sim.draw(u64::from(id) - 1) as u32);
             joins.push(tokio::spawn(async move {
                 sleep(delay).await;
@@ -50,7 +51,7 @@ fn nine_nodes_that_start_at_once_form_one_cluster() {
 }
 
 #[test]
-fn a_node_that_moved_is_known_by_its_new_address() {
+fn membership_records_a_changed_address() {
     for_seeds(4, 3, |mut sim| async move {
         let moved = sim.draw_node();
         sim.kill(moved).await;
@@ -73,7 +74,7 @@ fn a_node_that_moved_is_known_by_its_new_address() {
 }
 
 #[test]
-fn a_node_that_was_removed_while_away_learns_it() {
+fn node_removed_while_down_detects_its_removal() {
     for_seeds(4, 3, |mut sim| async move {
         let away = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
@@ -82,11 +83,11 @@ fn a_node_that_was_removed_while_away_learns_it() {
         sim.start(away).await;
         let member = sim.member(away);
         assert!(!member.is_removed());
-        sim.within(SOON, "word of it", |sim| {
+        sim.within(SOON, "removal notice", |sim| {
             sim.member(away).status().is_removed
         })
         .await;
-        assert_eq!(*sim.told(away).removed.lock(), 1, "told once");
+        assert_eq!(*sim.told(away).removed.lock(), 1, "reported once");
         let refused = member
             .open(
                 &jid("romeo@montague.example/orchard"),
@@ -96,7 +97,7 @@ fn a_node_that_was_removed_while_away_learns_it() {
         assert_eq!(refused, Err(ClusterError::Stopped));
         assert!(
             !member.join(NodeId(rest[0]), LIMIT).await,
-            "its id is gone for ever"
+            "a removed id can never rejoin"
         );
         assert!(
             bind(&sim.member(rest[1]), &jid("juliet@capulet.example/balcony"))
@@ -108,13 +109,13 @@ fn a_node_that_was_removed_while_away_learns_it() {
 }
 
 #[test]
-fn a_node_that_is_removed_while_it_lives_learns_it_and_its_sessions_go() {
+fn running_node_detects_its_removal_and_loses_its_sessions() {
     for_seeds(4, 3, |mut sim| async move {
         let (gone, asked) = (sim.draw_node(), sim.draw_node());
         let romeo = jid("romeo@montague.example/orchard");
         bind(&sim.member(gone), &romeo).await.unwrap();
         assert!(sim.member(asked).remove(NodeId(gone), LIMIT).await);
-        sim.within(SOON, "word of it", |sim| sim.member(gone).is_removed())
+        sim.within(SOON, "removal notice", |sim| sim.member(gone).is_removed())
             .await;
         sim.kill(gone).await;
         let rest = sim.ids();
@@ -127,12 +128,13 @@ fn a_node_that_is_removed_while_it_lives_learns_it_and_its_sessions_go() {
 }
 
 #[test]
-fn a_node_leaves_while_votes_are_given() {
+fn node_can_leave_during_its_promotion_to_voter() {
     for_seeds(12, 2, |mut sim| async move {
         sim.start(3).await;
         assert!(sim.member(3).join(NodeId(1), LIMIT).await);
         assert!(sim.member(3).is_up_within(SOON).await);
-        // On slow disks it takes a while: the leader is about to give the third node a vote, does so, or has done it.
+        // Slow disks stretch the promotion of the third node, so that the removal falls before,
+        // during or after it.
         [1, 2, 3]
             .into_iter()
             .for_each(|id| sim.disk(id).set_flush_delay(Duration::from_millis(60)));
@@ -146,13 +148,13 @@ fn a_node_leaves_while_votes_are_given() {
 }
 
 #[test]
-fn a_leader_leaves_a_cluster_of_two() {
+fn leader_can_leave_a_two_node_cluster() {
     for_seeds(4, 2, |sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
         let other = *ids.iter().find(|id| **id != leader).unwrap();
         assert!(sim.member(leader).remove(NodeId(leader), LIMIT).await);
-        sim.within(SOON, "word of it", |sim| sim.member(leader).is_removed())
+        sim.within(SOON, "removal notice", |sim| sim.member(leader).is_removed())
             .await;
         assert!(
             bind(&sim.member(other), &jid("romeo@montague.example/orchard"))
@@ -164,14 +166,14 @@ fn a_leader_leaves_a_cluster_of_two() {
             !sim.member(other)
                 .remove(NodeId(other), Duration::from_secs(2))
                 .await,
-            "the last one stays"
+            "the last member cannot be removed"
         );
         sim
     });
 }
 
 #[test]
-fn a_node_with_a_wiped_disk_comes_back_under_another_id() {
+fn node_with_a_wiped_disk_rejoins_with_a_new_id() {
     for_seeds(4, 3, |mut sim| async move {
         let wiped = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != wiped).collect();
@@ -195,7 +197,7 @@ fn a_node_with_a_wiped_disk_comes_back_under_another_id() {
 }
 
 #[test]
-fn one_disk_of_three_is_left_and_begins_again_alone() {
+fn only_surviving_disk_can_force_a_new_cluster() {
     for_seeds(4, 3, |mut sim| async move {
         for number in 0..30 {
             let on = sim.draw_node();
@@ -223,7 +225,7 @@ fn one_disk_of_three_is_left_and_begins_again_alone() {
             !cluster::force_new_cluster(disk(), NodeId(left), peer(left, ""))
                 .await
                 .unwrap(),
-            "nothing to begin from"
+            "an empty disk cannot form a cluster"
         );
         let disk = cluster::Disk::Memory(sim.disk(left));
         assert!(
@@ -234,16 +236,17 @@ fn one_disk_of_three_is_left_and_begins_again_alone() {
         sim.start(left).await;
         let member = sim.member(left);
         assert!(member.is_up_within(SOON).await);
-        assert!(member.table().is_empty(), "their processes ended");
-        assert!(Some(member.this_node().1) > boot, "boots go on");
+        assert!(member.table().is_empty(), "old sessions are removed");
+        assert!(Some(member.this_node().1) > boot, "boots keep increasing");
         assert!(
             bind(&member, &jid("romeo@montague.example/orchard"))
                 .await
                 .is_some()
         );
-        // An old disk that turns up is told that it is out; its node joins with an empty one.
+        // A node that restarts with an old disk finds that it was removed. It rejoins with an empty
+        // disk.
         sim.start(lost[0]).await;
-        sim.within(SOON, "word of it", |sim| sim.member(lost[0]).is_removed())
+        sim.within(SOON, "removal notice", |sim| sim.member(lost[0]).is_removed())
             .await;
         sim.kill(lost[0]).await;
         sim.start_as(10, peer(lost[0], "")).await;
@@ -255,7 +258,7 @@ fn one_disk_of_three_is_left_and_begins_again_alone() {
 }
 
 #[test]
-fn leadership_goes_where_the_operator_wants_it() {
+fn leadership_is_transferred_to_the_requested_node() {
     for_seeds(4, 5, |mut sim| async move {
         for _ in 0..3 {
             let (to, asked) = (sim.draw_node(), sim.draw_node());
@@ -273,14 +276,14 @@ fn leadership_goes_where_the_operator_wants_it() {
             !sim.member(1)
                 .transfer_leader(NodeId(77), Duration::from_secs(1))
                 .await,
-            "nobody"
+            "a non-member cannot become leader"
         );
         sim
     });
 }
 
 #[test]
-fn as_many_have_a_vote_as_were_pinned() {
+fn configured_voter_count_is_respected() {
     let settings = Settings {
         voters: Some(3),
         ..Settings::default()
@@ -292,9 +295,10 @@ fn as_many_have_a_vote_as_were_pinned() {
     });
 }
 
-/// More than the queue holds, while there is no majority: what must not be lost is not.
+/// Overflows the proposer's queue while there is no quorum. Presence changes and closes must not be
+/// lost.
 #[test]
-fn presences_and_ends_that_found_the_queue_full_are_made_up_for() {
+fn overflowing_presence_and_close_commands_are_applied_later() {
     for_seeds(2, 3, |sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
@@ -315,7 +319,7 @@ fn presences_and_ends_that_found_the_queue_full_are_made_up_for() {
                 waiting.push(asked);
             }
         }
-        assert!(waiting.len() < 20_000, "the queue has a bound");
+        assert!(waiting.len() < 20_000, "the queue is bounded");
         assert_eq!(
             member.presence(&stays, one, Presence::Present).await,
             Err(ClusterError::NoQuorum)

@@ -1,11 +1,11 @@
-//! There is a leader again within five seconds of the last one's end.
+//! A new leader is elected within five seconds after the leader crashes.
 
 use std::time::Duration;
 
 use super::sim::{bind, for_one_seed, jid};
 
 #[test]
-fn two_hundred_leaders_of_three_nodes_are_killed() {
+fn three_nodes_elect_a_leader_after_each_of_200_leader_crashes() {
     for_one_seed(3, |mut sim| async move {
         let (mut longest, mut total) = (Duration::ZERO, Duration::ZERO);
         for kill in 0..200 {
@@ -20,13 +20,13 @@ fn two_hundred_leaders_of_three_nodes_are_killed() {
             (longest, total) = (longest.max(took), total + took);
             sim.start(leader).await;
             let all = sim.ids();
-            sim.within(limit, "leader of all", |sim| {
+            sim.within(limit, "common leader", |sim| {
                 let led_by = sim.leader_of(&all);
                 sim.members()
                     .all(|(_, m)| m.status().leader.map(|l| l.0) == led_by && led_by.is_some())
             })
             .await;
-            // It is a leader only if something comes of it.
+            // Check that the leader can commit.
             if kill % 20 == 0 {
                 let member = sim.member(leader);
                 assert!(member.is_up_within(Duration::from_secs(5)).await);

@@ -1,8 +1,8 @@
-//! Nodes in one process, on a network in memory, in a time that passes when nobody has anything to do.
-//! One file per invariant.
+//! Deterministic cluster simulation, with one file per invariant. Nodes run in one process on an
+//! in-memory network. Simulated time advances whenever all tasks are idle.
 //!
-//! `MEERKAT_SEEDS=1000` runs more seeds than a build does; `MEERKAT_SEED=17` runs that one alone. A seed
-//! that fails is printed, and replays exactly.
+//! `MEERKAT_SEEDS=1000` runs more seeds than the default; `MEERKAT_SEED=17` runs only that seed. A
+//! failing seed is printed, and reproduces the run exactly.
 
 mod converge;
 mod dead_node;

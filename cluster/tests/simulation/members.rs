@@ -1,4 +1,4 @@
-//! Nodes come, go, and are brought up to date.
+//! Nodes join, leave, restart and catch up.
 
 use std::time::Duration;
 
@@ -16,14 +16,14 @@ fn voters(sim: &Sim, id: u32) -> usize {
 }
 
 #[test]
-fn a_node_that_was_away_for_long_is_sent_a_snapshot() {
+fn lagging_node_catches_up_from_a_snapshot() {
     for_seeds(3, 3, |mut sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
         let away = *ids.iter().find(|id| **id != leader).unwrap();
         let member = sim.member(leader);
         sim.kill(away).await;
-        // More entries than are kept behind a snapshot.
+        // Write more entries than the log retains after a snapshot.
         for number in 0..400 {
             bind(&member, &jid(&format!("user{number}@example.org/a")))
                 .await
@@ -50,7 +50,7 @@ fn a_node_that_was_away_for_long_is_sent_a_snapshot() {
 }
 
 #[test]
-fn votes_follow_the_nodes_that_come_and_go() {
+fn voter_count_shrinks_as_nodes_are_removed() {
     for_seeds(2, 5, |mut sim| async move {
         let limit = Duration::from_secs(20);
         for (gone, left) in [(5, 3), (4, 3), (3, 1)] {
@@ -71,7 +71,7 @@ fn votes_follow_the_nodes_that_come_and_go() {
 }
 
 #[test]
-fn the_vote_of_a_voter_that_is_lost_passes_to_another() {
+fn lost_voter_is_replaced_by_a_learner() {
     for_seeds(2, 9, |mut sim| async move {
         assert_eq!(voters(&sim, 1), 5);
         let status = sim.member(1).status();
@@ -97,7 +97,7 @@ fn the_vote_of_a_voter_that_is_lost_passes_to_another() {
 }
 
 #[test]
-fn the_whole_cluster_is_stopped_and_started_in_any_order() {
+fn cluster_recovers_from_a_full_restart_in_any_order() {
     for_seeds(4, 3, |mut sim| async move {
         let romeo = jid("romeo@montague.example/orchard");
         bind(&sim.member(2), &romeo).await.unwrap();
@@ -117,14 +117,14 @@ fn the_whole_cluster_is_stopped_and_started_in_any_order() {
             .await;
         assert!(
             sim.member(1).find(&romeo.bare()).is_empty(),
-            "its process ended"
+            "sessions of the old process are removed"
         );
         sim
     });
 }
 
 #[test]
-fn of_two_nodes_the_one_that_leads_goes_and_the_other_serves() {
+fn two_node_cluster_stays_available_after_leader_handover() {
     for_seeds(8, 2, |mut sim| async move {
         for (goes, stays) in [(1, 2), (2, 1)] {
             assert!(sim.member(goes).give_up_leadership(NodeId(stays)).await);
@@ -136,7 +136,7 @@ fn of_two_nodes_the_one_that_leads_goes_and_the_other_serves() {
                     .await
                     .is_some()
             );
-            assert_eq!(voters(&sim, stays), 1, "it needs nobody");
+            assert_eq!(voters(&sim, stays), 1, "the remaining node is the only voter");
             sim.start(goes).await;
             assert!(sim.member(goes).is_up_within(Duration::from_secs(10)).await);
         }
@@ -144,9 +144,9 @@ fn of_two_nodes_the_one_that_leads_goes_and_the_other_serves() {
     });
 }
 
-/// Who asks that a dead node lead is not kept for it, nor does anybody else go on trying.
+/// A leadership transfer to a dead node does not block the caller, and no node keeps retrying it.
 #[test]
-fn a_leader_that_goes_does_not_wait_for_a_dead_one() {
+fn leader_handover_does_not_wait_for_a_dead_target() {
     for_seeds(8, 3, |mut sim| async move {
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
@@ -164,9 +164,10 @@ fn a_leader_that_goes_does_not_wait_for_a_dead_one() {
     });
 }
 
-/// Whatever moment the old leader dies in, while votes change hands: when both are there again one has the vote.
+/// Crashes the old leader at a random point of the handover. Once both nodes are up again, there
+/// must be exactly one voter.
 #[test]
-fn votes_that_were_changing_hands_are_settled_afterwards() {
+fn interrupted_voter_change_is_completed_after_restart() {
     for_seeds(24, 2, |mut sim| async move {
         let (member, until) = (sim.member(1), Duration::from_micros(sim.draw(12_000)));
         let giving = tokio::spawn(async move { member.give_up_leadership(NodeId(2)).await });
@@ -175,7 +176,7 @@ fn votes_that_were_changing_hands_are_settled_afterwards() {
         giving.abort();
         tokio::time::sleep(Duration::from_millis(sim.draw(8_000))).await;
         sim.start(1).await;
-        sim.within(Duration::from_secs(20), "one vote", |sim| {
+        sim.within(Duration::from_secs(20), "single voter", |sim| {
             let led_by = sim.leader_of(&[1, 2]);
             led_by.is_some_and(|leader| voters(sim, leader) == 1)
         })

@@ -1,4 +1,5 @@
-//! Peer messages of a pair arrive in their order, none twice; what did not arrive at a node that went comes back.
+//! Peer messages between two nodes arrive in order and without duplicates. Messages that did not
+//! reach a failed node are returned.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -16,7 +17,7 @@ fn number(message: &EncodedMessage) -> u64 {
     u64::from_be_bytes(message.0[..].try_into().unwrap())
 }
 
-/// Everybody sends to everybody in bad weather, while nodes are killed and come again.
+/// Sends messages between all nodes during network faults, while a node crashes and restarts.
 fn stormy(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let mut happenings = sim.happenings();
@@ -36,7 +37,7 @@ fn stormy(count: u32, seeds: u64) {
                 taken
             }));
         }
-        // The first one lives, so that there is somebody to tell of his own.
+        // Kill only the last node, so that the surviving senders can account for their messages.
         let killed = *ids.last().unwrap();
         sim.storm(Duration::from_secs(5), Harm::None).await;
         sim.kill(killed).await;
@@ -86,7 +87,7 @@ fn stormy(count: u32, seeds: u64) {
                 );
                 assert!(
                     !(has_arrived && is_back),
-                    "{number} from {from} to {to} is doubled"
+                    "{number} from {from} to {to} was both delivered and returned"
                 );
             }
         }
@@ -99,16 +100,16 @@ fn stormy(count: u32, seeds: u64) {
 }
 
 #[test]
-fn of_three() {
+fn messages_are_delivered_or_returned_with_three_nodes() {
     stormy(3, 5);
 }
 
 #[test]
-fn of_five() {
+fn messages_are_delivered_or_returned_with_five_nodes() {
     stormy(5, 3);
 }
 
 #[test]
-fn of_nine() {
+fn messages_are_delivered_or_returned_with_nine_nodes() {
     stormy(9, 1);
 }

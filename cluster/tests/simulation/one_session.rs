@@ -1,5 +1,5 @@
-//! One full address has one session: in every table at every time, and among those who were told that
-//! they have it, when everybody agrees.
+//! A full JID has at most one session. This holds in every table at all times, and among the
+//! successfully bound clients once the tables have converged.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use tokio::time::sleep;
 
 use super::sim::{Harm, Sim, bind, for_seeds, jid};
 
-/// Several nodes bind the same few addresses at once, while links are cut and mended.
+/// Binds the same few JIDs concurrently on several nodes, while partitions form and heal.
 fn contended(count: u32, seeds: u64) {
     for_seeds(seeds, count, |mut sim| async move {
         let addresses: Vec<_> = (0..3)
@@ -37,7 +37,7 @@ fn contended(count: u32, seeds: u64) {
         for binder in binders {
             binder.await.unwrap();
         }
-        // A node that was declared down is back with its sessions, or has ended them.
+        // A node that was declared down has restored its sessions or closed them.
         let is_settled =
             |sim: &Sim| sim.is_same_everywhere() && who_is_wrong(sim, &bound.lock()).is_none();
         sim.within(
@@ -75,7 +75,7 @@ fn assert_one_each(sim: &Sim) {
     }
 }
 
-/// Who was told that it is bound has its place in the table, or was told that it lost it; who has neither is wrong.
+/// Returns a successfully bound session that is neither in the table nor reported as replaced.
 fn who_is_wrong(sim: &Sim, bound: &[(u32, SessionId)]) -> Option<SessionId> {
     let is_wrong = |(id, session): &&(u32, SessionId)| {
         let of_node = sim.member(*id).table().sessions_of(cluster::NodeId(*id));
@@ -86,22 +86,22 @@ fn who_is_wrong(sim: &Sim, bound: &[(u32, SessionId)]) -> Option<SessionId> {
 }
 
 #[test]
-fn of_three() {
+fn full_jid_is_unique_with_three_nodes() {
     contended(3, 6);
 }
 
 #[test]
-fn of_five() {
+fn full_jid_is_unique_with_five_nodes() {
     contended(5, 3);
 }
 
 #[test]
-fn of_nine() {
+fn full_jid_is_unique_with_nine_nodes() {
     contended(9, 1);
 }
 
 #[test]
-fn a_claim_has_one_holder_and_the_next_one_has_a_later_epoch() {
+fn claim_is_exclusive_and_next_holder_has_a_later_epoch() {
     use cluster::{Cluster, NodeId, Presence};
 
     for_seeds(2, 3, |mut sim| async move {
@@ -121,7 +121,7 @@ fn a_claim_has_one_holder_and_the_next_one_has_a_later_epoch() {
         assert_eq!(
             second.table().count_of(NodeId(3)),
             0,
-            "a claim is no client's session"
+            "a claim does not count as a client session"
         );
 
         let candidate = cluster::CANDIDATES.with_resource("2").unwrap();
@@ -131,7 +131,7 @@ fn a_claim_has_one_holder_and_the_next_one_has_a_later_epoch() {
         );
 
         sim.kill(3).await;
-        sim.within(Duration::from_secs(30), "a free address", |_| {
+        sim.within(Duration::from_secs(30), "release of the claim", |_| {
             second.find(&address.bare()).is_empty()
         })
         .await;

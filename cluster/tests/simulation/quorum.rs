@@ -1,4 +1,4 @@
-//! Without a majority nobody can bind, and everybody can be found.
+//! Without a quorum, binds fail but lookups still work.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::sim::{bind, for_seeds, jid};
 
 #[test]
-fn a_minority_refuses_binds_and_goes_on_reading() {
+fn minority_refuses_binds_but_serves_lookups() {
     for_seeds(4, 3, |mut sim| async move {
         let (romeo, juliet) = (
             jid("romeo@montague.example/orchard"),
@@ -26,14 +26,14 @@ fn a_minority_refuses_binds_and_goes_on_reading() {
         assert_eq!(
             member.find(&romeo.bare())[0].session,
             session,
-            "reads go on"
+            "lookups still work"
         );
         assert_eq!(
             member.presence(&romeo, session, Presence::Willing).await,
             Err(ClusterError::NoQuorum),
-            "told, and remembered"
+            "the presence change fails but stays queued"
         );
-        // The others have a majority: within the time of an election they take binds.
+        // The other nodes have a quorum, and accept binds after at most an election.
         let other = sim.member(others[0]);
         assert!(bind(&other, &juliet).await.is_some());
 
@@ -46,20 +46,21 @@ fn a_minority_refuses_binds_and_goes_on_reading() {
         assert_eq!(
             other.find(&juliet.bare()).len(),
             1,
-            "the bind that was refused replaced nobody"
+            "the refused bind replaced no session"
         );
         sim
     });
 }
 
 #[test]
-fn a_bind_that_was_refused_leaves_nothing() {
+fn refused_bind_leaves_no_session() {
     for_seeds(4, 3, |mut sim| async move {
         let romeo = jid("romeo@montague.example/orchard");
         let ids = sim.ids();
         let leader = sim.leader_of(&ids).unwrap();
         let others: Vec<u32> = ids.iter().copied().filter(|id| *id != leader).collect();
-        // The leader can still write it into its own log, and a heal may bring it everywhere.
+        // The isolated leader can still append the bind to its own log, and may replicate it after
+        // the partition heals.
         sim.partition(&[leader], &others);
         let member = sim.member(leader);
         assert_eq!(bind(&member, &romeo).await, None);
@@ -75,9 +76,9 @@ fn a_bind_that_was_refused_leaves_nothing() {
     });
 }
 
-/// The cut is mended before the node is declared down, so that all it had asked for is still in force.
+/// The partition heals before the node is declared down, so its pending proposals are still valid.
 #[test]
-fn a_bind_that_was_refused_replaces_nobody_after_the_heal() {
+fn refused_bind_replaces_no_session_after_the_partition_heals() {
     for_seeds(4, 3, |sim| async move {
         let juliet = jid("juliet@capulet.example/balcony");
         let ids = sim.ids();
@@ -97,7 +98,7 @@ fn a_bind_that_was_refused_replaces_nobody_after_the_heal() {
         tokio::time::sleep(Duration::from_secs(10)).await;
         assert!(
             sim.told(alone).returned.lock().is_empty(),
-            "it was never declared down"
+            "the node was never declared down"
         );
         assert!(sim.is_same_everywhere());
         let found = member.find(&juliet.bare());

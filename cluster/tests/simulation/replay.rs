@@ -1,4 +1,4 @@
-//! The same seed is the same run, to the microsecond of each message.
+//! A seed determines the whole run, down to the microsecond timing of each message.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use super::sim::{Harm, bind, for_seeds, jid};
 
 #[test]
-fn the_same_seed_is_the_same_run() {
+fn same_seed_reproduces_the_same_run() {
     let runs: Mutex<Vec<String>> = Mutex::default();
     for _ in 0..2 {
         for_seeds(3, 5, |mut sim| async {
@@ -39,5 +39,5 @@ fn the_same_seed_is_the_same_run() {
     assert_eq!(first, second);
     let mut different = first.to_vec();
     different.dedup();
-    assert_eq!(different.len(), first.len(), "another seed is another run");
+    assert_eq!(different.len(), first.len(), "each seed gives its own run");
 }

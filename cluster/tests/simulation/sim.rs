@@ -1,4 +1,4 @@
-//! The nodes, what happens to them, and what is asked of them.
+//! The simulation harness: nodes, fault injection and assertions.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -22,7 +22,7 @@ use xmpp_core::Jid;
 pub struct Sim {
     pub network: MemoryNetwork,
     pub settings: Settings,
-    /// The newest version that servers read which are started from now on.
+    /// The newest version supported by nodes that are started from now on.
     pub reads: u8,
     nodes: BTreeMap<u32, Node>,
     disks: BTreeMap<u32, MemoryDisk>,
@@ -39,7 +39,7 @@ pub struct Node {
     _receives: Arc<dyn MessageReceiver>,
 }
 
-/// What a node learned, in its order.
+/// An event observed by a node. Events are recorded in order.
 #[derive(Debug)]
 pub enum Happened {
     Appeared(Entry),
@@ -51,7 +51,7 @@ pub enum Happened {
     CameBack(u32, Vec<EncodedMessage>),
 }
 
-/// What a node was told by events.
+/// Records the events that a node receives.
 pub struct Told {
     node: u32,
     happened: mpsc::UnboundedSender<(u32, Happened)>,
@@ -112,7 +112,7 @@ impl MessageReceiver for Told {
     }
 }
 
-/// What a storm may do to processes and their disks.
+/// The faults that `Sim::storm` may inject into processes and their disks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Harm {
     None,
@@ -120,7 +120,7 @@ pub enum Harm {
     KillsAndWipes,
 }
 
-/// Runs the play once for each seed. Several nodes, the first of which made the cluster.
+/// Runs the scenario once for each seed, on a cluster of `count` nodes bootstrapped by node 1.
 pub fn for_seeds<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
@@ -141,7 +141,7 @@ where
     );
 }
 
-/// As `for_seeds`, of servers of the first release: they read version 1 and no later one.
+/// Like `for_seeds`, but the nodes simulate the first release, which supports only version 1.
 pub fn for_old_seeds<F>(seeds: u64, count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
@@ -155,7 +155,8 @@ where
     );
 }
 
-/// Runs the play once, however many seeds are asked for: one that is as long as a hundred others.
+/// Runs the scenario once, regardless of `MEERKAT_SEEDS`. For scenarios that take as long as a
+/// hundred others.
 pub fn for_one_seed<F>(count: u32, play: impl Fn(Sim) -> F)
 where
     F: Future<Output = Sim>,
@@ -210,7 +211,7 @@ impl Sim {
         }
     }
 
-    /// Node 1 makes a cluster, the others are taken in, and everybody is up.
+    /// Bootstraps node 1, joins the other nodes, and waits until all are up.
     async fn form(&mut self, count: u32) {
         for id in 1..=count {
             self.start(id).await;
@@ -298,7 +299,7 @@ impl Sim {
         );
     }
 
-    /// Its process ends. Its disk stays, without what was not flushed.
+    /// Crashes a node. Its disk is kept, except for unflushed writes.
     pub async fn kill(&mut self, id: u32) {
         self.network.detach(NodeId(id));
         if let Some(node) = self.nodes.remove(&id) {
@@ -311,12 +312,12 @@ impl Sim {
         self.disks.entry(id).or_default().clone()
     }
 
-    /// What happens on the nodes from the beginning on. Taken once.
+    /// Returns the stream of all node events since the start. May be called only once.
     pub fn happenings(&mut self) -> mpsc::UnboundedReceiver<(u32, Happened)> {
         self.happenings.take().unwrap()
     }
 
-    /// Bad weather of all kinds, one thing after the other, for about this long; then all is well again.
+    /// Injects a sequence of random faults for about `length`, then restores normal conditions.
     pub async fn storm(&mut self, length: Duration, harm: Harm) {
         let until = Instant::now() + length;
         let mut all: Vec<u32> = self.ids();
@@ -332,7 +333,7 @@ impl Sim {
                 0 => self.network.cut_one_way(NodeId(one), NodeId(other)),
                 1 => self.network.cut(NodeId(one), NodeId(other)),
                 2 => self.partition(&[one], &rest),
-                // It speaks, and hears nobody; or the other way round.
+                // Asymmetric partition: the node can send but not receive.
                 3 => rest
                     .iter()
                     .for_each(|id| self.network.cut_one_way(NodeId(*id), NodeId(one))),
@@ -358,7 +359,7 @@ impl Sim {
                     let stalled = Duration::from_millis(self.draw(5000));
                     self.network.stall(NodeId(one), stalled);
                 }
-                // Once only: the majority's disks live on.
+                // Wipe at most one disk, so that a quorum of disks survives.
                 8 if harm == Harm::KillsAndWipes && newcomer.is_none() => {
                     let (new, joins) = self.wipe(one, NodeId(rest[0])).await;
                     all.retain(|id| *id != one);
@@ -377,8 +378,8 @@ impl Sim {
         }
     }
 
-    /// A node loses its disk, and comes by its name with an id that nobody had. Says which, and whether it
-    /// was taken in.
+    /// Wipes a node's disk, and restarts it with the same name and an unused id. Returns the new
+    /// id, and a task that yields whether the join succeeded.
     async fn wipe(&mut self, id: u32, by: NodeId) -> (u32, JoinHandle<bool>) {
         self.kill(id).await;
         self.disks.remove(&id);
@@ -415,7 +416,7 @@ impl Sim {
         self.nodes.keys().copied().collect()
     }
 
-    /// A number below that one.
+    /// Returns a random number less than `below`.
     pub fn draw(&mut self, below: u64) -> u64 {
         self.chance = self
             .chance
@@ -429,13 +430,13 @@ impl Sim {
         ids[self.draw(ids.len() as u64) as usize]
     }
 
-    /// The two sides no longer hear each other.
+    /// Blocks all traffic between the two groups.
     pub fn partition(&self, side: &[u32], other: &[u32]) {
         let nodes = |ids: &[u32]| ids.iter().map(|id| NodeId(*id)).collect::<Vec<_>>();
         self.network.partition(&nodes(side), &nodes(other));
     }
 
-    /// Who leads, by the word of most of these.
+    /// Returns the leader that a majority of `ids` reports, if it is one of them.
     pub fn leader_of(&self, ids: &[u32]) -> Option<u32> {
         let said = ids
             .iter()
@@ -448,7 +449,8 @@ impl Sim {
             .find(|leader| ids.contains(leader))
     }
 
-    /// Waits until it holds, or fails after this simulated time. Says how long it took.
+    /// Waits until the condition holds, and returns how long that took. Panics after `limit` of
+    /// simulated time.
     pub async fn within(
         &self,
         limit: Duration,
@@ -468,7 +470,7 @@ impl Sim {
         begun.elapsed()
     }
 
-    /// The tables of all nodes, as text that is the same for equal tables.
+    /// Returns each node's table as text that is identical for equal tables.
     pub fn tables(&self) -> BTreeMap<u32, String> {
         self.members()
             .map(|(id, member)| (id, listing(member.table())))
@@ -481,7 +483,7 @@ impl Sim {
         tables.values().all(|table| Some(table) == first)
     }
 
-    /// And by all tables all members are up.
+    /// Returns whether all tables are equal and show every running node as up.
     pub fn is_whole(&self) -> bool {
         let is_up = |member: &Member, id| {
             member
@@ -517,7 +519,7 @@ pub fn jid(text: &str) -> Jid {
     Jid::parse(text).unwrap()
 }
 
-/// Binds on a node: the session, if it was taken.
+/// Binds a JID on a node, and returns the session id on success.
 pub async fn bind(member: &Member, jid: &Jid) -> Option<SessionId> {
     let session = member.next_session();
     member.open(jid, session).await.ok().map(|_| session)

@@ -1,5 +1,5 @@
-//! Servers of two releases in one cluster: its version rises when all members read a later one, and no server is ever given
-//! what it does not read.
+//! Rolling upgrades. The cluster version is raised only when all members support a later one, and
+//! no node ever receives data in a version that it does not support.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use super::sim::{Harm, Sim, bind, for_old_seeds, for_seeds, jid, peer};
 const SOON: Duration = Duration::from_secs(10);
 const LIMIT: Duration = Duration::from_secs(20);
 
-/// Its server is stopped, and one that reads this version is started in its place.
+/// Restarts a node with a release that supports versions up to `reads`.
 async fn replace_server(sim: &mut Sim, id: u32, reads: u8) {
     sim.kill(id).await;
     sleep(Duration::from_millis(sim.draw(5000))).await;
@@ -21,7 +21,7 @@ async fn replace_server(sim: &mut Sim, id: u32, reads: u8) {
     assert!(sim.member(id).is_up_within(LIMIT).await, "{id}");
 }
 
-/// By this node's word.
+/// Returns the newest version that each member supports, as reported by the node `asked`.
 fn reads(sim: &Sim, asked: u32) -> Vec<u8> {
     sim.member(asked)
         .status()
@@ -36,7 +36,7 @@ fn are_all_at(sim: &Sim, version: u8) -> bool {
         .all(|(_, member)| member.version() == version && !member.status().is_dead)
 }
 
-/// Whose server keeps the version from rising, by this node's word.
+/// Returns the nodes that block an upgrade, as reported by the node `asked`.
 async fn kept_by(sim: &Sim, asked: u32) -> Vec<u32> {
     match sim.member(asked).upgrade(SOON).await {
         Err(UpgradeError::KeptBy(nodes)) => nodes.iter().map(|node| node.node.0).collect(),
@@ -55,7 +55,7 @@ async fn bind_everywhere(sim: &Sim, what: &str) {
 }
 
 #[test]
-fn the_version_rises_when_the_last_server_was_replaced() {
+fn version_can_be_raised_after_the_last_node_is_upgraded() {
     for_old_seeds(8, 3, |mut sim| async move {
         let (mut order, mut left) = (sim.ids(), sim.ids());
         order.rotate_left(sim.draw(3) as usize);
@@ -64,7 +64,7 @@ fn the_version_rises_when_the_last_server_was_replaced() {
             left.retain(|old| *old != id);
             bind_everywhere(&sim, "mixed").await;
             if sim.draw(2) == 0 {
-                // An old leader's snapshot says nothing of the versions that others read.
+                // A snapshot from a leader with the old release omits the announced versions.
                 let ids = sim.ids();
                 let leader = sim.leader_of(&ids).unwrap();
                 sim.member(leader).snapshot().await;
@@ -75,16 +75,16 @@ fn the_version_rises_when_the_last_server_was_replaced() {
                     .iter()
                     .map(|id| if left.contains(id) { 1 } else { READS })
                     .collect();
-                sim.within(SOON, "word of it", |sim| reads(sim, id) == expected)
+                sim.within(SOON, "version announcement", |sim| reads(sim, id) == expected)
                     .await;
                 assert_eq!(kept_by(&sim, id).await, left);
                 assert!(are_all_at(&sim, 1));
             }
         }
         let asked = sim.draw_node();
-        sim.within(SOON, "word of it", |sim| reads(sim, asked) == [READS; 3])
+        sim.within(SOON, "version announcement", |sim| reads(sim, asked) == [READS; 3])
             .await;
-        assert!(are_all_at(&sim, 1), "nobody has asked for it yet");
+        assert!(are_all_at(&sim, 1), "no upgrade was requested yet");
         let (waits, asks) = (sim.member(sim.ids()[0]), sim.member(asked));
         let (_, raised) = tokio::join!(waits.until_version(READS), asks.upgrade(SOON));
         assert_eq!(raised, Ok(READS));
@@ -100,14 +100,14 @@ fn the_version_rises_when_the_last_server_was_replaced() {
     });
 }
 
-/// What it said last counts: it is in the logs, and in the snapshots that take their place.
+/// The last announcement counts. It is kept in the logs, and in the snapshots that replace them.
 #[test]
-fn a_member_that_is_down_counts_by_what_it_said_last() {
+fn down_member_counts_with_its_last_announced_version() {
     for_old_seeds(6, 3, |mut sim| async move {
         for id in sim.ids() {
             replace_server(&mut sim, id, READS).await;
         }
-        sim.within(SOON, "word of it", |sim| {
+        sim.within(SOON, "version announcement", |sim| {
             sim.ids().iter().all(|id| reads(sim, *id) == [READS; 3])
         })
         .await;
@@ -131,7 +131,7 @@ fn a_member_that_is_down_counts_by_what_it_said_last() {
             sim.member(rest[0]).is_up_within(SOON).await
                 && sim.member(rest[1]).is_up_within(SOON).await
         );
-        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3])
+        sim.within(SOON, "version announcement", |sim| reads(sim, rest[0]) == [READS; 3])
             .await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
         sim.start(away).await;
@@ -144,7 +144,7 @@ fn a_member_that_is_down_counts_by_what_it_said_last() {
 }
 
 #[test]
-fn an_old_server_that_is_down_keeps_the_version_until_it_is_removed() {
+fn down_node_with_old_release_blocks_the_upgrade_until_removed() {
     for_old_seeds(4, 4, |mut sim| async move {
         let away = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != away).collect();
@@ -153,7 +153,7 @@ fn an_old_server_that_is_down_keeps_the_version_until_it_is_removed() {
         }
         sim.kill(away).await;
         let asked = rest[sim.draw(3) as usize];
-        sim.within(SOON, "word of it", |sim| {
+        sim.within(SOON, "version announcement", |sim| {
             reads(sim, asked).iter().filter(|r| **r == READS).count() == 3
         })
         .await;
@@ -169,14 +169,14 @@ fn an_old_server_that_is_down_keeps_the_version_until_it_is_removed() {
 }
 
 #[test]
-fn a_node_that_comes_back_old_after_the_rise_is_refused_until_it_is_upgraded() {
+fn downgraded_node_is_refused_until_it_is_upgraded_again() {
     for_old_seeds(6, 3, |mut sim| async move {
         for id in sim.ids() {
             replace_server(&mut sim, id, READS).await;
         }
         let back = sim.draw_node();
         let rest: Vec<u32> = sim.ids().into_iter().filter(|id| *id != back).collect();
-        sim.within(SOON, "word of it", |sim| reads(sim, rest[0]) == [READS; 3])
+        sim.within(SOON, "version announcement", |sim| reads(sim, rest[0]) == [READS; 3])
             .await;
         sim.kill(back).await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
@@ -185,7 +185,7 @@ fn a_node_that_comes_back_old_after_the_rise_is_refused_until_it_is_upgraded() {
         assert!(!sim.member(back).is_up_within(SOON).await);
         assert!(
             !sim.member(back).status().is_dead,
-            "it was sent nothing that it does not read"
+            "the node received no data in an unsupported version"
         );
         assert!(
             bind(&sim.member(rest[1]), &jid("romeo@montague.example/orchard"))
@@ -200,9 +200,10 @@ fn a_node_that_comes_back_old_after_the_rise_is_refused_until_it_is_upgraded() {
     });
 }
 
-/// In bad weather servers die and come back as those of the next release, while somebody keeps asking for the rise.
+/// Nodes crash during network faults and restart with the next release. The version is then raised,
+/// and more faults follow.
 #[test]
-fn a_storm_over_an_upgrade_leaves_one_cluster_in_the_later_version() {
+fn upgrade_under_faults_converges_on_the_later_version() {
     for_old_seeds(6, 3, |mut sim| async move {
         sim.reads = READS;
         sim.storm(Duration::from_secs(10), Harm::Kills).await;
@@ -212,7 +213,7 @@ fn a_storm_over_an_upgrade_leaves_one_cluster_in_the_later_version() {
             }
         }
         let asked = sim.draw_node();
-        sim.within(LIMIT, "word of it", |sim| reads(sim, asked) == [READS; 3])
+        sim.within(LIMIT, "version announcement", |sim| reads(sim, asked) == [READS; 3])
             .await;
         assert_eq!(sim.member(asked).upgrade(LIMIT).await, Ok(READS));
         sim.storm(Duration::from_secs(5), Harm::Kills).await;
@@ -221,7 +222,7 @@ fn a_storm_over_an_upgrade_leaves_one_cluster_in_the_later_version() {
         sim.within(SOON, "agreement", Sim::is_whole).await;
         for id in sim.ids() {
             let (address, begun) = (jid(&format!("user{id}@example.org/later")), Instant::now());
-            // A link may stand still for some seconds more: clients are told to try again.
+            // A link may stay stalled for a few more seconds, during which clients must retry.
             while bind(&sim.member(id), &address).await.is_none() {
                 assert!(begun.elapsed() < LIMIT, "later on {id}");
             }
@@ -235,7 +236,7 @@ fn the_version_survives_snapshots_restarts_and_a_forced_new_cluster() {
     for_seeds(4, 3, |mut sim| async move {
         assert!(
             are_all_at(&sim, READS),
-            "a new cluster begins with the newest"
+            "a new cluster starts at the newest version"
         );
         let left = sim.draw_node();
         if sim.draw(2) == 0 {

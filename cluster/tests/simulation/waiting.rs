@@ -1,8 +1,9 @@
-//! Nobody is online and left waiting (delivery: nobody-left-waiting).
+//! No online account is left with undelivered offline messages (delivery: nobody-left-waiting).
 //!
-//! A model of a router on each node over one store: a message is stored, then whoever is willing by the
-//! node's own table is sent it; when nobody is, the account is watched. All that one node says to
-//! another goes as peer messages. At the end, whoever is willing has everything.
+//! Each node runs a model of the router over one shared store. A message is stored, then the first
+//! `Willing` session in the node's own table is notified. If there is none, the account is watched.
+//! Nodes communicate only through peer messages. At the end, no account with a `Willing` session
+//! may have pending messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,12 +20,12 @@ use super::sim::{Happened, Harm, Sim, bind, for_seeds, jid};
 
 const ACCOUNTS: u64 = 4;
 
-/// The store and the sessions of all nodes. Each session is touched only by its own node.
+/// The store and the sessions of all nodes. Each session is accessed only by its own node.
 #[derive(Default)]
 struct World {
-    /// Messages of an account that nobody took.
+    /// The undelivered messages of each account.
     waiting: BTreeMap<String, BTreeSet<u64>>,
-    /// Sessions that live, and whether they may be given what waits.
+    /// Live sessions, and whether each may receive offline messages.
     living: BTreeMap<SessionId, (Jid, bool)>,
     members: BTreeMap<u32, Arc<Member>>,
     messages: u64,
@@ -38,7 +39,7 @@ impl Model {
         self.0.lock().members.get(&node).cloned()
     }
 
-    /// A message comes to a node: stored, then routed.
+    /// Handles a message that arrives at a node: stores it, then routes it.
     fn message(&self, node: u32, account: &str) {
         {
             let mut world = self.0.lock();
@@ -53,7 +54,7 @@ impl Model {
         self.route(node, account);
     }
 
-    /// Tells the first willing session that something waits for it.
+    /// Notifies the account's first `Willing` session of pending messages.
     fn route(&self, node: u32, account: &str) {
         let Some(member) = self.member(node) else {
             return;
@@ -89,7 +90,8 @@ impl Model {
         });
     }
 
-    /// A session takes what waits for its account; without it the others are looked for.
+    /// Delivers the account's pending messages to the session, or routes them again if it is
+    /// unavailable.
     fn look(&self, node: u32, account: &str, session: SessionId) {
         {
             let mut world = self.0.lock();
@@ -102,11 +104,11 @@ impl Model {
                 return;
             }
         }
-        // It has ended here, and the table will know in a moment.
+        // The session has ended on this node, and the table will reflect that shortly.
         self.route_again(node, account);
     }
 
-    /// All accounts that wait are looked after once more.
+    /// Routes again for every account with pending messages.
     fn look_again(&self, node: u32) {
         let accounts: Vec<String> = self.0.lock().waiting.keys().cloned().collect();
         accounts
@@ -173,7 +175,7 @@ impl Model {
     }
 }
 
-/// A client: online for a while, then not, again and again. At the end some stay.
+/// Runs a client that repeatedly connects and disconnects. Some clients stay online at the end.
 async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) {
     let address = jid(&format!(
         "user{}@example.org/c{client}of{node}",
@@ -190,7 +192,8 @@ async fn come_and_go(model: Model, member: Arc<Member>, node: u32, client: u64) 
             .lock()
             .living
             .insert(session, (address.clone(), false));
-        // It is willing for its node from when it says so, as its backlog is read behind the table's word.
+        // The session's own node treats it as available as soon as it sends presence. Its offline
+        // queue is read after the table has applied the change.
         if let Some((_, is_willing)) = model.0.lock().living.get_mut(&session) {
             *is_willing = true;
         }
@@ -257,11 +260,11 @@ fn stormy(count: u32, seeds: u64) {
             let waits = online.iter().find(is_willing);
             assert!(
                 waits.is_none(),
-                "{waits:?} is online, and {messages:?} wait"
+                "{waits:?} is online, but {messages:?} are undelivered"
             );
         }
         drop(world);
-        // The members are held by the model: they end with the run.
+        // Release the model's references, so that the members are dropped when the run ends.
         model.0.lock().members.clear();
         router.abort();
         sim
@@ -269,16 +272,16 @@ fn stormy(count: u32, seeds: u64) {
 }
 
 #[test]
-fn of_three() {
+fn offline_messages_are_delivered_with_three_nodes() {
     stormy(3, 8);
 }
 
 #[test]
-fn of_five() {
+fn offline_messages_are_delivered_with_five_nodes() {
     stormy(5, 4);
 }
 
 #[test]
-fn of_nine() {
+fn offline_messages_are_delivered_with_nine_nodes() {
     stormy(9, 1);
 }

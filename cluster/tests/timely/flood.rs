@@ -1,4 +1,5 @@
-//! A flood of peer messages and Raft's heartbeats beside it. `examples/links.rs` measures the same in release.
+//! Raft heartbeat latency during a flood of peer messages. `examples/links.rs` measures the same in
+//! a release build.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -21,7 +22,7 @@ fn one_thread() -> Runtime {
 }
 
 #[test]
-fn heartbeats_pass_by_a_flood_of_messages() {
+fn message_flood_does_not_delay_heartbeats() {
     let _turn = crate::TURN.blocking_lock();
     let (raft, messages) = (one_thread(), one_thread());
     let with_threads = |number| LinksParts {
@@ -59,8 +60,8 @@ fn heartbeats_pass_by_a_flood_of_messages() {
     let taken = flood.join().unwrap();
     delays.sort();
     let (middle, most) = (delays[75], delays[149]);
-    assert!(taken > 10_000, "{taken} messages are no flood");
-    // Ten times what is to be reached: this build is slow, and so may the machine be.
+    assert!(taken > 10_000, "{taken} messages are too few for a flood");
+    // The limits are ten times the target, because this build is slow and the machine may be too.
     assert!(
         most < Duration::from_millis(500),
         "median {middle:?}, longest {most:?}"

@@ -1,13 +1,14 @@
-//! What links promise within a time. One at a time, and with no other test beside them, which would take it.
+//! Timing guarantees of links. These tests run one at a time and separately from other tests, which
+//! would compete for the CPU.
 
 mod flood;
 mod silence;
 
 #[path = "../links/mesh.rs"]
-#[allow(dead_code, reason = "another suite needs more of it")]
+#[allow(dead_code, reason = "shared with the links suite, which uses more of it")]
 mod mesh;
 
 use tokio::sync::Mutex;
 
-/// Who holds it has its turn.
+/// Serializes the tests.
 static TURN: Mutex<()> = Mutex::const_new(());

@@ -1,4 +1,4 @@
-//! A peer that says nothing any more.
+//! Detection of a peer that stops responding.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use crate::mesh::{Between, node, parts, until};
 
 #[tokio::test]
-async fn a_peer_that_falls_silent_is_noticed_within_5_s() {
+async fn unresponsive_peer_is_detected_within_5_s() {
     let _turn = crate::TURN.lock().await;
     let (one, two) = (node(parts(1)), node(parts(2)));
     let between = Between::to(two.address()).await;
@@ -16,8 +16,8 @@ async fn a_peer_that_falls_silent_is_noticed_within_5_s() {
         let status = &one.links.status()[0];
         (status.is_raft_connected, status.is_message_link_connected)
     };
-    until("both links are there", || up() == (true, true)).await;
-    // Quiet for longer than the limit, and alive: signs are asked for and given.
+    until("both links are connected", || up() == (true, true)).await;
+    // Stay idle for longer than the timeout. Pings and pongs keep the links alive.
     tokio::time::sleep(Duration::from_millis(5500)).await;
     assert_eq!(
         (
@@ -30,11 +30,11 @@ async fn a_peer_that_falls_silent_is_noticed_within_5_s() {
         .is_frozen
         .store(true, std::sync::atomic::Ordering::Relaxed);
     let begin = Instant::now();
-    until("both links are given up", || up() == (false, false)).await;
+    until("both links time out", || up() == (false, false)).await;
     let noticed = begin.elapsed();
     assert!(noticed < Duration::from_millis(5500), "{noticed:?}");
     between
         .is_frozen
         .store(false, std::sync::atomic::Ordering::Relaxed);
-    until("both links are there again", || up() == (true, true)).await;
+    until("both links are reconnected", || up() == (true, true)).await;
 }
