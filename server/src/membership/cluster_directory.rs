@@ -1,7 +1,9 @@
-//! `DATA/cluster`: which node this data folder is, and what it has of the cluster's log.
+//! `DATA/cluster`: this node's identity and its Raft log.
 //!
-//! `node.json` says which; `log-ID` is the log of the node with this id, so that another id never finds another's log;
-//! `anew` is the identity of the cluster that this node is to begin anew; `with` is whom an operator told this node to join.
+//! * `node.json` holds the node's identity.
+//! * `log-ID` is the log of the node with that id, so that a new id never opens an old id's log.
+//! * `anew` holds the identity of the cluster that this node is about to re-create.
+//! * `with` holds the name of the node that an operator chose with `cluster join`.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,12 +16,12 @@ const NODE: &str = "node.json";
 const WITH: &str = "with";
 const ANEW: &str = "anew";
 
-/// Which node a data folder is.
+/// The identity of the node that a data directory belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeFile {
     pub id: u32,
     pub name: String,
-    /// The cluster's, in hexadecimal.
+    /// The cluster's identity, in hexadecimal.
     pub identity: String,
     pub state: JoinState,
 }
@@ -27,11 +29,11 @@ pub struct NodeFile {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum JoinState {
-    /// It is the one that begins the cluster.
+    /// The node is creating the cluster.
     Begins,
-    /// It has asked to be taken in.
+    /// The node has requested to join.
     Joining,
-    /// It was taken in.
+    /// The node has been admitted.
     Member,
 }
 
@@ -60,13 +62,13 @@ impl ClusterFolder {
             .map_err(io::Error::other)
     }
 
-    /// On the disk when this returns.
+    /// Writes `node.json`. The file is durable when this returns.
     pub fn write(&self, marker: &NodeFile) -> io::Result<()> {
         let text = serde_json::to_string(marker).map_err(io::Error::other)?;
         self.put(NODE, &text)
     }
 
-    /// This folder is no node any more: the next start is a new one's.
+    /// Deletes the node's identity and logs, so that it starts as a new node next time.
     pub fn clear(&self) -> io::Result<()> {
         remove(&self.0.join(NODE))?;
         self.clear_logs(None)
@@ -80,7 +82,7 @@ impl ClusterFolder {
         }
     }
 
-    /// Removes logs of other ids than this one.
+    /// Removes the logs of all ids except `but`.
     pub fn clear_logs(&self, but: Option<u32>) -> io::Result<()> {
         let kept = but.map(|id| self.log(id));
         let entries = match std::fs::read_dir(&self.0) {
@@ -99,7 +101,7 @@ impl ClusterFolder {
         Ok(())
     }
 
-    /// The node that an operator told it to join.
+    /// Returns the node that an operator chose with `cluster join`.
     pub fn with(&self) -> io::Result<Option<NodeName>> {
         Ok(text(&self.0.join(WITH))?.and_then(|text| text.trim().parse().ok()))
     }
@@ -111,7 +113,7 @@ impl ClusterFolder {
         }
     }
 
-    /// The identity of the cluster that an operator told it to begin anew.
+    /// Returns the identity of the cluster that an operator has ordered this node to re-create.
     pub fn anew(&self) -> io::Result<Option<String>> {
         let text = text(&self.0.join(ANEW))?;
         Ok(text
@@ -152,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_is_a_node_until_it_is_cleared() {
+    fn node_identity_persists_until_cleared() {
         let folder = tempfile::TempDir::new().unwrap();
         let place = ClusterFolder::of(folder.path());
         assert_eq!(place.read().unwrap(), None);
@@ -182,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn whom_to_join_is_remembered() {
+    fn join_target_is_persisted() {
         let folder = tempfile::TempDir::new().unwrap();
         let place = ClusterFolder::of(folder.path());
         assert_eq!(place.with().unwrap(), None);

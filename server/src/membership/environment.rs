@@ -1,4 +1,4 @@
-//! The process's surroundings: variables, and the host's name.
+//! Reads the process's environment variables and the host name.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -10,7 +10,8 @@ use super::cluster_directory::ClusterFolder;
 use super::hosts_file;
 use super::plan::{HostEnvironment, VARIABLES};
 
-/// As the variables and files of this machine say. `CLUSTER_COOKIE_FILE` names a file with the cookie.
+/// Reads the cluster settings from this machine's variables and files. `CLUSTER_COOKIE_FILE` is the
+/// path of a file that contains the cookie.
 pub fn read_environment(
     environment: &[(OsString, OsString)],
     data_dir: &Path,
@@ -21,7 +22,8 @@ pub fn read_environment(
     )
 }
 
-/// The same, where an operator has told the node whom to join, or is about to.
+/// Like `read_environment`, with the node that an operator has chosen, or is about to choose, with
+/// `cluster join`.
 pub(super) fn read_environment_with(
     environment: &[(OsString, OsString)],
     with: Option<NodeName>,
@@ -41,10 +43,10 @@ pub(super) fn read_environment_with(
         .collect();
     if let Some(file) = text("CLUSTER_COOKIE_FILE") {
         let cookie = text_encoding::one_value(Path::new(&file))
-            .map_err(|error| format!("CLUSTER_COOKIE_FILE: {file} cannot be read: {error}"))?;
+            .map_err(|error| format!("CLUSTER_COOKIE_FILE: failed to read {file}: {error}"))?;
         variables.push(("CLUSTER_COOKIE".to_owned(), cookie));
     }
-    // The container's variables go before what an operator told the running node.
+    // The container's variables override an earlier `cluster join`.
     if variables.iter().all(|(name, _)| name != "CLUSTER_WITH")
         && let Some(with) = with
     {
@@ -63,7 +65,8 @@ pub(super) fn read_environment_with(
     })
 }
 
-/// The first name of the line that has the host's, as the resolver takes it; containers are given such a line.
+/// Returns the fully qualified host name: as for the resolver, the first name on the hosts line
+/// that contains `host`. Containers are given such a line.
 fn full_name(host: &str, hosts: &str) -> Option<String> {
     if host.contains('.') {
         return Some(host.to_owned());
@@ -81,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_is_called_in_full_what_its_line_begins_with() {
+    fn full_name_is_the_first_name_on_the_hosts_line() {
         let hosts = "127.0.0.1 localhost\n# 10.0.0.9 no.more meerkat-0\n\
                      10.0.0.7\tmeerkat-0.meerkat.default.svc.cluster.local\tmeerkat-0\n";
         let full = "meerkat-0.meerkat.default.svc.cluster.local";
@@ -95,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn only_variables_that_concern_it_are_looked_at() {
+    fn only_cluster_variables_are_read() {
         let environment = [
             ("PATH", "/bin"),
             ("NODE_NAME", "chat"),

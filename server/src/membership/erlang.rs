@@ -1,12 +1,14 @@
-//! The list of nodes as scripts know it from `mnesia running_db_nodes`: Erlang's `~p`, to the byte.
+//! Formats the node list of `mnesia running_db_nodes` exactly as Erlang's `~p` does, for existing
+//! scripts.
 //!
-//! `io_lib_pretty` fills lines to 80 columns: a name goes onto a line whose end, with what follows the name, stays before the
-//! last two of them; further lines begin with one space.
+//! `io_lib_pretty` fills lines to 80 columns. A name stays on the current line if the line,
+//! including the character after the name, ends before the last two columns. Continuation lines
+//! start with one space.
 
-/// Of the width, what a line with its comma or bracket has at most.
+/// Maximum length of a line, including its comma or bracket.
 const LINE: usize = 78;
 
-/// The others, then the own one last, in brackets and with a line break.
+/// Formats the other nodes followed by this one, in brackets and with a final line break.
 pub fn running_db_nodes(others: &[&str], own: &str) -> String {
     let mut text = String::from("[");
     let mut column = 1;
@@ -28,7 +30,7 @@ pub fn running_db_nodes(others: &[&str], own: &str) -> String {
     text
 }
 
-/// Without quotes where Erlang needs none.
+/// Formats an atom, with quotes only if Erlang requires them.
 fn atom(name: &str) -> String {
     let plain = |char: char| char.is_ascii_alphanumeric() || matches!(char, '_' | '@');
     match name.starts_with(|char: char| char.is_ascii_lowercase()) && name.chars().all(plain) {
@@ -47,7 +49,7 @@ mod tests {
     }
 
     #[test]
-    fn the_lists_of_the_contract() {
+    fn lists_match_the_expected_format() {
         assert_eq!(
             running_db_nodes(&["meerkat@meerkat-2"], "meerkat@meerkat-1"),
             "['meerkat@meerkat-2','meerkat@meerkat-1']\n"
@@ -66,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_are_where_erlang_needs_them() {
+    fn atoms_are_quoted_as_in_erlang() {
         for (name, written) in [
             ("meerkat@host_1A", "meerkat@host_1A"),
             ("Meerkat@host", "'Meerkat@host'"),
@@ -78,7 +80,8 @@ mod tests {
         }
     }
 
-    /// How Erlang/OTP itself breaks lists of names of these widths: how many stand on each line.
+    /// Each case has the widths of the names, and the number of names that Erlang/OTP puts on each
+    /// line.
     #[test]
     fn lines_are_filled_as_erlang_fills_them() {
         let cases: &[(&[usize], &[usize])] = &[

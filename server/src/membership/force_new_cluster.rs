@@ -1,12 +1,16 @@
-//! A cluster begins anew when most of its disks are lost: one node forms it alone, and the others join again.
+//! Re-creates a cluster that has lost most of its disks: one node forms it alone, and the others
+//! join again.
 //!
-//! The folder notes first what is to be done, so that it is done to its end after a crash too. The database decides: it
-//! takes the new identity only where the old one stands, so that of several nodes that begin anew one does, and in the
-//! same moment it notes every other node as removed. One of those that lives after all finds that there, and is out.
+//! The intent is first recorded in the cluster directory, so that the operation completes even
+//! after a crash. The database then arbitrates. It accepts the new identity only if it still has
+//! the old one, so only one of several competing nodes succeeds, and it marks all other nodes as
+//! removed in the same step. A node that turns out to be alive reads that mark and stops taking
+//! part.
 //!
-//! Where every disk is lost, a node without one does the same, with an empty log: by itself once all that were in the
-//! cluster have been removed (each one's name has come back on an empty disk), for the database refuses whoever turns up
-//! with an old disk after that; and else when an operator says so.
+//! If all disks are lost, a node does the same with an empty log. This happens automatically once
+//! all former members have been removed (each name has returned with an empty disk), because the
+//! database then rejects any node that appears with an old disk. Otherwise an operator must request
+//! it.
 
 use std::time::Duration;
 
@@ -19,22 +23,22 @@ use super::opening::{is_answered, random_identity};
 use super::plan::Role;
 use super::{ActError, ClusterMode, ClusterNode, JoinProgress, Membership, OpenError, Plan};
 
-/// How long a node that was removed may take to learn it, for which it looks at the database every few seconds.
+/// Time for a removed node to notice its removal. Nodes poll the database every few seconds.
 const LEARNED: Duration = Duration::from_secs(10);
-/// How long a node that may have its disk has to answer.
+/// Timeout for probing a node that may still have its disk.
 const PROBE: Duration = Duration::from_secs(3);
 
 type Done = Result<String, ActError>;
 
 impl Membership {
-    /// Notes that this node is to begin the cluster anew, for the process to do it when it starts once more.
-    /// `led`: a node that hears a leader.
+    /// Records that this node must re-create the cluster, which it does at its next start. `led` is
+    /// the name of a node that is in contact with a leader, if there is one.
     pub async fn force_new_cluster(&self, force: bool, led: Option<&str>) -> Done {
         let inner = match &self.kind {
             ClusterMode::In(inner) => inner,
             ClusterMode::Alone => {
                 return Err(ActError::Refused(format!(
-                    "{} is a single node, in no cluster",
+                    "{} is a single node, not a member of a cluster",
                     self.name
                 )));
             }
@@ -52,13 +56,13 @@ impl Membership {
         if status.has_quorum {
             let leader = leads.unwrap_or_default();
             return Err(ActError::Refused(format!(
-                "a majority of the nodes is there, and {leader} leads: nothing is to be begun anew; `meerkatctl cluster \
-                 remove` takes out nodes that will not come back"
+                "the cluster has quorum and {leader} is its leader, so it need not be re-created; `meerkatctl cluster \
+                 remove` removes nodes that will not come back"
             )));
         }
         if let Some(led) = led {
             return Err(ActError::Refused(format!(
-                "{led} hears a leader: the cluster lives, and this node is cut off from it"
+                "{led} is in contact with a leader: the cluster is running, and this node is partitioned from it"
             )));
         }
         if inner.has_log().await {
@@ -67,7 +71,7 @@ impl Membership {
             inner.replace_cluster_by_order(force).await?;
         }
         Ok(format!(
-            "{} begins the cluster anew, alone: it starts once more for that",
+            "{} is restarting to re-create the cluster as its only member",
             self.name
         ))
     }
@@ -82,7 +86,7 @@ impl ClusterNode {
             != Some(false)
     }
 
-    /// Whether the cluster is still the one of this identity.
+    /// Returns whether the cluster in the database still has this identity.
     pub(super) async fn is_current_cluster(&self, identity: &str) -> Result<bool, StoreError> {
         Ok(self
             .store
@@ -91,7 +95,8 @@ impl ClusterNode {
             .is_some_and(|row| row.identity == identity))
     }
 
-    /// Whether this node was taken in, and the cluster begun anew before that was noted.
+    /// Returns whether this node was admitted to a cluster that was re-created before the admission
+    /// was recorded.
     pub(super) async fn has_log_of_another(&self, identity: &str) -> Result<bool, StoreError> {
         let marker = self
             .place
@@ -100,17 +105,18 @@ impl ClusterNode {
         Ok(marker.is_some_and(|marker| marker.identity != identity) && self.has_log().await)
     }
 
-    /// Begins the cluster anew where nobody is left who was in it.
+    /// Re-creates the cluster if none of its former members remain.
     pub(super) async fn replace_abandoned_cluster(
         &self,
         cluster: &ClusterRow,
     ) -> Result<(), StoreError> {
-        // As at the first time, one that is to join another does not begin.
+        // As with the first bootstrap, a node that is configured to join another never creates a
+        // cluster.
         if matches!(self.part.role, Role::Joins(_)) || !self.is_deserted(cluster).await? {
             return Ok(());
         }
         tracing::warn!(
-            "every node that was in the cluster has lost its disk: this one is about to begin it anew"
+            "all former cluster members have lost their disks: this node is about to re-create the cluster"
         );
         tokio::time::sleep(LEARNED).await;
         if self.is_deserted(cluster).await? {
@@ -120,7 +126,7 @@ impl ClusterNode {
     }
 
     async fn is_deserted(&self, cluster: &ClusterRow) -> Result<bool, StoreError> {
-        // The node that begins a cluster is recorded as a member a moment later.
+        // The node that creates a cluster is recorded as a member only a moment later.
         let is_gone = |row: &NodeRow| match row.state {
             NodeState::Member => false,
             NodeState::Joining => row.id != cluster.begun_by,
@@ -129,12 +135,13 @@ impl ClusterNode {
         Ok(self.store.nodes().await?.iter().all(is_gone))
     }
 
-    /// The same by an operator's word, where members are noted that will not come back.
+    /// Re-creates the cluster at an operator's request, although the database lists members that
+    /// will not return.
     async fn replace_cluster_by_order(&self, force: bool) -> Result<(), ActError> {
         let unavailable = |error: StoreError| ActError::Unavailable(error.to_string());
         let Some(cluster) = self.store.cluster().await.map_err(unavailable)? else {
             return Err(ActError::Refused(
-                "there is no cluster yet: its primary node begins it".to_owned(),
+                "there is no cluster yet: the primary node creates it".to_owned(),
             ));
         };
         let rows = self.store.nodes().await.map_err(unavailable)?;
@@ -147,7 +154,7 @@ impl ClusterNode {
             };
             if is_there {
                 return Err(ActError::Refused(format!(
-                    "{} answers, and has its disk: it is there that the cluster could be begun anew",
+                    "{} is responding and still has its disk: re-create the cluster on that node instead",
                     other.name
                 )));
             }
@@ -162,15 +169,17 @@ impl ClusterNode {
         {
             true => Ok(()),
             false => Err(ActError::Refused(
-                "another node has begun the cluster anew: this one joins it".to_owned(),
+                "another node has already re-created the cluster: this node will join it".to_owned(),
             )),
         }
     }
 
-    /// `false`: another one was quicker.
+    /// Replaces the cluster's identity in the database. Returns `false` if another node did so
+    /// first.
     async fn replace_cluster_identity(&self, was: &str) -> Result<bool, StoreError> {
         let identity = random_identity();
-        // Before the row: whose it is must be known to who comes back after a crash.
+        // Record the identity locally first, so that this node recognizes the database row as its
+        // own after a crash.
         self.note(JoinState::Begins, &identity)?;
         self.store
             .force_new_cluster(was, &identity, self.id.0)
@@ -178,7 +187,7 @@ impl ClusterNode {
     }
 }
 
-/// The same, of a node whose server is stopped, and at once.
+/// Re-creates the cluster immediately, on a node whose server is stopped.
 pub async fn force_new_cluster(
     plan: &Plan,
     data_dir: &std::path::Path,
@@ -188,7 +197,7 @@ pub async fn force_new_cluster(
     let name = &plan.name;
     let Some(part) = &plan.part else {
         return Err(ActError::Refused(format!(
-            "{name} is a single node, in no cluster"
+            "{name} is a single node, not a member of a cluster"
         )));
     };
     let place = ClusterFolder::of(data_dir);
@@ -202,8 +211,8 @@ pub async fn force_new_cluster(
     {
         if is_answered(&other.address).await {
             return Err(ActError::Refused(format!(
-                "{} answers at {}, and a stopped server cannot ask it whether it has a leader: start this one and say it \
-                 again, or stop that one",
+                "{} is responding at {}, and a stopped server cannot check whether it has a leader: start this server and run the command \
+                 again, or stop that node",
                 other.name, other.address
             )));
         }
@@ -213,11 +222,11 @@ pub async fn force_new_cluster(
         .await
         .map_err(|error| ActError::Unavailable(error.to_string()))?;
     Ok(format!(
-        "{name} has begun the cluster anew, alone: start it, and let the others join"
+        "{name} has re-created the cluster as its only member: start it, then let the other nodes join"
     ))
 }
 
-/// Whether it may be, and that it is to be.
+/// Checks that this node may re-create the cluster, and records the intent.
 async fn record_forced_cluster(
     place: &ClusterFolder,
     name: &str,
@@ -232,8 +241,8 @@ async fn record_forced_cluster(
     let Some(marker) = marker.filter(|marker| place.log(marker.id).join("raft.redb").exists())
     else {
         return Err(ActError::Refused(format!(
-            "{} holds no log of {name}: it is begun anew on a node whose disk is not lost; where there is none, start this \
-             server and say it again",
+            "{} has no Raft log of {name}: re-create the cluster on a node that still has its disk; if there is none, start this \
+             server and run the command again",
             place.folder().display()
         )));
     };
@@ -243,8 +252,8 @@ async fn record_forced_cluster(
         .map_err(|error| unavailable(error.to_string()))?;
     if cluster.is_none_or(|row| row.identity != marker.identity) {
         return Err(ActError::Refused(format!(
-            "the database has another cluster than {}, perhaps one that another node has begun anew: `meerkatctl cluster \
-             join` on a server that runs, or a start without that folder, makes this one a node of it",
+            "the database belongs to a different cluster than {}, perhaps one that another node has re-created: to join it, run `meerkatctl cluster \
+             join` on the running server, or start the server without that directory",
             place.folder().display()
         )));
     }
@@ -271,23 +280,24 @@ async fn record_forced_cluster(
     place.set_anew(Some(&random_identity())).map_err(failed)
 }
 
-/// The warning that an operator reads before it is done.
+/// Returns the warning that is shown without `--force`.
 fn would_remove(name: &str, place: &ClusterFolder, others: &[&NodeRow]) -> ActError {
     let names: Vec<&str> = others.iter().map(|row| row.name.as_str()).collect();
     ActError::Refused(format!(
-        "{name} would be the only node of the cluster, and these would be removed for good, to join again with empty \
-         disks ({}): {}; accounts and messages are in the database and stay, sessions end; only where their disks are \
-         lost, and with --force",
+        "{name} would become the only node of the cluster, and these nodes would be removed permanently and must rejoin with empty \
+         disks ({}): {}; accounts and messages remain in the database, but sessions are closed; only if their disks are \
+         lost, run the command again with --force",
         place.folder().display(),
         if names.is_empty() {
-            "nobody".to_owned()
+            "none".to_owned()
         } else {
             names.join(", ")
         }
     ))
 }
 
-/// Does what was noted, if anything was, as far as it is not done: before the log is opened.
+/// Completes a recorded re-creation of the cluster, if there is one. Must be called before the Raft
+/// log is opened.
 pub(super) async fn finish_forced_cluster(
     place: &ClusterFolder,
     address: &str,
@@ -304,7 +314,7 @@ pub(super) async fn finish_forced_cluster(
             .force_new_cluster(&marker.identity, &identity, marker.id)
             .await?
         {
-            tracing::error!("another node has begun the cluster anew: this one does not");
+            tracing::error!("not re-creating the cluster: another node has already done so");
             return place.set_anew(None).map_err(failed);
         }
         let (disk, id) = (Disk::Folder(place.log(marker.id)), NodeId(marker.id));
@@ -316,7 +326,7 @@ pub(super) async fn finish_forced_cluster(
         if !begun.map_err(|error| OpenError::Cluster(error.to_string()))? {
             let log = place.log(marker.id);
             return Err(OpenError::Cluster(format!(
-                "{} holds nothing that the cluster could be begun anew of: remove {}, and join as a new node",
+                "{} has no data to re-create the cluster from: remove {}, and join as a new node",
                 log.display(),
                 place.folder().display()
             )));
@@ -330,7 +340,7 @@ pub(super) async fn finish_forced_cluster(
         tracing::warn!(
             node = marker.name,
             id = marker.id,
-            "this node has begun the cluster anew, alone: all others were removed, and join again as new nodes"
+            "re-created the cluster with this node as its only member: all other nodes were removed, and must rejoin as new nodes"
         );
     }
     place.set_anew(None).map_err(failed)

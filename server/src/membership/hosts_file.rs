@@ -1,5 +1,6 @@
-//! Names of nodes in a file of the format of `/etc/hosts`. In a container that one belongs to root, so that nothing can be
-//! added to it; `/member/hosts` is read beside it, at each lookup, and needs no restart.
+//! Resolves node names from `/member/hosts`, which has the format of `/etc/hosts`. In a container,
+//! `/etc/hosts` belongs to root and cannot be extended. This file is read at each lookup, so
+//! changes need no restart.
 
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
@@ -7,20 +8,20 @@ use std::net::{IpAddr, SocketAddr};
 use meerkat_base::text_encoding;
 
 const FILE: &str = "/member/hosts";
-/// What is read of it: some ten thousand names.
+/// Maximum number of bytes read, enough for tens of thousands of names.
 const LARGEST: u64 = 1 << 20;
 
-/// The addresses of `HOST:PORT`, by that file or else by the system.
+/// Resolves `HOST:PORT` from the file, falling back to the system resolver.
 pub async fn lookup(address: &str) -> io::Result<Vec<SocketAddr>> {
     cluster::links::lookup(address, known_addresses).await
 }
 
-/// The addresses that the file has for a host.
+/// Returns the addresses that the file lists for a host.
 pub fn known_addresses(host: &str) -> Vec<IpAddr> {
     addresses_in(&text(), host)
 }
 
-/// What the file says; nothing where there is none.
+/// Returns the file's content, or an empty string if it is missing or unreadable.
 pub fn text() -> String {
     let mut bytes = Vec::new();
     let read =
@@ -47,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_has_the_addresses_of_all_its_lines() {
+    fn host_resolves_to_the_addresses_of_all_its_lines() {
         let text = "# nodes\r\n10.0.0.7\tMeerkat-1.example.com meerkat-1 # the first\r\n\r\n\
                     fd00::7 meerkat-1\nnonsense meerkat-1\n10.0.0.8 meerkat-2\n10.0.0.9 # meerkat-2\n";
         let found = |host: &str| {

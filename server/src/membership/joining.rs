@@ -1,8 +1,8 @@
-//! How a node comes into its cluster, and learns that it is out of it.
+//! Joins the cluster, and detects this node's removal from it.
 //!
-//! The database says whether there is a cluster: whose row it takes begins one, with itself alone, and nobody else ever
-//! does. Everybody else probes every other node that it knows of until one takes it in. A node that was in it before
-//! needs nobody's leave, only a majority.
+//! The database records whether a cluster exists. The one node whose row it accepts creates the
+//! cluster, with itself as the only member. Every other node probes all nodes that it knows until
+//! one admits it. A returning member needs no admission, only a quorum.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,24 +19,24 @@ use super::opening::random_identity;
 use super::plan::{Other, Role};
 use super::{ClusterNode, JoinProgress, lookup, say};
 
-/// The pause between two rounds of probes grows from the first to the second.
+/// Initial and maximum delay between two rounds of probes.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(5));
-/// How long one node may take to answer a probe.
+/// Timeout for probing one node.
 const PROBE: Duration = Duration::from_secs(3);
-/// How long the cluster may take to take this node in, before it is asked again.
+/// Timeout for a join request, after which it is retried.
 const TAKEN_IN: Duration = Duration::from_secs(15);
-/// How often a node that is in looks at the database for others that came and went.
+/// Interval at which a member polls the database for added and removed nodes.
 const LOOK: Duration = Duration::from_secs(3);
-/// A node that was in it and does not come back for so long asks whether it is still wanted.
+/// Time after which a member that has failed to rejoin checks whether it was removed.
 const MISSED: Duration = Duration::from_secs(5);
 
-/// Until the node is out of the cluster, or stops.
+/// Joins the cluster and tracks its membership, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
     let stopped = inner.until_over();
     let life = async {
         match join(&inner).await {
             Joined::Yes => watch_membership(&inner).await,
-            // An operator has to change something, and start it again.
+            // An operator must fix the cause and restart the node.
             Joined::Refused => std::future::pending().await,
         }
     };
@@ -51,12 +51,12 @@ enum Joined {
     Refused,
 }
 
-/// One try to come into the cluster.
+/// The outcome of one attempt to join.
 enum JoinAttempt {
     Joined,
-    /// Nobody who could take this node in has answered yet.
+    /// No node that could admit this one has responded yet.
     Waiting,
-    /// By this node, for a reason that does not go by itself; and nobody else was heard.
+    /// The named node rejected this one for a permanent reason, and no other node responded.
     Refused(String, Reason),
 }
 
@@ -94,7 +94,7 @@ async fn join(inner: &ClusterNode) -> Joined {
             Ok(JoinAttempt::Waiting) if inner.standing.borrow().is_over() => return Joined::Yes,
             Ok(JoinAttempt::Waiting) => {
                 let why = waits_for(&members);
-                // In the log once, where it is not over soon.
+                // Log once, if the wait drags on.
                 if pause < PAUSE.1 && pause * 2 >= PAUSE.1 {
                     tracing::warn!("{why}");
                 }
@@ -102,27 +102,28 @@ async fn join(inner: &ClusterNode) -> Joined {
             }
             Err(error) => inner
                 .condition
-                .bad(format!("it joins the cluster: {error}")),
+                .bad(format!("joining the cluster: {error}")),
         }
         tokio::time::sleep(pause).await;
         pause = (pause * 2).min(PAUSE.1);
     }
 }
 
-/// Of whom it waits to hear, and what to do where none of them will be there again.
+/// Describes the members that have not responded, and what to do if none of them will return.
 fn waits_for(members: &[NodeRow]) -> String {
-    let waits = "it joins the cluster: none of its nodes answers yet";
+    let waits = "joining the cluster: no member has responded yet";
     if members.is_empty() {
         return waits.to_owned();
     }
     let names: Vec<&str> = members.iter().map(|row| row.name.as_str()).collect();
     format!(
-        "{waits} ({}); where all their disks are lost, `meerkatctl cluster bootstrap` begins it anew here",
+        "{waits} ({}); if all their disks are lost, run `meerkatctl cluster bootstrap` here to re-create the cluster",
         names.join(", ")
     )
 }
 
-/// Begins the cluster if that is this node's, or asks each of the others once.
+/// Creates the cluster if that falls to this node. Otherwise sends one join request to each known
+/// node.
 async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
     let standing = match inner.store.cluster().await? {
         None if matches!(inner.part.role, Role::Joins(_)) => return Ok(JoinAttempt::Waiting),
@@ -131,14 +132,15 @@ async fn attempt(inner: &ClusterNode) -> Result<JoinAttempt, StoreError> {
                 JoinState::Begins => inner.joined_as.identity.clone(),
                 _ => random_identity(),
             };
-            // Before the row: whose it is must be known to who comes back after a crash.
+            // Record the identity locally first, so that this node recognizes the database row as
+            // its own after a crash.
             inner.note(JoinState::Begins, &identity)?;
             inner.store.begin_cluster(&identity, inner.id.0).await?
         }
         Some(row) => row,
     };
     if inner.has_log_of_another(&standing.identity).await? {
-        inner.mark_removed("was about to join a cluster that was begun anew meanwhile");
+        inner.mark_removed("was joining a cluster that has since been re-created,");
         return Ok(JoinAttempt::Waiting);
     }
     inner.links.set_identity(standing.identity.clone().into());
@@ -162,14 +164,14 @@ async fn begin(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, Store
     if begun.await != Some(true) {
         return Ok(JoinAttempt::Waiting);
     }
-    tracing::info!(id = inner.id.0, "this node has begun the cluster");
+    tracing::info!(id = inner.id.0, "this node created the cluster");
     if inner.part.role == Role::Any {
         say(&format!("Meerkat cluster primary node {}", inner.name));
     }
     record_joined(inner, identity, inner.name.as_str()).await
 }
 
-/// Everything that is to be noted once the node takes part.
+/// Records the new membership in the database and the cluster directory.
 async fn record_joined(
     inner: &ClusterNode,
     identity: &str,
@@ -179,7 +181,8 @@ async fn record_joined(
         .store
         .note_node(inner.id.0, &inner.part.address, NodeState::Member)
         .await?;
-    // Who begins the cluster anew removes those that are noted as members: this one may have come a moment later.
+    // Re-creating the cluster removes only recorded members, and this node may have been recorded
+    // just afterwards.
     if !inner.is_current_cluster(identity).await? {
         return Ok(JoinAttempt::Waiting);
     }
@@ -189,7 +192,8 @@ async fn record_joined(
     Ok(JoinAttempt::Joined)
 }
 
-/// Probes all known nodes, and asks each one that is a member to be taken in. Others that answer wait themselves.
+/// Probes all known nodes, and sends a join request to each member. Non-members that respond are
+/// waiting to join too.
 async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAttempt, StoreError> {
     let (mut refused, mut is_heard) = (None, false);
     let is_forming = has_joining_nodes(inner).await?;
@@ -201,9 +205,9 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
                 id: Some(id), name, ..
             }) if members.iter().any(|row| row.id == id.0) => {
                 is_heard = true;
-                // What asks to be taken in must be known again after a crash.
+                // Persist this node's id before the request, so that the id survives a crash.
                 inner.note(JoinState::Joining, identity)?;
-                // Who is asked may name another, who leads.
+                // The member may redirect the request to the leader.
                 for row in &members {
                     inner.links.know(NodeId(row.id), &peer(row));
                 }
@@ -218,20 +222,20 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
                     return record_joined(inner, identity, &name).await;
                 }
             }
-            // It is in no cluster yet itself.
+            // That node is not a member yet either.
             Ok(_) => is_heard = true,
             Err(ConnectError::Refused(reason)) if is_final(reason, is_forming) => {
                 tracing::error!(
                     node = told(&other), address = other.address, %reason, check = reason.check(),
-                    "the cluster refuses this node"
+                    "the cluster rejected this node"
                 );
                 refused.get_or_insert((told(&other), reason));
             }
-            Err(error) => tracing::debug!(node = told(&other), %error, "it does not answer"),
+            Err(error) => tracing::debug!(node = told(&other), %error, "node did not respond to a probe"),
         }
     }
     if let (Some((with, reason)), false) = (refused, is_heard)
-        // Else it was begun anew while this node asked.
+        // Otherwise the cluster was re-created during the probes.
         && inner.is_current_cluster(identity).await?
     {
         return Ok(JoinAttempt::Refused(with, reason));
@@ -239,14 +243,15 @@ async fn try_known_nodes(inner: &ClusterNode, identity: &str) -> Result<JoinAtte
     Ok(JoinAttempt::Waiting)
 }
 
-/// The other nodes that were taken in, by the database's word.
+/// Returns the other members, according to the database.
 async fn members(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
     let mut rows = inner.store.nodes().await?;
     rows.retain(|row| row.id != inner.id.0 && row.state == NodeState::Member);
     Ok(rows)
 }
 
-/// Whether another node of this database is in no cluster yet. Ask before probing: the node may join at any moment.
+/// Returns whether another node of this database is still joining. Call this before probing,
+/// because that node may join at any moment.
 async fn has_joining_nodes(inner: &ClusterNode) -> Result<bool, StoreError> {
     let rows = inner.store.nodes().await?;
     Ok(rows
@@ -268,17 +273,17 @@ async fn request_join(inner: &ClusterNode, by: NodeId) -> bool {
     inner.thread.run(joining).await == Some(true)
 }
 
-/// A node that was in it waits for a majority, for as long as that takes.
+/// Waits, without a timeout, until this returning member reaches a quorum.
 async fn rejoin(inner: &ClusterNode) {
     inner
         .links
         .set_identity(inner.joined_as.identity.clone().into());
     inner
         .condition
-        .bad("it is coming back into the cluster: no majority of the nodes is there yet");
+        .bad("rejoining the cluster: no quorum yet");
     loop {
         if let Err(error) = sync_with_database(inner).await {
-            tracing::debug!(%error, "the database does not say who the others are");
+            tracing::debug!(%error, "failed to read the cluster members from the database");
         }
         let member = inner.member.clone();
         if inner
@@ -290,12 +295,12 @@ async fn rejoin(inner: &ClusterNode) {
             return inner.mark_up();
         }
         if let Err(error) = check_still_member(inner).await {
-            tracing::debug!(%error, "the database does not say who the others are");
+            tracing::debug!(%error, "failed to read the cluster members from the database");
         }
     }
 }
 
-/// Looks whether somebody says why it does not come back.
+/// Probes the other nodes to find out whether this node was removed or is rejected.
 async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     let (mut refused, mut is_heard) = (None, false);
     let is_forming = has_joining_nodes(inner).await?;
@@ -317,7 +322,7 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// A node that is in: it learns from the database of others, and of itself.
+/// Polls the database for changes to other nodes and to this one, while this node is a member.
 async fn watch_membership(inner: &ClusterNode) {
     let (mut awaited, mut position) = (Awaited::default(), LogPosition::default());
     loop {
@@ -327,7 +332,7 @@ async fn watch_membership(inner: &ClusterNode) {
                     .look(name_resolution::joining(&rows, inner).iter())
                     .await
             }
-            Err(error) => tracing::debug!(%error, "the database does not say who the nodes are"),
+            Err(error) => tracing::debug!(%error, "failed to read the cluster members from the database"),
         }
         position.record(inner).await;
         inner.watch_leader();
@@ -338,8 +343,8 @@ async fn watch_membership(inner: &ClusterNode) {
     }
 }
 
-/// Tells the links where everybody is, removes who was removed, and notices that it was removed itself. Gives the
-/// database's word on all nodes.
+/// Updates the peers' addresses, removes nodes that are marked as removed, and detects this node's
+/// own removal. Returns the database rows of all nodes.
 async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreError> {
     let rows = inner.store.nodes().await?;
     let own = rows.iter().find(|row| row.id == inner.id.0);
@@ -365,7 +370,7 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
                 tracing::info!(
                     node = row.name,
                     id = row.id,
-                    "it was removed, and goes from the cluster"
+                    "removing a node from the cluster: the database marks it as removed"
                 );
                 let member = inner.member.clone();
                 inner
@@ -380,7 +385,8 @@ async fn sync_with_database(inner: &ClusterNode) -> Result<Vec<NodeRow>, StoreEr
     Ok(rows)
 }
 
-/// Everybody whom this node could join by: whom it was told, members, and whoever else the configuration names.
+/// Returns all nodes through which this node could join: its join target, the members, the seeds
+/// and the results of DNS discovery.
 async fn others(inner: &ClusterNode, members: &[NodeRow]) -> Vec<Other> {
     let part = &inner.part;
     let mut others = Vec::new();
@@ -412,7 +418,8 @@ pub(super) fn told(other: &Other) -> String {
         .map_or_else(|| other.address.clone(), ToString::to_string)
 }
 
-/// Whether it will not change by itself. `is_forming`: another node of this database is in no cluster yet.
+/// Returns whether a rejection is permanent. `is_forming` means that another node of this database
+/// is still joining.
 fn is_final(reason: Reason, is_forming: bool) -> bool {
     match reason {
         // Such a node presents the identity that it last read, which is outdated when the cluster has just been re-created.
@@ -447,10 +454,10 @@ impl ClusterNode {
         self.first_term.get_or_init(|| self.member.status().term);
         self.condition.good();
         self.standing.send_replace(JoinProgress::Up);
-        tracing::info!(id = self.id.0, "this node is one of the cluster");
+        tracing::info!(id = self.id.0, "this node is a member of the cluster");
     }
 
-    /// It will not get in: nothing stays of the attempt.
+    /// Records a permanent rejection, and discards the state of the join attempt.
     async fn mark_refused(&self, with: &str, reason: Reason) {
         say(&format!("Failed clustering {} with {with}", self.name));
         if self.joined_as.state != JoinState::Member {
@@ -463,11 +470,11 @@ impl ClusterNode {
                 .map_err(|error| error.to_string())
                 .and(forgotten.map_err(|e| e.to_string()))
             {
-                tracing::warn!(error, "something stays of the attempt to join");
+                tracing::warn!(error, "failed to clean up after the join attempt");
             }
         }
         let why = format!(
-            "{} cannot be clustered with {with}: {reason}; {}",
+            "{} cannot join {with}: {reason}; {}",
             self.name,
             reason.check()
         );
@@ -475,15 +482,16 @@ impl ClusterNode {
         self.standing.send_replace(JoinProgress::Refused(why));
     }
 
-    /// One error of the log's disk is enough: "the Raft core has stopped and will not recover on its own" (openraft).
-    /// Its clients are served elsewhere, and it joins again when it is started again.
+    /// Records a fatal Raft failure. A single disk error is enough: "the Raft core has stopped and
+    /// will not recover on its own" (openraft). Clients move to other nodes, and this node rejoins
+    /// after a restart.
     fn mark_dead(&self) {
         if self.standing.borrow().is_over() {
             return;
         }
         let folder = self.place.folder().display();
         let why = format!(
-            "{} takes no part in the cluster any more: its log in {folder} failed",
+            "{} has stopped taking part in the cluster: its Raft log in {folder} failed",
             self.name
         );
         tracing::error!("{why}");
@@ -491,13 +499,13 @@ impl ClusterNode {
         self.standing.send_replace(JoinProgress::Dead(why));
     }
 
-    /// It is no node of the cluster any more, and says so once.
+    /// Records that this node is not a member any more, and logs it once.
     pub(super) fn mark_removed(&self, how: &str) {
         if self.standing.borrow().is_over() {
             return;
         }
         let why = format!(
-            "{} {how} and stays out of it: `meerkatctl cluster join` takes it in again",
+            "{} {how} and will not rejoin automatically: run `meerkatctl cluster join` to add it again",
             self.name
         );
         tracing::error!("{why}");

@@ -1,6 +1,6 @@
-//! How far this node's log is, noted in the database: so a node notices that its folder was put back from a backup. It has
-//! forgotten then what it agreed to, and what it confirmed to a leader, on which all agreement rests. It comes up as a new
-//! node, as one does that lost its disk.
+//! Records this node's Raft log position in the database, to detect a data directory that was
+//! restored from a backup. Such a node has lost votes and entries that it acknowledged, which
+//! Raft's safety depends on. It therefore starts as a new node, as after the loss of its disk.
 
 use std::time::Duration;
 
@@ -12,13 +12,14 @@ use super::cluster_directory::ClusterFolder;
 use super::{ClusterNode, OpenError};
 
 const COLLECTION: &str = "cluster log";
-/// Of so many nodes it is known, the latest ones: each id is one, also of nodes that are gone.
+/// Number of node ids whose position is kept, most recent first. The ids of removed nodes count
+/// too.
 const NODES: u32 = 1_024;
 const EVERY: Duration = Duration::from_secs(60);
-/// A database that is away does not keep a process from its end.
+/// Timeout for the final write, so that an unavailable database does not block shutdown.
 const AT_THE_END: Duration = Duration::from_secs(2);
 
-/// What was noted last, and when it was looked at.
+/// The last recorded position, and the time of the last check.
 #[derive(Default)]
 pub struct LogPosition {
     recorded: u64,
@@ -26,7 +27,7 @@ pub struct LogPosition {
 }
 
 impl LogPosition {
-    /// Each minute, if there is anything new.
+    /// Records the position if it has advanced, at most once a minute.
     pub async fn record(&mut self, inner: &ClusterNode) {
         if self.looked.is_some_and(|looked| looked.elapsed() < EVERY) {
             return;
@@ -39,11 +40,11 @@ impl LogPosition {
     }
 }
 
-/// Of a node that takes no part any more.
+/// Records the final position of a node that has stopped Raft.
 pub async fn record_last(inner: &ClusterNode) {
     let durable = inner.member.status().durable;
     if !matches!(timeout(AT_THE_END, write(inner, durable)).await, Ok(Ok(()))) {
-        tracing::debug!("the database was not told how far this node's log is");
+        tracing::debug!("failed to record the Raft log position in the database");
     }
 }
 
@@ -62,7 +63,7 @@ async fn write(inner: &ClusterNode, position: u64) -> Result<(), StoreError> {
         .map(drop)
 }
 
-/// Whether a node's log is there, and no older than it was.
+/// Returns whether a node's log exists and has reached its recorded position.
 pub async fn has_whole_log(
     store: &dyn Store,
     place: &ClusterFolder,
@@ -85,7 +86,7 @@ pub async fn has_whole_log(
             id,
             last,
             recorded,
-            "{} was put back from a backup: its log is older than it was, and this node joins as a new one",
+            "{} was restored from a backup: its Raft log is older than recorded, so this node joins as a new node",
             place.folder().display()
         );
     }

@@ -1,9 +1,15 @@
-//! This node among others: who it is, how it comes into a cluster and out of it, and what an operator is shown of that.
+//! Cluster membership: this node's identity, joining and leaving, and the status shown to
+//! operators.
 //!
-//! `plan.rs` says who it is to be, `node_identity.rs` who it was, `opening.rs` makes it, `joining.rs` brings it in,
-//! `operator_actions.rs` is what an operator does (`force_new_cluster.rs`: where most disks are lost, `upgrading.rs`:
-//! after an upgrade), `status_report.rs` what an operator sees, `log_position.rs` notices a log that was put back from
-//! a backup. The agreement itself is the crate `cluster`; nothing here knows a stanza.
+//! * `plan/mod.rs` derives the node's name and role from the configuration.
+//! * `node_identity.rs` determines its previous identity.
+//! * `opening.rs` starts the node, and `joining.rs` joins the cluster.
+//! * `operator_actions.rs` implements the operator's commands, with `force_new_cluster.rs` for
+//!   disaster recovery and `upgrading.rs` for upgrades.
+//! * `status_report.rs` builds the status reports.
+//! * `log_position.rs` detects a Raft log that was restored from a backup.
+//!
+//! Consensus itself is in the `cluster` crate. Nothing here handles stanzas.
 
 mod cluster_directory;
 mod environment;
@@ -45,7 +51,7 @@ pub use plan::{Other, Part, Plan, Proof, Role, plan};
 use raft_thread::RaftThread;
 pub use status_report::{ClusterReport, MemberReport, NodeReport, SessionReport};
 
-/// This node's place among others.
+/// This node's cluster membership.
 pub struct Membership {
     pub name: NodeName,
     cluster: Arc<dyn Cluster>,
@@ -58,16 +64,16 @@ enum ClusterMode {
     Out(RemovedSelf),
 }
 
-/// A node that was removed while it was away.
+/// A node that was removed while it was down.
 struct RemovedSelf {
     why: String,
 }
 
-/// A node of a cluster, or on its way there.
+/// A node that is a cluster member or is joining.
 struct ClusterNode {
     name: NodeName,
     id: NodeId,
-    /// When this process began, in microseconds since 1970.
+    /// The start time of this process, in microseconds since the Unix epoch.
     incarnation: u64,
     part: Part,
     place: ClusterFolder,
@@ -77,30 +83,32 @@ struct ClusterNode {
     thread: RaftThread,
     condition: Condition,
     standing: watch::Sender<JoinProgress>,
-    /// What the data folder said when it was opened, or would have.
+    /// The content of `node.json` at start-up, or the initial value for a new node.
     joined_as: NodeFile,
     leaders: Mutex<Leaders>,
-    /// The term in which it came in: those after it are elections that it saw. Nothing before it is in.
+    /// The Raft term in which this node joined; unset until then. Later terms count as observed
+    /// elections.
     first_term: OnceLock<u64>,
 }
 
-/// Who led when it was last looked, and how often another one did.
+/// The leader at the last check, and the number of leader changes.
 #[derive(Debug, Default)]
 struct Leaders {
     last: Option<(u64, NodeId)>,
     changes: u64,
 }
 
-/// How far a node has come.
+/// The state of this node's membership.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum JoinProgress {
     Joining,
     Up,
-    /// The others do not want it: the process ends.
+    /// The cluster rejected this node, and the process exits.
     Refused(String),
-    /// It takes no part in the agreement any more, and only a restart changes that: the process ends.
+    /// Raft has failed and only a restart can recover it, so the process exits.
     Dead(String),
-    /// It was removed, or has left: it serves nobody until it is told to join.
+    /// The node was removed or has left. It serves no clients until an operator runs
+    /// `cluster join`.
     Out(String),
     Stopped,
 }
@@ -117,14 +125,14 @@ impl JoinProgress {
     }
 }
 
-/// Why a node does not start.
+/// An error that prevents a node from starting.
 #[derive(Debug)]
 pub enum OpenError {
-    /// It cannot be a node of this cluster, and a restart will not change that.
+    /// The node cannot be a member of this cluster, and a restart will not change that.
     Refused(String),
-    /// The database cannot be asked who this node is.
+    /// The node's identity could not be read from the database.
     Store(StoreError),
-    /// Its port, its log, its files or its settings cannot be used.
+    /// The cluster port, Raft log, files or settings are unusable.
     Cluster(String),
 }
 
@@ -133,7 +141,7 @@ impl Membership {
         self.cluster.clone()
     }
 
-    /// Resolves with the reason when the others refuse this node: its process is to end.
+    /// Resolves with the reason when the cluster rejects this node. The process must then exit.
     pub async fn until_refused(&self) -> String {
         self.until(|standing| match standing {
             JoinProgress::Refused(why) => Some(why.clone()),
@@ -142,7 +150,8 @@ impl Membership {
         .await
     }
 
-    /// Resolves with the reason when its part of the agreement has stopped for good: its process is to end.
+    /// Resolves with the reason when Raft has failed permanently on this node. The process must
+    /// then exit.
     pub async fn until_dead(&self) -> String {
         self.until(|standing| match standing {
             JoinProgress::Dead(why) => Some(why.clone()),
@@ -151,7 +160,8 @@ impl Membership {
         .await
     }
 
-    /// Resolves with the reason when it is no node of the cluster any more: its sessions are to end.
+    /// Resolves with the reason when this node ceases to be a member. Its sessions must then be
+    /// closed.
     pub async fn until_out(&self) -> String {
         self.until(|standing| match standing {
             JoinProgress::Out(why) => Some(why.clone()),
@@ -175,7 +185,7 @@ impl Membership {
         }
     }
 
-    /// Ends the agreement and the links. The others miss this node after a while.
+    /// Stops Raft and the links. The other nodes detect this after a timeout.
     pub async fn stop(&self) {
         let ClusterMode::In(inner) = &self.kind else {
             return;
@@ -199,14 +209,15 @@ impl ClusterNode {
             .await;
     }
 
-    /// Terms that this node saw begin: not all of them got a leader.
+    /// Returns the number of terms that started since this node joined. Not every term elected a
+    /// leader.
     fn elections(&self, term: u64) -> u64 {
         self.first_term
             .get()
             .map_or(0, |first| term.saturating_sub(*first))
     }
 
-    /// Counts changes of leaders.
+    /// Counts leader changes.
     fn watch_leader(&self) {
         let status = self.member.status();
         let mut leaders = self.leaders.lock();
@@ -218,9 +229,9 @@ impl ClusterNode {
     }
 }
 
-/// A line for whoever reads a container's output, whatever the log's format is.
+/// Prints a cluster start-up line to standard output, regardless of the log format.
 fn say(line: &str) {
-    // Somebody who does not listen wants the node all the same.
+    // Keep running even if standard output is closed.
     let _ = writeln!(std::io::stdout(), "{line}");
 }
 
@@ -233,7 +244,7 @@ impl From<StoreError> for OpenError {
 impl OpenError {
     fn place(place: &ClusterFolder, error: &std::io::Error) -> OpenError {
         OpenError::Cluster(format!(
-            "{} cannot be used: {error}",
+            "failed to access {}: {error}",
             place.folder().display()
         ))
     }

@@ -1,5 +1,5 @@
-//! Addresses that nobody can look up: whoever is told one waits for its node for ever, and without a word nobody knows
-//! why.
+//! Warns about node addresses that do not resolve. Otherwise a node would wait for such a peer
+//! indefinitely, with no explanation.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,25 +9,25 @@ use tokio::time::{Instant, timeout};
 
 use super::{ClusterNode, lookup};
 
-/// A name may be a moment late, as those of containers are.
+/// Grace period before a warning, because names can appear late, as those of containers do.
 const PATIENCE: Duration = Duration::from_secs(5);
 const LOOKUP: Duration = Duration::from_secs(2);
 
-/// Why an address is of no use here, and what to do about it.
+/// Returns an error message with advice if the address fails to resolve.
 pub async fn unknown(address: &str) -> Option<String> {
     let error = timeout(LOOKUP, lookup(address)).await.ok()?.err()?;
     Some(format!(
-        "the address {address} is not known here: {error}; set cluster.advertise (or NODE_HOST) there to one that all \
+        "failed to resolve {address}: {error}; set cluster.advertise (or NODE_HOST) on that node to a name that all \
          nodes can resolve"
     ))
 }
 
-/// Those that are waited for, since when, and whether it was said already.
+/// The addresses of awaited nodes, each with the start of the wait and whether it has been checked.
 #[derive(Default)]
 pub struct Awaited(BTreeMap<String, (Instant, bool)>);
 
 impl Awaited {
-    /// Says once of each address that it is not known, when it is not after a while.
+    /// Logs one warning for each address that does not resolve after the grace period.
     pub async fn look(&mut self, addresses: impl Iterator<Item = &String>) {
         let addresses: Vec<&String> = addresses.collect();
         self.0.retain(|known, _| addresses.contains(&known));
@@ -47,7 +47,7 @@ impl Awaited {
     }
 }
 
-/// Nodes that are about to join.
+/// Returns the addresses of the other nodes that are joining.
 pub fn joining(rows: &[NodeRow], inner: &ClusterNode) -> Vec<String> {
     let rows = rows
         .iter()

@@ -1,4 +1,4 @@
-//! Which node this is: what its data folder says, against what the database says.
+//! Determines this node's identity by comparing its data directory with the database.
 
 use meerkat_storage::{ClusterRow, NodeRow, NodeState};
 
@@ -6,17 +6,19 @@ use super::cluster_directory::{JoinState, NodeFile};
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum NodeIdentity {
-    /// It has to draw an id. What it was before, under another name or with a log that is lost, is to be removed.
+    /// The node needs a new id. `before` is its previous id, which had another name or lost its
+    /// log, and must be removed.
     New { before: Option<u32> },
-    /// It is the node that it was.
+    /// The node keeps its identity.
     Known(NodeFile),
-    /// It was taken out of the cluster while it was away.
+    /// The node was removed from the cluster while it was down.
     Removed(u32),
-    /// Its data folder is of another cluster than the database.
+    /// The data directory and the database belong to different clusters.
     OtherCluster,
 }
 
-/// `has_log`: whether the log of the marker's node is there, with all that it ever had.
+/// Decides the node's identity. `has_log` is whether the marker's node still has its complete Raft
+/// log.
 pub fn decide_identity(
     marker: Option<&NodeFile>,
     has_log: bool,
@@ -37,14 +39,15 @@ pub fn decide_identity(
     };
     match (marker.state, cluster) {
         (JoinState::Begins, None) => return NodeIdentity::Known(marker.clone()),
-        // Another node was quicker; this one has never been in any.
+        // Another node created the cluster first, so this one was never a member.
         (JoinState::Begins, Some(row)) if !is_of(row) => {
             return NodeIdentity::New {
                 before: Some(marker.id),
             };
         }
         (_, Some(row)) if is_of(row) => {}
-        // The cluster was begun anew by another of its nodes: who was in it was removed, who was not asks again.
+        // Another node re-created the cluster. Former members were removed, and nodes that were
+        // joining start over.
         (JoinState::Member, Some(_)) if known(NodeState::Removed) => {
             return NodeIdentity::Removed(marker.id);
         }
@@ -59,7 +62,8 @@ pub fn decide_identity(
     if row.is_none_or(|row| row.state == NodeState::Removed) {
         return NodeIdentity::Removed(marker.id);
     }
-    // A log that was lost must not be begun anew under the same id: what it had confirmed would be lost with it.
+    // A lost log must not be re-created under the same id, because the entries that it acknowledged
+    // would be lost.
     let is_lost = marker.state == JoinState::Member && !has_log;
     match marker.name != name || is_lost {
         true => NodeIdentity::New {
@@ -74,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_data_folder_says_who_it_is_and_the_database_whether_it_still_is() {
+    fn identity_follows_the_data_directory_and_the_database() {
         let marker = |state| NodeFile {
             id: 7,
             name: "a@b".into(),
@@ -135,7 +139,7 @@ mod tests {
             NodeIdentity::Removed(7)
         );
 
-        // It was begun anew by another node.
+        // Another node re-created the cluster.
         assert_eq!(
             decide_identity(Some(&member), true, Some(&other), &removed, "a@b"),
             NodeIdentity::Removed(7)

@@ -1,4 +1,4 @@
-//! How a node comes to be one: which it is, its links, its log, its thread.
+//! Starts a cluster node: determines its identity, and opens its links, Raft log and Raft thread.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -29,10 +29,10 @@ use super::{
     upgrading,
 };
 
-/// How long somebody who has this node's name has to say so.
+/// Timeout for detecting another node with the same name.
 const TWIN: Duration = Duration::from_secs(1);
 
-/// What a node is made of.
+/// The inputs of `Membership::open`.
 pub struct Opening<'a> {
     pub plan: Plan,
     pub config: &'a meerkat_config::Config,
@@ -44,16 +44,17 @@ pub struct Opening<'a> {
 }
 
 impl Membership {
-    /// Returns as soon as it is known which node this is; it joins afterwards, for as long as that takes.
+    /// Starts the node, and returns as soon as its identity is known. Joining continues in the
+    /// background, without a timeout.
     pub async fn open(opening: Opening<'_>) -> Result<Arc<Membership>, OpenError> {
         let (name, part) = (opening.plan.name.clone(), opening.plan.part.clone());
         let place = ClusterFolder::of(opening.data_dir);
         let opened = Membership::open_planned(opening).await;
         if let (Err(OpenError::Refused(_)), Some(part)) = (&opened, part) {
             say(&format!("Failed clustering {name} with {}", with(&part)));
-            // Where an operator told it to join, its next start is as if he had not.
+            // Undo a `cluster join`, so that the next start does not retry it.
             if let Err(error) = place.set_with(None) {
-                tracing::warn!(%error, "the data folder still says whom to join");
+                tracing::warn!(%error, "failed to clear the join target in the data directory");
             }
         }
         opened
@@ -75,7 +76,7 @@ impl Membership {
             return without_database(&opening.plan, &part);
         }
         let condition = opening.health.condition("cluster");
-        condition.bad("it is about to join");
+        condition.bad("about to join the cluster");
         let place = ClusterFolder::of(opening.data_dir);
         let known = identify(&opening, &part, &place).await?;
         let kind = match known {
@@ -85,8 +86,8 @@ impl Membership {
             }
             Known::Beside(members) => {
                 tracing::warn!(
-                    "JOIN_CLUSTER is false, and the database is that of a cluster ({members}): {name} stands beside it, so \
-                     that its clients and theirs do not see each other; give it a database of its own, or let it join"
+                    "JOIN_CLUSTER is false, but the database belongs to a cluster ({members}): {name} runs outside that cluster, so \
+                     its clients and the cluster's cannot reach each other; give it its own database, or let it join"
                 );
                 condition.good();
                 return Ok(Membership::alone(name));
@@ -107,12 +108,12 @@ impl Membership {
         }))
     }
 
-    /// A single node.
+    /// Returns the membership of a single node.
     pub fn alone(name: meerkat_config::NodeName) -> Arc<Membership> {
         Membership::beside(name, Arc::new(SingleNode::new(Boot(micros()))))
     }
 
-    /// A node whose table is seen to by somebody else.
+    /// Returns the membership of a node whose session table is managed by the caller.
     pub fn beside(
         name: meerkat_config::NodeName,
         cluster: Arc<dyn cluster::Cluster>,
@@ -125,7 +126,7 @@ impl Membership {
     }
 }
 
-/// Whom it is to join, as far as that is said.
+/// Returns the name of the join target, if there is one, for messages.
 fn with(part: &Part) -> String {
     match &part.role {
         Role::Joins(other) => joining::told(other),
@@ -133,7 +134,8 @@ fn with(part: &Part) -> String {
     }
 }
 
-/// The first node may run on a store of its own, until it is to be one of several.
+/// Starts a node whose store is not shared. Only the first node may do so, and no other node can
+/// join it.
 fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenError> {
     let name = &plan.name;
     let is_first = match part.role {
@@ -154,20 +156,20 @@ fn without_database(plan: &Plan, part: &Part) -> Result<Arc<Membership>, OpenErr
     Ok(Membership::alone(name.clone()))
 }
 
-/// Why a node whose store is no other node's joins nobody.
+/// Returns the error for a node that cannot join because its store is not shared.
 pub(super) fn keeps_for_itself(name: &meerkat_config::NodeName, with: &str) -> String {
     format!(
-        "{name} cannot join {with}: storage.main is a store that each node has for itself, so that each would keep its \
+        "{name} cannot join {with}: storage.main is not a shared store, so each node would keep its \
          own accounts and messages; set storage.main = \"postgres\" and storage.postgres.url on all nodes \
-         (`meerkatctl db copy` brings over what is in SQLite)"
+         (`meerkatctl db copy` copies the data from SQLite)"
     )
 }
 
 enum Known {
     In(NodeFile),
-    /// It was removed while it was away.
+    /// The node was removed while it was down.
     Out(u32),
-    /// It is to join nobody, and these are a cluster in its database.
+    /// The node is configured not to join, but its database has a cluster with these members.
     Beside(String),
 }
 
@@ -197,7 +199,7 @@ async fn identify(
         NodeIdentity::Removed(id) => return Ok(Known::Out(id)),
         NodeIdentity::OtherCluster => {
             return Err(OpenError::Refused(format!(
-                "{} is of another cluster than the database: check storage.postgres.url, or run `meerkatctl db \
+                "{} belongs to a different cluster than the database: check storage.postgres.url, or run `meerkatctl db \
                  forgetCluster` to join the database's cluster as a new node",
                 place.folder().display()
             )));
@@ -218,7 +220,7 @@ async fn identify(
         && is_answered(&twin.address).await
     {
         return Err(OpenError::Refused(format!(
-            "another node called {name} answers at {}: two nodes cannot have one name (cluster.node, NODE_NAME)",
+            "another node named {name} is running at {}: node names must be unique (cluster.node, NODE_NAME)",
             twin.address
         )));
     }
@@ -238,7 +240,8 @@ async fn identify(
     }))
 }
 
-/// Is somebody there? Not this node: its own port is not open yet.
+/// Returns whether the address accepts connections. It cannot be this node, whose port is not open
+/// yet.
 pub(super) async fn is_answered(address: &str) -> bool {
     let connecting = async { TcpStream::connect(&*super::lookup(address).await?).await };
     matches!(tokio::time::timeout(TWIN, connecting).await, Ok(Ok(_)))
@@ -246,8 +249,8 @@ pub(super) async fn is_answered(address: &str) -> bool {
 
 fn outside(name: &meerkat_config::NodeName, id: u32, condition: &Condition) -> super::RemovedSelf {
     let why = format!(
-        "{name} was removed from the cluster (it was node {id}), and stays out of it: `meerkatctl cluster join` takes it \
-         in again"
+        "{name} was removed from the cluster (it was node {id}), and will not rejoin automatically: run `meerkatctl cluster join` to add it \
+         again"
     );
     tracing::error!("{why}");
     condition.bad(&why);
@@ -271,7 +274,7 @@ async fn open(
     } = opening;
     let (id, incarnation) = (NodeId(marker.id), micros());
     let thread = RaftThread::start()
-        .map_err(|error| OpenError::Cluster(format!("no thread for Raft: {error}")))?;
+        .map_err(|error| OpenError::Cluster(format!("failed to start the Raft thread: {error}")))?;
     let known = (!marker.identity.is_empty()).then(|| Bytes::from(marker.identity.clone()));
     let table = Arc::new(SessionTable::default());
     let links = Links::start(LinksParts {
@@ -318,7 +321,7 @@ async fn open(
         Some(Err(error)) => return Err(OpenError::Cluster(error.to_string())),
         None => {
             return Err(OpenError::Cluster(
-                "the thread of Raft has ended".to_owned(),
+                "the Raft thread has exited".to_owned(),
             ));
         }
     };
@@ -366,7 +369,7 @@ fn proof(proof: &Proof) -> Result<links::Proof, OpenError> {
     }
 }
 
-/// Of a new cluster.
+/// Generates the identity of a new cluster.
 pub(super) fn random_identity() -> String {
     let mut bytes = [0; 16];
     random_bytes(&mut bytes);

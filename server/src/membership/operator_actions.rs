@@ -1,4 +1,4 @@
-//! An operator's actions on the cluster, by way of this node.
+//! Cluster operations that an operator runs through this node.
 
 use std::path::Path;
 use std::time::Duration;
@@ -14,31 +14,31 @@ use super::plan::{self, Plan, PlanError};
 use super::status_report::is_called;
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership};
 
-/// How long a change of members may take.
+/// Timeout for a membership change.
 const CHANGE: Duration = Duration::from_secs(20);
 
-/// Why nothing came of it, a sentence each.
+/// The error of a cluster operation, with a message for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ActError {
     /// There is no such node.
     NotFound(String),
-    /// It makes no sense here, or not in this state.
+    /// The operation is invalid for this node or in its current state.
     Refused(String),
-    /// The cluster or the database could not do it now.
+    /// The cluster or the database is currently unavailable.
     Unavailable(String),
 }
 
 type Done = Result<String, ActError>;
 
-/// The outcome of a wish to join.
+/// The outcome of a join request.
 pub struct Joins {
     pub message: String,
-    /// The process is to start once more.
+    /// Whether the process must restart.
     pub begins_anew: bool,
 }
 
 impl Membership {
-    /// Remembers whom to join. The process is to begin anew for it: only where something can come of that.
+    /// Records the node to join. Joining needs a restart, so this first checks that it can succeed.
     pub async fn join(
         &self,
         data_dir: &Path,
@@ -72,7 +72,7 @@ impl Membership {
             }
             if !status.nodes.is_empty() {
                 return Err(ActError::Refused(format!(
-                    "{} is in a cluster, and {with} is not in it: one database has one cluster",
+                    "{} is in a cluster that {with} is not a member of: a database can have only one cluster",
                     self.name
                 )));
             }
@@ -86,21 +86,21 @@ impl Membership {
             ClusterMode::In(inner) => inner.standing.borrow().is_over(),
             ClusterMode::Out(_) => true,
         };
-        // Its earlier identity is over: it comes as a new node.
+        // Discard the previous identity, so that the node joins as a new one.
         let cleared = if is_out { place.clear() } else { Ok(()) };
         cleared
             .and_then(|()| place.set_with(Some(with)))
             .map_err(|error| {
                 ActError::Unavailable(format!("{}: {error}", place.folder().display()))
             })?;
-        let message = format!("{} begins anew, and joins {with}", self.name);
+        let message = format!("{} is restarting to join {with}", self.name);
         Ok(Joins {
             message,
             begins_anew: true,
         })
     }
 
-    /// Whether the next start would be that of a node of a cluster.
+    /// Checks that the next start would run as a cluster node.
     fn would_join(
         &self,
         config: &meerkat_config::Cluster,
@@ -111,11 +111,11 @@ impl Membership {
         match plan::plan(&around, config) {
             Ok(Plan { part: Some(part), .. }) if part.role != plan::Role::JoinsNobody => Ok(()),
             Ok(_) => Err(ActError::Refused(format!(
-                "{} is told to join nobody by its environment: start it without JOIN_CLUSTER=false",
+                "joining is disabled by the environment of {}: start it without JOIN_CLUSTER=false",
                 self.name
             ))),
             Err(PlanError::NoProof { .. }) => Err(ActError::Refused(
-                "there is nothing by which nodes would know each other: set cluster.cookie (or CLUSTER_COOKIE) to \
+                "the nodes have no credentials to authenticate each other: set cluster.cookie (or CLUSTER_COOKIE) to \
                  the same secret on each of them"
                     .to_owned(),
             )),
@@ -123,7 +123,8 @@ impl Membership {
         }
     }
 
-    /// Whether that node answers, or another member where it is one: what runs does not stop for a name that is mistyped.
+    /// Checks that the node responds or, if it is a member, that any member does. A mistyped name
+    /// must not stop a running server.
     async fn check_reachable(
         &self,
         store: &dyn Store,
@@ -145,14 +146,14 @@ impl Membership {
         {
             true => Ok(()),
             false => Err(ActError::Refused(format!(
-                "{with} does not answer at {}: {} goes on as it is; look at the name, or start that node first",
+                "{with} is not responding at {}, so {} was left unchanged; check the name, or start that node first",
                 places.join(", "),
                 self.name
             ))),
         }
     }
 
-    /// Takes this node out. It serves nobody afterwards.
+    /// Removes this node from the cluster. It serves no clients afterwards.
     pub async fn leave(&self) -> Done {
         let inner = self.inner()?;
         if inner
@@ -175,7 +176,8 @@ impl Membership {
             .run(async move { member.remove(id, CHANGE).await })
             .await
             == Some(true);
-        // Its id can be at an end and the rest not be done in time: by the database's word the leader does the rest.
+        // The id may be retired although the rest of the removal timed out. The leader then
+        // completes it, based on the database.
         if !is_whole && !inner.member.is_removed() {
             return Err(no_majority());
         }
@@ -185,13 +187,13 @@ impl Membership {
             .set_with(None)
             .and_then(|()| std::fs::remove_file(place.folder().join("node.json")));
         if let Err(error) = forgotten {
-            tracing::warn!(%error, "the data folder still says which node this was");
+            tracing::warn!(%error, "failed to remove the node's identity from the data directory");
         }
         inner.mark_removed("has left the cluster");
         Ok(format!("{} has left the cluster", self.name))
     }
 
-    /// Takes another node out, by its name or its id.
+    /// Removes another node, given by name or id.
     pub async fn remove(&self, node: &str, force: bool) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
@@ -201,18 +203,19 @@ impl Membership {
         let (id, name) = (found.node, found.peer.name.clone());
         if id == inner.id {
             return Err(ActError::Refused(format!(
-                "{name} is this node: `meerkatctl cluster leave` takes it out"
+                "{name} is this node: use `meerkatctl cluster leave` to remove it"
             )));
         }
         if found.is_up && !force {
             return Err(ActError::Refused(format!(
-                "{name} is up: `meerkatctl cluster leave` takes it out when it is run there; --force does it from here"
+                "{name} is up: run `meerkatctl cluster leave` on that node, or use --force to remove it from here"
             )));
         }
         if !status.has_quorum {
             return Err(no_majority());
         }
-        // The database first: it learns of it there when it is away, and nobody takes it in again.
+        // Update the database first: a node that is down learns of its removal there, and no member
+        // admits it again.
         inner.forget(id).await?;
         let member = inner.member.clone();
         if inner
@@ -222,15 +225,16 @@ impl Membership {
             != Some(true)
         {
             return Err(ActError::Unavailable(format!(
-                "{name} is removed by the database's word, and serves nobody any more; it goes from the list when a \
-                 majority of the nodes is there again"
+                "{name} is marked as removed in the database and has stopped serving clients; it will disappear from the list when the \
+                 cluster has quorum again"
             )));
         }
         inner.links.removed(id);
         Ok(format!("{name} was removed from the cluster"))
     }
 
-    /// Has another node lead, of those that are there; without a name, whichever has a vote, or else any.
+    /// Transfers leadership to one of the available nodes in `there`. Without a name, prefers a
+    /// voter.
     pub async fn transfer_leader(&self, to: Option<&str>, there: &[NodeId]) -> Done {
         let inner = self.inner()?;
         let status = inner.member.status();
@@ -240,11 +244,11 @@ impl Membership {
             None => next_leader(&status, there),
         };
         let found =
-            found.ok_or_else(|| ActError::NotFound("no other node is there to lead".to_owned()))?;
+            found.ok_or_else(|| ActError::NotFound("no such node is available to become the leader".to_owned()))?;
         let (member, id, name) = (inner.member.clone(), found.node, &found.peer.name);
         if id != leader && !there.contains(&id) {
             return Err(ActError::Refused(format!(
-                "{name} does not answer, or is drained: it is not to lead"
+                "{name} cannot become the leader: it is not responding, or is drained"
             )));
         }
         if inner
@@ -253,9 +257,9 @@ impl Membership {
             .await
             != Some(true)
         {
-            return Err(ActError::Unavailable(format!("{name} does not lead")));
+            return Err(ActError::Unavailable(format!("failed to transfer leadership to {name}")));
         }
-        Ok(format!("{name} leads"))
+        Ok(format!("{name} is the leader"))
     }
 
     pub fn leads(&self) -> bool {
@@ -263,11 +267,12 @@ impl Membership {
             .is_ok_and(|inner| inner.member.status().leader == Some(inner.id))
     }
 
-    /// Before this node goes, while it leads. Where no other one is there, nobody leads until it is back.
+    /// Transfers leadership before this node stops. If no other node is available, there is no
+    /// leader until it returns.
     pub async fn give_up_leadership(&self, there: &[NodeId]) {
         let Ok(inner) = self.inner() else { return };
         let Some(next) = next_leader(&inner.member.status(), there).map(|node| node.node) else {
-            return tracing::info!("this node goes while it leads: no other one is there");
+            return tracing::info!("stopping while leader: no other node is available to take over");
         };
         let member = inner.member.clone();
         if inner
@@ -276,11 +281,11 @@ impl Membership {
             .await
             != Some(true)
         {
-            tracing::warn!("this node goes, and no other one leads yet");
+            tracing::warn!("stopping before another node has taken over as leader");
         }
     }
 
-    /// Packs up this node's log.
+    /// Takes a Raft snapshot, and compacts this node's log.
     pub async fn snapshot(&self) -> Done {
         let inner = self.inner()?;
         let member = inner.member.clone();
@@ -288,7 +293,7 @@ impl Membership {
             .thread
             .run(async move { member.snapshot().await })
             .await;
-        Ok("A snapshot of the table is being made".to_owned())
+        Ok("Taking a snapshot of the session table".to_owned())
     }
 
     pub(super) fn inner(&self) -> Result<&ClusterNode, ActError> {
@@ -300,7 +305,7 @@ impl Membership {
                 _ => Ok(inner),
             },
             ClusterMode::Alone => Err(ActError::Refused(format!(
-                "{} is a single node, in no cluster",
+                "{} is a single node, not a member of a cluster",
                 self.name
             ))),
             ClusterMode::Out(out) => Err(ActError::Refused(out.why.clone())),
@@ -324,7 +329,7 @@ impl ClusterNode {
     }
 }
 
-/// One that has a vote already, if there is any.
+/// Chooses the next leader among the available nodes, preferring a voter.
 fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a NodeStatus> {
     let others = status
         .nodes
@@ -337,7 +342,7 @@ fn next_leader<'a>(status: &'a ClusterStatus, there: &[NodeId]) -> Option<&'a No
 
 fn no_majority() -> ActError {
     ActError::Unavailable(
-        "no majority of the nodes can be reached: nothing was changed for good".to_owned(),
+        "the cluster has no quorum: no permanent change was made".to_owned(),
     )
 }
 

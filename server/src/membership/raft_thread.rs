@@ -1,4 +1,4 @@
-//! The thread that agreement has for itself: a flood of work elsewhere never delays a heartbeat.
+//! A dedicated thread for Raft, so that load elsewhere never delays a heartbeat.
 
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
@@ -6,7 +6,7 @@ use tokio::sync::oneshot;
 
 pub struct RaftThread {
     pub handle: Handle,
-    /// The thread ends when this is dropped.
+    /// Dropping this stops the thread.
     _stop: Mutex<Option<oneshot::Sender<()>>>,
 }
 
@@ -20,7 +20,7 @@ impl RaftThread {
         std::thread::Builder::new()
             .name("raft".to_owned())
             .spawn(move || {
-                // Told or dropped is the same.
+                // A stop signal and a dropped sender both stop the thread.
                 let _ = runtime.block_on(stopped);
                 runtime.shutdown_background();
             })?;
@@ -30,7 +30,7 @@ impl RaftThread {
         })
     }
 
-    /// Does it on this thread. `None`: the thread has ended.
+    /// Runs a future on the Raft thread. Returns `None` if the thread has exited.
     pub async fn run<T: Send + 'static>(
         &self,
         work: impl Future<Output = T> + Send + 'static,

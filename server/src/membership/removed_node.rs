@@ -1,4 +1,5 @@
-//! The table of a node that was taken out of its cluster: nobody is anywhere, and nobody can log in.
+//! The session table of a node that was removed from its cluster: it is empty, and rejects all
+//! logins.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -36,7 +37,7 @@ impl Cluster for RemovedNode {
     }
 
     fn open<'a>(&'a self, _: &'a Jid, _: SessionId) -> Fut<'a, Result<Opened, ClusterError>> {
-        // Told to come again, the client comes to another node.
+        // The client gets a temporary error, and retries on another node.
         Box::pin(std::future::ready(Err(ClusterError::NoQuorum)))
     }
 

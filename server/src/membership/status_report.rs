@@ -1,4 +1,4 @@
-//! The cluster as an operator sees it, and as this node knows it.
+//! Cluster status reports for operators, from this node's point of view.
 
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
@@ -8,44 +8,45 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClusterMode, ClusterNode, JoinProgress, Membership, running_db_nodes};
 
-/// One node.
+/// The status of one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NodeReport {
     pub id: u32,
     pub node: String,
-    /// `leader`, `voter` or `learner`; `none` while it is not in the cluster.
+    /// `leader`, `voter` or `learner`; `none` while the node is not a member.
     pub role: String,
-    /// `up`, `down` or `joining`.
+    /// `up`, `down`, `joining` or `out`. `cluster list` also reports `draining` and `drained`.
     pub state: String,
     pub sessions: u64,
-    /// Of the program; nothing where that is not known.
+    /// The software version; `None` if it is unknown.
     pub version: Option<String>,
     pub boot: u64,
-    /// Milliseconds since something came from it; nothing for this node, and where nothing ever did.
+    /// Milliseconds since the last contact; `None` for this node, and for a node that was never in
+    /// contact.
     pub last_contact_ms: Option<u64>,
     pub address: String,
-    /// It is the one that was asked.
+    /// Whether this is the node that ran the command.
     pub own: bool,
-    /// Why it cannot be reached from here, where its address says so.
+    /// The error message if the node's address does not resolve from here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
 }
 
-/// The cluster as this node sees it.
+/// The status of the cluster, as this node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterReport {
     pub node: String,
-    /// Nothing where it stands alone.
+    /// `None` for a single node.
     pub id: Option<u32>,
-    /// `alone`, `joining`, `up`, `refused`, `out` or `stopped`.
+    /// `alone`, `joining`, `up`, `refused`, `dead`, `out` or `stopped`.
     pub state: String,
-    /// Why it is refused or out.
+    /// The reason for the states `refused`, `dead` and `out`.
     pub reason: Option<String>,
     pub identity: Option<String>,
     pub leader: Option<String>,
-    /// Whether a leader is heard, so that somebody can log in.
+    /// Whether this node is in contact with a leader, which logins require.
     pub quorum: bool,
     pub voters: u64,
     pub nodes: u64,
@@ -54,29 +55,29 @@ pub struct ClusterReport {
     pub log: u64,
     pub applied: u64,
     pub snapshot: u64,
-    /// How often this node has seen another leader.
+    /// Number of leader changes that this node has observed.
     pub leader_changes: u64,
-    /// Terms that it saw begin.
+    /// Number of terms that this node has seen start.
     pub elections: u64,
-    /// Peer messages and bytes that wait for other nodes.
+    /// Number of peer messages queued for other nodes. `queued_bytes` is their size.
     #[serde(rename = "queuedParcels")]
     pub queued_messages: u64,
     pub queued_bytes: u64,
-    /// The version in which everything between nodes is written. Nothing while it is in no cluster.
+    /// The wire version used between nodes; `None` while this node is not a member.
     #[serde(default)]
     pub cluster_version: Option<u8>,
-    /// Each member, with the newest version that it reads.
+    /// The members, each with the newest wire version that it reads.
     #[serde(default)]
     pub members: Vec<MemberReport>,
-    /// The reasons why the version does not rise yet, a sentence each. Only `cluster status` asks.
+    /// The reasons why the cluster version cannot be raised yet. Set only by `cluster status`.
     #[serde(default)]
     pub upgrade_waits_for: Vec<String>,
-    /// The way to have logins again where there is no majority. Only `cluster status` says it.
+    /// Advice on restoring logins when there is no quorum. Set only by `cluster status`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
 }
 
-/// Which version a member reads, by what it said when it came last.
+/// The newest wire version that a member reads, as it announced at its last start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberReport {
@@ -84,20 +85,21 @@ pub struct MemberReport {
     pub reads: u8,
 }
 
-/// One session in the table.
+/// One entry of the session table.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SessionReport {
     pub user: String,
     pub node: String,
-    /// `none`, `present` (a negative priority) or `willing`.
+    /// `none`, `present` (available with negative priority) or `willing` (available with
+    /// non-negative priority).
     pub presence: String,
 }
 
 impl Membership {
-    /// The list that scripts know: those that are up, this one last.
+    /// Returns the output of `mnesia running_db_nodes`: the nodes that are up, with this one last.
     pub fn running(&self) -> String {
-        // A node that has left knows of the others what was true then.
+        // A node that has left has only stale information about the others.
         let Ok(inner) = self.inner() else {
             return running_db_nodes(&[], self.name.as_str());
         };
@@ -119,7 +121,7 @@ impl Membership {
         }
     }
 
-    /// As `here`, with what the database is asked for.
+    /// Like `here`, with the advice and the fields that need a database query.
     pub async fn status(&self) -> ClusterReport {
         let advice = self.inner().ok().and_then(ClusterNode::advice);
         ClusterReport {
@@ -157,7 +159,8 @@ impl Membership {
         }
     }
 
-    /// Each node of the cluster, in the order of ids. `sessions`: those of this process, for a node alone.
+    /// Returns all nodes, sorted by id. `sessions` is this process's session count, which is used
+    /// for a single node.
     pub async fn list(&self, sessions: usize) -> Vec<NodeReport> {
         let Ok(inner) = self.inner() else {
             let is_alone = matches!(self.kind, ClusterMode::Alone);
@@ -178,7 +181,7 @@ impl Membership {
         inner.list().await
     }
 
-    /// The links to other nodes, with their names.
+    /// Returns the status of the links to other nodes.
     pub fn links(&self) -> Vec<LinkStatus> {
         match &self.kind {
             ClusterMode::In(inner) => inner.links.status(),
@@ -186,7 +189,7 @@ impl Membership {
         }
     }
 
-    /// For the metrics.
+    /// Returns the values for the cluster metrics.
     pub fn seen(&self) -> ClusterReading {
         let (here, links) = (self.here(), self.links());
         let sum = |of: fn(&LinkStatus) -> u64| links.iter().map(of).sum();
@@ -215,7 +218,7 @@ impl Membership {
         }
     }
 
-    /// The nodes' names.
+    /// Returns the id and name of each node.
     pub fn names(&self) -> Vec<(NodeId, String)> {
         match &self.kind {
             ClusterMode::In(inner) => {
@@ -230,7 +233,7 @@ impl Membership {
         }
     }
 
-    /// Every session in the table, of one node or of all.
+    /// Returns the entries of the session table, for one node or for all.
     pub fn sessions(&self, of: Option<&str>) -> Vec<SessionReport> {
         let ClusterMode::In(inner) = &self.kind else {
             return Vec::new();
@@ -273,7 +276,7 @@ impl MemberReport {
     }
 }
 
-/// By its name or its id.
+/// Returns whether `text` is the node's name or id.
 pub(super) fn is_called(node: &cluster::NodeStatus, text: &str) -> bool {
     node.peer.name == text || node.node.0.to_string() == text
 }
@@ -327,7 +330,8 @@ impl ClusterNode {
         }
     }
 
-    /// Of two nodes one votes, of three two are a majority: the others wait for those that have a vote.
+    /// Returns advice on restoring quorum, naming the unreachable voters. A two-node cluster has
+    /// only one voter, and a three-node cluster needs two.
     fn advice(&self) -> Option<String> {
         let (status, links) = (self.member.status(), self.links.status());
         if self.has_quorum(&status) || status.nodes.is_empty() {
@@ -347,7 +351,7 @@ impl ClusterNode {
             .collect();
         (!missed.is_empty()).then(|| {
             format!(
-                "start {} again; only where {} lost for good: `meerkatctl cluster bootstrap --force` has this node take \
+                "restart {}; only if {} permanently lost, run `meerkatctl cluster bootstrap --force` to let this node accept \
                  logins alone",
                 missed.join(", "),
                 if missed.len() == 1 { "its disk is" } else { "their disks are" }
@@ -355,7 +359,8 @@ impl ClusterNode {
         })
     }
 
-    /// Whether there is a leader that was heard lately, or is this node and hears a majority.
+    /// Returns whether this node has had recent contact with a leader, or is the leader and in
+    /// contact with a quorum.
     fn has_quorum(&self, status: &ClusterStatus) -> bool {
         !status.is_dead && status.has_quorum
     }
@@ -398,7 +403,8 @@ impl ClusterNode {
                 }
             })
             .collect();
-        // A node that has an id and is not in yet is of interest where somebody waits for it.
+        // Also list nodes that have an id but have not joined yet, because an operator may be
+        // waiting for them.
         let rows = self.store.nodes().await.unwrap_or_default();
         let joining = rows
             .into_iter()

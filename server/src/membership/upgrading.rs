@@ -1,6 +1,8 @@
-//! The cluster's version rises by itself once all its servers and their database have been upgraded (docs/operate/upgrade.md).
+//! Raises the cluster version automatically once all nodes and their database have been upgraded
+//! (docs/operate/upgrade.md).
 //!
-//! The leader sees to it. An operator can say so before the database is ready, and is told here what it waits for.
+//! The leader does this. An operator can also raise the version before the database upgrade is
+//! finished, and can query what is blocking it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,14 +12,14 @@ use meerkat_storage::{Store, StoreError};
 
 use super::{ActError, ClusterMode, ClusterNode, Membership};
 
-/// How often the leader looks whether all members read a later version.
+/// Interval at which the leader checks whether all members read a newer version.
 const LOOK: Duration = Duration::from_secs(5);
-/// How often it asks the database, once they do.
+/// Interval at which the leader queries the database once they do.
 const ASK: Duration = Duration::from_secs(60);
-/// How long the rise itself may take.
+/// Timeout for raising the version.
 const RISE: Duration = Duration::from_secs(20);
 
-/// Until this node is out of the cluster, or stops.
+/// Raises the version whenever possible, until this node is removed or stops.
 pub async fn run(inner: Arc<ClusterNode>) {
     let stopped = inner.until_over();
     let raising = async {
@@ -31,13 +33,14 @@ pub async fn run(inner: Arc<ClusterNode>) {
     }
 }
 
-/// Whether the database's upgrade is finished, so that no server of an earlier release comes back.
+/// Returns whether the database upgrade is finished, so that no server of an earlier release can
+/// return.
 async fn is_database_upgraded(store: &dyn Store) -> Result<bool, StoreError> {
     Ok(store.schema().await?.is_finished())
 }
 
 impl ClusterNode {
-    /// How long it is to be left alone then.
+    /// Raises the version if possible. Returns the delay until the next check.
     async fn raise_when_due(&self) -> Duration {
         let status = self.member.status();
         if status.leader != Some(self.id) || status.common_version() <= status.version {
@@ -47,13 +50,13 @@ impl ClusterNode {
             Ok(true) => {}
             Ok(false) => return ASK,
             Err(error) => {
-                tracing::debug!(%error, "the database does not say whether its upgrade is finished");
+                tracing::debug!(%error, "failed to check whether the database upgrade is finished");
                 return ASK;
             }
         }
         match self.raise().await {
-            Ok(version) => tracing::info!(version, "the cluster's version has risen by itself"),
-            Err(error) => tracing::debug!(?error, "the cluster's version does not rise yet"),
+            Ok(version) => tracing::info!(version, "raised the cluster version automatically"),
+            Err(error) => tracing::debug!(?error, "failed to raise the cluster version"),
         }
         LOOK
     }
@@ -69,32 +72,34 @@ impl ClusterNode {
 }
 
 impl Membership {
-    /// Raises the cluster's version to the newest that all members read, whatever the database says.
+    /// Raises the cluster version to the newest that all members read, regardless of the state of
+    /// the database.
     pub async fn upgrade(&self) -> Result<String, ActError> {
         let inner = self.inner()?;
         match inner.raise().await {
-            Ok(version) => Ok(format!("The cluster's version is {version} from now on")),
+            Ok(version) => Ok(format!("The cluster version was raised to {version}")),
             Err(UpgradeError::Newest) => {
                 let version = inner.member.status().version;
-                Ok(format!("The cluster's version is {version}, and no member reads a later one"))
+                Ok(format!("The cluster version is {version}, and no member reads a later one"))
             }
             Err(UpgradeError::KeptBy(nodes)) => {
                 let version = inner.member.status().version;
                 let why: Vec<String> = nodes.iter().map(|node| kept_by(node, version)).collect();
                 Err(ActError::Refused(format!(
-                    "the cluster's version stays {version}, and waits for {}",
+                    "the cluster version remains {version}: the upgrade is waiting for {}",
                     why.join("; and for ")
                 )))
             }
             Err(UpgradeError::NotNow) => Err(ActError::Unavailable(
-                "no majority of the nodes could be reached in time, or a node was just joining: look at `meerkatctl \
+                "no quorum was reached in time, or a node was joining: check `meerkatctl \
                  cluster status`, and try again"
                     .to_owned(),
             )),
         }
     }
 
-    /// What a rise of the cluster's version waits for, a sentence each. Nothing where no member reads a later one.
+    /// Returns the reasons why the cluster version cannot be raised yet. Empty if no member reads a
+    /// newer version.
     pub async fn upgrade_waits_for(&self) -> Vec<String> {
         let ClusterMode::In(inner) = &self.kind else {
             return Vec::new();
@@ -108,7 +113,7 @@ impl Membership {
                     .to_owned(),
                 Err(error) => {
                     format!(
-                        "the database, which does not say whether its upgrade is finished: {error}"
+                        "the database, whose upgrade status could not be read: {error}"
                     )
                 }
             });
@@ -124,16 +129,16 @@ fn held_up_by(status: &ClusterStatus) -> Vec<String> {
         .collect()
 }
 
-/// What it waits for, and what to do about it.
+/// Describes a node that blocks the upgrade, and how to resolve that.
 fn kept_by(node: &NodeStatus, version: u8) -> String {
     let name = &node.peer.name;
     match node.is_up {
         true => format!(
-            "{name}, which reads no later version than {version}: start the newer release there"
+            "{name}, which reads no later version than {version}: upgrade that node"
         ),
         false => format!(
-            "{name}, which is down and is not known to read a later version than {version}: start the newer release \
-             there, or take it out with `meerkatctl cluster remove {name}`"
+            "{name}, which is down and is not known to read a later version than {version}: upgrade that \
+             node, or remove it with `meerkatctl cluster remove {name}`"
         ),
     }
 }
@@ -173,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn who_keeps_the_version_is_named_with_what_to_do() {
+    fn nodes_that_block_the_upgrade_are_named_with_advice() {
         let held_up = held_up_by(&status(&[(2, true), (1, true), (1, false)]));
         assert_eq!(held_up.len(), 2, "{held_up:?}");
         assert!(
@@ -187,7 +192,7 @@ mod tests {
         assert_eq!(
             held_up_by(&status(&[(1, true), (1, false)])),
             [""; 0],
-            "nobody reads a later one"
+            "no node reads a later version"
         );
         let ready = status(&[(2, true), (3, false)]);
         assert_eq!((held_up_by(&ready), ready.common_version()), (vec![], 2));

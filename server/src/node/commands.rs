@@ -1,4 +1,4 @@
-//! The commands that a node does for itself and for the others.
+//! Commands that a node runs for itself and for other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::Node;
 
-/// Enough for a stream to close.
+/// Timeout for a command, long enough for a stream to close.
 const PATIENCE: Duration = Duration::from_secs(8);
 
 impl CommandHandler for Node {
@@ -47,7 +47,8 @@ impl CommandHandler for Node {
 }
 
 impl Node {
-    /// Gives the name of each node that is up, with its result if it gave one.
+    /// Runs a command on all nodes that are up. Returns each node's name, with its result if it
+    /// responded.
     pub async fn command_all<T: DeserializeOwned>(
         &self,
         command: NodeCommand,
@@ -71,7 +72,7 @@ impl Node {
             .collect()
     }
 
-    /// Has all nodes read the domains. Gives those that did not say so.
+    /// Has all nodes reload the domains. Returns the names of the nodes that did not confirm.
     pub async fn announce_domains(&self) -> Vec<String> {
         let results = self.command_all::<bool>(NodeCommand::ReadDomains).await;
         results

@@ -1,5 +1,5 @@
-//! A node of several goes: its clients' streams end in slices, and their sessions wait here until they are resumed
-//! on another node.
+//! Drains a cluster node: closes client streams in batches, and keeps their sessions until they are
+//! resumed on another node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,39 +11,43 @@ use tokio::time::{Instant, sleep};
 
 use super::Node;
 
-/// So many streams end at one time, so that their clients do not all log in elsewhere in the same moment; more where
-/// time would not do for all.
+/// Number of streams closed per batch, so that clients do not all reconnect at once. Batches are
+/// larger if time would run out.
 const SLICE: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);
-/// What of the time to stop is left for sessions that nobody fetches, to end as others do (delivery: session-end).
+/// The part of the drain time that is reserved for closing the sessions that were not resumed
+/// (delivery: session-end).
 const FOR_THE_REST: Duration = Duration::from_secs(5);
 
-/// The other nodes may take so long to learn that this one opens no routes, and its streams so long to close.
+/// Timeout for the other nodes to learn that this node opens no more routes. `ROUTES_ENDED` is the
+/// timeout for closing its streams.
 const RESIGNED: Duration = Duration::from_millis(500);
 const ROUTES_ENDED: Duration = Duration::from_secs(5);
 
-/// What became of the sessions of a node that was drained.
+/// The outcome of a drain.
 pub struct Drained {
+    /// Number of sessions at the start of the drain.
     pub sessions: usize,
-    /// So many of them go on on other nodes.
+    /// Number of sessions that were resumed on other nodes.
     pub fetched: usize,
-    /// They did not end in time.
+    /// Number of sessions that did not close in time.
     pub left: usize,
 }
 
 impl Node {
-    /// Takes no client from now on, and sends those that are there to other nodes, within the time that a stop has. It
-    /// stays one of its cluster, and is not ready. One that is drained already has nothing left to do.
+    /// Stops accepting clients, and moves connected clients to other nodes within
+    /// `general.drain_seconds`. The node stays in the cluster but reports not ready. Draining a
+    /// drained node has no further effect.
     pub async fn empty(&self) -> Drained {
         let _turn = self.draining.lock().await;
-        // First, so that nobody is sent here any more.
+        // Fail the readiness check first, so that load balancers stop sending clients.
         self.listens
-            .bad("this node is drained: its clients are to go to others");
+            .bad("this node is drained: clients should connect to other nodes");
         self.router.peers.drain.set(Drain::Draining);
         self.closing.send_replace(true);
         let limit = Duration::from_secs(self.config.load().general.drain_seconds.into());
         let sessions = self.router.sessions.all();
-        tracing::info!(sessions = sessions.len(), "this node is drained");
+        tracing::info!(sessions = sessions.len(), "draining this node");
         let ended = async {
             self.drain(&sessions, limit).await;
             self.uploads.until_empty().await;
@@ -61,7 +65,7 @@ impl Node {
         } else {
             self.router.sessions.len()
         };
-        tracing::info!(fetched, left, "this node has been drained");
+        tracing::info!(fetched, left, "finished draining this node");
         Drained {
             sessions: sessions.len(),
             fetched,
@@ -69,10 +73,11 @@ impl Node {
         }
     }
 
-    /// Ends what sessions there are, within this time. On a node alone, or cut off, all at once.
+    /// Transfers or closes the sessions within `limit`. A single or partitioned node closes them
+    /// all at once.
     pub(super) async fn drain(&self, sessions: &[Arc<Session>], limit: Duration) {
         let until = Instant::now() + limit.saturating_sub(FOR_THE_REST);
-        // Without a leader no other node could fetch them.
+        // Without a leader, no other node could resume the sessions.
         if !self.router.is_alone() && self.router.cluster.hears_leader() {
             if self.membership.leads() {
                 self.membership
@@ -99,7 +104,7 @@ impl Node {
             let left = sessions.iter().filter(|session| waits(session)).count();
             tracing::info!(
                 left,
-                "sessions of this node that no other one has fetched end now"
+                "closing the sessions that no other node resumed"
             );
         }
         for session in sessions
@@ -113,11 +118,12 @@ impl Node {
         }
     }
 
-    /// Leaves the routes to other nodes. Behind the sessions, whose last presence is still to go.
+    /// Hands the routes over to other nodes. Call this after closing the sessions, whose final
+    /// presence must still be sent.
     pub(super) async fn drain_routes(&self) {
         let (cluster, candidate) = (&self.router.cluster, self.candidate());
         let resigned = cluster.close(&candidate, self.candidacy);
-        // Without a majority the command is applied later, or the node is declared down.
+        // Without quorum, the command is applied later, or the node is declared down.
         let _ = tokio::time::timeout(
             if cluster.hears_leader() {
                 RESIGNED
@@ -131,11 +137,12 @@ impl Node {
             .await
             .is_err()
         {
-            tracing::warn!("some streams of servers or components did not end in time");
+            tracing::warn!("some federation or component streams did not close in time");
         }
     }
 
-    /// Ends who is still there: whoever did not end in time, and who was about to log in when the ports were closed.
+    /// Closes the remaining sessions: those that did not close in time, and those that were logging
+    /// in when the ports closed.
     pub(super) fn end_all(&self) -> Vec<Arc<Session>> {
         let left = self.router.sessions.all();
         left.iter()
@@ -143,7 +150,7 @@ impl Node {
         left
     }
 
-    /// The nodes that answer and take clients: who is to lead is one of them.
+    /// Returns the nodes that respond and accept clients, which are the candidates for leadership.
     pub async fn staying(&self) -> Vec<NodeId> {
         let own = (
             self.router.cluster.this_node().0,
@@ -156,7 +163,8 @@ impl Node {
     }
 }
 
-/// How many streams are to end at one time, so that half of this time is left for their clients to come elsewhere.
+/// Returns the batch size that closes all streams in half of `time`, leaving the other half for
+/// clients to reconnect.
 fn slice(sessions: usize, time: Duration) -> usize {
     let slices = (time / 2).as_millis() / PAUSE.as_millis();
     sessions.div_ceil(slices.max(1) as usize).max(SLICE)
@@ -167,7 +175,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_streams_end_in_half_of_the_time_however_many_there_are() {
+    fn batches_close_all_streams_in_half_of_the_time() {
         let time = Duration::from_secs(15);
         assert_eq!(slice(0, time), SLICE);
         assert_eq!(slice(10_000, time), SLICE);

@@ -1,5 +1,6 @@
-//! A node's part in a failover of its database: it agrees with the other nodes on one database, drops its caches when
-//! commits may have been lost, and is not ready while it cannot save (docs/development/design/failover.md).
+//! Handles a database failover on a node: agrees with the other nodes on one database, drops caches
+//! when commits may have been lost, and reports not ready while saving is impossible
+//! (docs/development/design/failover.md).
 
 use std::sync::{Arc, LazyLock, Weak};
 use std::time::Duration;
@@ -14,19 +15,19 @@ use xmpp_core::{BareJid, Jid};
 
 use super::Node;
 
-/// Each node claims a resource of this address, which puts its lineage into the Raft log ([`Statement::resource`]).
-/// Earlier releases replicate such claims without looking at them.
+/// Each node claims a resource of this JID, which puts its lineage into the Raft log
+/// ([`Statement::resource`]). Earlier releases replicate such claims without interpreting them.
 static DATABASE: LazyLock<BareJid> =
     LazyLock::new(|| BareJid::new(Some("database"), RESERVED_DOMAIN).expect("a constant address"));
-/// How often the claims are compared. They are in memory.
+/// Interval at which the claims, which are in memory, are compared.
 const COMPARE_EVERY: Duration = Duration::from_millis(200);
 const CLAIM_LIMIT: Duration = Duration::from_secs(2);
-/// How often the store is probed while it can save, and while it cannot.
+/// Interval between probes of a healthy store. `RETRY_EVERY` applies while it cannot save.
 const PROBE_EVERY: Duration = Duration::from_secs(5);
 const RETRY_EVERY: Duration = Duration::from_millis(500);
-/// A node that has had no database for this long no longer vouches for its lineage.
+/// Time without a database connection after which a node stops vouching for its lineage.
 const DISCONNECTED: Duration = Duration::from_secs(10);
-/// The other nodes notice a restart of their database within this time.
+/// Time within which the other nodes notice a restart of their database.
 const NOTICED: Duration = Duration::from_secs(3);
 
 /// The content of a claim.
@@ -46,7 +47,7 @@ struct Announcement {
 }
 
 impl Node {
-    /// Does nothing if the store has no failover.
+    /// Starts the failover tasks. Does nothing if the store does not support failover.
     pub(super) fn follow_failovers(self: &Arc<Self>, generation: Option<watch::Receiver<u64>>) {
         if let Some(generation) = generation {
             tokio::spawn(agree_on_database(
@@ -57,7 +58,7 @@ impl Node {
         }
     }
 
-    /// Keeps the condition `store` of `/readyz` up to date.
+    /// Keeps the `store` condition of `/readyz` up to date.
     pub(super) async fn watch_store(self: Arc<Self>) {
         let store = &*self.router.store;
         while !self.is_stopping() {
@@ -124,7 +125,7 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
         }
         let mut changes = failover.lineage();
         let lineage = *changes.borrow_and_update();
-        // A table that has this node's claim has all earlier ones.
+        // A table that contains this node's claim also contains all earlier claims.
         let claimed = own
             .as_ref()
             .filter(|own| claims.iter().any(|claim| claim.session == own.session));
@@ -162,8 +163,10 @@ async fn agree_on_database(router: Weak<Router>, stopping: watch::Receiver<bool>
     }
 }
 
-/// A starting node cannot tell a restarted database from a physical copy of it. The running nodes can: after a restart they
-/// announce the new generation themselves, and beside a copy they stay connected to the old one.
+/// Returns whether other nodes are still connected to the previous generation. A starting node
+/// cannot distinguish a restarted database from a physical copy, but running nodes can: after a
+/// restart they announce the new generation too, whereas with a copy they stay connected to the old
+/// one.
 fn is_contested(own: Lineage, statements: Vec<Statement>) -> bool {
     let is_older = |statement: &Statement| matches!(statement, Statement::Connected(other) if own.is_restart_of(other));
     statements.iter().any(is_older)
@@ -180,7 +183,7 @@ async fn announce(router: &Router, own: &mut Option<Announcement>, statement: St
         let session = cluster.next_session();
         let address = DATABASE
             .with_resource(&statement.resource(session))
-            .expect("numbers are a resource");
+            .expect("numbers form a valid resource");
         Announcement {
             statement,
             address,
@@ -199,7 +202,7 @@ async fn announce(router: &Router, own: &mut Option<Announcement>, statement: St
         .iter()
         .filter(|claim| claim.session.node == router.node() && claim.session != own.session)
     {
-        // One that stays does no harm, since a newer lineage outranks it.
+        // A leftover claim is harmless, because a newer lineage outranks it.
         let _ = cluster.close(&old.jid, old.session).await;
     }
     claims.iter().any(|claim| claim.session == own.session)

@@ -1,4 +1,4 @@
-//! What a node does beside its clients' work, and which of several nodes does what is one's alone.
+//! A node's background jobs, including those that only one node of a cluster runs.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,18 +14,19 @@ use xmpp_core::Jid;
 
 use super::Node;
 
-/// How often the expiry clock checks whether to record its time.
+/// Interval at which the expiry clock checks whether to record its time.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
-/// How often it is asked whether an upgrade is over.
+/// Interval at which the node checks whether the database upgrade can be finished.
 const UPGRADE_LOOK_EVERY: Duration = Duration::from_secs(5 * 60);
 const CLAIM_AGAIN: Duration = Duration::from_millis(250);
 
 impl Node {
+    /// Returns a handle to this node's lease on a job. The lease is not acquired yet.
     pub fn turn(&self, job: Job) -> JobLease {
         JobLease::new(self.router.store.clone(), job, self.holder.clone())
     }
 
-    /// Starts what moves old messages.
+    /// Starts the job that moves old messages to the cold archive.
     pub(super) fn tend(&self, cold: &Arc<Cold>) {
         let (expiry, config) = (self.expiry.clone(), self.config.clone());
         let before = move |now: u64| {
@@ -48,8 +49,8 @@ impl Node {
         }
     }
 
-    /// Ends the time in which servers of an earlier release may come back, once none was there for long enough
-    /// (docs/operate/upgrade.md). Of several nodes whoever looks first does it.
+    /// Finishes the database upgrade once no server of an earlier release has been seen for long
+    /// enough (docs/operate/upgrade.md). In a cluster, the first node to check does it.
     pub(super) async fn finish_upgrade(self: Arc<Self>) {
         let store = self.router.store.clone();
         while tokio::time::timeout(UPGRADE_LOOK_EVERY, self.until_asked_to_stop())
@@ -63,12 +64,13 @@ impl Node {
             match finished {
                 Ok(schema) if schema.is_finished() => return,
                 Ok(schema) => tracing::debug!(%schema, "older servers may still use the database"),
-                Err(error) => tracing::warn!(%error, "the schema is not finished yet"),
+                Err(error) => tracing::warn!(%error, "failed to finish the schema upgrade"),
             }
         }
     }
 
-    /// A node that was taken out of its cluster ends its streams: its clients come to another.
+    /// Closes all streams when this node is removed from its cluster, so that its clients move to
+    /// another node.
     pub(super) async fn end_when_out(self: Arc<Self>) {
         self.membership.until_out().await;
         self.router
@@ -79,7 +81,8 @@ impl Node {
         self.drain_routes().await;
     }
 
-    /// Stands as a candidate for owner node, and looks after the routes that fall to it, until it drains.
+    /// Registers as a candidate for owner node, and maintains the routes assigned to this node,
+    /// until it drains.
     pub(super) async fn own_routes(self: Arc<Self>) {
         let (cluster, candidate, mut closing) = (
             &self.router.cluster,
@@ -111,13 +114,13 @@ impl Node {
     pub(super) fn candidate(&self) -> Jid {
         CANDIDATES
             .with_resource(&self.router.node().0.to_string())
-            .expect("a number is a resource")
+            .expect("a number is a valid resource")
     }
 
     pub(super) async fn keep_expiry_clock(self: Arc<Self>) {
         while !self.is_stopping() {
             if let Err(error) = self.expiry.keep(&*self.router.store).await {
-                tracing::debug!(%error, "the time by which things are deleted is not kept yet");
+                tracing::debug!(%error, "failed to record the expiry clock");
             }
             tokio::time::sleep(LOOK_EVERY).await;
         }
@@ -136,7 +139,8 @@ mod tests {
     use super::*;
     use crate::node::ClusterParts;
 
-    /// How long a database stays open to older servers, with this configuration; a hundred hours are waited for.
+    /// Returns the hours for which the database stays usable by older servers with this
+    /// configuration, or `None` after 100 hours.
     async fn hours_until_finished(text: &str) -> Option<u64> {
         let config = meerkat_config::parse(text, Path::new("test"), &[]).expect("a configuration");
         let (store, folder) = (Arc::new(Memory::new()), TempDir::new().expect("a folder"));
@@ -157,7 +161,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_upgrade_is_finished_when_the_configuration_says_so() {
+    async fn upgrade_is_finished_after_the_configured_time() {
         assert_eq!(hours_until_finished("").await, Some(24));
         assert_eq!(
             hours_until_finished("storage.finish_upgrade_hours = 3").await,

@@ -1,4 +1,5 @@
-//! Refuses addresses that the previous release cannot read, until the upgrade is finished (docs/operate/upgrade.md).
+//! Rejects JIDs that the previous release cannot parse, until the upgrade is finished
+//! (docs/operate/upgrade.md).
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -6,7 +7,8 @@ use std::time::Duration;
 use meerkat_storage::Store;
 use xmpp_core::jid::LegacyAddresses;
 
-/// Every release that knows this schema version reads current Unicode and foreign addresses.
+/// Every release that supports this schema version can parse JIDs with current Unicode, and all
+/// JIDs of other servers.
 const FIRST_SCHEMA: u32 = 15;
 const CHECK_EVERY: Duration = Duration::from_secs(3);
 

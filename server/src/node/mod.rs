@@ -1,4 +1,5 @@
-//! A node, built in one place and in reading order: store, router, modules, TLS, connections.
+//! A server node, built in one place and in reading order: store, router, modules, TLS,
+//! connections.
 
 mod commands;
 mod daily;
@@ -66,67 +67,83 @@ use settings::Sources;
 pub use start_error::StartError;
 use wiring::{Shared, cold, devices, directory, domains, events, plan, push, shared_key, uploads};
 
-/// What clients may take to close their connections when the server stops.
+/// Time that clients get to close their connections when the server stops.
 const LAST_READS: Duration = Duration::from_secs(1);
 
+/// One server process with all its services. It runs alone or as a member of a cluster.
 pub struct Node {
+    /// The node's name and its cluster membership.
     pub membership: Arc<Membership>,
+    /// The stanza router, which also holds the store and the local sessions.
     pub router: Arc<Router>,
+    /// The client-to-server (c2s) service.
     pub c2s: Arc<C2s>,
     s2s: Arc<S2s>,
     components: Arc<Components>,
+    /// Account management: creation, authentication and removal.
     pub directory: Arc<Directory>,
+    /// The MUC rooms (XEP-0045).
     pub rooms: Arc<Rooms>,
+    /// The PubSub (XEP-0060) and PEP (XEP-0163) service.
     pub pubsub: Arc<Pubsub>,
     push: Arc<Push>,
     socks5: Arc<Socks5>,
+    /// HTTP File Upload (XEP-0363).
     pub uploads: Arc<Uploads>,
-    /// Over the store, where there are cold files or may be.
+    /// The cold archive, which wraps the store. `None` if it is not configured and has no files.
     pub cold: Option<Arc<Cold>>,
-    /// What moves events, where there is an event stream.
+    /// The event relay; `None` if no event stream is configured.
     pub events: Option<Arc<Events>>,
-    /// The time by which old things are deleted.
+    /// The clock that decides when data expires.
     expiry: Arc<ExpiryClock>,
     http: Arc<Http>,
+    /// The certificates and settings for incoming TLS handshakes.
     pub tls: Arc<Tls>,
+    /// Orders and renews certificates through ACME.
     pub acme: Arc<Acme>,
+    /// The metrics served at `/metrics`.
     pub metrics: Arc<Metrics>,
+    /// The conditions that decide `/readyz`.
     pub health: Health,
     monitoring: Monitoring,
+    /// The data directory, which may be a relative path.
     pub data_dir: PathBuf,
+    /// The time at which the node was built, from which its uptime is measured.
     pub started: Instant,
-    /// By which the store knows this node where it holds a lease.
+    /// This node's identity as a lease holder in the store.
     holder: Arc<str>,
-    /// As it is now; shared with the modules.
+    /// The current configuration, shared with the modules.
     config: Arc<ArcSwap<Config>>,
-    /// Held while the settings are replaced.
+    /// The inputs of `config`. The lock is held while the settings are replaced.
     sources: parking_lot::Mutex<Sources>,
-    /// Of two reads of the domains the later one is applied later.
+    /// Serializes reads of the domains, so that they are applied in order.
     reading_domains: tokio::sync::Mutex<()>,
     domains_changed: tokio::sync::Notify,
-    /// Its claim as a candidate for owner node.
+    /// The session id of this node's claim as a candidate for owner node.
     candidacy: SessionId,
     stopping: watch::Sender<bool>,
-    /// No client is taken any more: it drains, or stops.
+    /// True once the node accepts no more clients, because it is draining or stopping.
     closing: watch::Sender<bool>,
-    /// Held by who drains it.
+    /// Held for the duration of a drain.
     draining: tokio::sync::Mutex<()>,
-    /// When it has stopped, the process is to start once more.
+    /// Whether the process restarts after the node has stopped.
     begins_anew: AtomicBool,
     store_is_well: Condition,
     listens: Condition,
 }
 
-/// Who is where, and what comes from other nodes.
+/// The cluster components that a node is built with.
 pub struct ClusterParts {
+    /// The node's membership, which provides the session table.
     pub membership: Arc<Membership>,
+    /// Receives peer messages and cluster events, and passes them to the router.
     pub arrivals: Arc<PeerReceiver>,
-    /// With what the node's part in its cluster has to say.
+    /// The monitoring listeners and health conditions, including those of the membership.
     pub monitoring: Monitoring,
 }
 
 impl ClusterParts {
-    /// A node alone.
+    /// Returns the parts for a single node.
     pub fn nobody() -> ClusterParts {
         let alone = Membership::alone(NodeName::localhost());
         ClusterParts {
@@ -136,7 +153,7 @@ impl ClusterParts {
         }
     }
 
-    /// One of those that share this table.
+    /// Returns the parts for one of several nodes that share the session table `cluster`.
     pub fn of(cluster: Arc<dyn Cluster>, arrivals: Arc<PeerReceiver>) -> ClusterParts {
         let membership = Membership::beside(NodeName::localhost(), cluster);
         ClusterParts {
@@ -146,7 +163,7 @@ impl ClusterParts {
         }
     }
 
-    /// As the configuration and the environment say.
+    /// Opens the membership that the configuration and the environment describe.
     async fn planned(
         config: &Config,
         data_dir: &Path,
@@ -188,7 +205,8 @@ impl Node {
         make_data_dir(data_dir)?;
         let metrics = Arc::new(Metrics::default());
         let monitoring = Monitoring::default();
-        // Where a port is taken, another server may have the store too, which says more: it is tried again.
+        // Ignore a port in use here; it is retried later. Another server may also hold the store,
+        // which gives a better error.
         let _ = monitoring.listen(&config, &metrics);
         let place = match config.storage.main {
             MainStore::Postgres => "the database of storage.postgres.url, or its migration",
@@ -197,7 +215,7 @@ impl Node {
         monitoring
             .health
             .condition("store")
-            .bad(format!("awaited: {place}"));
+            .bad(format!("waiting for {place}"));
         let store = meerkat_backends::open(&config, data_dir, metrics.clone())
             .await
             .map_err(StartError::Store)?;
@@ -237,11 +255,11 @@ impl Node {
         let health = monitoring.health.clone();
         let (store_is_well, listens) = (health.condition("store"), health.condition("listeners"));
 
-        // Before anything is read and cached.
+        // Subscribe before anything is read and cached.
         let generation = store.failover().map(|failover| failover.generation());
         let cold = cold(&config, data_dir, &store, &metrics).await?;
         let store = cold.clone().map_or(store, |cold| cold);
-        // What all nodes share, and what outlives a restart.
+        // These keys are shared by all nodes, and persist across restarts.
         let ticket_key = shared_key::<32>(&store, "tls.tickets").await?;
         let fake_key = shared_key::<32>(&store, "auth.fake_salts").await?;
         let stanza_id_key = shared_key::<16>(&store, "router.stanza_ids").await?;
@@ -395,13 +413,13 @@ impl Node {
         node.read_domains().await.map_err(StartError::Store)?;
         node.acme.load().await.map_err(StartError::Store)?;
         node.c2s.invites.list().await.map_err(StartError::Store)?;
-        // After the last read: if the cluster rejects this node's database, further reads fail, and the node would exit instead
-        // of reporting why it is not ready.
+        // Start this after the last read. If the cluster rejects this node's database, further
+        // reads fail, and the node would exit instead of reporting why it is not ready.
         node.follow_failovers(generation);
         Ok(node)
     }
 
-    /// Listens on every configured port.
+    /// Listens on every configured port, and starts the background jobs.
     pub fn listen(self: &Arc<Self>) -> Result<Listening, StartError> {
         let config = self.config.load_full();
         if !config.listen.s2s.is_empty() {
@@ -432,26 +450,28 @@ impl Node {
         Ok(listening)
     }
 
+    /// Returns whether a stop has been requested.
     pub fn is_stopping(&self) -> bool {
         *self.stopping.borrow()
     }
 
-    /// Asks the node to stop; whoever runs it then calls `stop`.
+    /// Requests a stop. The node's owner must then call `stop`.
     pub fn ask_to_stop(&self) {
         self.closing.send_replace(true);
         self.stopping.send_replace(true);
     }
 
-    /// When it has stopped, its process is to start once more.
+    /// Makes the process restart after the node has stopped.
     pub fn begin_anew_when_stopped(&self) {
         self.begins_anew.store(true, Ordering::Relaxed);
     }
 
+    /// Returns whether the process must restart after the node has stopped.
     pub fn begins_anew(&self) -> bool {
         self.begins_anew.load(Ordering::Relaxed)
     }
 
-    /// Resolves when somebody has asked it to stop.
+    /// Resolves when a stop has been requested.
     pub async fn until_asked_to_stop(&self) {
         let _ = self
             .stopping
@@ -460,19 +480,20 @@ impl Node {
             .await;
     }
 
-    /// Stops accepting, ends every stream with `system-shutdown`, writes out what is due. Of several nodes another one
-    /// leads by then, and sessions that can be resumed wait for that, as long as there is time.
+    /// Stops accepting connections, closes every stream with `system-shutdown`, and flushes pending
+    /// writes. In a cluster, it first transfers leadership, and keeps resumable sessions until they
+    /// are resumed elsewhere or the drain time is over.
     pub fn stop(&self) -> Fut<'_, ()> {
         Box::pin(self.stop_now())
     }
 
     async fn stop_now(&self) {
         self.ask_to_stop();
-        self.listens.bad("the server stops");
+        self.listens.bad("the server is stopping");
         self.router.peers.drain.set(Drain::Draining);
         let drain = Duration::from_secs(self.config.load().general.drain_seconds.into());
         let sessions = self.router.sessions.all();
-        tracing::info!(sessions = sessions.len(), "the server stops");
+        tracing::info!(sessions = sessions.len(), "the server is stopping");
         if self.router.is_alone() {
             self.rooms.shut_down(&self.router).await;
         }
@@ -485,10 +506,10 @@ impl Node {
             tracing::warn!(
                 left,
                 uploads,
-                "some sessions or uploads did not end in time"
+                "some sessions or uploads did not finish in time"
             );
         }
-        // Their clients are told why, and what they did not acknowledge is kept.
+        // The clients get a stream error, and their unacknowledged messages are kept.
         let left = self.end_all();
         let ended = async {
             for session in &left {
@@ -513,14 +534,15 @@ impl Node {
         self.router.tracer.stop().await;
     }
 
-    /// Until every client, those that were about to log in too, has read its last word and closed.
+    /// Waits until every client, including those that were still logging in, has read its stream
+    /// error and disconnected.
     async fn without_connections(&self) {
         while self.c2s.admission.connections() > 0 || self.http.connections() > 0 {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     }
 
-    /// Looks at what nobody counts.
+    /// Updates the gauges that are sampled at each scrape.
     fn look(&self) {
         let certificates = self.tls.certificates().into_iter();
         let validity = certificates.map(|status| {

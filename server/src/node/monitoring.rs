@@ -1,5 +1,6 @@
-//! The ports for machines that watch. They open before the store does: who is killed because nobody answers there,
-//! while its database migrates or is away, begins again and again.
+//! The listeners for metrics and health checks. They open before the store does. Otherwise a
+//! failing liveness probe would restart the server repeatedly while its database is migrating or
+//! unavailable.
 
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock, Weak};
@@ -17,13 +18,13 @@ use super::{Node, StartError};
 #[derive(Default)]
 pub struct Monitoring {
     pub health: Health,
-    /// Whose figures are looked at, once it is there.
+    /// The node whose metrics are sampled, once it has been built.
     node: Arc<OnceLock<Weak<Node>>>,
     open: Mutex<Option<Vec<SocketAddr>>>,
 }
 
 impl Monitoring {
-    /// Opens the ports, if they are not open yet; where they are.
+    /// Opens the ports unless they are already open, and returns their addresses.
     pub(super) fn listen(
         &self,
         config: &Config,

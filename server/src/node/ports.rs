@@ -1,4 +1,4 @@
-//! The ports of a node.
+//! Opens a node's listeners.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -10,13 +10,18 @@ use meerkat_transport::listener::Listener;
 
 use super::{Node, StartError};
 
-/// Where a node listens.
+/// The addresses that a node's listeners are bound to.
 #[derive(Default)]
 pub struct Listening {
+    /// The client listeners, each with its TLS mode.
     pub c2s: Vec<(SocketAddr, meerkat_config::TlsMode)>,
+    /// The federation listeners, each with its TLS mode.
     pub s2s: Vec<(SocketAddr, meerkat_config::S2sTls)>,
+    /// The listeners for external components (XEP-0114).
     pub component: Vec<SocketAddr>,
+    /// The HTTP listeners, each with its TLS mode.
     pub http: Vec<(SocketAddr, meerkat_config::HttpTls)>,
+    /// The listeners for `/metrics`, `/healthz` and `/readyz`.
     pub metrics: Vec<SocketAddr>,
 }
 
@@ -134,14 +139,15 @@ impl Node {
     }
 }
 
-/// A configuration that does not name these ports still starts beside another server.
+/// Ignores a failure to bind a default port, so that the server can start next to another program
+/// that uses it.
 pub(super) fn unless_default<T>(
     bound: Result<T, StartError>,
     is_default: bool,
 ) -> Result<Option<T>, StartError> {
     match bound {
         Err(error) if is_default => {
-            tracing::warn!("{error}; the server goes on without that port");
+            tracing::warn!("{error}; continuing without that port");
             Ok(None)
         }
         bound => bound.map(Some),

@@ -1,4 +1,5 @@
-//! The settings in force: the configuration, with the enabled domains of the store among its `general.hosts`.
+//! The effective settings: the configuration, with the store's enabled domains added to
+//! `general.hosts`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,30 +14,31 @@ use meerkat_storage::{AccountPager, StoreError};
 use super::Node;
 use super::wiring::domains;
 
-/// A node that missed the news of a domain finds it after so long.
+/// Interval at which the domains are reloaded, in case a change notification was missed.
 const READ_EVERY: Duration = Duration::from_secs(60);
-/// The sessions of a domain that goes may take so long to tell their contacts.
+/// Time that the sessions of a removed or disabled domain get to send their final presence.
 const LAST_PRESENCE: Duration = Duration::from_millis(500);
 
-/// The two things that the settings are made of.
+/// The two inputs of the effective settings.
 pub(super) struct Sources {
     pub(super) configured: Arc<Config>,
     pub(super) stored: StoredDomains,
 }
 
 impl Node {
-    /// As in force.
+    /// Returns the effective configuration.
     pub fn config(&self) -> Arc<Config> {
         self.config.load_full()
     }
 
-    /// As it was read, without the domains of the store.
+    /// Returns the configuration as loaded, without the domains from the store.
     pub fn configured(&self) -> Arc<Config> {
         self.sources.lock().configured.clone()
     }
 
-    /// Takes up what a new configuration changes without a restart. Gives every change, with whether
-    /// it applies now, and the certificates that cannot be used. Reads files: not for the reactor.
+    /// Applies the changes of a new configuration that need no restart. Returns all changes, each
+    /// with when it takes effect, and the certificates that are unusable. Reads files, so it must
+    /// not run on the async runtime.
     pub fn reload(&self, mut new: Config) -> (Vec<meerkat_config::Change>, Vec<CertificateError>) {
         if new.general.data_dir.is_none() {
             new.storage.choose_main(
@@ -51,7 +53,7 @@ impl Node {
         (changes, self.apply(&sources))
     }
 
-    /// Reads the domains of the store, and takes up what has changed.
+    /// Reads the domains from the store, and applies any changes.
     pub async fn read_domains(self: &Arc<Self>) -> Result<(), StoreError> {
         let _turn = self.reading_domains.lock().await;
         let stored = stored::read(&*self.router.store).await?;
@@ -69,7 +71,7 @@ impl Node {
                     .get(domain)
                     .is_some_and(|domain| domain.state == DomainState::Enabled)
         };
-        // First, since nothing leaves for other servers from a domain that is not served.
+        // Do this first, because a domain that is not served cannot send stanzas to other servers.
         self.close_rooms_but(stays).await;
         self.end_sessions_but(stays).await;
         let node = self.clone();
@@ -85,7 +87,8 @@ impl Node {
         Ok(())
     }
 
-    /// Occupants from other domains keep their sessions, and would otherwise believe that they are still in the rooms.
+    /// Closes the rooms of the domains that `stays` rejects. Occupants from other domains keep
+    /// their sessions, and would otherwise appear to remain in the rooms.
     async fn close_rooms_but(&self, stays: impl Fn(&str) -> bool) {
         let mut closing: Vec<String> = self.router.domains.load().by_name.keys().cloned().collect();
         closing.retain(|domain| !stays(domain));
@@ -93,7 +96,8 @@ impl Node {
             return;
         }
         let had_rooms = self.rooms.close_hosts(&closing, &self.router).await;
-        // Streams to other servers need time to send the presence. In a cluster they may carry that of another node's rooms.
+        // Federation streams need time to send the presence. In a cluster they may also carry
+        // presence from another node's rooms.
         if had_rooms || !self.router.is_alone() {
             tokio::time::sleep(LAST_PRESENCE).await;
         }
@@ -143,7 +147,7 @@ impl Node {
         self.router.domains.store(Arc::new(served));
         self.router.routes.config.store(config.clone());
         self.router.tracer.reload(&config.tracing);
-        // Before the streams ask the modules for their features.
+        // Store the configuration before the streams query the modules for their features.
         self.config.store(config.clone());
         self.acme.settings_changed();
         self.http.reload(&config);
@@ -154,7 +158,7 @@ impl Node {
         refused
     }
 
-    /// The error is a sentence for the operator.
+    /// Decrypts and parses a stored certificate and key. The error is a message for the operator.
     pub fn unseal(
         &self,
         name: &str,
@@ -167,21 +171,21 @@ impl Node {
             .as_ref()
             .and_then(|secret| pair.key(secret));
         let key = key.ok_or_else(|| {
-            format!("the key of {name} was sealed with another tls.seal_key than this node has")
+            format!("the key of {name} was encrypted with a different tls.seal_key than this node's")
         })?;
         self.tls
             .parse_identity(name, &pair.chain, &key)
             .map_err(|error| format!("{} {}", error.file.display(), error.fault))
     }
 
-    /// Reads the domains now and then, and carries out the removals that are this node's.
+    /// Reloads the domains periodically, and carries out the domain removals that this node owns.
     pub(super) async fn follow_domains(self: Arc<Self>) {
         loop {
             let _ = tokio::time::timeout(READ_EVERY, self.domains_changed.notified()).await;
-            // The news of an invitation may have been missed too.
+            // A notification about an invitation may have been missed too.
             let _ = self.c2s.invites.list().await;
             if let Err(error) = self.remove_domains().await {
-                tracing::debug!(%error, "the domains of the store have to wait");
+                tracing::debug!(%error, "failed to reload or remove stored domains");
             }
         }
     }
@@ -193,7 +197,8 @@ impl Node {
         for (name, _) in all.iter().filter(|(name, domain)| {
             domain.state == DomainState::Removing && !router.is_served(name)
         }) {
-            // A node that is cut off takes itself for the owner for ever, and the domain may have been added anew.
+            // Require a leader: a partitioned node considers itself the owner indefinitely, and the
+            // domain may have been added again.
             let owner = |domain: Domain| router.cluster.owner_node(&domain.jid().bare());
             let is_mine = || {
                 name.parse().map(owner) == Ok(router.node())
@@ -217,7 +222,7 @@ impl Node {
                         .await
                         .map_err(failed)?;
                     stored::write(router, name, None).await.map_err(failed)?;
-                    tracing::info!(domain = name, "a domain was removed with its accounts");
+                    tracing::info!(domain = name, "removed a domain and its accounts");
                     self.announce_domains().await;
                     break;
                 };

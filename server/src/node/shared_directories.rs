@@ -1,7 +1,8 @@
-//! Whether the nodes of a cluster share the directories in which they keep uploads and the cold archive.
+//! Checks that the nodes of a cluster share their directories for uploads and the cold archive.
 //!
-//! Each node creates a marker in its directory (`storage/disk/marker.rs`) and then publishes the marker's nonce in the
-//! database. A node that cannot see the published marker of another running node does not share that node's directory.
+//! Each node creates a marker in its directory (`server/storage/src/disk/marker.rs`) and then
+//! publishes the marker's nonce in the database. A node that cannot see the published marker of
+//! another running node does not share that node's directory.
 
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -16,16 +17,18 @@ use tokio::time::{Instant, timeout};
 
 use super::Node;
 
-/// The shared items: `NODE-ID DIRECTORY-KIND` holds the nonce in hexadecimal, or nothing if the node has no such directory.
+/// The collection of shared items. The item `NODE-ID DIRECTORY-KIND` holds the nonce in
+/// hexadecimal, and is empty if the node has no such directory.
 const COLLECTION: &str = "directory markers";
-/// The oldest items are deleted beyond this number. A running node publishes its own again.
+/// The oldest items are deleted beyond this number. A running node republishes its own.
 const MAX_ITEMS: u32 = 4_096;
-/// How often the number of running nodes is compared. A change triggers a check.
+/// Interval at which the number of running nodes is polled. A change triggers a check.
 const POLL: Duration = Duration::from_secs(1);
 const CHECK_EVERY: Duration = Duration::from_secs(30);
-/// A node that has just joined may not have published its marker yet.
+/// Delay of the second check after a change, because a new node may not have published its marker
+/// yet.
 const RECHECK_AFTER: Duration = Duration::from_secs(3);
-/// A network file system may hang.
+/// Timeout for a check, because a network file system can hang.
 const CHECK_LIMIT: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,12 +42,12 @@ pub enum SharedDirectory {
 struct Peers {
     sharing: Vec<String>,
     separate: Vec<String>,
-    /// They have published no marker: they are starting, run an older release, or use S3.
+    /// Nodes that have published no marker: they are starting, run an older release, or use S3.
     unknown: Vec<String>,
 }
 
 impl Node {
-    /// The findings of all directories that the nodes must share.
+    /// Returns the findings for all directories that the nodes must share.
     pub async fn examine_shared_directories(&self) -> Vec<Finding> {
         let mut findings = Vec::new();
         for kind in [SharedDirectory::Uploads, SharedDirectory::ColdArchive] {
@@ -53,7 +56,8 @@ impl Node {
         findings
     }
 
-    /// `None` outside a cluster, and if new files are not stored on disk.
+    /// Checks one directory. Returns `None` outside a cluster, or if new files are not stored on
+    /// disk.
     pub async fn examine_shared_directory(&self, kind: SharedDirectory) -> Option<Finding> {
         let id = self.membership.here().id?;
         let directory = kind.path(&self.config());
@@ -78,7 +82,8 @@ impl Node {
         })
     }
 
-    /// Publishes this node's markers, and logs a warning whenever the set of nodes with another directory changes.
+    /// Publishes this node's markers, and logs a warning whenever the set of nodes with a separate
+    /// directory changes.
     pub(super) async fn watch_shared_directories(self: Arc<Self>) {
         let (mut logged, mut nodes_up, mut due) = (Vec::new(), None, Instant::now());
         loop {
@@ -121,7 +126,7 @@ impl Node {
         let Some(directory) = directory else {
             return self.publish(id, kind, None).await.map(|_| peers);
         };
-        // Another value for each start of a node.
+        // The nonce differs for each start of a node.
         static SEED: LazyLock<RandomState> = LazyLock::new(RandomState::new);
         let nonce = SEED.hash_one(&*self.holder);
         if let Err(error) = on_disk(directory, move |directory| {
@@ -158,7 +163,7 @@ impl Node {
             {
                 peers.separate.push(peer.node);
             } else {
-                // It has just been restarted or replaced, and its old marker was pruned.
+                // The peer has just been restarted or replaced, and its old marker was pruned.
                 peers.unknown.push(peer.node);
             }
         }
@@ -174,7 +179,7 @@ impl Node {
         Ok(item.and_then(|item| u64::from_str_radix(str::from_utf8(&item).ok()?, 16).ok()))
     }
 
-    /// Returns whether that changed the database.
+    /// Publishes a node's nonce. Returns whether the database changed.
     async fn publish(
         &self,
         id: u32,
@@ -241,7 +246,7 @@ impl Peers {
             return Finding::failed(kind.check(), seen, advice);
         }
         let mut seen = match self.sharing.is_empty() {
-            true => format!("{directory} is used by no other known node"),
+            true => format!("{directory} is not used by any other known node"),
             false => format!("{directory} is shared with {}", self.sharing.join(", ")),
         };
         if !self.unknown.is_empty() {
@@ -255,7 +260,7 @@ impl Peers {
 }
 
 impl SharedDirectory {
-    /// `None` unless new files are stored on disk.
+    /// Returns the directory, or `None` unless new files are stored on disk.
     fn path(self, config: &Config) -> Option<PathBuf> {
         let (upload, cold) = (&config.modules.upload, &config.modules.mam.cold);
         match self {

@@ -1,4 +1,4 @@
-//! Why a node does not start.
+//! Errors that prevent a node from starting.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -9,28 +9,39 @@ use meerkat_storage::StoreError;
 
 use crate::membership::OpenError;
 
-/// Each is a sentence that says what to do.
+/// A start-up error. Its message is meant for the operator.
 #[derive(Debug)]
 pub enum StartError {
-    /// The data folder cannot be made or written.
+    /// The data directory cannot be created or written.
     DataDir {
+        /// The path of the data directory.
         folder: PathBuf,
+        /// The error from the file system.
         error: std::io::Error,
     },
+    /// A store or another storage backend could not be opened or read.
     Store(StoreError),
+    /// The modules could not be installed, with one message per error.
     Modules(Vec<String>),
+    /// The event stream could not be opened.
     Events(String),
-    /// A file or a value that a key names cannot be used; the sentence has the key.
+    /// A configured file or value is unusable. The message names the configuration key.
     Setting(String),
+    /// The HTTP client for the trace collector could not be created from `tracing.ca`.
     Tracing(HttpError),
+    /// The CA certificates for federation (`s2s.ca`) could not be loaded.
     Authorities(String),
-    /// It cannot be a node of its cluster.
+    /// The node cannot take part in its cluster.
     Cluster(OpenError),
+    /// TLS certificates could not be loaded.
     Certificates(Vec<CertificateError>),
-    /// A port cannot be listened on.
+    /// A listener could not be bound.
     Listen {
+        /// The address of the listener.
         address: SocketAddr,
+        /// The configuration key that sets the port.
         key: String,
+        /// The error from the operating system.
         error: std::io::Error,
     },
 }
@@ -40,7 +51,7 @@ impl std::fmt::Display for StartError {
         match self {
             StartError::DataDir { folder, error } => write!(
                 f,
-                "the data folder {} cannot be used: {error}; name another by --data or general.data_dir",
+                "failed to use the data directory {}: {error}; specify another with --data or general.data_dir",
                 folder.display()
             ),
             StartError::Store(error) => error.fmt(f),

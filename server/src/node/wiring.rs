@@ -1,4 +1,4 @@
-//! What a node is built of, each from the configuration.
+//! Builds a node's components from the configuration.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -26,7 +26,7 @@ use sha2::{Digest, Sha256};
 use super::StartError;
 use crate::membership::{self, OpenError};
 
-/// What nodes share besides the store, and can do without.
+/// The optional cache that nodes share in addition to the store.
 pub(super) struct Shared {
     pub(super) cache: Arc<dyn Cache>,
     pub(super) secret: [u8; 32],
@@ -42,7 +42,7 @@ impl Shared {
             return Ok(None);
         }
         let secret = shared_key::<32>(store, "cache.keys").await?;
-        // Servers of other databases may use the same Redis.
+        // Derive a key prefix, because servers with other databases may use the same Redis.
         let name = Sha256::digest(secret);
         let name: String = name
             .iter()
@@ -54,7 +54,8 @@ impl Shared {
         Ok(cache.map(|cache| Shared { cache, secret }))
     }
 
-    /// Of a store that no other node uses, what this one remembers is right, and quicker.
+    /// Returns the shared account cache, for PostgreSQL only. With a store that no other node uses,
+    /// the local cache is correct and faster.
     pub(super) fn accounts(
         &self,
         config: &Config,
@@ -78,7 +79,7 @@ impl Shared {
     }
 }
 
-/// Who this node is, by the configuration and what the process finds around itself.
+/// Determines this node's name and cluster settings from the configuration and the environment.
 pub(super) fn plan(config: &Config, data_dir: &Path) -> Result<membership::Plan, StartError> {
     let refused = |why: String| StartError::Cluster(OpenError::Cluster(why));
     let around =
@@ -212,7 +213,7 @@ pub(super) async fn devices(
         (None, certificates) => {
             if certificates.is_some() && config.auth.fast.enabled {
                 tracing::warn!(
-                    "tokens are good only on the node that gave them: set auth.fast.key to the same secret on each node"
+                    "FAST tokens are valid only on the node that issued them: set auth.fast.key to the same secret on all nodes"
                 );
             }
             let file = data_dir.join("fast.key");
@@ -245,7 +246,7 @@ pub(super) async fn push(
     Ok(Arc::new(Push::new(live.clone(), gateway)))
 }
 
-/// A random value that the store keeps from the first start on.
+/// Returns a random key that is generated at the first start and then kept in the store.
 pub(super) async fn shared_key<const N: usize>(
     store: &Arc<dyn Store>,
     name: &str,
@@ -258,7 +259,7 @@ pub(super) async fn shared_key<const N: usize>(
         .map_err(StartError::Store)?;
     kept.try_into().map_err(|_| {
         StartError::Store(StoreError::Damaged(format!(
-            "the secret {name} has another length"
+            "the secret {name} has the wrong length"
         )))
     })
 }

@@ -12,13 +12,14 @@ const ROUTE_PROBES: [IpAddr; 2] = [
 
 pub struct Addresses {
     pub public: Vec<IpAddr>,
-    /// There may be a public IPv4 address that this machine does not know, as behind NAT.
+    /// Whether there may be a public IPv4 address that this machine cannot detect, as behind NAT.
     pub needs_ipv4: bool,
     is_given: bool,
 }
 
 impl Addresses {
-    /// Without `given` addresses, those of the default routes.
+    /// Uses the `given` addresses or, if there are none, the source addresses of the default
+    /// routes.
     pub fn new(given: &[IpAddr]) -> Addresses {
         if !given.is_empty() {
             return Addresses {
@@ -44,7 +45,8 @@ impl Addresses {
         }
     }
 
-    /// Whether an address from DNS can lead to this machine. Where that is unknown, the CA's validation shows it.
+    /// Returns whether an address from DNS may belong to this machine. If that cannot be
+    /// determined, the CA's validation decides.
     pub fn may_be_own(&self, address: IpAddr) -> bool {
         let knows_family = self
             .public

@@ -24,7 +24,8 @@ pub fn is_packaged(contents: &[u8]) -> bool {
     PACKAGED.contains(&hex::encode(Sha256::digest(contents)).as_str())
 }
 
-/// `host` is in ASCII, and `None` if it is the domain. `has_local_metrics` keeps the listener of the replaced file.
+/// Renders the configuration. `host` is in ASCII, and `None` if it equals the domain.
+/// `has_local_metrics` keeps the metrics listener of the replaced file.
 pub fn render(
     options: &Options,
     admin: &BareJid,
@@ -71,7 +72,8 @@ pub fn render(
     text
 }
 
-/// The server must be able to read the file, whichever user runs setup, and with whatever umask.
+/// Writes the file so that the server can read it, regardless of the user and the umask that setup
+/// runs with.
 pub fn write(file: &Path, text: &str, options: &Options, data_dir: &Path) -> io::Result<()> {
     let has_password = options
         .dns_hook

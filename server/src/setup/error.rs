@@ -1,4 +1,4 @@
-//! Why setup stopped.
+//! The errors of `meerkatctl setup`.
 
 use std::path::PathBuf;
 use std::{fmt, io};
@@ -14,14 +14,14 @@ pub enum SetupError {
     BadAdmin(String),
     /// The generated or the existing configuration has errors.
     Configuration(Problems),
-    /// A variable of the environment overrides this key.
+    /// An environment variable overrides this key.
     Overridden(&'static str),
-    /// The operator's own file is not replaced; `settings` is what setup would have written.
+    /// The file was customized, and is not replaced. `settings` is what setup would have written.
     OwnFile {
         file: PathBuf,
         settings: String,
     },
-    /// The file is set up for the domain already, with another value than this option.
+    /// The file is already set up for the domain, with a value that differs from this option.
     Differs {
         file: PathBuf,
         option: &'static str,
@@ -36,13 +36,13 @@ pub enum SetupError {
     },
     Trust(HttpError),
     Directory(AcmeError),
-    /// There is no terminal on which to ask; this is the URL of the terms.
+    /// There is no terminal for the prompt. Holds the URL of the terms.
     NeedsTerms(String),
     TermsDeclined,
     Start(String),
-    /// The server has started without the domain of this file.
+    /// The server started, but does not serve the domain configured in this file.
     NotServed(PathBuf),
-    /// The records that are missing or wrong, a line each.
+    /// The records that are missing or wrong, one line each.
     DnsTimeout(Vec<String>),
     CertificateTimeout(String),
     Runtime(io::Error),
@@ -50,7 +50,7 @@ pub enum SetupError {
 
 impl fmt::Display for SetupError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const AGAIN: &str = "The server keeps running, and orders its certificate by itself. Run this command again to continue.";
+        const AGAIN: &str = "The server keeps running, and orders its certificate automatically. Run this command again to continue.";
         match self {
             SetupError::NotPublic(name) => {
                 write!(
@@ -80,7 +80,7 @@ impl fmt::Display for SetupError {
             ),
             SetupError::Differs { file, option } => write!(
                 f,
-                "{} is set up for this domain already, but not as {option} says. Edit it, or delete it to start over; then run \
+                "{} is already set up for this domain, with a value that differs from {option}. Edit it, or delete it to start over; then run \
                  this command again",
                 file.display()
             ),
@@ -98,13 +98,13 @@ impl fmt::Display for SetupError {
                 write!(
                     f,
                     "the server is not permitted to listen on port {port}. Nothing was changed. Give it CAP_NET_BIND_SERVICE, as \
-                 the systemd unit does; or forward port 80 to another port, and name that with --http-port; or use --dns-hook"
+                 the systemd unit does; or forward port 80 to another port, and specify that with --http-port; or use --dns-hook"
                 )
             }
             SetupError::Port { port, error } => write!(
                 f,
                 "cannot listen on port {port}: {error}. Nothing was changed. Free the port; or forward \
-                 /.well-known/acme-challenge/ from port 80 to another port, and name that with --http-port; or use --dns-hook"
+                 /.well-known/acme-challenge/ from port 80 to another port, and specify that with --http-port; or use --dns-hook"
             ),
             SetupError::Trust(error) => write!(f, "--acme-ca: {error}"),
             SetupError::Directory(error) => write!(f, "{error}. Nothing was changed"),
@@ -118,7 +118,7 @@ impl fmt::Display for SetupError {
             SetupError::Start(why) => {
                 write!(
                     f,
-                    "the configuration is written, but the server did not start: {why}"
+                    "the configuration was written, but the server did not start: {why}"
                 )
             }
             SetupError::DnsTimeout(missing) => {

@@ -1,6 +1,6 @@
-//! The decisions of `meerkatctl setup`: the configuration and the DNS records of a real domain.
+//! The planning part of `meerkatctl setup`: the configuration and the DNS records of a real domain.
 //!
-//! The dialogue with the operator and with the server is in `ctl/setup`.
+//! The interaction with the operator and with the server is in `ctl/setup`.
 
 mod addresses;
 mod config_file;
@@ -23,16 +23,17 @@ pub use records::{Record, ports, records};
 pub struct Options {
     /// The domain of the accounts: example.org for juliet@example.org
     pub domain: String,
-    /// This machine's name, if the domain's own address belongs to a web site [default: the domain]
+    /// This machine's host name, if the domain itself points to a separate web site [default: the
+    /// domain]
     #[arg(long, value_name = "NAME")]
     pub host: Option<String>,
     /// The user name of the first administrator [default: admin]
     #[arg(long, value_name = "NAME")]
     pub admin: Option<String>,
-    /// The email address that the CA may write to
+    /// The contact email address for the CA
     #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,
-    /// Accept the CA's terms of service without being asked
+    /// Accept the CA's terms of service without a prompt
     #[arg(long)]
     pub accept_terms: bool,
     /// A public IP address of this machine; repeat it for IPv4 and IPv6 [default: detected]
@@ -41,7 +42,8 @@ pub struct Options {
     /// The local port that receives ACME challenges, if a web server or NAT forwards them from port 80 [default: 80]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "dns_hook")]
     pub http_port: Option<u16>,
-    /// Validate by DNS-01 through this web service (lego's httpreq protocol), and not on port 80
+    /// Validate with DNS-01 through this web service (lego's httpreq protocol) instead of on port
+    /// 80
     #[arg(
         long,
         value_name = "URL",
@@ -55,7 +57,7 @@ pub struct Options {
     /// The ACME directory of the CA [default: Let's Encrypt]
     #[arg(long, value_name = "URL", env = "MEERKAT__TLS__ACME__DIRECTORY")]
     pub acme_directory: Option<String>,
-    /// The CA certificates that verify the directory, PEM [default: the system's]
+    /// The CA certificates that verify the ACME directory, in PEM format [default: the system's]
     #[arg(long, value_name = "FILE", env = "MEERKAT__TLS__ACME__CA")]
     pub acme_ca: Option<PathBuf>,
     #[command(flatten)]

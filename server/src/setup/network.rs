@@ -22,7 +22,7 @@ impl<'a> Network<'a> {
         Ok(Network { runtime, plan })
     }
 
-    /// Unlike an unreachable CA, an unusable `tls.acme.ca` is no transient error.
+    /// Checks `tls.acme.ca`. Unlike an unreachable CA, an unusable file is not a transient error.
     pub fn check_trust(&self) -> Result<(), SetupError> {
         let trust = http_client::tls_config(self.plan.config.tls.acme.ca.as_deref());
         trust.map(drop).map_err(SetupError::Trust)
@@ -34,7 +34,7 @@ impl<'a> Network<'a> {
             .map_err(SetupError::Directory)
     }
 
-    /// One line per name whose records are missing or wrong.
+    /// Returns one line per name whose records are missing or wrong.
     pub fn dns_problems(&self, records: &[Record], addresses: &Addresses) -> Vec<String> {
         let zone = Zone::new(&self.plan.config);
         let checks = join_all(

@@ -1,4 +1,4 @@
-//! What setup will do, decided before anything is changed.
+//! The plan of `meerkatctl setup`, which is decided before anything is changed.
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
@@ -14,13 +14,14 @@ const DEFAULT_ADMIN: &str = "admin";
 
 pub struct Plan {
     pub domain: Domain,
-    /// The name that SRV records and URLs lead to, in ASCII.
+    /// The host name that SRV records and URLs point to, in ASCII.
     pub host: String,
     pub admin: Option<BareJid>,
     pub file: PathBuf,
-    /// `None` if the file is set up for the domain already, and stays.
+    /// The new content of the file; `None` if it is already set up for the domain and stays
+    /// unchanged.
     new_text: Option<String>,
-    /// What the server will run with.
+    /// The configuration that the server will run with.
     pub config: Config,
 }
 
@@ -135,7 +136,8 @@ impl Plan {
         }
     }
 
-    /// Prefers `admin`, and else takes the domain's first administrator.
+    /// Builds the plan. Uses `admin` if it is in `general.admins`, and otherwise the domain's first
+    /// administrator.
     fn of(
         domain: Domain,
         admin: BareJid,
@@ -173,13 +175,14 @@ impl Plan {
         self.new_text.is_some()
     }
 
-    /// Whether the domain's own address belongs to another machine.
+    /// Returns whether the domain's own address belongs to another machine.
     pub fn has_other_host(&self) -> bool {
         self.host != ascii(&self.domain)
     }
 
-    /// A taken port would stop the restarted server, and with it a container. `own` are the running server's HTTP ports, and
-    /// `pid` is its process.
+    /// Checks that the ACME challenge ports can be bound. A port in use would stop the restarted
+    /// server, and its container with it. `own` lists the running server's HTTP ports, and `pid` is
+    /// its process id.
     pub fn check_ports(&self, own: &[u16], pid: Option<u32>) -> Result<(), SetupError> {
         let listeners = self.config.listen.http.iter();
         for listener in
@@ -226,7 +229,8 @@ impl Plan {
     }
 }
 
-/// Setup may run as root, and the server as a user without CAP_NET_BIND_SERVICE (capabilities(7)).
+/// Returns whether process `pid` may bind `port`. Setup may run as root while the server lacks
+/// CAP_NET_BIND_SERVICE (capabilities(7)).
 fn may_bind(pid: u32, port: u16) -> Option<bool> {
     const NET_BIND_SERVICE: u64 = 1 << 10;
     let first_unprivileged =

@@ -18,7 +18,7 @@ pub struct Record {
 }
 
 enum Data {
-    /// `None`: the operator knows it, and this machine does not.
+    /// `None` if the address cannot be detected, and the operator must fill it in.
     Address(Option<IpAddr>),
     Alias(String),
     Service {
@@ -64,7 +64,7 @@ pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
     records
 }
 
-/// The public TCP ports, each with its purpose.
+/// Returns the public TCP ports, each with its purpose.
 pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
     let mut ports: Vec<_> = services(plan)
         .into_iter()
@@ -89,7 +89,7 @@ pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
     ports
 }
 
-/// RFC 6120 section 3.2.1 and XEP-0368.
+/// Returns the name, port and purpose of each SRV service (RFC 6120 section 3.2.1, XEP-0368).
 fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
     let listen = &plan.config.listen;
     let clients = |is_direct| {
@@ -122,7 +122,7 @@ fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
 }
 
 impl Record {
-    /// A line of a zone file, with the name padded to `width`.
+    /// Formats a zone file line, with the name padded to `width`.
     pub fn line(&self, width: usize) -> String {
         format!(
             "{:width$} {TTL_SECONDS} IN {} {}",
@@ -151,7 +151,8 @@ impl Record {
         }
     }
 
-    /// Returns what is wrong, or `None` if DNS has this record or an equivalent. One address family is enough.
+    /// Returns the problem, or `None` if DNS has this record or an equivalent. One address family
+    /// is enough.
     pub(super) async fn problem(&self, zone: &Zone, own: &Addresses) -> Option<String> {
         let name = &self.name;
         let failed = |error| Some(format!("{name}: the query failed: {error}"));
@@ -175,7 +176,7 @@ impl Record {
             Ok(found) => Some(match found.first() {
                 Some(other) => {
                     format!(
-                        "{name} leads to {}:{}, and not to {host}:{port}",
+                        "{name} points to {}:{} instead of {host}:{port}",
                         other.host, other.port
                     )
                 }

@@ -1,15 +1,16 @@
-//! Who this node is, and whom it joins: from the configuration, the environment of a container, and the host's name.
+//! Derives this node's name and the nodes that it joins from the configuration, the container
+//! environment and the host name.
 //!
-//! A pure function, so that each line of the contract with operators can be tested. A host that is called `PREFIX-n` is
-//! one of several only where something says so: `MEERKAT_CLUSTER_BY_HOSTNAME=true`, or another variable of
-//! [`VARIABLES`]. A bare server on a host called `runner-3` stands alone.
+//! This is a pure function, so that every documented rule can be tested. A host named `PREFIX-n` is
+//! clustered only on request: with `MEERKAT_CLUSTER_BY_HOSTNAME=true`, or another variable of
+//! [`VARIABLES`]. A plain server on a host named `runner-3` runs as a single node.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use meerkat_config::{HostPort, NodeName, Secret, Seed, is_well_known};
 
-/// What a container may be given instead of `[cluster]`.
+/// The environment variables that a container can use instead of `[cluster]`.
 pub const VARIABLES: [&str; 8] = [
     BY_HOSTNAME,
     "MASTER_ORDINAL",
@@ -21,67 +22,68 @@ pub const VARIABLES: [&str; 8] = [
     "CLUSTER_COOKIE",
 ];
 
-/// Set in images, in which a host's name means what it says.
+/// Set in container images, where a numbered host name indicates a cluster.
 const BY_HOSTNAME: &str = "MEERKAT_CLUSTER_BY_HOSTNAME";
-/// What an image uses that was given no cookie.
+/// The cookie that an image uses if none is configured.
 const WELL_KNOWN_COOKIE: &str = "meerkat";
 
-/// What the process finds around itself.
+/// The environment variables and host names of this process.
 #[derive(Debug, Clone, Default)]
 pub struct HostEnvironment {
-    /// The variables of [`VARIABLES`] that are set, without those that are empty.
+    /// The variables of [`VARIABLES`] that are set and not empty.
     pub variables: BTreeMap<String, String>,
-    /// The host's name as it stands, short or in full.
+    /// The host name as the system reports it, short or fully qualified.
     pub host: String,
-    /// The host's name in full, where it is known.
+    /// The fully qualified host name, if it is known.
     pub full_host: Option<String>,
 }
 
-/// Who this node is.
+/// This node's name and cluster settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     pub name: NodeName,
-    /// `None`: it stands alone.
+    /// `None` for a single node.
     pub part: Option<Part>,
-    /// What an operator is told at each start, a sentence each.
+    /// Warnings that are logged at each start.
     pub warnings: Vec<String>,
 }
 
-/// Its part in a cluster.
+/// The settings of a node that takes part in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Part {
-    /// Where the others reach it, `HOST:PORT`.
+    /// The advertised address, `HOST:PORT`.
     pub address: String,
     pub role: Role,
-    /// Others, where the configuration names them.
+    /// The other nodes listed in the configuration.
     pub seeds: Vec<Other>,
-    /// A name with an address for each of the others.
+    /// A DNS name that resolves to the addresses of the other nodes.
     pub dns: Option<String>,
     pub proof: Proof,
-    /// Everybody knows the cookie: only private addresses are spoken to.
+    /// Whether the cookie is a well-known default, in which case only peers with private addresses
+    /// are allowed.
     pub is_cookie_well_known: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Role {
-    /// The one that begins, where there is no cluster yet.
+    /// The node creates the cluster if none exists yet.
     Primary,
-    /// It never begins one: it joins this one, or by whomever else it knows.
+    /// The node never creates a cluster. It joins through this node or any other that it knows.
     Joins(Other),
-    /// Whoever comes first begins.
+    /// The first node to start creates the cluster.
     Any,
-    /// It begins one and takes in who names it, and never joins another.
+    /// The node creates a cluster and admits nodes that join it, but never joins another.
     JoinsNobody,
 }
 
-/// Another node: where it is, and its name where that is known.
+/// Another node: its address, and its name if known.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Other {
     pub name: Option<NodeName>,
     pub address: String,
 }
 
-/// By what nodes know each other.
+/// The credentials with which nodes authenticate each other.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Proof {
     Cookie(Secret),
@@ -92,30 +94,30 @@ pub enum Proof {
     },
 }
 
-/// What makes no sense, and so cannot be started with.
+/// Invalid cluster settings, with which the node cannot start.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PlanError {
-    /// A variable has a value that it cannot have.
+    /// An environment variable has an invalid value.
     Variable {
         name: &'static str,
         found: String,
         wanted: &'static str,
     },
-    /// The parts do not make a name.
+    /// The name and host do not form a valid node name.
     Name(String),
-    /// A cluster was asked for, and nothing is there by which nodes would know each other.
+    /// The setting `by` requires a cluster, but no cookie or certificates are configured.
     NoProof { by: &'static str },
 }
 
-/// Which others it is to be one of, by what they know each other, and where they reach it. (The cookie is never in an error
-/// or a warning.)
+/// Determines the node's name, peers, credentials and advertised address. Errors and warnings never
+/// contain the cookie.
 pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Result<Plan, PlanError> {
     let own = OwnName::of(around, config.node.as_ref())?;
     let name = own.node(&own.host)?;
     let mut warnings = Vec::new();
     if own.is_short_for_full {
         warnings.push(format!(
-            "NODE_TYPE is name, and no full name of this host is known: it is {name}"
+            "NODE_TYPE is name, but the fully qualified name of this host is unknown: using {name}"
         ));
     }
     let part = match (Others::of(around, config, &own)?, proof(around, config)) {
@@ -129,14 +131,14 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
         }
         (Some(Others::Numbered { .. }), None) => {
             let why =
-                "this host's name says that it is one of several, and there is no CLUSTER_COOKIE";
-            warnings.push(format!("{why}: it stands alone"));
+                "the host name indicates a cluster node, but CLUSTER_COOKIE is not set";
+            warnings.push(format!("{why}: running as a single node"));
             None
         }
     };
     if part.as_ref().is_some_and(|part| part.is_cookie_well_known) {
         warnings.push(
-            "the cluster's cookie is one that everybody knows: only nodes with private addresses are spoken to; set \
+            "the cluster cookie is a well-known default, so only private addresses are allowed as peers; set \
              CLUSTER_COOKIE (or cluster.cookie) to the same secret on each node"
                 .to_owned(),
         );
@@ -148,20 +150,20 @@ pub fn plan(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Resul
     })
 }
 
-/// The others that a node is to be one of, as far as that is said.
+/// The way in which a node finds its peers.
 enum Others {
-    /// It joins nobody, and others may join it.
+    /// The node joins no other node, but others may join it.
     WhoeverComes,
-    /// `CLUSTER_WITH` names one of them.
+    /// `CLUSTER_WITH` names a peer.
     With(NodeName),
-    /// Their hosts are numbered, as this one is.
+    /// The peers have numbered host names, like this node.
     Numbered { primary: NodeName },
-    /// The configuration names them, or the secret that they share.
+    /// The configuration has the peers, or their shared credentials.
     Configured,
 }
 
 impl Others {
-    /// `None`: the node stands alone.
+    /// Returns `None` for a single node.
     fn of(
         around: &HostEnvironment,
         config: &meerkat_config::Cluster,
@@ -193,13 +195,14 @@ impl Others {
                 primary: own.node(&format!("{prefix}-{master}{tail}"))?,
             }));
         }
-        // A cookie of the environment alone makes no cluster of a node that knows nobody.
+        // A cookie in the environment alone does not enable clustering for a node without known
+        // peers.
         let is_configured = !config.seeds.is_empty() || config.dns.is_some() || config.is_several();
         Ok(is_configured.then_some(Others::Configured))
     }
 }
 
-/// Where the others reach this node, and where it looks for them.
+/// Determines this node's advertised address and the addresses of its peers.
 fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::Cluster) -> Part {
     let port = config.listen.port();
     let address = match &config.advertise {
@@ -243,7 +246,7 @@ fn part(name: &NodeName, others: Others, proof: Proof, config: &meerkat_config::
     }
 }
 
-/// By what it knows the others; an image always has something.
+/// Returns the credentials for authenticating peers. An image falls back to the default cookie.
 fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<Proof> {
     if let Some(cookie) = around.text("CLUSTER_COOKIE") {
         return Some(Proof::Cookie(Secret::new(cookie)));
@@ -262,11 +265,11 @@ fn proof(around: &HostEnvironment, config: &meerkat_config::Cluster) -> Option<P
     config.cookie.clone().or(well_known).map(Proof::Cookie)
 }
 
-/// This node's name, as the configuration and the environment say.
+/// This node's name, from the configuration and the environment.
 struct OwnName {
     name: String,
     host: String,
-    /// The full name was asked for, and is not known.
+    /// Whether the fully qualified name was requested but is unknown.
     is_short_for_full: bool,
 }
 
@@ -316,14 +319,15 @@ impl OwnName {
     }
 }
 
-/// `PREFIX-n.tail` in its parts; the prefix may have dashes, the tail begins with its dot or is empty.
+/// Splits `PREFIX-n.tail`. The prefix may contain dashes. The tail starts with its dot, or is
+/// empty.
 fn numbered(host: &str) -> Option<(&str, u32, &str)> {
     let (first, tail) = host.split_at(host.find('.').unwrap_or(host.len()));
     let (prefix, number) = first.rsplit_once('-')?;
     Some((prefix, ordinal(number)?, tail)).filter(|_| !prefix.is_empty())
 }
 
-/// A number as it would be written: `meerkat-01` is no `meerkat-1`.
+/// Parses a number in canonical form only: `meerkat-01` is not `meerkat-1`.
 fn ordinal(text: &str) -> Option<u32> {
     text.parse::<u32>()
         .ok()
@@ -347,7 +351,7 @@ impl HostEnvironment {
         }
     }
 
-    /// The error of a variable whose value makes no sense.
+    /// Returns the error for a variable with an invalid value.
     fn wrong(&self, name: &'static str, wanted: &'static str) -> PlanError {
         PlanError::Variable {
             name,
@@ -370,13 +374,13 @@ impl std::fmt::Display for PlanError {
             PlanError::Name(name) => {
                 write!(
                     f,
-                    "{name:?} cannot be a node's name: look at NODE_NAME, NODE_HOST and the host's name"
+                    "{name:?} is not a valid node name: check NODE_NAME, NODE_HOST and the host name"
                 )
             }
             PlanError::NoProof { by } => {
                 write!(
                     f,
-                    "{by} asks for a cluster, and there is nothing by which nodes would know each other: set "
+                    "{by} requires a cluster, but the nodes have no credentials to authenticate each other: set "
                 )?;
                 f.write_str("CLUSTER_COOKIE (or cluster.cookie) to the same secret on each of them")
             }

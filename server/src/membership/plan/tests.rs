@@ -1,4 +1,4 @@
-//! Each line of the contract with operators who start containers.
+//! Tests every documented rule for starting containers.
 
 use super::*;
 
@@ -15,7 +15,7 @@ fn around(host: &str, variables: &[(&str, &str)]) -> HostEnvironment {
     }
 }
 
-/// A host, its variables, and what is told of it.
+/// A host name, its variables, and the expected summary.
 type Line<'a> = (&'a str, &'a [(&'a str, &'a str)], &'a str);
 
 fn config(toml: &str) -> meerkat_config::Cluster {
@@ -25,7 +25,7 @@ fn config(toml: &str) -> meerkat_config::Cluster {
         .cluster
 }
 
-/// In few words: who it is, and with whom.
+/// Summarizes a plan: the node's name and role.
 fn told(plan: &Plan) -> String {
     let name = &plan.name;
     match plan.part.as_ref().map(|part| &part.role) {
@@ -44,7 +44,7 @@ fn told(plan: &Plan) -> String {
 }
 
 #[test]
-fn who_a_container_is_and_whom_it_joins() {
+fn container_environment_determines_name_and_join_target() {
     const IMAGE: (&str, &str) = ("MEERKAT_CLUSTER_BY_HOSTNAME", "true");
     const FULL: (&str, &str) = ("NODE_TYPE", "name");
     let tail = ".meerkat.default.svc.cluster.local";
@@ -95,7 +95,7 @@ fn who_a_container_is_and_whom_it_joins() {
             "meerkat@meerkat-4294967296 alone",
         ),
         ("-1", &[IMAGE], "meerkat@-1 alone"),
-        // Names in full.
+        // Fully qualified names.
         (&pod, &[IMAGE, FULL, ("MASTER_ORDINAL", "0")], &joins),
         (
             "meerkat-2.x.y",
@@ -112,7 +112,7 @@ fn who_a_container_is_and_whom_it_joins() {
             &[IMAGE, ("NODE_TYPE", "sname")],
             "meerkat@meerkat-2 joins meerkat@meerkat-1 at meerkat-1:4369",
         ),
-        // Another name, another host.
+        // A custom node name or host.
         (
             "x-2",
             &[IMAGE, ("NODE_NAME", "chat")],
@@ -128,7 +128,7 @@ fn who_a_container_is_and_whom_it_joins() {
             &[IMAGE, ("NODE_HOST", "10.0.0.7")],
             "meerkat@10.0.0.7 alone",
         ),
-        // With whom, in so many words.
+        // An explicit join target.
         (
             "b7f3",
             &[IMAGE, ("CLUSTER_WITH", "meerkat@one")],
@@ -144,7 +144,7 @@ fn who_a_container_is_and_whom_it_joins() {
             &[IMAGE, ("CLUSTER_WITH", "meerkat@one")],
             "meerkat@one primary",
         ),
-        // It joins nobody, and others may join it.
+        // The node joins no other node, but others may join it.
         (
             "m-2",
             &[IMAGE, ("JOIN_CLUSTER", "false")],
@@ -170,7 +170,7 @@ fn who_a_container_is_and_whom_it_joins() {
             ],
             "meerkat@m-2 joins nobody",
         ),
-        // A bare server is one of several only if something says so.
+        // A plain server is clustered only on request.
         ("runner-3", &[], "meerkat@runner-3 alone"),
         (
             "runner-3",
@@ -210,7 +210,7 @@ fn who_a_container_is_and_whom_it_joins() {
 }
 
 #[test]
-fn what_the_configuration_says() {
+fn configuration_determines_name_and_role() {
     let table = [
         ("a", "", "meerkat@a alone"),
         ("a", "node = \"chat@b\"", "chat@b alone"),
@@ -233,7 +233,7 @@ fn what_the_configuration_says() {
             "{toml}"
         );
     }
-    // The environment goes before it, and takes from it what it does not say itself.
+    // The environment overrides the configuration, which supplies the remaining settings.
     let toml = "cookie = \"file\"\nnode = \"chat@b-2\"\nlisten = \"0.0.0.0:99\"\nseeds = [\"chat@c:1\", \"b-2\"]\ndns = \"all\"";
     let image = around("x-1", &[("MEERKAT_CLUSTER_BY_HOSTNAME", "true")]);
     let found = plan(&image, &config(toml)).unwrap();
@@ -263,7 +263,7 @@ fn what_the_configuration_says() {
 }
 
 #[test]
-fn an_image_without_a_cookie_has_one_that_everybody_knows_and_warns() {
+fn image_without_a_cookie_uses_the_default_and_warns() {
     let image = [("MEERKAT_CLUSTER_BY_HOSTNAME", "true")];
     let found = plan(&around("m-1", &image), &config("")).unwrap();
     let part = found.part.as_ref().unwrap();
@@ -310,7 +310,7 @@ fn an_image_without_a_cookie_has_one_that_everybody_knows_and_warns() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused() {
+fn invalid_settings_are_rejected() {
     let cookie = ("CLUSTER_COOKIE", "s");
     for (variables, said) in [
         (
@@ -335,11 +335,11 @@ fn what_makes_no_sense_is_refused() {
         ),
         (
             vec![("NODE_NAME", "a b")],
-            "\"a b@m-1\" cannot be a node's name",
+            "\"a b@m-1\" is not a valid node name",
         ),
         (
             vec![("CLUSTER_WITH", "meerkat@one")],
-            "CLUSTER_WITH asks for a cluster, and there is nothing",
+            "CLUSTER_WITH requires a cluster, but the nodes have no credentials",
         ),
     ] {
         let error = plan(&around("m-1", &variables), &config(""))
@@ -351,7 +351,7 @@ fn what_makes_no_sense_is_refused() {
         .unwrap_err()
         .to_string();
     assert!(
-        error.starts_with("cluster.seeds asks for a cluster"),
+        error.starts_with("cluster.seeds requires a cluster"),
         "{error}"
     );
 }

@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 
 use super::Node;
 
-/// The steps of [`Job::Retention`], in their order.
+/// The steps of [`Job::Retention`], in order.
 #[derive(Clone, Copy)]
 enum Step {
     Events,
@@ -34,7 +34,7 @@ impl Step {
         Step::Archives,
     ];
 
-    /// As the job's cursor stores it.
+    /// Returns the name under which the job's cursor stores this step.
     fn name(self) -> &'static str {
         match self {
             Step::Events => "events",
@@ -48,13 +48,14 @@ impl Step {
 }
 
 impl Node {
-    /// Runs the job once a day, and soon after this node got its lease; after an error, sooner.
+    /// Runs the job once a day, and soon after this node acquires its lease. Retries sooner after
+    /// an error.
     pub(super) async fn daily(self: Arc<Self>, job: Job) {
         tokio::time::sleep(jobs::AFTER_START).await;
         let mut turn = self.turn(job);
         let mut next = Instant::now();
         while !self.is_stopping() {
-            // The lease is kept between two rounds, so that not every node runs one a day.
+            // Keep the lease between runs, so that the other nodes do not also run the job daily.
             let is_mine = turn.take().await.is_ok_and(|lease| lease.is_some());
             if !is_mine {
                 next = Instant::now();
@@ -94,7 +95,8 @@ impl Node {
         Ok(())
     }
 
-    /// Continues where the last holder of the lease stopped. A step that fails does not keep later ones from running.
+    /// Runs the retention steps, resuming where the last lease holder stopped. A failed step does
+    /// not prevent later ones from running.
     async fn expire_all(
         &self,
         turn: &mut JobLease,
@@ -115,7 +117,7 @@ impl Node {
             }
             last = self.expire(*step, turn, config, now).await;
         }
-        // The cursor stays in the last step if that one failed.
+        // If the last step failed, leave the cursor there.
         last?;
         turn.clear_cursor().await?;
         outcome
@@ -160,7 +162,8 @@ impl Node {
         Ok(())
     }
 
-    /// Events that an earlier configuration left in the outbox hold message bodies, and expire as sent ones would.
+    /// Discards expired events that an earlier configuration left in the outbox. They contain
+    /// message bodies, and must expire even without an event stream.
     async fn discard_old_events(&self, config: &Config) {
         const BATCH: u32 = 256;
         let oldest_kept =

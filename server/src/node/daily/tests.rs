@@ -14,7 +14,8 @@ use crate::node::ClusterParts;
 
 const ACCOUNTS: usize = 300;
 
-/// Every account has one expired message, and a write takes a second: retention takes ten minutes.
+/// Creates a store in which every account has one expired message. With one second per write,
+/// retention takes ten minutes.
 async fn slow_store() -> Arc<Memory> {
     let store = Arc::new(Memory::new());
     for number in 0..ACCOUNTS {
@@ -79,7 +80,7 @@ async fn a_step_that_outlasts_the_lease_keeps_it() {
         node(&store, &directory).await,
         node(&store, &directory).await,
     ];
-    // The steps before the archives only read, and take several leases' time for it.
+    // The steps before the archives only read, and last several lease periods.
     store.delay_reads(Duration::from_secs(100));
     nodes
         .iter()

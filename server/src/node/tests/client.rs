@@ -1,4 +1,4 @@
-//! A client that counts what it has handled.
+//! A test client that counts the stanzas it has handled (XEP-0198).
 
 use std::time::Duration;
 
@@ -11,11 +11,11 @@ pub type Stanzas = Vec<String>;
 pub struct Client {
     pub socket: MemorySocket,
     scanner: Scanner,
-    /// Stanzas handled.
+    /// Number of stanzas handled.
     pub h: u32,
-    /// The stream error that ended its stream.
+    /// The stream error that closed the stream.
     pub error: Option<String>,
-    /// The server has closed the connection.
+    /// Whether the server has closed the connection.
     pub is_closed: bool,
 }
 
@@ -30,7 +30,7 @@ impl Client {
         }
     }
 
-    /// Another stream comes.
+    /// Resets the parser for a stream restart.
     pub fn begin_stream(&mut self) {
         self.scanner.reset();
     }
@@ -44,7 +44,7 @@ impl Client {
         }
     }
 
-    /// `None`: nothing comes, or it is closed.
+    /// Reads the next frame. Returns `None` on timeout, or if the connection is closed.
     pub async fn frame(&mut self, within: Duration) -> Option<Frame> {
         let read = async {
             loop {
@@ -76,7 +76,7 @@ impl Client {
         }
     }
 
-    /// The next stanza, counted.
+    /// Reads and counts the next stanza.
     pub async fn stanza(&mut self) -> Option<Stanza> {
         loop {
             match self.frame(Duration::from_millis(200)).await? {
@@ -96,7 +96,8 @@ impl Client {
         }
     }
 
-    /// The bodies of the messages that come, and how often each; presence as its type.
+    /// Reads all pending stanzas, and returns each message as its body, and each presence as its
+    /// type and sender.
     pub async fn all(&mut self) -> Stanzas {
         let mut all = Vec::new();
         while let Some(stanza) = self.stanza().await {

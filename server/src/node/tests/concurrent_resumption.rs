@@ -1,4 +1,5 @@
-//! Several clients resume one session, at once or one behind the other: one has it, and with it everything.
+//! Several clients resume one session, concurrently or in quick succession. Exactly one gets it,
+//! with all its state.
 
 use std::time::Duration;
 
@@ -9,8 +10,8 @@ use super::{
     Client, SETTLED, Servers, assert_all, bodies, come_back, pause, scene, scene_on, send, sessions,
 };
 
-/// Of those who were told that they have it, who still has it, and what came to each. The others were told that they
-/// have it no more.
+/// Returns the clients that still hold the session after `<resumed/>`, with the messages that each
+/// received. Asserts that the others got a `conflict` error.
 async fn who_has_it(clients: Vec<Client>, when: &str) -> Vec<(Client, Vec<String>)> {
     let mut have = Vec::new();
     for mut client in clients {
@@ -43,7 +44,7 @@ async fn later(
 }
 
 #[tokio::test(start_paused = true)]
-async fn of_two_who_resume_at_once_one_has_it() {
+async fn one_of_two_concurrent_resumptions_wins() {
     for lag in [0, 1, 3] {
         for (one, other) in [(1, 2), (2, 0), (2, 2)] {
             let (servers, romeo, id, h) = scene().await;
@@ -70,9 +71,10 @@ async fn of_two_who_resume_at_once_one_has_it() {
     }
 }
 
-/// The others are refused; or, where they come a moment behind the first, have it instead, as on one node.
+/// The others are rejected or, if they arrive just after the first, take the session over, as on a
+/// single node.
 #[tokio::test(start_paused = true)]
-async fn of_three_who_resume_at_once_on_three_nodes_one_has_it_and_nothing_is_lost() {
+async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
     for lag in 0..9 {
         let (servers, romeo, id, h) = scene().await;
         let when = format!("lag {lag}");
@@ -98,14 +100,15 @@ async fn of_three_who_resume_at_once_on_three_nodes_one_has_it_and_nothing_is_lo
                 .iter()
                 .map(|node| node.router.sessions.len())
                 .sum();
-            assert_eq!(left, 2, "{when}: nothing is left of the others");
+            assert_eq!(left, 2, "{when}: the other attempts leave no session behind");
         }
     }
 }
 
-/// The client was told `<resumed/>`, and loses that connection at once. Tables lag behind each other then.
+/// The client loses its connection right after `<resumed/>`, while the nodes' session tables still
+/// differ.
 #[tokio::test(start_paused = true)]
-async fn a_second_resumption_right_behind_the_first_finds_the_session_on_whatever_node() {
+async fn immediate_second_resumption_finds_the_session_on_any_node() {
     for (first, second) in [(2, 0), (2, 1), (0, 2), (0, 1)] {
         for lag in [0, 2] {
             let when = format!("{first}, then {second} after {lag} ms");
@@ -134,9 +137,9 @@ async fn a_second_resumption_right_behind_the_first_finds_the_session_on_whateve
     }
 }
 
-/// The time that a connection has for its login is over while its session is on the way: it arrives, and waits.
+/// The login timeout expires during the transfer. The session still arrives, and hibernates.
 #[tokio::test(start_paused = true)]
-async fn a_session_arrives_whose_client_is_gone_meanwhile() {
+async fn transfer_completes_after_the_client_has_disconnected() {
     for early in 0..6 {
         let servers = Servers::with(3, |config| config.limits.unauthenticated_seconds = 2).await;
         let (servers, romeo, id, h) = scene_on(servers).await;

@@ -1,4 +1,4 @@
-//! Clients that are gone before they have been told of their session: nobody is left in the table.
+//! Clients that disconnect before the bind result leave no entry in the session table.
 
 use std::time::Duration;
 
@@ -29,7 +29,7 @@ fn assert_nobody(servers: &Servers, when: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_is_gone_before_it_reads_of_its_session_leaves_none() {
+async fn disconnect_before_the_bind_result_leaves_no_session() {
     let servers = Servers::new(3).await;
     for node in 0..3 {
         let client = servers.authenticate(node, "juliet").await;
@@ -41,9 +41,10 @@ async fn a_client_that_is_gone_before_it_reads_of_its_session_leaves_none() {
     }
 }
 
-/// The table answers when the time that the connection has for its login is over, or when the node is about to stop.
+/// The session table responds only after the login timeout has expired, or while the node is
+/// stopping.
 #[tokio::test(start_paused = true)]
-async fn a_bind_that_is_cut_off_leaves_no_session() {
+async fn interrupted_bind_leaves_no_session() {
     for stops in [false, true] {
         let servers = Servers::with(3, |config| config.limits.unauthenticated_seconds = 2).await;
         let client = servers.authenticate(1, "juliet").await;
@@ -62,7 +63,7 @@ async fn a_bind_that_is_cut_off_leaves_no_session() {
         servers.network.heal();
         pause(9_000).await;
         if stops {
-            stopping.await.expect("it stops");
+            stopping.await.expect("the node stops");
             assert!(
                 begun.elapsed() < Duration::from_secs(15),
                 "{:?}",

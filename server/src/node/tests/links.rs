@@ -1,12 +1,13 @@
-//! The link between the two nodes brings something late, or takes nothing.
+//! Session transfer over a link that is delayed or full.
 
 use cluster::NodeId;
 
 use super::{SETTLED, assert_all, bodies, come_back, pause, scene, send, sessions};
 
-/// The link brings the session behind a pause: in time, or when nobody waits for it any more.
+/// The link delivers the session after a delay, either before or after the resumption has timed
+/// out.
 #[tokio::test(start_paused = true)]
-async fn a_late_answer_is_waited_for_and_one_that_is_too_late_is_nothing() {
+async fn delayed_snapshot_is_used_only_before_the_timeout() {
     for (cut, in_time) in [(3_000, true), (7_000, false)] {
         let (servers, romeo, id, h) = scene().await;
         servers.network.cut_one_way(NodeId(2), NodeId(3));
@@ -23,9 +24,9 @@ async fn a_late_answer_is_waited_for_and_one_that_is_too_late_is_nothing() {
     }
 }
 
-/// The snapshot is on its way when the link breaks.
+/// The link breaks while the snapshot is in transit.
 #[tokio::test(start_paused = true)]
-async fn a_session_that_is_packed_and_does_not_arrive_in_time_is_not_lost() {
+async fn snapshot_that_times_out_loses_no_messages() {
     for lag in 1..5 {
         let (servers, romeo, id, h) = scene().await;
         let broken = async {
@@ -46,9 +47,10 @@ async fn a_session_that_is_packed_and_does_not_arrive_in_time_is_not_lost() {
     }
 }
 
-/// The node that asked has given up long ago, and the client is back where its session is.
+/// The requesting node has long given up, and the client has resumed on the session's original
+/// node.
 #[tokio::test(start_paused = true)]
-async fn a_question_that_comes_late_touches_nothing() {
+async fn late_transfer_request_has_no_effect() {
     let (servers, romeo, id, h) = scene().await;
     servers.network.cut_one_way(NodeId(3), NodeId(2));
     assert!(servers.resume(2, "juliet", &id, h).await.is_err());
@@ -59,13 +61,13 @@ async fn a_question_that_comes_late_touches_nothing() {
     assert_all(
         &bodies(juliet.all().await),
         5,
-        "on the connection that it has",
+        "on the existing connection",
     );
     assert_eq!(sessions(&servers, &[1]), 1);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_link_that_takes_nothing_keeps_nobody_out() {
+async fn full_link_does_not_prevent_a_new_login() {
     for (from, to) in [(2, 3), (3, 2)] {
         let (servers, romeo, id, h) = scene().await;
         servers.network.fill(NodeId(from), NodeId(to), true);
@@ -81,7 +83,7 @@ async fn a_link_that_takes_nothing_keeps_nobody_out() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_that_a_link_does_not_take_stays_and_is_resumed_by_another_way() {
+async fn session_blocked_by_a_full_link_can_be_resumed_on_another_node() {
     for (from, to) in [(2, 3), (3, 2)] {
         let (servers, romeo, id, h) = scene().await;
         servers.network.fill(NodeId(from), NodeId(to), true);
@@ -94,7 +96,7 @@ async fn a_session_that_a_link_does_not_take_stays_and_is_resumed_by_another_way
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_large_mailbox_comes_in_several_parts_and_in_order() {
+async fn large_mailbox_is_transferred_in_parts_and_in_order() {
     let (servers, romeo, id, h) = scene().await;
     let filling = "x".repeat(50_000);
     for number in 0..15 {

@@ -1,5 +1,6 @@
-//! Clients that resume their session on another node (delivery: never-twice, resume-whole, resume-after-death): real streams, in paused
-//! time. Nothing is lost, nothing comes twice into one session, and of one sender everything comes in its order.
+//! Tests of session resumption on another node (delivery: never-twice, resume-whole,
+//! resume-after-death), with real streams and paused time. No message is lost, none is delivered
+//! twice to one session, and each sender's messages stay in order.
 
 mod client;
 mod concurrent_resumption;
@@ -24,10 +25,11 @@ use xmpp_core::BareJid;
 use client::{Client, Stanzas};
 use servers::Servers;
 
-/// By then the nodes have caught up with each other.
+/// Milliseconds after which all nodes have caught up.
 const SETTLED: u64 = 8_000;
 
-/// Romeo is on the first node, which leads, and Juliet on the second; she hibernates with three messages.
+/// Sets up Romeo on the first node, which is the leader, and Juliet on the second, hibernating with
+/// three pending messages.
 async fn scene() -> (Servers, Client, String, u32) {
     scene_on(Servers::new(3).await).await
 }
@@ -44,7 +46,8 @@ async fn scene_on(servers: Servers) -> (Servers, Client, String, u32) {
     (servers, romeo, id, h)
 }
 
-/// As a client does: it resumes, and binds when it is refused. Gives whether it resumed.
+/// Resumes like a real client, and binds a new session if that fails. Also returns whether the
+/// session was resumed.
 async fn come_back(servers: &Servers, node: usize, id: &str, h: u32) -> (Client, bool) {
     match servers.resume(node, "juliet", id, h).await {
         Ok(juliet) => (juliet, true),
@@ -67,13 +70,13 @@ fn bodies(got: Stanzas) -> Stanzas {
         .collect()
 }
 
-/// All of them, each once, in their order.
+/// Asserts that all messages arrived exactly once and in order.
 fn assert_all(got: &Stanzas, count: usize, when: &str) {
     let expected: Vec<String> = (0..count).map(|number| format!("body {number}")).collect();
     assert_eq!(*got, expected, "{when}");
 }
 
-/// How many sessions of Juliet's these nodes have, by their tables.
+/// Counts Juliet's sessions on these nodes.
 fn sessions(servers: &Servers, nodes: &[usize]) -> usize {
     nodes
         .iter()
@@ -90,7 +93,7 @@ fn bare(name: &str) -> BareJid {
     BareJid::parse(&format!("{name}@localhost")).expect("an address")
 }
 
-/// Runs `MEERKAT_SEEDS` seeds. Each has a runtime of its own, with which its nodes end.
+/// Runs `MEERKAT_SEEDS` seeds. Each has its own runtime, and its nodes stop with that runtime.
 fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
     let seeds =
         0..std::env::var("MEERKAT_SEEDS").map_or(3, |count| count.parse().expect("a number"));

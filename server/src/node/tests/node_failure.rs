@@ -1,11 +1,11 @@
-//! One of the two nodes dies on the way.
+//! One of the two nodes fails during a session transfer.
 
 use std::time::Duration;
 
 use super::{SETTLED, assert_all, bodies, come_back, pause, scene, send, sessions};
 
 #[tokio::test(start_paused = true)]
-async fn nothing_is_lost_where_the_old_node_dies_on_the_way() {
+async fn old_node_failure_during_transfer_loses_no_messages() {
     let mut resumed = 0;
     for lag in [0, 1, 2, 3, 4, 6, 8, 12, 20] {
         let (servers, romeo, id, h) = scene().await;
@@ -24,11 +24,11 @@ async fn nothing_is_lost_where_the_old_node_dies_on_the_way() {
         );
         assert_eq!(sessions(&servers, &[0, 2]), 1);
     }
-    assert!((1..9).contains(&resumed), "both happen: {resumed}");
+    assert!((1..9).contains(&resumed), "both outcomes must occur: {resumed}");
 }
 
 #[tokio::test(start_paused = true)]
-async fn nothing_is_lost_where_the_new_node_dies_on_the_way() {
+async fn new_node_failure_during_transfer_loses_no_messages() {
     for lag in [0, 1, 2, 3, 4, 6, 8, 12, 20] {
         let (servers, romeo, id, h) = scene().await;
         let killed = async {
@@ -41,7 +41,7 @@ async fn nothing_is_lost_where_the_new_node_dies_on_the_way() {
             servers.resume(2, "juliet", &id, h),
         );
         let (_, ()) = tokio::join!(resumed, killed);
-        // Her client tries the first node, and finds its session there, on its way, or gone.
+        // Juliet tries the first node. Her session is either available, in transit, or gone.
         let (mut juliet, is_resumed) = come_back(&servers, 0, &id, h).await;
         pause(SETTLED).await;
         assert_all(
@@ -53,9 +53,10 @@ async fn nothing_is_lost_where_the_new_node_dies_on_the_way() {
     }
 }
 
-/// Requests to a session are transferred with it: it answers from there, or is answered for when that node dies.
+/// Pending IQ requests move with the session. The client answers from the new node, or the server
+/// returns an error if that node fails.
 #[tokio::test(start_paused = true)]
-async fn a_question_is_answered_once_whichever_of_its_sessions_nodes_dies() {
+async fn iq_request_is_answered_once_whichever_node_fails() {
     for dies in [1, 2] {
         let (servers, mut romeo, id, h) = scene().await;
         romeo.all().await;
@@ -74,7 +75,7 @@ async fn a_question_is_answered_once_whichever_of_its_sessions_nodes_dies() {
             assert_eq!(
                 romeo.all().await,
                 [""; 0],
-                "she has it, and has not answered"
+                "Juliet has the request and has not answered yet"
             );
             juliet
                 .say("<iq type='result' id='q' to='romeo@localhost/orchard'/>")

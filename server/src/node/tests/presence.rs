@@ -1,8 +1,9 @@
-//! Whoever sees a session that goes on on another node, or is seen by it, is told of each end once.
+//! After a session transfer, the session and its contacts each get exactly one unavailable presence
+//! when the other side ends.
 
 use super::{Client, SETTLED, Servers, Stanzas, pause};
 
-/// Romeo is on each of these nodes, and Juliet on the second.
+/// Sets up Romeo on each of these nodes, and Juliet on the second node.
 async fn scene(
     nodes: std::ops::Range<usize>,
     befriended: bool,
@@ -35,7 +36,7 @@ enum Going {
     GoesOnAndDies,
 }
 
-/// Where Juliet's session comes to be, and how it ends there.
+/// Transfers Juliet's session and ends it as `going` specifies. Returns the node on which it ended.
 async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize {
     let juliet = servers
         .resume(2, "juliet", id, juliet.h)
@@ -63,7 +64,7 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize 
         Going::Dies | Going::GoesOnAndDies => servers.kill(node).await,
         _ => juliet.say("</stream:stream>").await,
     }
-    // By then the log's news has been sent, too.
+    // Wait until the notifications triggered by the Raft log have been sent too.
     pause(if matches!(going, Going::Dies | Going::GoesOnAndDies) {
         SETTLED
     } else {
@@ -74,7 +75,7 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Going) -> usize 
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_that_moved_is_seen_to_go_once_on_every_node() {
+async fn transferred_session_is_reported_unavailable_once_on_every_node() {
     let goings = [
         Going::Leaves,
         Going::Dies,
@@ -88,7 +89,7 @@ async fn a_session_that_moved_is_seen_to_go_once_on_every_node() {
     {
         let (servers, mut romeos, mut juliet, id) = scene(0..3, befriended).await;
         if !befriended {
-            // RFC 6121 section 4.6: who was sent directed presence is told of the end too.
+            // RFC 6121 section 4.6: recipients of directed presence also get unavailable presence.
             for node in 0..3 {
                 juliet
                     .say(&format!("<presence to='romeo@localhost/r{node}'/>"))
@@ -110,10 +111,10 @@ async fn a_session_that_moved_is_seen_to_go_once_on_every_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_that_moved_sees_everybody_go_once() {
+async fn transferred_session_gets_one_unavailable_presence_per_contact() {
     for befriended in [true, false] {
         for killed in [None, Some(0), Some(1)] {
-            // Nobody else on the node to which she goes has seen him.
+            // No other session on Juliet's new node has received Romeo's presence.
             let (servers, romeos, mut juliet, id) = scene(0..2, befriended).await;
             if !befriended {
                 for romeo in &romeos {
@@ -143,7 +144,8 @@ async fn a_session_that_moved_sees_everybody_go_once() {
                 .filter(gone)
                 .map(|node| format!("Unavailable romeo@localhost/r{node}"))
                 .collect();
-            // A session that directed presence, and dies with its node, is forgotten where the transferred one was.
+            // If the sender of directed presence fails with its node, the record of it may be lost
+            // with the session's old node.
             if befriended || killed.is_none() {
                 assert_eq!(
                     seen, expected,

@@ -1,5 +1,6 @@
-//! Events while servers die, are cut off or stand still, and while sessions move or read nothing (delivery: item-order,
-//! item-catch-up). `MEERKAT_SEEDS` says how many seeds each fault gets.
+//! PubSub notifications while nodes fail, are partitioned or stall, and while sessions move or stop
+//! reading (delivery: item-order, item-catch-up). `MEERKAT_SEEDS` sets the number of seeds per
+//! fault.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,7 +20,7 @@ struct Viewer {
     client: Client,
     resume_id: String,
     server: usize,
-    /// The last item of each node. Items are published in the order of their ids.
+    /// The last item of each PubSub node. Items are published in the order of their ids.
     screen: BTreeMap<String, u32>,
 }
 
@@ -55,7 +56,7 @@ impl Viewer {
             .await;
     }
 
-    /// Until nothing has come for so many milliseconds.
+    /// Reads until nothing has arrived for `quiet` milliseconds.
     async fn read(&mut self, quiet: u64) {
         while let Some(frame) = self.client.frame(Duration::from_millis(quiet)).await {
             let stanza = match frame {
@@ -66,7 +67,7 @@ impl Viewer {
                         .await;
                     continue;
                 }
-                _ => panic!("a stream has ended"),
+                _ => panic!("a stream was closed"),
             };
             self.client.h += 1;
             if stanza.type_ == Type::Get {
@@ -89,7 +90,7 @@ impl Viewer {
                 let before = self
                     .screen
                     .insert(items.attribute("node").expect("a node").into(), id);
-                assert!(before <= Some(id), "{id} came behind {before:?}");
+                assert!(before <= Some(id), "{id} arrived after {before:?}");
             }
         }
     }
@@ -112,7 +113,8 @@ async fn stored(servers: &Servers) -> BTreeMap<String, u32> {
     last
 }
 
-/// The last items are published during the fault, so that only catching up brings them.
+/// Runs one simulation. The last items are published during the fault, so only catch-up can deliver
+/// them.
 async fn storm(seed: u64) {
     let mut chance = StdRng::seed_from_u64(seed);
     let servers = Servers::new(3).await;
@@ -144,7 +146,7 @@ async fn storm(seed: u64) {
             one.client = servers
                 .resume(one.server, "romeo", &one.resume_id, one.client.h)
                 .await
-                .expect("it is resumed");
+                .expect("the session is resumed");
         } else {
             one.publish(NODES[step as usize % 3], step, "").await;
         }
@@ -163,14 +165,14 @@ async fn storm(seed: u64) {
     all.iter().for_each(|viewer| {
         assert_eq!(
             viewer.screen, last,
-            "seed {seed}, server {} of which {victim} failed",
+            "seed {seed}, server {}, failed server {victim}",
             viewer.server
         )
     });
 }
 
 #[test]
-fn events_outlive_cuts_kills_and_stalls() {
+fn notifications_survive_partitions_node_failures_and_stalls() {
     for seed in
         0..3 * std::env::var("MEERKAT_SEEDS").map_or(2, |count| count.parse().expect("a number"))
     {
@@ -184,7 +186,7 @@ fn events_outlive_cuts_kills_and_stalls() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_reads_no_events_keeps_its_session_and_ends_with_the_newest() {
+async fn slow_client_keeps_its_session_and_gets_the_newest_items() {
     let servers = Servers::with(2, |config| config.limits.bytes_per_second = Limit::None).await;
     let mut busy = Viewer::come(&servers, 0).await;
     let mut asleep = Viewer::come(&servers, 1).await;

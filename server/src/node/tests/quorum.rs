@@ -1,10 +1,10 @@
-//! One of the two nodes cannot reach a majority while the session moves.
+//! One of the two nodes cannot reach a quorum during a session transfer.
 
 use cluster::NodeId;
 
 use super::{SETTLED, Servers, assert_all, bare, bodies, come_back, pause, scene, send, sessions};
 
-/// From no node another one is seen at the address.
+/// Asserts that all nodes agree on Juliet's one session.
 fn assert_agreed(servers: &Servers, when: &str) {
     let first = servers.nodes[0].router.cluster.find(&bare("juliet"));
     for node in &servers.nodes {
@@ -14,7 +14,7 @@ fn assert_agreed(servers: &Servers, when: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_old_node_is_cut_off_altogether() {
+async fn partition_of_the_old_node_loses_no_messages() {
     for cut in [3_000, 10_000, 60_000] {
         let (servers, romeo, id, h) = scene().await;
         servers
@@ -34,13 +34,13 @@ async fn the_old_node_is_cut_off_altogether() {
     }
 }
 
-/// The two nodes reach each other, and the new one reaches the leader.
+/// The two nodes can reach each other, and the new node can reach the leader.
 #[tokio::test(start_paused = true)]
-async fn the_old_node_does_not_hear_the_leader() {
+async fn transfer_succeeds_when_the_old_node_cannot_reach_the_leader() {
     for cut in [1_000, 10_000, 60_000] {
         let (servers, romeo, id, _) = scene().await;
         servers.befriend().await;
-        // A stanza that is saved nowhere is neither delivered twice nor answered by somebody else.
+        // An unsaved stanza must be neither delivered twice nor answered on the client's behalf.
         let (mut asking, _) = servers.log_in(1, "romeo", "garden").await;
         let ping = "<ping xmlns='urn:xmpp:ping'/>";
         asking
@@ -83,17 +83,18 @@ async fn the_old_node_does_not_hear_the_leader() {
     }
 }
 
-/// It has all of the session, and cannot say so: the session stays where it was, and ends there.
+/// The new node has the whole session but cannot commit the transfer, so the session stays on the
+/// old node and ends there.
 #[tokio::test(start_paused = true)]
-async fn the_new_node_does_not_hear_the_leader() {
+async fn transfer_fails_when_the_new_node_cannot_reach_the_leader() {
     let (servers, romeo, id, h) = scene().await;
     servers.network.cut(NodeId(1), NodeId(3));
     assert!(servers.resume(2, "juliet", &id, h).await.is_err());
     send(&romeo, 3..5).await;
     let (mut juliet, is_resumed) = come_back(&servers, 0, &id, h).await;
-    assert!(!is_resumed, "it is packed");
+    assert!(!is_resumed, "the snapshot has already been taken");
     pause(SETTLED).await;
-    assert_all(&bodies(juliet.all().await), 5, "while it is cut off");
+    assert_all(&bodies(juliet.all().await), 5, "during the partition");
     servers.network.heal();
     pause(SETTLED).await;
     send(&romeo, 5..6).await;
@@ -102,10 +103,11 @@ async fn the_new_node_does_not_hear_the_leader() {
     assert_eq!(servers.nodes[2].router.sessions.len(), 0);
 }
 
-/// The table has the session on the new node, which hears so when it has given up: it ends there, what it had goes
-/// to whom else there is, and everybody sees it go.
+/// The transfer is committed, but the new node learns of it only after giving up. The session ends
+/// there, its messages go to the account's other sessions, and its unavailable presence is
+/// broadcast.
 #[tokio::test(start_paused = true)]
-async fn the_new_node_hears_too_late_that_it_has_the_session() {
+async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
     let mut heard_too_late = 0;
     for (lag, healed_after) in (0..6).zip([3_200, 6_000].into_iter().cycle()) {
         let (servers, romeo, id, h) = scene().await;

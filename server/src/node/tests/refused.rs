@@ -1,4 +1,4 @@
-//! Resumptions that another node refuses: what it says, and what becomes of the session.
+//! Resumptions that another node rejects: the error, and the effect on the session.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use xmpp_core::{Frame, Kind, ns};
 use super::{Client, SETTLED, Servers, assert_all, bare, bodies, pause, scene, send, sessions};
 
 #[tokio::test(start_paused = true)]
-async fn what_no_node_has_is_refused_at_once() {
+async fn unknown_session_is_rejected_immediately() {
     let servers = Servers::new(2).await;
     let (_juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     let begun = tokio::time::Instant::now();
@@ -28,7 +28,7 @@ async fn what_no_node_has_is_refused_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_session_that_nobody_takes_over_ends_and_what_it_had_waits() {
+async fn abandoned_transfer_ends_the_session_and_queues_its_messages() {
     let servers = Servers::new(2).await;
     servers.befriend().await;
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
@@ -36,13 +36,13 @@ async fn a_session_that_nobody_takes_over_ends_and_what_it_had_waits() {
     romeo.all().await;
     romeo.message("juliet@localhost", "one").await;
     pause(50).await;
-    // The asking node dies with all that it was given.
+    // Simulate a requesting node that fails after receiving the whole session.
     let router = &servers.nodes[0].router;
     let to = router.cluster.next_session();
     let fetched = router
         .fetch_session(&bare("juliet"), &id, juliet.h, to, Duration::from_secs(5))
         .await;
-    let fetched = fetched.expect("all of it");
+    let fetched = fetched.expect("the complete session");
     assert!(
         fetched
             .deliveries
@@ -53,7 +53,7 @@ async fn a_session_that_nobody_takes_over_ends_and_what_it_had_waits() {
     pause(1_000).await;
     assert!(
         servers.resume(1, "juliet", &id, juliet.h).await.is_err(),
-        "it is on its way"
+        "the session is in transit"
     );
     pause(6_000).await;
     assert_eq!(romeo.all().await, ["Unavailable juliet@localhost/balcony"]);
@@ -72,9 +72,9 @@ async fn a_session_that_nobody_takes_over_ends_and_what_it_had_waits() {
     assert_eq!(got, ["one", "two"]);
 }
 
-/// 4096 sessions are on their way to a node already.
+/// The node already has 4,096 incoming transfers.
 #[tokio::test(start_paused = true)]
-async fn a_node_without_room_refuses_and_the_session_stays_where_it_is() {
+async fn node_at_its_transfer_limit_rejects_and_the_session_stays() {
     let (servers, romeo, id, h) = scene().await;
     servers.network.cut_one_way(NodeId(2), NodeId(3));
     let router = &servers.nodes[2].router;
@@ -97,15 +97,15 @@ async fn a_node_without_room_refuses_and_the_session_stays_where_it_is() {
     let (_, refused) = tokio::join!(others, refused);
     assert!(refused[0].contains("item-not-found"), "{refused:?}");
     servers.network.heal();
-    // It was not touched, and there is room again.
+    // The session is unchanged, and the node is below its limit again.
     send(&romeo, 3..5).await;
     let mut juliet = servers.resume(2, "juliet", &id, h).await.expect("resumed");
     assert_all(&bodies(juliet.all().await), 5, "later");
 }
 
-/// Whether its account is still there nobody can tell then.
+/// During the outage, the node cannot check whether the account still exists.
 #[tokio::test(start_paused = true)]
-async fn a_session_goes_on_where_the_store_cannot_be_read_for_a_moment() {
+async fn resumption_succeeds_during_a_short_store_outage() {
     let (servers, romeo, id, h) = scene().await;
     let client = servers.authenticate(2, "juliet").await;
     pause(10).await;
@@ -116,12 +116,12 @@ async fn a_session_goes_on_where_the_store_cannot_be_read_for_a_moment() {
     servers.store.heal();
     send(&romeo, 3..5).await;
     pause(SETTLED).await;
-    assert_all(&bodies(juliet.all().await), 5, "behind a pause");
+    assert_all(&bodies(juliet.all().await), 5, "after the outage");
 }
 
-/// XEP-0198 section 6: the same on whatever node.
+/// XEP-0198 section 6. The error is the same on every node.
 #[tokio::test(start_paused = true)]
-async fn an_h_that_is_too_high_ends_the_stream_with_the_same_error() {
+async fn too_high_h_gives_the_same_stream_error_on_every_node() {
     let mut errors = Vec::new();
     for node in [1, 2] {
         let (servers, romeo, id, h) = scene().await;
@@ -135,13 +135,13 @@ async fn an_h_that_is_too_high_ends_the_stream_with_the_same_error() {
             .await;
         errors.push(error_of(&mut juliet).await);
         pause(100).await;
-        assert_eq!(sessions(&servers, &[0, 1, 2]), 0, "it ends");
+        assert_eq!(sessions(&servers, &[0, 1, 2]), 0, "the session ends");
         send(&romeo, 3..5).await;
         let (mut juliet, _) = servers.log_in(0, "juliet", "balcony").await;
         assert_all(
             &bodies(juliet.all().await),
             5,
-            "nothing of it counts as taken",
+            "no message counts as acknowledged",
         );
     }
     assert!(errors[0].contains("handled-count-too-high"), "{errors:?}");

@@ -1,5 +1,5 @@
-//! A client that resumes its session again and again while it is sent messages: of each sender all of them come, each
-//! once, and in their order.
+//! A client resumes its session repeatedly while receiving messages. Each sender's messages arrive
+//! exactly once and in order.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,9 +22,9 @@ impl Chance {
     }
 }
 
-/// `MEERKAT_SEED` runs one of them, `MEERKAT_SEEDS` more.
+/// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
 #[tokio::test(start_paused = true)]
-async fn five_hundred_messages_follow_a_client_that_resumes_back_and_forth() {
+async fn messages_arrive_in_order_across_repeated_resumptions() {
     for seed in seeds(5) {
         follow(seed).await;
     }
@@ -86,7 +86,7 @@ async fn follow(seed: u64) {
             };
         }
     }
-    // So long a session may wait for what its last node passes on.
+    // A session can wait this long for stanzas forwarded by its previous node.
     pause(4_000).await;
     while let Some(stanza) = juliet.stanza().await {
         note(&stanza, &mut got);
@@ -105,9 +105,9 @@ fn note(stanza: &Stanza, got: &mut Vec<u64>) {
     }
 }
 
-/// Senders on all nodes go on all through each move, over links that take up to 20 ms.
+/// Senders on all nodes keep sending during each transfer, over links with up to 20 ms of delay.
 #[tokio::test(start_paused = true)]
-async fn three_senders_on_three_nodes_are_followed_through_every_move() {
+async fn messages_from_three_nodes_arrive_in_order_across_transfers() {
     for seed in seeds(3) {
         follow_three(seed).await;
     }
@@ -168,7 +168,7 @@ async fn follow_three(seed: u64) {
         is_over.store(true, std::sync::atomic::Ordering::Relaxed);
     };
     tokio::join!(moving, sending);
-    // So long a session may wait for what its last node passes on.
+    // A session can wait this long for stanzas forwarded by its previous node.
     pause(4_000).await;
     while let Some(stanza) = juliet.stanza().await {
         note_of_each(&stanza, &mut got);

@@ -1,5 +1,6 @@
-//! Rooms while nodes die, are cut off or stand still, and while clients read nothing (delivery: room-order, room-followers,
-//! room-survives). `MEERKAT_SEEDS` says how many seeds each fault gets.
+//! MUC rooms while nodes fail, are partitioned or stall, and while clients stop reading
+//! (delivery: room-order, room-followers, room-survives). `MEERKAT_SEEDS` sets the number of seeds
+//! per fault.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,14 +16,14 @@ use super::{Client, Servers, for_each_seed, pause};
 
 const ROOMS: usize = 4;
 
-/// A client, and the rooms as its screen has them.
+/// A client and its view of each room.
 struct Occupant {
     client: Client,
     resume_id: String,
     node: usize,
     nick: String,
     screens: BTreeMap<BareJid, Screen>,
-    /// The ids of its messages that have come back neither as an echo nor as an error.
+    /// The ids of sent messages that have been neither reflected nor rejected.
     unanswered: BTreeSet<String>,
     refused: usize,
 }
@@ -30,7 +31,7 @@ struct Occupant {
 #[derive(Default)]
 struct Screen {
     messages: Vec<String>,
-    /// Nicks, each with its status.
+    /// The occupants' nicknames, each with its status.
     present: BTreeMap<String, String>,
     seen_to_go: BTreeSet<String>,
 }
@@ -87,7 +88,7 @@ impl Occupant {
         self.unanswered.insert(id);
     }
 
-    /// Until nothing has come for so many milliseconds.
+    /// Reads until nothing has arrived for `quiet` milliseconds.
     async fn read(&mut self, quiet: u64) {
         while let Some(frame) = self.client.frame(Duration::from_millis(quiet)).await {
             match frame {
@@ -98,7 +99,7 @@ impl Occupant {
                         .await
                 }
                 Frame::Element(element) => assert_eq!(element.name(), "a", "{}", element.to_xml()),
-                _ => panic!("the stream of {} has ended", self.nick),
+                _ => panic!("the stream of {} was closed", self.nick),
             }
         }
     }
@@ -119,7 +120,7 @@ impl Occupant {
         match (stanza.kind, stanza.type_) {
             (_, Type::Error) => self.refused += 1,
             (Kind::Presence, Type::Unavailable) => {
-                assert_ne!(nick, self.nick, "it was put out of {from}");
+                assert_ne!(nick, self.nick, "the occupant was removed from {from}");
                 screen.present.remove(&nick);
                 screen.seen_to_go.insert(nick);
             }
@@ -143,7 +144,7 @@ impl Occupant {
         self.client = servers
             .resume(node, "romeo", &self.resume_id, self.client.h)
             .await
-            .expect("it is resumed");
+            .expect("the session is resumed");
         self.node = node;
     }
 }
@@ -177,7 +178,8 @@ async fn archive(servers: &Servers, room: &BareJid) -> Vec<String> {
         .collect()
 }
 
-/// Six occupants talk for so many steps of 50 ms. Those that the fault spares move between the nodes that it spares.
+/// Has six occupants send for `steps` steps of 50 ms. Occupants on unaffected nodes also move
+/// between those nodes.
 async fn talk(
     all: &mut [Occupant],
     steps: u32,
@@ -282,12 +284,12 @@ async fn storm(fault: Fault, seed: u64) {
             assert_eq!(one.unanswered.len(), 0, "{what}");
             assert!(
                 !is_spared || one.refused == 0,
-                "{what}: {} were refused",
+                "{what}: {} were rejected",
                 one.refused
             );
             assert!(
                 !is_spared || screen.seen_to_go.is_subset(&struck),
-                "{what}: {:?} went",
+                "{what}: {:?} left",
                 screen.seen_to_go
             );
         }
@@ -299,22 +301,22 @@ fn storms(fault: Fault) {
 }
 
 #[test]
-fn rooms_outlive_a_node() {
+fn rooms_survive_a_node_failure() {
     storms(Fault::Kill);
 }
 
 #[test]
-fn rooms_outlive_a_cut() {
+fn rooms_survive_a_network_partition() {
     storms(Fault::Cut);
 }
 
 #[test]
-fn rooms_outlive_a_node_that_stands_still() {
+fn rooms_survive_a_stalled_node() {
     storms(Fault::Stall);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_reads_nothing_in_200_rooms_keeps_its_session_and_misses_nothing() {
+async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
     let servers = Servers::with(2, |config| {
         (
             config.modules.muc.lock_new_rooms,

@@ -1,4 +1,4 @@
-//! Nodes with one store, on a network in memory, and clients of them.
+//! A test cluster: nodes that share one store and an in-memory network, and their clients.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -45,7 +45,7 @@ impl Servers {
         Servers::on(count, configure, Arc::clone).await
     }
 
-    /// `view`: the store as one node has it.
+    /// Starts `count` nodes. `view` returns each node's handle to the shared store.
     pub async fn on(
         count: u32,
         configure: impl Fn(&mut Config),
@@ -156,7 +156,7 @@ impl Servers {
         }
     }
 
-    /// From one moment to the next. Its clients are no longer to be used.
+    /// Kills a node abruptly. Its clients must not be used afterwards.
     pub async fn kill(&self, node: usize) {
         self.network.kill(NodeId(node as u32 + 1));
         self.nodes[node].rooms.stop();
@@ -185,7 +185,8 @@ impl Servers {
         client
     }
 
-    /// Available, with stream management; gives the id to resume by.
+    /// Logs in, enables stream management and sends initial presence. Also returns the resumption
+    /// id.
     pub async fn log_in(&self, node: usize, name: &str, resource: &str) -> (Client, String) {
         let mut client = self.authenticate(node, name).await;
         let bind = ns::BIND;
@@ -200,7 +201,7 @@ impl Servers {
         (client, id)
     }
 
-    /// `Err`: what it was refused with.
+    /// Resumes a session. The error holds the server's rejection.
     pub async fn resume(
         &self,
         node: usize,

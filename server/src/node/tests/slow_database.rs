@@ -1,5 +1,5 @@
-//! The database answers a node late or never, while its clients retry on other nodes (delivery: unanswered-commit,
-//! client-retry). `MEERKAT_SEEDS` sets the number of seeds.
+//! The database responds to a node late or never, while its clients retry on other nodes
+//! (delivery: unanswered-commit, client-retry). `MEERKAT_SEEDS` sets the number of seeds.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -34,18 +34,19 @@ struct App<'a> {
     healthy: usize,
     number: usize,
     client: Client,
-    /// `None`: it binds a new session each time, like an app that was restarted.
+    /// `None` if the app binds a new session each time, as if it had been restarted.
     resume_id: Option<String>,
-    /// Otherwise each session gets a random one.
+    /// Whether the app reuses its resource. Otherwise each session gets a random one.
     keeps_resource: bool,
     patience: Duration,
-    /// Stanzas that the server has counted, those that it has not, and when it last counted one.
+    /// Number of stanzas that the server has acknowledged. `uncounted` holds the rest, and
+    /// `progress` is the time of the last acknowledgement.
     counted: u32,
     uncounted: VecDeque<Option<Message>>,
     progress: Instant,
     sent: Vec<Message>,
     refused: BTreeSet<String>,
-    /// The chat messages from others, by id, and how often each came into the current session.
+    /// The chat messages received, by id, with the number of deliveries to the current session.
     received: BTreeMap<String, usize>,
     retries: usize,
 }
@@ -88,7 +89,7 @@ impl<'a> App<'a> {
         app
     }
 
-    /// Sends the message, or else the presence that joins its room.
+    /// Sends the message or, for `None`, the presence that joins the app's room.
     async fn write(&mut self, message: Option<Message>) {
         let xml = match &message {
             Some(Message { id, to }) => format!(
@@ -165,7 +166,7 @@ impl<'a> App<'a> {
             (Kind::Message, Type::Chat) => {
                 let times = self.received.entry(id.clone()).or_default();
                 *times += 1;
-                assert_eq!(*times, 1, "{id} came twice into one session");
+                assert_eq!(*times, 1, "{id} was delivered twice to one session");
             }
             _ => {}
         }
@@ -226,7 +227,7 @@ impl<'a> App<'a> {
     }
 }
 
-/// How often each message is in an owner's archive, and in its offline queue.
+/// The number of copies of each message in an account's archive and in its offline queue.
 struct Stored {
     archive: BTreeMap<String, usize>,
     queue: BTreeMap<String, usize>,
@@ -279,7 +280,7 @@ async fn interrupt(connection: &Memory, mut chance: StdRng) {
     pause(3_000).await;
 }
 
-/// Returns how many messages were sent again.
+/// Runs one simulation, and returns the number of messages that were retried.
 async fn storm(seed: u64) -> usize {
     let mut chance = StdRng::seed_from_u64(seed);
     let connections = std::cell::RefCell::new(Vec::new());
@@ -353,7 +354,7 @@ async fn storm(seed: u64) -> usize {
 }
 
 #[test]
-fn messages_outlive_a_database_that_answers_late_or_never() {
+fn messages_survive_late_or_lost_database_responses() {
     let retries: usize = for_each_seed(storm).into_iter().sum();
     assert!(retries > 0, "no client had to retry");
 }

@@ -1,5 +1,6 @@
-//! All that a session has beside its queues is transferred to the node where its client resumes it: what it asked for,
-//! whom it sees and who sees it, who directed presence to it, what it knows of its lists.
+//! A session's state other than its queues is also transferred to the node on which it is resumed:
+//! enabled features, presence in both directions, directed presence, and the state of its roster
+//! and block list.
 
 use meerkat_storage::{RosterItem, Write};
 use xmpp_core::Jid;
@@ -9,10 +10,10 @@ use super::{Client, Servers, bare, pause};
 const CARBONS: &str = "<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>";
 const LISTS: &str = "<iq type='get' id='l'><query xmlns='jabber:iq:roster'/></iq><iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>";
 
-/// So long that a node that died has been missed, and what that means is told.
+/// Milliseconds within which a node failure is detected and the resulting presence is sent.
 const MISSED: u64 = 9_000;
 
-/// Everything that comes, as it is.
+/// Reads all pending stanzas, as XML.
 async fn got(client: &mut Client) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(stanza) = client.stanza().await {
@@ -37,14 +38,14 @@ async fn moved(servers: &Servers, node: usize, juliet: Client, id: &str) -> Clie
         .resume(node, "juliet", id, h)
         .await
         .expect("resumed");
-    // By then everything that its last node forwards has come.
+    // Wait until all stanzas forwarded by the previous node have arrived.
     pause(4_000).await;
     juliet
 }
 
-/// Contacts that it sees on a third node, and on the one that it left.
+/// The contact is on a third node, or on the session's previous node.
 #[tokio::test(start_paused = true)]
-async fn whom_it_saw_before_it_moved_it_sees_go_when_their_node_dies() {
+async fn transferred_session_gets_unavailable_presence_when_a_contacts_node_fails() {
     for romeos in [0, 2] {
         let servers = Servers::new(5).await;
         servers.befriend().await;
@@ -69,12 +70,12 @@ async fn whom_it_saw_before_it_moved_it_sees_go_when_their_node_dies() {
     }
 }
 
-/// On the node that it left, on the one that it came to, on a third.
+/// The contact is on the session's previous node, on its new node, or on a third.
 #[tokio::test(start_paused = true)]
-async fn who_saw_it_before_it_moved_sees_it_go_once() {
+async fn contact_gets_one_unavailable_presence_from_a_transferred_session() {
     for romeos in [0, 1, 2] {
         for dies in [false, true] {
-            // The record of who sees it does not die with its node.
+            // Skip the case in which the contact would fail together with the session's node.
             if dies && romeos == 1 {
                 continue;
             }
@@ -105,9 +106,10 @@ async fn who_saw_it_before_it_moved_sees_it_go_once() {
     }
 }
 
-/// Presence was directed to it from a third node, from the one that it left and from the one that it goes to.
+/// The directed presence comes from a third node, from the session's previous node, or from its new
+/// node.
 #[tokio::test(start_paused = true)]
-async fn who_directed_presence_to_it_is_seen_to_go_where_it_goes_on() {
+async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_sender() {
     for romeos in [0, 1, 2] {
         for dies in [false, true] {
             if dies && romeos == 1 {
@@ -141,9 +143,9 @@ async fn who_directed_presence_to_it_is_seen_to_go_where_it_goes_on() {
     }
 }
 
-/// A contact that sees it anyway, and was directed presence besides, sees one end.
+/// A subscribed contact that also received directed presence gets only one unavailable presence.
 #[tokio::test(start_paused = true)]
-async fn presence_that_was_directed_to_a_contact_ends_once() {
+async fn directed_presence_to_a_contact_ends_with_one_unavailable_presence() {
     let servers = Servers::new(3).await;
     servers.befriend().await;
     let (romeo, _) = servers.log_in(1, "romeo", "orchard").await;
@@ -161,9 +163,9 @@ async fn presence_that_was_directed_to_a_contact_ends_once() {
     );
 }
 
-/// Carbons, and the interest in its lists.
+/// Covers carbons, and pushes for the roster and the block list.
 #[tokio::test(start_paused = true)]
-async fn what_it_asked_for_it_is_given_where_it_goes_on() {
+async fn carbons_and_list_pushes_stay_enabled_after_a_transfer() {
     let servers = Servers::new(2).await;
     let (romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut tablet, _) = servers.log_in(0, "juliet", "tablet").await;
@@ -192,13 +194,13 @@ async fn what_it_asked_for_it_is_given_where_it_goes_on() {
     }
     assert!(
         !got(&mut tablet).await.concat().contains("nurse"),
-        "it never asked"
+        "the tablet never requested the lists"
     );
 }
 
-/// Changes that its client did not know when the snapshot was taken.
+/// Covers changes that the client had not received when the snapshot was taken.
 #[tokio::test(start_paused = true)]
-async fn what_its_client_had_not_been_told_of_it_is_told_where_it_goes_on() {
+async fn missed_list_changes_are_pushed_after_a_transfer() {
     let servers = Servers::new(2).await;
     let (juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     juliet.say(LISTS).await;
@@ -243,10 +245,10 @@ async fn what_its_client_had_not_been_told_of_it_is_told_where_it_goes_on() {
     }
 }
 
-/// Directed presence, an inactive client's held stanzas, and its last words: in one go, since each is a field of its
-/// own.
+/// Covers directed presence, the stanzas held for an inactive client, and the final presence. One
+/// test suffices, because each is a separate field of the snapshot.
 #[tokio::test(start_paused = true)]
-async fn whom_it_directed_presence_to_sees_it_go_and_an_inactive_client_is_active_again() {
+async fn transfer_keeps_directed_presence_and_reactivates_an_inactive_client() {
     let servers = Servers::new(2).await;
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
@@ -258,7 +260,7 @@ async fn whom_it_directed_presence_to_sees_it_go_and_an_inactive_client_is_activ
         .say("<presence to='juliet@localhost/balcony'><show>away</show></presence>")
         .await;
     pause(50).await;
-    assert_eq!(got(&mut juliet).await.len(), 0, "nobody looks at it");
+    assert_eq!(got(&mut juliet).await.len(), 0, "the client is inactive");
     let mut juliet = moved(&servers, 1, juliet, &id).await;
     assert!(
         got(&mut juliet)
@@ -272,7 +274,7 @@ async fn whom_it_directed_presence_to_sees_it_go_and_an_inactive_client_is_activ
     pause(50).await;
     assert!(
         got(&mut juliet).await.concat().contains("<show>dnd</show>"),
-        "it is active again"
+        "the client is active again"
     );
     got(&mut romeo).await;
     juliet.say("</stream:stream>").await;

@@ -1,4 +1,4 @@
-//! A session goes on on another node, and nobody sees it.
+//! A session moves to another node without any effect that other clients can see.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{SETTLED, Servers, bare, pause};
 
 #[tokio::test(start_paused = true)]
-async fn a_session_goes_on_on_the_other_node_and_back_and_nobody_sees_it() {
+async fn transfer_to_another_node_and_back_is_invisible_to_contacts() {
     let servers = Servers::new(2).await;
     servers.befriend().await;
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
@@ -15,7 +15,7 @@ async fn a_session_goes_on_on_the_other_node_and_back_and_nobody_sees_it() {
     romeo.all().await;
     romeo.message("juliet@localhost", "one").await;
     pause(50).await;
-    // Neither read nor acknowledged: the old connection is only half dead.
+    // The message is neither read nor acknowledged: the old connection is half-open.
     let mut again = servers
         .resume(1, "juliet", &id, juliet.h)
         .await
@@ -25,7 +25,7 @@ async fn a_session_goes_on_on_the_other_node_and_back_and_nobody_sees_it() {
     romeo.message("juliet@localhost/balcony", "two").await;
     romeo.message("juliet@localhost", "three").await;
     assert_eq!(again.all().await, ["two", "three"]);
-    // With the same id, on the node where it began.
+    // Resume with the same id on the original node.
     again.socket.close();
     pause(50).await;
     romeo.message("juliet@localhost", "four").await;
@@ -37,7 +37,7 @@ async fn a_session_goes_on_on_the_other_node_and_back_and_nobody_sees_it() {
     romeo.message("juliet@localhost", "five").await;
     assert_eq!(back.all().await, ["four", "five"]);
     back.message("romeo@localhost", "hello").await;
-    assert_eq!(romeo.all().await, ["hello"], "no presence of juliet's");
+    assert_eq!(romeo.all().await, ["hello"], "no presence from juliet");
     pause(10_000).await;
     assert_eq!(
         servers
@@ -50,7 +50,7 @@ async fn a_session_goes_on_on_the_other_node_and_back_and_nobody_sees_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_bind_on_another_node_replaces_and_shows_nobody_as_gone() {
+async fn bind_on_another_node_replaces_the_session_and_stays_available() {
     let servers = Servers::new(2).await;
     servers.befriend().await;
     let (mut romeo, _) = servers.log_in(0, "romeo", "orchard").await;
@@ -69,7 +69,7 @@ async fn a_bind_on_another_node_replaces_and_shows_nobody_as_gone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_goes_leaves_its_sessions_to_another() {
+async fn stopping_node_hands_its_sessions_to_another() {
     let servers = Servers::new(2).await;
     let (romeo, _) = servers.log_in(1, "romeo", "orchard").await;
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
@@ -84,7 +84,7 @@ async fn a_node_that_goes_leaves_its_sessions_to_another() {
     let mut juliet = servers
         .resume(1, "juliet", &id, juliet.h)
         .await
-        .expect("it waits on the node that goes");
+        .expect("the session hibernates on the stopping node");
     romeo.message("juliet@localhost", "three").await;
     let all = juliet.all().await;
     assert_eq!(
@@ -93,17 +93,18 @@ async fn a_node_that_goes_leaves_its_sessions_to_another() {
             .collect::<Vec<_>>(),
         ["two", "three"]
     );
-    stopping.await.expect("it stops");
+    stopping.await.expect("the node stops");
     assert!(
         began.elapsed() < Duration::from_secs(10),
-        "it waits for nobody else: {:?}",
+        "the node stops without further delay: {:?}",
         began.elapsed()
     );
 }
 
-/// More than a session remembers, acknowledged by its resumption, and not written down when it is on its next node.
+/// There are more messages than a session remembers. The resumption acknowledges them, but that is
+/// not stored yet when the session reaches its new node.
 #[tokio::test(start_paused = true)]
-async fn what_its_client_has_acknowledged_does_not_come_again_on_the_other_node() {
+async fn acknowledged_messages_are_not_redelivered_after_a_transfer() {
     const MESSAGES: usize = 1_500;
     let servers = Servers::on(2, |_| {}, |store| Arc::new(store.shared())).await;
     let (romeo, _) = servers.log_in(0, "romeo", "orchard").await;
@@ -125,9 +126,9 @@ async fn what_its_client_has_acknowledged_does_not_come_again_on_the_other_node(
     assert_eq!(juliet.all().await, ["new"]);
 }
 
-/// The modules' state of a session is transferred with it.
+/// The modules' per-session state is transferred with the session.
 #[tokio::test(start_paused = true)]
-async fn what_a_client_said_when_it_became_unavailable_is_noted_where_it_ends() {
+async fn unavailable_status_is_stored_at_logout_after_a_transfer() {
     let servers = Servers::new(2).await;
     let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
     juliet
