@@ -1,14 +1,15 @@
-//! Files that are replaced as a whole, also across a crash.
+//! Atomic, crash-safe replacement of files.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-/// Replaces a file durably. It has the permissions `mode`, less the umask, from its first byte on.
+/// Replaces a file atomically and durably. The new file is created with the permissions `mode`,
+/// less the umask.
 pub fn write(file: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     let temporary = PathBuf::from(format!("{}.new", file.display()));
-    // A server that was stopped here may have left one.
+    // An interrupted write may have left the temporary file.
     match fs::remove_file(&temporary) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}

@@ -1,33 +1,36 @@
-//! What somebody who examined a part of the server found: for `meerkatctl doctor`, and for the stores and services
-//! that it asks to examine themselves.
+//! Results of the diagnostic checks that `meerkatctl doctor` runs, including the self-checks of
+//! stores and services.
 
 use serde::{Deserialize, Serialize};
 
-/// How bad it is.
+/// The severity of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Level {
+    /// The check passed.
     Ok,
-    /// It works, and something about it is not as it should be.
+    /// The checked component works, but needs attention.
     Warning,
-    /// It does not work, or will not for some.
+    /// The checked component does not work, or will fail for some users.
     Failed,
 }
 
-/// One thing that was looked at.
+/// The result of one diagnostic check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    /// What was looked at: `disk`, or `dns example.com`.
+    /// The name of the check, such as `disk` or `dns example.com`.
     pub check: String,
+    /// The severity.
     pub level: Level,
-    /// What was seen, a sentence or less.
+    /// The observation, in at most one sentence.
     pub seen: String,
-    /// What to do about it, where there is anything to do.
+    /// The recommended action, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
 }
 
 impl Finding {
+    /// Creates the finding of a check that passed.
     pub fn ok(check: impl Into<String>, seen: impl Into<String>) -> Finding {
         Finding {
             check: check.into(),
@@ -37,6 +40,7 @@ impl Finding {
         }
     }
 
+    /// Creates a warning with a recommended action.
     pub fn warning(
         check: impl Into<String>,
         seen: impl Into<String>,
@@ -49,6 +53,7 @@ impl Finding {
         }
     }
 
+    /// Creates a failure with a recommended action.
     pub fn failed(
         check: impl Into<String>,
         seen: impl Into<String>,

@@ -2,6 +2,6 @@
 
 use std::pin::Pin;
 
-/// A future on the heap, for traits; and for functions that other programs call rarely, whose code would else be compiled
-/// in each of them.
+/// A boxed future, for trait methods and for rarely called functions that would otherwise be
+/// compiled into every calling crate.
 pub type Fut<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;

@@ -7,7 +7,8 @@ use std::path::Path;
 
 use crate::random::random_id;
 
-/// Generates the secret if the file does not exist, or if a crash has left it empty.
+/// Reads a secret from a file. Generates it if the file does not exist, or if a crash has left the
+/// file empty.
 pub fn read_or_create(file: &Path) -> io::Result<String> {
     let mut opened = File::options()
         .read(true)

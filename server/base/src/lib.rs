@@ -1,6 +1,6 @@
 //! Small utilities that the other server crates share: time, futures, randomness, rate limiters and text encodings.
 //!
-//! Nothing in this crate knows about the configuration, storage or XMPP.
+//! This crate does not depend on the configuration, storage or XMPP.
 
 pub mod atomic_file;
 pub mod finding;

@@ -1,6 +1,6 @@
 //! Percent-encoding (RFC 3986 section 2.1).
 
-/// Leaves only the unreserved characters as they are, so that the text fits any part of a URI.
+/// Encodes all but the unreserved characters, so that the result is valid in any part of a URI.
 pub fn encode(text: &str) -> String {
     let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
@@ -17,7 +17,8 @@ pub fn encode(text: &str) -> String {
     encoded
 }
 
-/// `None`: a `%` lacks its two digits, or the result is no UTF-8.
+/// Decodes percent-encoded text. Returns `None` if a `%` lacks its two digits or the result is not
+/// UTF-8.
 pub fn decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -35,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_encoded_and_read_back() {
+    fn encoding_round_trips() {
         for (text, encoded) in [
             ("très cool.jpg", "tr%C3%A8s%20cool.jpg"),
             ("a/b?c#d%e", "a%2Fb%3Fc%23d%25e"),
@@ -46,7 +47,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_encoding_is_refused() {
+    fn malformed_encoding_is_rejected() {
         for broken in ["%", "%4", "%4g", "%ff"] {
             assert_eq!(decode(broken), None, "{broken}");
         }

@@ -1,11 +1,11 @@
-//! Values that nobody can guess.
+//! Cryptographically secure random values.
 
-/// The system's source of chance, as xmpp-core takes it.
+/// Fills `bytes` with random data. Has the signature that xmpp-core expects of a random source.
 pub fn random_bytes(bytes: &mut [u8]) {
     rand::Rng::fill(&mut rand::rng(), bytes);
 }
 
-/// 128 bits in hexadecimal.
+/// Generates 128 random bits, in hexadecimal.
 pub fn random_id() -> String {
     hex::encode(rand::random::<[u8; 16]>())
 }

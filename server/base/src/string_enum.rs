@@ -16,9 +16,10 @@ macro_rules! string_enum {
         }
 
         impl $Name {
-            /// All values, in the order in which they are declared.
+            /// All values, in declaration order.
             pub const ALL: &'static [$Name] = &[$( $Name::$Word ),*];
 
+            /// Returns the string of this variant.
             pub fn as_str(self) -> &'static str {
                 match self { $( $Name::$Word => $text, )* }
             }

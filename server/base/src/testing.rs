@@ -8,13 +8,13 @@ pub async fn settle() {
     tokio::time::sleep(Duration::from_millis(1)).await;
 }
 
-/// The root of the workspace that is being tested.
+/// Returns the root of the workspace under test.
 pub fn workspace() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }
 
-/// The path at which a test regenerates a file of the repository. `tests/run` works on a copy, and passes the path of the
-/// checkout in `MEERKAT_CHECKOUT`.
+/// Returns the path at which a test regenerates a file of the repository. `tests/run` works on a
+/// copy, and passes the path of the checkout in `MEERKAT_CHECKOUT`.
 pub fn in_checkout(file: &str) -> PathBuf {
     let checkout = std::env::var_os("MEERKAT_CHECKOUT").map(PathBuf::from);
     checkout

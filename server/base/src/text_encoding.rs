@@ -1,8 +1,11 @@
-//! Text as people, Windows and spreadsheets save it: with a byte-order mark, in UTF-16, with other line ends.
+//! Decoding of text files as editors, Windows and spreadsheets save them: with a byte order mark,
+//! in UTF-16, or with CRLF line endings.
 
 use std::path::Path;
 
-/// The text, without its mark, which says what the encoding is; without one it is UTF-8. Else the line where it is not.
+/// Decodes text and removes its byte order mark, which selects the encoding. The default is UTF-8.
+///
+/// The error is the number of the first invalid line, or 1 for invalid UTF-16.
 pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
     let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
         let units = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]]));
@@ -23,7 +26,8 @@ pub fn decoded(bytes: &[u8]) -> Result<String, usize> {
     }
 }
 
-/// What a file says that holds one value, without the line's end that editors and `echo` put behind it.
+/// Reads a file that contains a single value, without the trailing newline that editors and `echo`
+/// add.
 pub fn one_value(file: &Path) -> std::io::Result<String> {
     let text = decoded(&std::fs::read(file)?);
     let text =
@@ -36,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_is_the_same_however_it_was_saved() {
+    fn value_is_independent_of_encoding_and_line_ending() {
         let file = tempfile::NamedTempFile::new().unwrap();
         let utf16 = |read: fn(u16) -> [u8; 2]| {
             "\u{feff}pâss \r\n"

@@ -1,23 +1,28 @@
-//! The topics of the event stream. The configuration names them, and stores write their events.
+//! The topics of the event stream, shared by the configuration and the stores.
 
-/// What an event tells of. Each has a topic of its own.
+/// The kind of an event. Each kind has its own topic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Topic {
     /// A message was saved.
     MessageAccepted,
-    /// It is in an account's archive.
+    /// A message was added to an account's archive.
     MessageArchived,
-    /// It was given to sessions.
+    /// A message was delivered to sessions.
     MessageDelivered,
-    /// Nobody was there for it.
+    /// A message arrived for an offline account.
     Push,
+    /// A session changed its presence.
     Presence,
+    /// A session started or ended.
     Session,
+    /// Reserved for MUC room events. None are produced yet.
     Room,
+    /// An account was created, deleted or banned, or its password changed.
     Account,
 }
 
 impl Topic {
+    /// All topics, in declaration order.
     pub const ALL: [Topic; 8] = [
         Topic::MessageAccepted,
         Topic::MessageArchived,
@@ -29,7 +34,7 @@ impl Topic {
         Topic::Account,
     ];
 
-    /// As events call it.
+    /// Returns the name of this kind as it appears in events.
     pub fn word(self) -> &'static str {
         match self {
             Topic::MessageAccepted => "message.accepted",
@@ -43,7 +48,8 @@ impl Topic {
         }
     }
 
-    /// It comes out of the outbox, and is not lost.
+    /// Whether events of this kind are durable: they pass through the outbox, unlike best-effort
+    /// events.
     pub fn is_kept(self) -> bool {
         matches!(
             self,

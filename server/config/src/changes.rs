@@ -1,23 +1,24 @@
-//! What a reload changes: two configurations compared, key by key.
+//! Key-by-key comparison of two configurations, for reloads.
 
 use crate::Config;
 use crate::read::join;
 use crate::schema::{Applies, Reload, Section, Shown};
 use crate::values::Tables;
 
-/// A key that has another value than before.
+/// A key whose value has changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
-    /// The key in full, `listen.c2s[1].port` for instance.
+    /// The full key, such as `listen.c2s[1].port`.
     pub key: String,
-    /// As TOML; `None` when the key or the entry was absent.
+    /// The old value as TOML, or `None` if the key was unset or the entry is new.
     pub old: Option<String>,
-    /// As TOML; `None` when the key or the entry is absent now.
+    /// The new value as TOML, or `None` if the key is unset or the entry was removed.
     pub new: Option<String>,
+    /// The point at which the change takes effect.
     pub applies: Applies,
 }
 
-/// All keys that differ, in the order of the reference.
+/// Returns all keys that differ, in the order of the reference file.
 pub fn diff(old: &Config, new: &Config) -> Vec<Change> {
     differences(old, new)
 }
@@ -28,11 +29,13 @@ pub(crate) fn differences(old: &dyn Section, new: &dyn Section) -> Vec<Change> {
     changes
 }
 
-/// What holds after a reload: the new configuration, except for what needs a restart.
+/// Returns the configuration in effect after a reload: `new`, except for the keys that require a
+/// restart.
 pub fn reloaded(running: &Config, new: &Config) -> Config {
     let mut config = new.clone();
     config.keep_until_restart(running);
-    // Lists are kept by place. A domain's directory goes by its name, also where entries were moved or taken away.
+    // List entries are matched by position. A domain's authentication backend is matched by domain
+    // name instead, so that it survives moving or removing entries.
     let taken_away = running.domain.iter().filter(|old| {
         old.auth.directory.is_some() && new.domain.iter().all(|new| new.name != old.name)
     });
@@ -65,7 +68,7 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
         let path = join(path, key.name);
         match (old.shown(), new.shown()) {
             (Shown::Value(old), Shown::Value(new)) => {
-                // Two secrets that look the same are not.
+                // Compares the exact values, since different secrets look the same when masked.
                 if old != new {
                     let (old, new) = (old.map(|old| old.shown), new.map(|new| new.shown));
                     changes.push(Change {
@@ -95,12 +98,12 @@ fn compare(old: &dyn Section, new: &dyn Section, path: &str, changes: &mut Vec<C
                     }
                 }
             }
-            _ => unreachable!("a key stands for the same kind of thing in each configuration"),
+            _ => unreachable!("a key has the same type in every configuration"),
         }
     }
 }
 
-/// A table in one line, without what is absent.
+/// Formats a section as an inline table, omitting unset keys.
 fn inline(section: &dyn Section) -> String {
     let pairs: Vec<String> = section
         .keys()

@@ -1,4 +1,4 @@
-//! `[cluster]`: several servers that behave as one.
+//! `[cluster]`: clustering of several nodes.
 
 use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -8,61 +8,67 @@ use std::time::Duration;
 
 use crate::values::Secret;
 
-/// The port of clusters, where none is given.
+/// The default port for connections between nodes.
 pub const CLUSTER_PORT: u16 = 4369;
 
 settings! {
-    /// Several servers that behave as one. They need one PostgreSQL database, and a cookie or certificates by which they know
-    /// each other; without either this server stands alone. (docs/operate/cluster.md says how to go about it, and which
-    /// variables a container may be given instead.)
+    /// Clustering. All nodes need the same PostgreSQL database, and authenticate each other with a
+    /// cookie or with certificates. If neither is set, the server runs standalone. See
+    /// docs/operate/cluster.md for the setup, and for the environment variables that containers can
+    /// use instead.
     pub struct Cluster {
-        /// This server's name among the others, as "NAME@HOST". Absent: "meerkat@" and the host's short name. Another
-        /// name is another node.
+        /// The name of this node, as "NAME@HOST". Changing the name makes it a different node.
+        /// Default: "meerkat@" followed by the short host name.
         restart node: Option<NodeName> = None, like "\"meerkat@meerkat-0\"";
-        /// Where the others connect to.
+        /// The address and port to listen on for connections from other nodes.
         restart listen: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::UNSPECIFIED), CLUSTER_PORT);
-        /// The address that the others are told, as "HOST:PORT". Absent: the host of `node`, with the port of `listen`.
+        /// The address that other nodes connect to, as "HOST:PORT". Default: the host of `node` and
+        /// the port of `listen`.
         restart advertise: Option<HostPort> = None, like "\"meerkat-0.example.com:4369\"";
-        /// Others to begin with, as "NAME@HOST:PORT" or "HOST:PORT". Those that the database knows are tried as well.
+        /// The nodes to contact at startup, as "NAME@HOST:PORT" or "HOST:PORT". Nodes that are
+        /// registered in the database are also tried.
         restart seeds: Vec<Seed> = vec![], like "[\"meerkat@meerkat-0:4369\"]";
-        /// A name with an address for each of the others, a headless service for instance. It is asked with the port of
-        /// `listen`, unless it has one.
+        /// A DNS name that resolves to the addresses of the other nodes, such as a Kubernetes
+        /// headless service. The port defaults to that of `listen`.
         restart dns: Option<HostPort> = None, like "\"meerkat.default.svc.cluster.local\"";
-        /// What all of them know and nobody else. It is never sent.
+        /// The shared secret that authenticates cluster nodes. It is never transmitted.
         restart cookie: Option<Secret> = None, like "\"...\"";
-        /// Certificates instead of a cookie: the authority that all of theirs are of, PEM. `meerkatctl cluster certificate`
-        /// makes them.
+        /// The PEM file of the CA that issued the certificates of all nodes. Certificates are an
+        /// alternative to `cookie`; create them with `meerkatctl cluster certificate`.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/cluster/ca.crt\"";
-        /// This server's certificate, which has the host of `node` as a name, PEM.
+        /// The PEM file with this node's certificate, which must be valid for the host of `node`.
         restart certificate: Option<PathBuf> = None, like "\"/etc/meerkat/cluster/node.crt\"";
-        /// The file of its private key, PEM.
+        /// The PEM file with the private key of `certificate`.
         restart key: Option<PathBuf> = None, like "\"/etc/meerkat/cluster/node.key\"";
-        /// How many of them vote: 1, 3 or 5. Absent: as many as there are nodes for.
+        /// The number of Raft voters: 1, 3 or 5. Default: the largest of these that the number of
+        /// nodes allows.
         restart voters: Option<u32> = None, in 1..=5, like "3";
-        /// How often the leader is heard from.
+        /// The interval between the leader's heartbeats.
         restart heartbeat_ms: u32 = 100, in 20..=5_000;
-        /// Who hears no leader for a time between these two asks for votes: at least three heartbeats.
+        /// The minimum election timeout. A node that receives no heartbeat for a time between the
+        /// minimum and the maximum starts an election. Must be at least three times `heartbeat_ms`.
         restart election_min_ms: u32 = 300, in 60..=60_000;
-        /// The longest of those times.
+        /// The maximum election timeout.
         restart election_max_ms: u32 = 600, in 60..=60_000;
-        /// A node that is not heard from for so long is down, and its sessions are gone.
+        /// The time after which an unresponsive node is declared down and its sessions are removed.
         restart node_timeout_ms: u32 = 3_500, in 60..=60_000;
-        /// A login that finds no majority is told to try later after so long.
+        /// The time that a login waits for a quorum before it fails with a temporary error.
         restart quorum_wait_ms: u32 = 3_000, in 100..=60_000;
-        /// A voter that is down for so long gives its vote to another node.
+        /// The time after which a voter that is down is replaced by another node.
         restart replace_voter_seconds: u32 = 30, in 1..=86_400;
-        /// A snapshot takes the log's place when it has grown by so many bytes.
+        /// The growth of the Raft log that triggers a snapshot and log compaction.
         restart snapshot_bytes: u64 = 32 << 20, in 64 << 10..=1 << 30;
     }
 }
 
 impl Cluster {
-    /// Whether there is anything by which others could be known. (The environment may have it instead.)
+    /// Whether a cookie or a CA is configured, which enables clustering. Container environment
+    /// variables can also provide them.
     pub fn is_several(&self) -> bool {
         self.cookie.is_some() || self.ca.is_some()
     }
 
-    /// The times and sizes as the cluster takes them.
+    /// Converts the timeouts and sizes to the settings of the `cluster` crate.
     pub fn settings(&self) -> cluster::Settings {
         let millis = |millis: u32| Duration::from_millis(millis.into());
         cluster::Settings {
@@ -78,20 +84,22 @@ impl Cluster {
     }
 }
 
-/// A node's name, as `meerkat@meerkat-0`.
+/// A node name, such as `meerkat@meerkat-0`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeName(String);
 
 impl NodeName {
+    /// Returns the full name, `NAME@HOST`.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// A node that nobody asks for.
+    /// Returns `meerkat@localhost`, the name for a node that no other node contacts.
     pub fn localhost() -> NodeName {
         NodeName("meerkat@localhost".to_owned())
     }
 
+    /// Returns the part after the `@`.
     pub fn host(&self) -> &str {
         self.0.split_once('@').map_or("", |(_, host)| host)
     }
@@ -119,7 +127,7 @@ impl fmt::Display for NodeName {
     }
 }
 
-/// A host with a port, or without.
+/// A host with an optional port.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HostPort {
     host: String,
@@ -127,21 +135,23 @@ pub struct HostPort {
 }
 
 impl HostPort {
+    /// Returns the host name or IP address, without brackets.
     pub fn host(&self) -> &str {
         &self.host
     }
 
+    /// Returns the port, if one was specified.
     pub fn port(&self) -> Option<u16> {
         self.port
     }
 
-    /// With the port that it is given where it has none, as sockets want it.
+    /// Formats the address as `HOST:PORT`, with `port` as the default port.
     pub fn with_port(&self, port: u16) -> String {
         address(&self.host, self.port.unwrap_or(port))
     }
 }
 
-/// `HOST:PORT`, with brackets around an IPv6 address.
+/// Formats `HOST:PORT`, with brackets around an IPv6 address.
 pub fn address(host: &str, port: u16) -> String {
     if host.parse::<Ipv6Addr>().is_ok() {
         format!("[{host}]:{port}")
@@ -185,10 +195,12 @@ impl fmt::Display for HostPort {
     }
 }
 
-/// One of the others: where it is, and its name where that is known.
+/// Another node to contact at startup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Seed {
+    /// The node's name, if specified.
     pub name: Option<NodeName>,
+    /// The node's address.
     pub place: HostPort,
 }
 
@@ -221,7 +233,7 @@ impl fmt::Display for Seed {
     }
 }
 
-/// A host's name or address, as far as a name alone can tell.
+/// Whether the text has the syntax of a host name or an IP address.
 fn is_host(host: &str) -> bool {
     let host_char = |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
     let is_name = !host.is_empty() && host.len() <= 253 && host.chars().all(host_char);
@@ -233,7 +245,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_has_a_name_and_a_host() {
+    fn node_name_requires_name_and_host() {
         let name: NodeName = "meerkat@meerkat-0.meerkat.svc".parse().unwrap();
         assert_eq!(
             (name.as_str(), name.host()),
@@ -247,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seed_is_written_as_it_was_read() {
+    fn seed_round_trips() {
         for text in [
             "meerkat@meerkat-0:4369",
             "meerkat@meerkat-0",

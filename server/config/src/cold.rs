@@ -5,24 +5,25 @@ use std::path::PathBuf;
 use crate::{Limit, words};
 
 settings! {
-    /// Old messages of archives, moved out of the store into compressed files, in which they are still found. Servers of
-    /// one PostgreSQL database have to agree about it.
+    /// The cold archive: old archived messages are moved from the database to compressed files, and
+    /// can still be queried. All nodes that share a PostgreSQL database must use the same settings.
     pub struct ColdArchive {
-        /// Where the files are: on a "disk" (`path`) or in "s3" (the bucket of `storage.s3`). Absent: nothing is moved;
-        /// what is in files already is still found. Several servers of one database need "s3".
+        /// The storage for cold archive files: "disk" (see `path`) or "s3" (the bucket of
+        /// `storage.s3`). Nodes that share a database require "s3". If unset, no messages are
+        /// moved, but existing files can still be queried.
         restart store: Option<ColdStore> = None, like "\"s3\"";
-        /// Days after which a message is moved; or "none": only `meerkatctl mam cold move` does. In PostgreSQL whole
-        /// months are moved.
+        /// The age at which messages are moved. With "none", only `meerkatctl mam cold move` moves
+        /// them. PostgreSQL moves whole months.
         now after_days: Limit = Limit::None, in 1..=36_500;
-        /// The folder of files on a disk. Absent: the folder cold in the data folder.
+        /// The directory for `store = "disk"`. Default: `cold` in the data directory.
         restart path: Option<PathBuf> = None, like "\"/srv/meerkat/cold\"";
-        /// What the key of each file in S3 begins with, instead of `storage.s3.prefix`.
+        /// The prefix of S3 object keys, used instead of `storage.s3.prefix`.
         restart prefix: String = "cold/".to_owned();
     }
 }
 
 words! {
-    /// Where cold files are.
+    /// The storage for cold archive files.
     pub enum ColdStore {
         Disk = "disk",
         S3 = "s3",

@@ -6,61 +6,67 @@ use std::str::FromStr;
 use crate::{Config, Domain, Secret, Tables, words};
 
 settings! {
-    /// A program that serves a domain of its own through this server (XEP-0114).
+    /// An external component (XEP-0114): a program that serves its own domain through this server.
     pub struct Component {
-        /// Its domain.
+        /// The component's domain.
         required name: Domain = Domain::localhost(), like "\"irc.localhost\"";
-        /// The secret of its handshake.
+        /// The shared secret for the component handshake.
         required secret: Secret = Secret::new(""), like "\"a long random text\"";
-        /// Whether the domains below its name are its own, too.
+        /// Also route the subdomains of `name` to the component.
         now subdomains: bool = false;
-        /// With several connections: they "share" the other parties, the later ones are on "standby", or a new one is to
-        /// "replace" the old.
+        /// The policy for several connections of this component: "share" distributes stanzas among
+        /// them by the other party's bare JID, "standby" uses only the oldest, and "replace" closes
+        /// the old connection when a new one authenticates.
         now several: Several = Several::Share;
-        /// How long a message waits while it is not connected; 0: its sender is told at once.
+        /// The time for which messages are queued while the component is disconnected. With 0,
+        /// senders get an error immediately.
         now wait_seconds: u32 = 0, in 0..=2_592_000;
-        /// The served domains that list it and grant it what follows. Absent: the one right above its name.
+        /// The served domains that list the component in service discovery, and to which its
+        /// delegations and privileges apply. Default: the parent domain of `name`.
         now hosts: Option<Vec<Domain>> = None, like "[\"localhost\"]";
-        /// Namespaces of IQs that it answers in place of the server (XEP-0355). With names of attributes behind one, as
-        /// "urn:xmpp:mam:2 node", it gets only the requests that have them all.
+        /// The IQ namespaces that the component handles in place of the server (Namespace
+        /// Delegation, XEP-0355). If attribute names follow a namespace, as in "urn:xmpp:mam:2
+        /// node", only requests with all of these attributes are delegated.
         now delegate: Vec<Delegated> = vec![];
-        /// Upload slots that it may request within 24 hours, if `privileges.upload` is granted.
+        /// The maximum number of upload slots that the component may request in 24 hours. Requires
+        /// `privileges.upload`.
         now upload_files_per_day: u64 = 10_000, in 1..=1_000_000;
-        /// The total size of those slots.
+        /// The maximum total size of the upload slots that the component may request in 24 hours.
         now upload_bytes_per_day: u64 = 10 << 30, in 1..=1 << 50;
-        /// Its rights over accounts (XEP-0356).
+        /// The component's access to accounts (Privileged Entity, XEP-0356).
         section privileges: Privileges = Privileges::default();
     }
 }
 
 settings! {
-    /// A component's rights over accounts (XEP-0356).
+    /// A component's access to accounts (Privileged Entity, XEP-0356).
     pub struct Privileges {
-        /// Rosters: "none", "get" (with pushes), "set" or "both".
+        /// Access to rosters: "none", "get" (includes roster pushes), "set" or "both".
         now roster: Access = Access::None;
-        /// "outgoing": it may send messages in an account's name. Or "none".
+        /// Access to messages: "none", or "outgoing" to send messages on behalf of accounts.
         now message: MessageAccess = MessageAccess::None;
-        /// "managed_entity": it sees the presence of accounts; "roster": that of their contacts too. Or "none".
+        /// Access to presence: "none", "managed_entity" to receive the presence of accounts, or
+        /// "roster" to also receive that of their contacts.
         now presence: PresenceAccess = PresenceAccess::None;
-        /// IQs that it may send in an account's name.
+        /// The IQs that the component may send on behalf of accounts.
         now iq: Tables<IqPrivilege> = Tables::default();
-        /// Allow it to request HTTP upload slots (XEP-0363) in its own name.
+        /// Allow the component to request HTTP upload slots (XEP-0363) for itself.
         now upload: bool = false;
     }
 }
 
 settings! {
-    /// IQs of one namespace.
+    /// The permission to send IQs of one namespace.
     pub struct IqPrivilege {
-        /// The namespace.
+        /// The namespace of the IQ payload.
         required namespace: String = String::new(), like "\"vcard-temp\"";
-        /// "get", "set" or "both".
+        /// The permitted IQ types: "get", "set" or "both".
         required access: Access = Access::None, like "\"get\"";
     }
 }
 
 words! {
-    /// The way in which several connections of one component divide its stanzas.
+    /// The policy for distributing stanzas among several connections of one component.
     pub enum Several {
         Share = "share",
         Standby = "standby",
@@ -69,7 +75,7 @@ words! {
 }
 
 words! {
-    /// The types of IQ that are granted.
+    /// The IQ types that a component may use.
     pub enum Access {
         None = "none",
         Get = "get",
@@ -79,7 +85,7 @@ words! {
 }
 
 words! {
-    /// The messages that are granted.
+    /// A component's access to messages.
     pub enum MessageAccess {
         None = "none",
         Outgoing = "outgoing",
@@ -87,7 +93,7 @@ words! {
 }
 
 words! {
-    /// The presence that is granted.
+    /// A component's access to presence.
     pub enum PresenceAccess {
         None = "none",
         ManagedEntity = "managed_entity",
@@ -95,10 +101,12 @@ words! {
     }
 }
 
-/// A namespace, with its filtering attributes (XEP-0355 section 4.1).
+/// A delegated namespace with its filtering attributes (XEP-0355 section 4.1).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delegated {
+    /// The namespace of the IQ payload.
     pub namespace: String,
+    /// The attributes that a request must have to be delegated.
     pub attributes: Vec<String>,
 }
 
@@ -124,6 +132,7 @@ impl fmt::Display for Delegated {
 }
 
 impl Access {
+    /// Whether IQs of this type are permitted.
     pub fn allows(self, type_: xmpp_core::Type) -> bool {
         use xmpp_core::Type;
         matches!(
@@ -134,7 +143,8 @@ impl Access {
 }
 
 impl Config {
-    /// The component that a domain belongs to, unless that is a served one.
+    /// Returns the component whose name is the longest match for a domain. Served domains take
+    /// precedence, which the caller must check.
     pub fn component(&self, domain: &str) -> Option<&Component> {
         let has_it =
             |c: &&Component| c.name.as_str() == domain || (c.subdomains && c.name.is_above(domain));
@@ -144,7 +154,7 @@ impl Config {
             .max_by_key(|component| component.name.len())
     }
 
-    /// The served domains that list a component, and whose accounts its rights are about.
+    /// Returns the served domains that list a component and to whose accounts its privileges apply.
     pub fn hosts_of<'a>(&'a self, component: &'a Component) -> &'a [Domain] {
         if let Some(hosts) = &component.hosts {
             return hosts;
@@ -155,6 +165,7 @@ impl Config {
         host.map_or(&[], std::slice::from_ref)
     }
 
+    /// Returns the components that a served domain lists.
     pub fn components_of<'a>(&'a self, host: &'a str) -> impl Iterator<Item = &'a Component> {
         self.component
             .iter()

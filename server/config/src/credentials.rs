@@ -1,7 +1,7 @@
-//! Passwords that everybody knows, because they stand in documentation and examples.
+//! Detection of default and well-known passwords, as found in documentation and examples.
 //!
-//! They are taken where only this machine can use them (a service on a loopback address or a socket of this machine), and
-//! where `general.environment` says that this is development; anywhere else the configuration has a fault.
+//! They are accepted for local services (on a loopback address or a Unix socket), and if
+//! `general.environment` is "development". Otherwise they are a configuration error.
 
 use crate::{Config, Environment, Secret};
 
@@ -24,7 +24,7 @@ const WELL_KNOWN: [&str; 16] = [
     "123456",
 ];
 
-/// The keys whose password everybody knows, and who else could use it.
+/// Returns the keys that have a well-known password for a service that is not local.
 pub fn well_known(config: &Config) -> Vec<&'static str> {
     let mut keys = Vec::new();
     let storage = &config.storage;
@@ -59,7 +59,7 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
     keys
 }
 
-/// Those with which no server starts.
+/// Returns the keys whose well-known password prevents startup.
 pub(crate) fn refused(config: &Config) -> Vec<&'static str> {
     match config.general.environment {
         Environment::Development => Vec::new(),
@@ -67,7 +67,7 @@ pub(crate) fn refused(config: &Config) -> Vec<&'static str> {
     }
 }
 
-/// A URL with such a password, to a host that others can reach as well.
+/// Whether a URL has a well-known password and a host that is not local.
 fn is_well_known_url(url: &Secret) -> bool {
     let Some((_, rest)) = url.reveal().split_once("://") else {
         return false;
@@ -76,28 +76,29 @@ fn is_well_known_url(url: &Secret) -> bool {
     let Some((user, hosts)) = authority.rsplit_once('@') else {
         return false;
     };
-    // Without a password the URL says nothing: it may be a file's, or nobody's.
+    // A URL without a password is accepted: the password may come from a file, or none may be
+    // needed.
     let Some((_, password)) = user.split_once(':') else {
         return false;
     };
     is_well_known(password) && !hosts.split(',').all(is_this_machine)
 }
 
-/// Is it a password that stands in documentation?
+/// Whether this is a default or well-known password.
 pub fn is_well_known(password: &str) -> bool {
     WELL_KNOWN
         .iter()
         .any(|known| known.eq_ignore_ascii_case(password))
 }
 
-/// A host, with or without its port, that only this machine reaches.
+/// Whether a host, with an optional port, is reachable only from this machine.
 pub fn is_this_machine(host: &str) -> bool {
     let host = host.strip_prefix('[').map_or_else(
-        // Not an IPv6 address: a colon begins the port.
+        // Not an IPv6 address, so a colon starts the port.
         || host.split(':').next().unwrap_or_default(),
         |rest| rest.split(']').next().unwrap_or_default(),
     );
-    // Nothing, or a percent sign, is a socket's folder.
+    // An empty host or a percent-encoded path denotes a Unix socket.
     host.is_empty()
         || host.starts_with("%2F")
         || host.starts_with("%2f")
@@ -112,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_that_everybody_knows_is_none_for_others() {
+    fn well_known_password_is_rejected_only_for_remote_hosts() {
         let refused = |url: &str| is_well_known_url(&Secret::new(url));
         for url in [
             "postgres://meerkat:meerkat@db.example.com/meerkat",

@@ -1,8 +1,9 @@
-//! Settings by environment: `MEERKAT__STORAGE__SQLITE__PATH` is `storage.sqlite.path`, and
-//! `MEERKAT__STORAGE__SQLITE__PATH_FILE` names a file to read it from.
+//! Overrides from environment variables: `MEERKAT__STORAGE__SQLITE__PATH` sets
+//! `storage.sqlite.path`, and `MEERKAT__STORAGE__SQLITE__PATH_FILE` names a file that contains the
+//! value.
 //!
-//! A list is written with commas or as TOML; entries of a list of tables are numbered from 0:
-//! `MEERKAT__LISTEN__C2S__0__PORT`.
+//! A list is comma-separated or written as TOML. The entries of a list of tables are numbered from
+//! 0, as in `MEERKAT__LISTEN__C2S__0__PORT`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
@@ -16,7 +17,7 @@ use crate::source::{Content, Node};
 const PREFIX: &str = "MEERKAT__";
 const FILE_SUFFIX: &str = "_FILE";
 
-/// Lays the variables over the tree; they go before the file.
+/// Merges the environment variables into the tree. They override the file.
 pub(crate) fn overlay(
     root: &mut Node,
     environment: &[(OsString, OsString)],
@@ -28,7 +29,7 @@ pub(crate) fn overlay(
         .filter(|(name, _)| name.starts_with(PREFIX))
         .collect();
     let names: BTreeSet<&str> = variables.iter().map(|(name, _)| *name).collect();
-    // In the order of names, so that entries of a list come in the order of their numbers.
+    // Sorted by name, so that list entries are applied in index order.
     let variables: BTreeMap<&str, &OsString> = variables.into_iter().collect();
 
     for (name, value) in variables {
@@ -86,18 +87,19 @@ fn insert(root: &mut Node, key: &str, text: String, origin: &Origin) -> Result<(
     Ok(())
 }
 
-/// The node's table; what else it was gives way.
+/// Returns the node's table, replacing any other content with an empty table.
 fn table<'a>(node: &'a mut Node, origin: &Origin) -> &'a mut BTreeMap<String, Node> {
     if !matches!(node.content, Content::Table(_)) {
         *node = unwritten(origin);
     }
     match &mut node.content {
         Content::Table(table) => table,
-        _ => unreachable!("it was made a table above"),
+        _ => unreachable!("the node was converted to a table above"),
     }
 }
 
-/// An entry of a list: one that the file has, the one behind its last, or one of the list of defaults.
+/// Returns a list entry: an entry from the file, a new one after the last, or an override of the
+/// default list.
 fn entry<'a>(node: &'a mut Node, index: usize, origin: &Origin) -> Result<&'a mut Node, Fault> {
     if !matches!(node.content, Content::Array(_) | Content::Entries(_)) {
         *node = Node {
@@ -127,7 +129,7 @@ fn unwritten(origin: &Origin) -> Node {
     }
 }
 
-/// `listen.c2s.0.port` as it is written in messages: `listen.c2s[0].port`.
+/// Converts `listen.c2s.0.port` to the form used in error messages, `listen.c2s[0].port`.
 fn bracketed(key: &str) -> String {
     let mut text = String::new();
     for step in key.split('.') {

@@ -1,15 +1,16 @@
-//! What can be wrong with a configuration, each fault as a sentence that says where.
+//! Configuration errors and their source locations.
 
 use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Everything that is wrong, in the order of the file, variables last.
+/// All errors of a configuration: those of the file in line order, then those of environment
+/// variables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problems(pub Vec<Problem>);
 
 impl Problems {
-    /// In the order of the file, variables last. What a line seems to lack that is no TOML is left out.
+    /// Sorts the errors by origin. On a line with a syntax error, other errors are dropped.
     pub(crate) fn new(mut problems: Vec<Problem>) -> Problems {
         let is_syntax = |problem: &Problem| matches!(problem.fault, Fault::Syntax { .. });
         let broken: Vec<Origin> = problems
@@ -37,12 +38,14 @@ impl fmt::Display for Problems {
     }
 }
 
-/// One fault, with its place.
+/// A configuration error with its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problem {
+    /// The source location of the value.
     pub origin: Origin,
-    /// The key in full, `listen.c2s[1].port` for instance; empty when the fault belongs to none.
+    /// The full key, such as `listen.c2s[1].port`. Empty if the error concerns no key.
     pub key: String,
+    /// The kind of error.
     pub fault: Fault,
 }
 
@@ -61,64 +64,132 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Where a value was written.
+/// The source location of a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
-    /// In a file; line 0 is the file as a whole.
-    File { name: Arc<Path>, line: usize },
-    /// In this environment variable.
+    /// A configuration file.
+    File {
+    /// The path of the file.
+    name: Arc<Path>,
+    /// The line, counted from 1, or 0 for the file as a whole.
+    line: usize,
+    },
+    /// The environment variable of this name.
     Variable(String),
-    /// Nowhere: it is the default.
+    /// The value is the default.
     Default,
 }
 
+/// The kind of a configuration error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Fault {
-    /// The file, or the file that a variable names, cannot be read.
-    Unreadable { file: String, reason: String },
-    /// The text is not TOML.
-    Syntax { reason: String },
-    /// There is no such key.
-    UnknownKey { nearest: String },
-    /// The plugin exists, and this binary was compiled without it.
-    NotCompiled { feature: &'static str },
-    /// A key that may be absent, but not with another setting.
-    Needed { by: &'static str },
-    /// A value of another type.
-    WrongType { wanted: String, found: &'static str },
-    /// The type is right, the text is not.
-    Malformed { wanted: &'static str },
-    /// A number outside its range.
+    /// The configuration file, or the file that a variable names, cannot be read.
+    Unreadable {
+    /// The path of the file.
+    file: String,
+    /// The I/O error.
+    reason: String,
+    },
+    /// The text is not valid TOML.
+    Syntax {
+    /// The parser's message.
+    reason: String,
+    },
+    /// The key does not exist.
+    UnknownKey {
+    /// The most similar known key.
+    nearest: String,
+    },
+    /// The setting selects a backend that this binary was built without.
+    NotCompiled {
+    /// The Cargo feature that provides the backend.
+    feature: &'static str,
+    },
+    /// An optional key is unset, but another setting requires it.
+    Needed {
+    /// The setting that requires the key.
+    by: &'static str,
+    },
+    /// The value has the wrong type.
+    WrongType {
+    /// A description of the expected type.
+    wanted: String,
+    /// A description of the actual type.
+    found: &'static str,
+    },
+    /// The value has the right type, but is invalid.
+    Malformed {
+    /// A description of the valid values.
+    wanted: &'static str,
+    },
+    /// A number is out of range.
     OutOfRange {
+        /// The value as written.
         found: String,
+        /// The minimum, inclusive.
         least: u64,
+        /// The maximum, inclusive.
         most: u64,
     },
-    /// A word that is none of those allowed.
+    /// A string is not one of the allowed values.
     UnknownWord {
+        /// The value as written.
         found: String,
+        /// The allowed values.
         words: Vec<&'static str>,
+        /// The most similar allowed value.
         nearest: &'static str,
     },
-    /// A key that its table cannot do without.
+    /// A required key of a table is missing.
     Missing,
-    /// A list that may not be empty.
+    /// A list or string must not be empty.
     Empty,
-    /// The same thing said twice, first under that key.
-    Twice { what: String, first: String },
-    /// Two listeners want the same port.
-    PortTaken { port: u16, first: String },
-    /// A domain that is not served.
-    UnknownHost { host: String, nearest: String },
-    /// A bound that would make another bound meaningless.
-    LessThan { other: &'static str, value: u64 },
-    /// A number that is more than something else can bear.
-    MoreThan { other: &'static str, value: u64 },
-    /// An index behind the end of a list.
-    NoSuchEntry { entries: usize },
-    /// A variable and its `_FILE` form are both there.
-    BothForms { other: String },
-    /// A password that stands in documentation, to a service that others can reach.
+    /// A value that must be unique occurs twice.
+    Twice {
+    /// The duplicate value.
+    what: String,
+    /// The key of its first occurrence.
+    first: String,
+    },
+    /// Two listeners use the same port.
+    PortTaken {
+    /// The port.
+    port: u16,
+    /// The key of the first listener.
+    first: String,
+    },
+    /// A domain is not in `general.hosts`.
+    UnknownHost {
+    /// The domain as written.
+    host: String,
+    /// The most similar served domain.
+    nearest: String,
+    },
+    /// A limit is lower than another limit that it must accommodate.
+    LessThan {
+    /// The key of the other limit.
+    other: &'static str,
+    /// The value of the other limit.
+    value: u64,
+    },
+    /// A number exceeds another limit.
+    MoreThan {
+    /// A description of the other limit.
+    other: &'static str,
+    /// The value of the other limit.
+    value: u64,
+    },
+    /// An index is past the end of a list.
+    NoSuchEntry {
+    /// The length of the list.
+    entries: usize,
+    },
+    /// A variable and its `_FILE` form are both set.
+    BothForms {
+    /// The name of the variable without `_FILE`.
+    other: String,
+    },
+    /// A service that is not local has a default or well-known password.
     WellKnownPassword,
     /// The variable's text is not UTF-8.
     NotUnicode,
@@ -140,9 +211,9 @@ impl fmt::Display for Fault {
                 write!(f, "must be from {least} to {most}, not {found}")
             }
             Fault::UnknownWord { found, words, nearest } => {
-                write!(f, "\"{found}\" is none of \"{}\"; the nearest is \"{nearest}\"", words.join("\", \""))
+                write!(f, "\"{found}\" is not one of \"{}\"; the nearest is \"{nearest}\"", words.join("\", \""))
             }
-            Fault::Missing => f.write_str("missing; the table cannot do without it"),
+            Fault::Missing => f.write_str("is required but not set"),
             Fault::Empty => f.write_str("must not be empty"),
             Fault::Twice { what, first } => write!(f, "\"{what}\" is given twice, first at {first}"),
             Fault::PortTaken { port, first } => write!(f, "port {port} is given twice, first at {first}"),
@@ -152,9 +223,9 @@ impl fmt::Display for Fault {
             Fault::LessThan { other, value } => write!(f, "must not be less than {other}, which is {value}"),
             Fault::MoreThan { other, value } => write!(f, "must not be more than {other}, which is {value}"),
             Fault::NoSuchEntry { entries } => write!(f, "the list has {entries} entries, counted from 0"),
-            Fault::BothForms { other } => write!(f, "{other} is set too; only one of them can count"),
+            Fault::BothForms { other } => write!(f, "{other} is set too; set only one of them"),
             Fault::WellKnownPassword => f.write_str(
-                "has a password that everybody knows, to a service that not only this machine can reach: set another; \
+                "has a well-known password for a service that is not local: change the password; \
                  general.environment = \"development\" allows it",
             ),
             Fault::NotUnicode => f.write_str("is not UTF-8"),

@@ -1,4 +1,4 @@
-//! `[storage.kafka]` and `[outbox]`: the event stream, and what waits for it.
+//! `[storage.kafka]` and `[outbox]`: the event stream and its durable queue.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -10,17 +10,19 @@ use crate::values::{Secret, Uri};
 use crate::words;
 
 settings! {
-    /// The event stream: topics of an Apache Kafka, of which others learn what happens here.
+    /// The event stream: publishes server events to Apache Kafka topics.
     pub struct Kafka {
-        /// Brokers to begin with, as "HOST:PORT". Empty: there is no event stream.
+        /// The bootstrap brokers, as "HOST:PORT". An empty list disables the event stream.
         restart brokers: Vec<Broker> = vec![];
-        /// Whether the brokers are spoken to over TLS.
+        /// Connect to the brokers with TLS.
         restart tls: bool = false;
-        /// The authorities whose certificates brokers may have, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for the brokers. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/kafka-ca.pem\"";
-        /// A client certificate for mutual TLS, PEM, followed by its intermediate certificates.
+        /// The PEM file with a client certificate for mutual TLS, followed by its intermediate
+        /// certificates.
         restart certificate: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.crt\"";
-        /// The private key of that certificate, PEM, without a passphrase.
+        /// The PEM file with the private key of `certificate`, without a passphrase.
         restart key: Option<PathBuf> = None, like "\"/etc/meerkat/kafka.key\"";
         /// The SASL mechanism: "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512" (with `username` and `password`),
         /// "OAUTHBEARER" (with `oauth`), or "AWS_MSK_IAM" (with the AWS credential chain). Default: no SASL.
@@ -29,17 +31,19 @@ settings! {
         restart username: String = String::new();
         /// The password for PLAIN and SCRAM.
         restart password: Option<Secret> = None, like "\"***\"";
-        /// The region for "AWS_MSK_IAM". Default: the region in the brokers' names, or else `AWS_REGION`.
+        /// The AWS region for "AWS_MSK_IAM". Default: the region in the brokers' host names, or
+        /// else `AWS_REGION`.
         restart aws_region: Option<String> = None, like "\"eu-central-1\"";
-        /// How events are compressed on their way: "none", "lz4" or "zstd". What it spares in traffic it costs in CPU.
+        /// The compression of events: "none", "lz4" or "zstd". Compression saves bandwidth and
+        /// costs CPU time.
         restart compression: Compression = Compression::None;
-        /// The largest event that the brokers take (their `message.max.bytes`). A larger one is sent without its
-        /// stanza, and says so.
+        /// The maximum event size that the brokers accept (their `message.max.bytes`). A larger
+        /// event is sent without its stanza, and is marked accordingly.
         restart max_event_bytes: u32 = 1_000_000, in 10_000..=1_000_000_000;
-        /// Events of the kinds that may be lost (deliveries, pushes, presence, sessions) that wait to be sent; those
-        /// beyond are lost, and counted.
+        /// The maximum number of buffered best-effort events (deliveries, push, presence and
+        /// sessions). Further events are dropped and counted in the metrics.
         restart buffer_events: u32 = 20_000, in 100..=10_000_000;
-        /// What the topics are called. An empty name: that kind is not sent.
+        /// The topic for each kind of event. An empty name disables that kind.
         section topics: KafkaTopics = KafkaTopics::default();
         /// The source of tokens for `sasl = "OAUTHBEARER"`: either `token_url` or `token_path`.
         section oauth: KafkaOauth = KafkaOauth::default();
@@ -55,7 +59,8 @@ impl Kafka {
         )
     }
 
-    /// `aws_region`, or the region in a name such as "b-1.chat.a1b2c3.c2.kafka.eu-central-1.amazonaws.com".
+    /// Returns `aws_region`, or else the region in a broker name such as
+    /// "b-1.chat.a1b2c3.c2.kafka.eu-central-1.amazonaws.com".
     pub fn msk_region(&self) -> Option<String> {
         let of_brokers = || {
             self.brokers.iter().find_map(|broker| {
@@ -77,44 +82,48 @@ settings! {
     pub struct KafkaOauth {
         /// The token endpoint of an OAuth 2.0 provider, for the client credentials grant.
         restart token_url: Option<Uri> = None, like "\"https://login.example.com/oauth2/token\"";
-        /// The client's ID at that provider.
+        /// The OAuth client ID.
         restart client_id: String = String::new();
-        /// The client's secret.
+        /// The OAuth client secret.
         restart client_secret: Option<Secret> = None, like "\"***\"";
         /// The scopes to request, separated by spaces.
         restart scope: Option<String> = None, like "\"kafka\"";
         /// The audience to request, if the provider needs one.
         restart audience: Option<String> = None, like "\"kafka\"";
-        /// The CAs to trust for the token endpoint, PEM. Default: the system's.
+        /// The PEM file with the CA certificates to trust for the token endpoint. Default: the
+        /// system's CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/login-ca.pem\"";
-        /// A file with a token, such as a Kubernetes service account token. It is read again every minute.
+        /// A file that contains a token, such as a Kubernetes service account token. It is reread
+        /// every minute.
         restart token_path: Option<PathBuf> = None, like "\"/var/run/secrets/kafka/token\"";
     }
 }
 
 settings! {
-    /// What the topics are called. An empty name: that kind is not sent.
+    /// The topic for each kind of event. An empty name disables that kind.
     pub struct KafkaTopics {
-        /// Messages that were saved, by conversation.
+        /// The topic for saved messages, keyed by conversation.
         restart message_accepted: TopicName = TopicName::of("meerkat.message.accepted");
-        /// The same as entries of archives, by owner.
+        /// The topic for archive entries, keyed by the account that stores them.
         restart message_archived: TopicName = TopicName::of("meerkat.message.archived");
-        /// Messages that were given to sessions.
+        /// The topic for messages that were delivered to sessions.
         restart message_delivered: TopicName = TopicName::of("meerkat.message.delivered");
-        /// Messages for accounts that nobody is there for.
+        /// The topic for messages to offline accounts.
         restart push: TopicName = TopicName::of("meerkat.push");
-        /// What sessions say of their presence.
+        /// The topic for presence updates of sessions.
         restart presence: TopicName = TopicName::of("meerkat.presence");
-        /// Sessions that begin and end.
+        /// The topic for the start and end of sessions.
         restart session: TopicName = TopicName::of("meerkat.session");
-        /// What happens in rooms.
+        /// The topic reserved for MUC room events. No events are published to it yet; room messages
+        /// are in the message topics.
         restart room: TopicName = TopicName::of("meerkat.room");
-        /// Accounts that are made, removed, banned, or given another password.
+        /// The topic for account creation, deletion, bans and password changes.
         restart account: TopicName = TopicName::of("meerkat.account");
     }
 }
 
 impl KafkaTopics {
+    /// Returns each kind of event with its topic name.
     pub fn all(&self) -> [(Topic, &TopicName); 8] {
         [
             (Topic::MessageAccepted, &self.message_accepted),
@@ -130,20 +139,21 @@ impl KafkaTopics {
 }
 
 settings! {
-    /// What waits in the store until the event stream has it.
+    /// The outbox, which keeps events in the database until the event stream has confirmed them.
     pub struct OutboxSettings {
-        /// How much may wait.
+        /// The maximum size of the outbox.
         restart max_bytes: u64 = 1 << 30, in 65_536..=1 << 42;
-        /// What happens then: "drop" (the oldest events are lost, and counted) or "wait" (messages are refused, and
-        /// their senders told to try again).
+        /// The action when the outbox is full: "drop" discards and counts the oldest events, and
+        /// "wait" rejects messages with a temporary error.
         restart when_full: OutboxFull = OutboxFull::Drop;
-        /// What waits longer is thrown away, so that nothing stays of accounts that are long gone.
+        /// The age at which unsent events are discarded, so that data of deleted accounts is not
+        /// retained indefinitely.
         restart max_days: u32 = 7, in 1..=3_650;
     }
 }
 
 words! {
-    /// How the server proves to a broker who it is.
+    /// The SASL mechanism for Kafka brokers.
     pub enum KafkaSasl {
         Plain = "PLAIN",
         ScramSha256 = "SCRAM-SHA-256",
@@ -154,7 +164,7 @@ words! {
 }
 
 words! {
-    /// How events are compressed.
+    /// The compression of events.
     pub enum Compression {
         None = "none",
         Lz4 = "lz4",
@@ -163,14 +173,14 @@ words! {
 }
 
 words! {
-    /// What happens when the outbox is full.
+    /// The action when the outbox is full.
     pub enum OutboxFull {
         Drop = "drop",
         Wait = "wait",
     }
 }
 
-/// A host and a port.
+/// The host and port of a Kafka broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Broker(String);
 
@@ -180,7 +190,8 @@ impl FromStr for Broker {
     fn from_str(text: &str) -> Result<Self, ()> {
         let (host, port) = text.rsplit_once(':').ok_or(())?;
         let port: u16 = port.parse().map_err(|_| ())?;
-        // A list is joined by commas, and nothing else of a name has a meaning to the driver.
+        // The driver gets a comma-separated list, so a name must not contain characters that it
+        // interprets.
         let host_char =
             |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
         let is_name = !host.is_empty() && host.chars().all(host_char);
@@ -202,7 +213,7 @@ impl fmt::Display for Broker {
     }
 }
 
-/// A topic's name as Kafka allows it, or nothing.
+/// A valid Kafka topic name, or the empty string.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TopicName(String);
 
@@ -211,7 +222,7 @@ impl TopicName {
         TopicName(name.to_owned())
     }
 
-    /// `None`: the topic is switched off.
+    /// Returns the name, or `None` if the topic is disabled.
     pub fn name(&self) -> Option<&str> {
         Some(self.0.as_str()).filter(|name| !name.is_empty())
     }
@@ -243,7 +254,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_broker_is_a_host_and_a_port() {
+    fn broker_requires_host_and_port() {
         for text in ["127.0.0.1:9092", "kafka-0.kafka.svc:19094", "[::1]:9092"] {
             assert_eq!(
                 text.parse::<Broker>().map(|broker| broker.to_string()),
@@ -266,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn a_topic_has_a_name_or_none() {
+    fn topic_name_is_valid_or_empty() {
         assert_eq!(
             "".parse::<TopicName>()
                 .map(|topic| topic.name().map(str::to_owned)),

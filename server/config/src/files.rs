@@ -1,4 +1,4 @@
-//! The files that a configuration names and that the server reads.
+//! Checks that the files named in the configuration are readable.
 
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
@@ -25,7 +25,7 @@ pub struct UnreadableFile {
     error: io::Error,
 }
 
-/// Checks every key whose value is a path.
+/// Returns the configured files that cannot be read, checking every key whose value is a path.
 pub fn unreadable_files(config: &Config) -> Vec<UnreadableFile> {
     let mut found = Vec::new();
     collect(config, "", &mut found);

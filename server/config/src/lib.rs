@@ -1,8 +1,9 @@
-//! The configuration: what may be set, its defaults, and how it is read.
+//! The configuration: keys, defaults, parsing and validation.
 //!
-//! Each key is written once, in the tables of `sections.rs`, `limits.rs` and `modules.rs`: its name, type,
-//! default, range, sentences about it, and whether a reload applies it. Reading, the resolved output, the
-//! differences at a reload and the reference file `config/meerkat.toml` all follow from these tables.
+//! Each key is declared once, in a `settings!` block such as those of `sections.rs`, `limits.rs`
+//! and `modules.rs`, with its name, type, default, range, description and reload behaviour. The
+//! parser, the resolved output, the reload diff and the reference file `config/meerkat.toml` are
+//! all derived from these declarations.
 
 pub mod permissions;
 mod suggestions;
@@ -73,13 +74,13 @@ pub use tracing::Tracing;
 pub use values::*;
 pub use web::*;
 
-/// The process's environment, as the functions here want it.
+/// Returns the process's environment variables in the form that [`load`] and [`parse`] expect.
 pub fn environment() -> Vec<(OsString, OsString)> {
     std::env::vars_os().collect()
 }
 
-/// Reads the file, if any, lays the environment over it, and checks the whole. All faults are returned at
-/// once.
+/// Reads the file, if any, applies the environment overrides, and validates the result. Returns all
+/// errors at once.
 pub fn load(file: Option<&Path>, environment: &[(OsString, OsString)]) -> Result<Config, Problems> {
     let Some(file) = file else {
         return parse("", Path::new(""), environment);
@@ -103,7 +104,7 @@ pub fn load(file: Option<&Path>, environment: &[(OsString, OsString)]) -> Result
     }
 }
 
-/// As `load`, with the file's text in hand; `name` is what errors call it.
+/// Like [`load`], but takes the text of the file. `name` is the file name for error messages.
 pub fn parse(
     text: &str,
     name: &Path,
@@ -116,7 +117,8 @@ pub fn parse(
     let mut reader = read::Reader::new(problems);
     let mut config = Config::default();
     reader.section(&mut config, &tree, "");
-    // Before `self_service` existed, operators turned it off with `enabled = false`.
+    // For compatibility with files that predate `self_service`, an explicit `enabled` is its
+    // default.
     let is_written = |key| read::is_written(&tree, &["modules", "register", key]);
     if is_written("enabled") && !is_written("self_service") {
         config.modules.register.self_service = config.modules.register.enabled;

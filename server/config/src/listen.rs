@@ -6,36 +6,42 @@ use crate::values::ALL_ADDRESSES;
 use crate::{Limit, Network, S2sTls, Tables, words};
 
 settings! {
-    /// Where the server listens. A list that is given replaces the default list.
+    /// Network listeners. A configured list replaces the default list.
     pub struct Listen {
-        /// Ports for clients.
+        /// Listeners for client connections (c2s).
         restart c2s: Tables<C2sListener> = Tables(vec![C2sListener::default(), C2sListener::direct_tls()]);
-        /// Ports for other servers; an empty list switches federation off. A default port that is taken is done without.
+        /// Listeners for federation (s2s). An empty list disables federation. If a default port is
+        /// in use, the server starts without that listener.
         restart s2s: Tables<S2sListener> = Tables(vec![S2sListener::default(), S2sListener::direct_tls()]);
-        /// Ports for components. A default port that is taken is done without.
+        /// Listeners for external components. If the default port is in use, the server starts
+        /// without that listener.
         restart component: Tables<ComponentListener> = Tables(vec![ComponentListener::default()]);
-        /// Ports for HTTP: uploads, host-meta, WebSocket, BOSH and the web client. An empty list switches them off.
+        /// HTTP listeners for uploads, host-meta, WebSocket, BOSH and the web client. An empty list
+        /// disables HTTP.
         restart http: Tables<HttpListener> = Tables(vec![HttpListener::default(), HttpListener::direct_tls()]);
-        /// Ports for /metrics, /healthz and /readyz; an empty list switches them off.
+        /// Listeners for /metrics, /healthz and /readyz. An empty list disables these endpoints.
         restart metrics: Tables<MetricsListener> = Tables(vec![MetricsListener::default()]);
     }
 }
 
 settings! {
-    /// A port for clients.
+    /// A listener for client connections.
     pub struct C2sListener {
-        /// The address to listen on; "::" is all addresses, IPv6 and IPv4.
+        /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free.
+        /// The TCP port. 0 selects a free port.
         restart port: u16 = 5222;
-        /// "starttls" (TLS is required), "starttls-optional", "direct" (TLS from the first byte) or "none".
+        /// The TLS mode: "starttls" (TLS is required), "starttls-optional", "direct" (direct TLS,
+        /// XEP-0368) or "none".
         restart tls: TlsMode = TlsMode::Starttls;
-        /// Addresses or networks of proxies that send the PROXY protocol, version 1 or 2, before anything
-        /// else. Empty: nobody is believed, and nobody is asked.
+        /// The IP addresses or networks of trusted proxies. Their connections must start with a
+        /// PROXY protocol header, version 1 or 2. An empty list disables the PROXY protocol.
         restart proxy_protocol_from: Vec<Network> = vec![];
-        /// Connections of this port at the same time, besides `limits.connections`; or "none".
+        /// The maximum number of concurrent connections on this listener, or "none".
+        /// `limits.connections` also applies.
         restart max_connections: Limit = Limit::None;
-        /// Connections that the operating system holds until they are accepted.
+        /// The TCP listen backlog: the number of connections that the operating system queues until
+        /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;
     }
 }
@@ -51,33 +57,35 @@ impl C2sListener {
 }
 
 words! {
-    /// When TLS begins on a port.
+    /// The TLS mode of a client listener.
     pub enum TlsMode {
-        /// By STARTTLS, and nothing before it.
+        /// STARTTLS is required before anything else.
         Starttls = "starttls",
-        /// By STARTTLS, if the client wants.
+        /// STARTTLS is offered, but not required.
         StarttlsOptional = "starttls-optional",
-        /// With the first byte (XEP-0368).
+        /// Direct TLS (XEP-0368).
         Direct = "direct",
-        /// Never.
+        /// TLS is disabled.
         None = "none",
     }
 }
 
 settings! {
-    /// A port for other servers.
+    /// A listener for federation (s2s).
     pub struct S2sListener {
-        /// The address to listen on; "::" is all addresses, IPv6 and IPv4.
+        /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free.
+        /// The TCP port. 0 selects a free port.
         restart port: u16 = 5269;
-        /// "starttls" (TLS is required) or "direct" (TLS from the first byte).
+        /// The TLS mode: "starttls" (TLS is required) or "direct" (direct TLS, XEP-0368).
         restart tls: S2sTls = S2sTls::Starttls;
-        /// As `listen.c2s.proxy_protocol_from`.
+        /// The proxies that send the PROXY protocol; see `listen.c2s.proxy_protocol_from`.
         restart proxy_protocol_from: Vec<Network> = vec![];
-        /// Connections of this port at the same time; or "none". `limits.connections_per_address` holds here too.
+        /// The maximum number of concurrent connections on this listener, or "none".
+        /// `limits.connections_per_address` also applies.
         restart max_connections: Limit = Limit::AtMost(16_384);
-        /// Connections that the operating system holds until they are accepted.
+        /// The TCP listen backlog: the number of connections that the operating system queues until
+        /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;
     }
 }
@@ -93,41 +101,46 @@ impl S2sListener {
 }
 
 settings! {
-    /// A port for components. Their protocol has no TLS: keep it within a network that is trusted.
+    /// A listener for external components. The component protocol has no TLS, so expose it only to
+    /// a trusted network.
     pub struct ComponentListener {
-        /// The address to listen on.
+        /// The IP address to listen on.
         restart ip: IpAddr = IpAddr::from([127, 0, 0, 1]);
-        /// The port; 0 takes any that is free.
+        /// The TCP port. 0 selects a free port.
         restart port: u16 = 5347;
-        /// Connections of this port at the same time; or "none".
+        /// The maximum number of concurrent connections on this listener, or "none".
         restart max_connections: Limit = Limit::AtMost(1_024);
     }
 }
 
 settings! {
-    /// A port for HTTP.
+    /// An HTTP listener.
     pub struct HttpListener {
-        /// The address to listen on; "::" is all addresses, IPv6 and IPv4.
+        /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free.
+        /// The TCP port. 0 selects a free port.
         restart port: u16 = 5280;
-        /// "direct" (TLS from the first byte, with the certificates of the clients' ports) or "none". While one port
-        /// has TLS, no URL leads to one without.
+        /// The TLS mode: "direct" (HTTPS, with the same certificates as client listeners) or
+        /// "none". If any HTTP listener has TLS, generated URLs never point to one without it.
         restart tls: HttpTls = HttpTls::None;
         /// Serve only ACME challenges, and redirect all other requests to HTTPS. Use it for port 80.
         restart redirect: bool = false;
-        /// Addresses or networks of proxies whose headers X-Forwarded-For, X-Forwarded-Proto and Forwarded are believed.
-        /// Else all behind a proxy have its address, and the wrong passwords of a few shut them all out.
+        /// The IP addresses or networks of reverse proxies whose X-Forwarded-For, X-Forwarded-Proto
+        /// and Forwarded headers are trusted. Without this, all clients of a proxy share its IP
+        /// address, so that a few users' failed logins can lock out all of them.
         restart trusted_proxies: Vec<Network> = vec![];
-        /// Addresses or networks of proxies that send the PROXY protocol, version 1 or 2, before anything
-        /// else. Empty: nobody is believed, and nobody is asked.
+        /// The IP addresses or networks of trusted proxies. Their connections must start with a
+        /// PROXY protocol header, version 1 or 2. An empty list disables the PROXY protocol.
         restart proxy_protocol_from: Vec<Network> = vec![];
-        /// How long a connection may be silent, between two requests too: longer than the proxy or balancer in front of it
-        /// keeps one for (often 60), which would else send a request into a connection that is being closed.
+        /// The idle timeout of a connection, also between requests. Set it higher than the
+        /// keep-alive timeout of your reverse proxy or load balancer (often 60 seconds), which
+        /// could otherwise send a request on a connection that is being closed.
         restart idle_seconds: u32 = 75, in 10..=3_600;
-        /// Connections of this port at the same time; or "none". `limits.connections_per_address` holds here too.
+        /// The maximum number of concurrent connections on this listener, or "none".
+        /// `limits.connections_per_address` also applies.
         restart max_connections: Limit = Limit::AtMost(1_024);
-        /// Connections that the operating system holds until they are accepted.
+        /// The TCP listen backlog: the number of connections that the operating system queues until
+        /// they are accepted.
         restart backlog: u32 = 1024, in 1..=65_535;
     }
 }
@@ -143,22 +156,23 @@ impl HttpListener {
 }
 
 words! {
-    /// Whether HTTP is spoken under TLS.
+    /// The TLS mode of an HTTP listener.
     pub enum HttpTls {
-        /// With the first byte.
+        /// HTTPS.
         Direct = "direct",
-        /// Never.
+        /// Plain HTTP.
         None = "none",
     }
 }
 
 settings! {
-    /// A port for metrics and health.
+    /// A listener for metrics and health checks.
     pub struct MetricsListener {
-        /// The address to listen on.
+        /// The IP address to listen on.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free. If this key is not set and the default port is in use (Prometheus' node
-        /// exporter has the same one), the server starts without this listener.
+        /// The TCP port. 0 selects a free port. If this key is unset and the default port is in use
+        /// (the Prometheus node exporter has the same default), the server starts without this
+        /// listener.
         restart port: u16 = 9100;
     }
     noted {

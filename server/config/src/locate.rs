@@ -1,4 +1,4 @@
-//! Where the configuration and the data are.
+//! Locates the configuration file and the data directory.
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
@@ -13,9 +13,9 @@ const CONFIG_FILES: &[&str] = &["/member/meerkat.toml", "/etc/meerkat/meerkat.to
 const DATA_FOLDER: &str = "/var/lib/meerkat";
 const DATA_FOLDER_HERE: &str = "./meerkat-data";
 
-/// The configuration file, from `--config`, MEERKAT_CONFIG, or where it usually is. `None`: there is none,
-/// and the defaults hold. A file that was named is returned whether or not it exists: that it does not is an
-/// error then.
+/// Returns the configuration file from `--config`, `MEERKAT_CONFIG` or the standard locations, or
+/// `None` if only the defaults apply. An explicitly named file is returned even if it does not
+/// exist, so that loading it fails.
 pub fn config_file(
     option: Option<&Path>,
     data_option: Option<&Path>,
@@ -35,7 +35,8 @@ pub fn config_file(
         .or_else(generated)
 }
 
-/// Where `meerkatctl setup` writes when there is no other file. In a container only the data directory is persistent.
+/// Returns the path that `meerkatctl setup` writes if no other file exists. It is in the data
+/// directory, the only persistent location in a container.
 pub fn generated_config_file(
     data_option: Option<&Path>,
     environment: &[(OsString, OsString)],
@@ -43,8 +44,8 @@ pub fn generated_config_file(
     data_dir(data_option, environment, &Config::default()).join("meerkat.toml")
 }
 
-/// The data folder, from `--data`, MEERKAT_DATA, `general.data_dir`, or where it can be. It may not exist
-/// yet.
+/// Returns the data directory from `--data`, `MEERKAT_DATA`, `general.data_dir` or the defaults. It
+/// may not exist yet.
 pub fn data_dir(
     option: Option<&Path>,
     environment: &[(OsString, OsString)],
@@ -57,7 +58,7 @@ pub fn data_dir(
         .unwrap_or_else(|| usual_data_dir(Path::new(DATA_FOLDER)))
 }
 
-/// The folders that are taken when none is named.
+/// Returns the default data directories, in order of preference.
 pub fn usual_data_dirs() -> [PathBuf; 2] {
     [DATA_FOLDER.into(), DATA_FOLDER_HERE.into()]
 }
@@ -70,7 +71,7 @@ fn usual_data_dir(folder: &Path) -> PathBuf {
     }
 }
 
-/// Whether this process can write in the folder, or make it.
+/// Whether this process can write to the directory, or create it.
 fn is_writable(folder: &Path) -> bool {
     if folder.exists() {
         return folder.is_dir() && access(folder, Access::WRITE_OK | Access::EXEC_OK).is_ok();
@@ -99,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_file_that_was_named_goes_before_the_variable() {
+    fn config_option_overrides_variable() {
         let environment = environment(&[("MEERKAT_CONFIG", "/b.toml")]);
         assert_eq!(
             config_file(Some(Path::new("/a.toml")), None, &environment),
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn the_data_folder_that_was_named_goes_before_the_variable_and_that_before_the_key() {
+    fn data_option_overrides_variable_and_variable_overrides_key() {
         let mut config = Config::default();
         config.general.data_dir = Some("/c".into());
         let set = environment(&[("MEERKAT_DATA", "/b")]);
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_cannot_be_written_or_made_gives_way_to_one_here() {
+    fn unwritable_data_dir_falls_back_to_working_directory() {
         let folder = tempfile::tempdir().unwrap();
         let new = folder.path().join("lib/meerkat");
         assert_eq!(usual_data_dir(&new), new);

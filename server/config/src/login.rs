@@ -1,4 +1,4 @@
-//! `[auth.fast]`, `[modules.devices]`, and the directories of `[auth]`.
+//! `[auth.fast]`, `[modules.devices]`, and the authentication backends of `[auth]`.
 
 use std::path::PathBuf;
 
@@ -10,7 +10,7 @@ use crate::source::{Content, Node};
 use crate::{Config, Domain, DomainPattern, Limit, Secret, Uri, words};
 
 words! {
-    /// The place where a domain's passwords are checked.
+    /// The authentication backend of a domain.
     pub enum DirectoryKind {
         Internal = "internal",
         Http = "http",
@@ -21,12 +21,14 @@ words! {
 }
 
 impl Config {
+    /// Returns the authentication backend of a domain.
     pub fn directory(&self, domain: &str) -> DirectoryKind {
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
         own.and_then(|own| own.auth.directory)
             .unwrap_or(self.auth.directory)
     }
 
+    /// Whether this backend is the default or is configured for any domain.
     pub fn uses_directory(&self, kind: DirectoryKind) -> bool {
         self.auth.directory == kind
             || self
@@ -35,56 +37,63 @@ impl Config {
                 .any(|own| own.auth.directory == Some(kind))
     }
 
+    /// Returns the entry of `general.hosts` with this name.
     pub fn host(&self, name: &str) -> Option<&Domain> {
         self.general.hosts.iter().find(|host| host.as_str() == name)
     }
 
+    /// Whether this is a served domain with anonymous login.
     pub fn has_guests(&self, domain: &str) -> bool {
         self.directory(domain) == DirectoryKind::Anonymous && self.host(domain).is_some()
     }
 }
 
 settings! {
-    /// Tokens by which devices log in without the password (XEP-0484).
+    /// FAST (XEP-0484): tokens with which devices log in without the password.
     pub struct Fast {
-        /// Whether tokens are given and taken.
+        /// Issue and accept tokens.
         new enabled: bool = true;
-        /// A token ends after so many days.
+        /// The lifetime of a token.
         now days: u32 = 30, in 1..=3_650;
-        /// A device that logs in with an older token is given a new one.
+        /// The token age after which a login with it gets a new token.
         now rotate_hours: u32 = 24, in 0..=87_600;
-        /// With the "ldap" and "http" backends, a device's tokens expire this many days after it last logged in with the
-        /// password, however often they were rotated; or "none".
+        /// With the "ldap" and "http" backends, a device's tokens expire this many days after its
+        /// last password login, regardless of rotation. "none" disables this limit.
         now reauthenticate_days: Limit = Limit::AtMost(7), in 1..=3_650;
-        /// Tokens are made of this and of the database, so that a stolen dump logs nobody in; the same on all nodes.
-        /// Absent: the cluster's cookie, else the file fast.key in the data folder. Another key ends all tokens.
+        /// The secret from which tokens are derived, together with data in the database, so that a
+        /// stolen database dump does not allow logins. It must be the same on all nodes. Changing
+        /// it invalidates all tokens. Default: the cluster cookie, or else the file `fast.key` in
+        /// the data directory.
         restart key: Option<Secret> = None, like "\"a long random text\"";
     }
 }
 
 settings! {
-    /// The devices of accounts (XEP-0494).
+    /// Client Access Management (XEP-0494): the devices that have logged in to each account.
     pub struct Devices {
-        /// Devices that are remembered of one account. Those without a token in use go first, then the oldest.
+        /// The maximum number of devices stored per account. Devices without a token in use are
+        /// evicted first, then the oldest.
         now per_account: u32 = 32, in 1..=1_000;
-        /// A device that has not logged in for so many days is forgotten.
+        /// The time without a login after which a device is removed.
         now forget_days: u32 = 90, in 1..=3_650;
-        /// Whether the names of a device and of its software are kept, by which its owner knows it.
+        /// Store the names of each device and its client software, so that users can identify their
+        /// devices.
         now keep_names: bool = true;
     }
 }
 
 settings! {
-    /// The directory "http": a web service checks passwords.
+    /// The "http" authentication backend: a web service checks passwords.
     pub struct HttpDirectory {
         /// The base URL of the endpoints check_password and user_exists, which receive `user`, `server` and `pass`.
         restart url: Option<Uri> = None, like "\"https://accounts.example.com/xmpp\"";
         /// "post" sends the fields as a form. "get" sends them in the query string, as MongooseIM does; passwords may then
         /// appear in the service's access log.
         restart method: HttpAuthMethod = HttpAuthMethod::Post;
-        /// The header Authorization of those requests.
+        /// The value of the Authorization header in requests to the service.
         restart authorization: Option<Secret> = None, like "\"Bearer a-long-random-text\"";
-        /// The authorities of its certificate, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for the service. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
     }
 }
@@ -129,48 +138,54 @@ impl Scalar for Uris {
 }
 
 settings! {
-    /// The directory "ldap": a user is searched for, and bound as.
+    /// The "ldap" authentication backend: the server searches for the user's entry and binds as it.
     pub struct LdapDirectory {
-        /// The server, with "ldaps://" or "ldap://"; or a list of replicas in order of preference.
+        /// The "ldaps://" or "ldap://" URL of the LDAP server, or a list of replicas in order of
+        /// preference.
         restart url: Option<Uris> = None, like "\"ldaps://ldap.example.com\"";
-        /// Whether "ldap://" goes on with StartTLS. Without it passwords cross in the clear.
+        /// Use StartTLS on "ldap://" connections. If false, passwords are sent unencrypted.
         restart starttls: bool = true;
-        /// The authorities of its certificate, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for the LDAP server. Default: the
+        /// system's CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
-        /// The entry below which users are.
+        /// The base DN of the user search.
         restart base: Option<String> = None, like "\"ou=people,dc=example,dc=com\"";
         /// The attribute that identifies a user.
         restart attribute: String = "uid".to_owned();
-        /// The value of that attribute. {user} stands for the JID's localpart and {domain} for the served domain: use
-        /// "{user}@{domain}" for `mail` or `userPrincipalName`.
+        /// The value of `attribute` to search for. {user} is replaced with the JID's localpart and
+        /// {domain} with the served domain. Use "{user}@{domain}" for `mail` or
+        /// `userPrincipalName`.
         restart attribute_value: String = "{user}".to_owned();
-        /// Refuse logins, also by token, of entries that userAccountControl, accountExpires, pwdAccountLockedTime or
-        /// nsAccountLock mark as disabled.
+        /// Reject password and token logins for entries that userAccountControl, accountExpires,
+        /// pwdAccountLockedTime or nsAccountLock mark as disabled.
         restart refuse_disabled: bool = true;
-        /// A condition that a user meets besides; {domain} stands for the served domain.
+        /// An additional LDAP filter that a user's entry must match. {domain} is replaced with the
+        /// served domain.
         restart filter: String = "(objectClass=*)".to_owned();
-        /// The entry as which the server searches. Empty: it searches anonymously.
+        /// The DN to bind as for searches. If empty, searches are anonymous.
         restart bind_dn: String = String::new();
-        /// The password of that entry.
+        /// The password for `bind_dn`.
         restart password: Option<Secret> = None, like "\"...\"";
     }
 }
 
 settings! {
-    /// The directory "jwt": the password is a token that another service has signed.
+    /// The "jwt" authentication backend: the password is a JSON Web Token signed by another
+    /// service.
     pub struct JwtDirectory {
-        /// The public keys of that service.
+        /// The URL of the issuer's public keys (JWKS).
         restart jwks_url: Option<Uri> = None, like "\"https://login.example.com/.well-known/jwks.json\"";
-        /// Or the secret with which it signs by HS256, HS384 or HS512.
+        /// The shared secret for HS256, HS384 or HS512 signatures, as an alternative to `jwks_url`.
         restart secret: Option<Secret> = None, like "\"a long random text\"";
-        /// The authorities of the certificate at `jwks_url`, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for `jwks_url`. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
-        /// The `iss` that a token must have; needed with `jwks_url`.
+        /// The expected `iss` claim. Required with `jwks_url`.
         restart issuer: Option<String> = None, like "\"https://login.example.com\"";
-        /// The `aud` that a token must have; needed with `jwks_url`.
+        /// The expected `aud` claim. Required with `jwks_url`.
         restart audience: Option<String> = None, like "\"chat\"";
-        /// The claim that has the account's address, or the name in front of its @.
-        /// It must be a claim that users cannot change.
+        /// The claim that contains the account's JID or its localpart. Users must not be able to
+        /// change this claim.
         restart claim: String = "sub".to_owned();
         /// With `claim = "email"`: "required" accepts only tokens whose `email_verified` is true, "if-present" also those
         /// without that claim, and "ignored" all of them.
@@ -188,9 +203,11 @@ words! {
 }
 
 settings! {
-    /// The directory "anonymous": anybody comes as a guest, under a random name (XEP-0175).
+    /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
+    /// ANONYMOUS, XEP-0175).
     pub struct Guests {
-        /// The domains that guests may write to. Absent: their own, and its rooms.
+        /// The domains to which anonymous users may send stanzas. Default: their own domain and its
+        /// MUC service.
         now may_reach: Option<Vec<DomainPattern>> = None, like "[\"conference.example.com\"]";
     }
 }

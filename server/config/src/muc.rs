@@ -2,74 +2,81 @@
 
 use crate::{Config, Limit};
 
-/// The first labels of the two services.
+/// The subdomain of the MUC service.
 pub const MUC_LABEL: &str = "conference";
+/// The subdomain of the MUC Light service.
 pub const MUC_LIGHT_LABEL: &str = "muclight";
 
 settings! {
-    /// Rooms at conference.DOMAIN (XEP-0045).
+    /// Multi-User Chat (MUC, XEP-0045) at conference.DOMAIN.
     pub struct Muc {
-        /// Whether the service is there. A served domain or a component of that name goes before it.
+        /// Enable the MUC service. A served domain or a component with the same name takes
+        /// precedence.
         restart enabled: bool = true;
-        /// Whether new rooms have an archive. Without modules.mam none has.
+        /// Archive the messages of new rooms. Requires `modules.mam`.
         now archive: bool = true;
-        /// Whether new rooms persist when their last occupant leaves. A room that becomes members-only also becomes
-        /// persistent, unless the same form sets persistentroom.
+        /// Make new rooms persistent, so that they remain after the last occupant leaves. A room
+        /// that becomes members-only also becomes persistent, unless the same configuration form
+        /// sets `persistentroom`.
         now persistent: bool = false;
-        /// Whether new rooms are listed.
+        /// List new rooms in service discovery.
         now public: bool = true;
         /// Lock a new room until its owner configures it, sends a message to it or invites a user, for at most five minutes.
         now lock_new_rooms: bool = true;
-        /// Rooms that an account may make within a day, counted by each node. With 0 only the operator makes them.
+        /// The maximum number of rooms that an account may create per day, counted on each node.
+        /// With 0, only the operator can create rooms.
         now rooms_per_day: u32 = 1_000, in 0..=10_000_000;
-        /// Rooms that a session may be in.
+        /// The maximum number of rooms that a session may be in.
         now rooms_per_session: u32 = 500, in 1..=100_000;
-        /// Occupants of a room. Its owner may set fewer.
+        /// The maximum number of occupants of a room. A room's owner may set a lower limit.
         now occupants: u32 = 20_000, in 1..=20_000;
-        /// In a room of so many, participants and visitors who come are shown to themselves only.
+        /// The room size from which the presence of joining participants and visitors is sent only
+        /// to themselves.
         now visible_occupants: u32 = 1_000, in 1..=20_000;
-        /// Owners, admins, members and outcasts of a room, together.
+        /// The maximum total number of owners, admins, members and outcasts of a room.
         now affiliations: u32 = 20_000, in 1..=100_000;
-        /// Messages that a new room shows to whoever joins.
+        /// The number of history messages that a new room sends to a joining user.
         now history: u32 = 20, in 0..=100;
-        /// Messages that a slow or hibernating client is given out of the archive. Beyond that it is put out of the room,
-        /// and joins anew.
+        /// The maximum number of missed messages that a slow or disconnected client receives from
+        /// the archive. A client that has missed more is removed from the room and must rejoin.
         now catch_up: u32 = 1_000, in 1..=1_000_000;
-        /// The content of a message to a room.
+        /// The maximum payload size of a message to a room.
         now message_bytes: u32 = 64 << 10, in 1_024..=1 << 20;
-        /// Messages that a client may send to one room in a second before it is read more slowly; or "none".
+        /// The rate limit for messages from one client to one room, or "none". A client that
+        /// exceeds it is throttled.
         now messages_per_second: Limit = Limit::None, in 1..=1_000_000;
-        /// Invitations and requests for voice or membership of one account in one room. Admins have ten times as many.
+        /// The rate limit for invitations, voice requests and membership requests of one account in
+        /// one room. It is ten times as high for room admins and owners.
         now invitations_per_minute: u32 = 20, in 1..=100_000;
     }
 }
 
 settings! {
-    /// Groups without presence at muclight.DOMAIN, for apps written for MongooseIM.
+    /// MUC Light at muclight.DOMAIN: group chat without presence, for apps written for MongooseIM.
     pub struct MucLight {
-        /// Whether the service is there. The bounds of modules.muc hold for it too.
+        /// Enable the MUC Light service. The limits of `modules.muc` also apply to it.
         restart enabled: bool = true;
-        /// Whether members may add others.
+        /// Let all members add other users.
         now all_can_invite: bool = false;
-        /// Whether members may change more than the subject.
+        /// Let all members change the room configuration, not only the subject.
         now all_can_configure: bool = false;
-        /// Fields of a room's configuration besides roomname and subject.
+        /// Room configuration fields in addition to `roomname` and `subject`.
         now config_fields: Vec<String> = vec![];
     }
 }
 
 settings! {
-    /// The list of an account's conversations (XEP-0430, and MongooseIM's).
+    /// Inbox (XEP-0430 and MongooseIM's protocol): the list of an account's conversations.
     pub struct Inbox {
-        /// Whether the module is there. It needs modules.mam.
+        /// Enable the inbox. Requires `modules.mam`.
         restart enabled: bool = true;
-        /// Boxes besides inbox, archive and bin.
+        /// Boxes in addition to "inbox", "archive" and "bin".
         now boxes: Vec<String> = vec![];
     }
 }
 
 impl Config {
-    /// The domains in which a served domain has rooms.
+    /// Returns the domains of the enabled MUC and MUC Light services of a served domain.
     pub fn room_domains(&self, host: &str) -> Vec<String> {
         let services = [
             (MUC_LABEL, self.modules.muc.enabled),

@@ -12,7 +12,7 @@ use crate::Config;
 
 /// The entries of the data directory that the server writes, besides those that the configuration can move.
 const WRITTEN: [&str; 3] = ["cluster", "cluster/node.json", "tls"];
-/// The entries that it only has to read.
+/// The entries that the server only reads.
 const READ: [&str; 4] = [
     "fast.key",
     "database.json",
@@ -37,7 +37,7 @@ enum Cause {
     ReadOnlyFileSystem,
 }
 
-/// The first path of the server's data that this process may not use.
+/// Returns the first path of the server's data that this process may not use.
 pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
     let [system, fallback] = crate::usual_data_dirs();
     if let Some(denied) = Denied::writing(data_dir) {
@@ -70,7 +70,7 @@ pub fn audit(config: &Config, data_dir: &Path) -> Option<Denied> {
     })
 }
 
-/// An error message, followed by the explanation if permissions are a likely cause.
+/// Formats an error message, followed by an explanation if permissions are a likely cause.
 pub fn explain(error: &dyn fmt::Display, denied: Option<Denied>) -> String {
     match denied {
         Some(denied) => format!("{error}\n{denied}: {}", denied.advice()),
@@ -108,6 +108,7 @@ impl Denied {
         })
     }
 
+    /// Returns the recommended fix.
     pub fn advice(&self) -> String {
         let (path, user, group) = (self.path.display(), geteuid().as_raw(), getegid().as_raw());
         match self.cause {
@@ -145,7 +146,7 @@ impl fmt::Display for Denied {
     }
 }
 
-/// `NAME (ID)`, or the ID alone if the file has no entry for it, as is common in containers.
+/// Returns `NAME (ID)`, or only the ID if the file has no entry for it, as is common in containers.
 fn named(file: &str, id: u32) -> String {
     let (entries, id) = (
         std::fs::read_to_string(file).unwrap_or_default(),

@@ -2,33 +2,41 @@
 
 use crate::Limit;
 
-/// The first label of the service.
+/// The subdomain of the PubSub service.
 pub const PUBSUB_LABEL: &str = "pubsub";
 
 settings! {
-    /// The PubSub nodes of each account (XEP-0163): encryption keys, avatars, bookmarks.
+    /// Personal Eventing Protocol (PEP, XEP-0163): per-account PubSub nodes for encryption keys,
+    /// avatars and bookmarks.
     pub struct Pep {
-        /// Whether the module is there. Without it nobody is shown the bookmarks and vCard photos that are in nodes.
+        /// Enable PEP. If false, bookmarks and vCard photos that are stored in PEP nodes are
+        /// unavailable.
         restart enabled: bool = true;
     }
 }
 
 settings! {
-    /// The service pubsub.DOMAIN (XEP-0060). Its bounds hold for the nodes of accounts too.
+    /// Publish-Subscribe (XEP-0060) at pubsub.DOMAIN. Its limits also apply to PEP.
     pub struct Pubsub {
-        /// Whether the service is there. A served domain or a component of that name goes before it.
+        /// Enable the PubSub service. A served domain or a component with the same name takes
+        /// precedence.
         restart enabled: bool = true;
-        /// An account's own nodes, and those that it has made at the service.
+        /// The maximum number of PubSub nodes per account: its PEP nodes and the nodes that it has
+        /// created on the service.
         now nodes_per_account: u32 = 10_000, in 1..=1_000_000;
-        /// The content of those nodes. Others than their owners and publishers fill half of it at most.
+        /// The maximum total size of an account's PubSub nodes. Users other than owners and
+        /// publishers can fill at most half of it.
         now bytes_per_account: u32 = 64 << 20, in 1_024..=2 << 30;
-        /// Items of a node whose max_items is "max". The oldest go.
+        /// The number of items that a PubSub node keeps if its `max_items` is "max". The oldest
+        /// items are deleted.
         now items_per_node: u32 = 10_000, in 1..=1_000_000;
-        /// The payload of an item. Keep it below limits.stanza_bytes, beyond which a stream ends.
+        /// The maximum payload size of an item. Keep it below `limits.stanza_bytes`, since a larger
+        /// stanza closes the stream.
         now item_bytes: u32 = 252 << 10, in 1_024..=1 << 20;
-        /// Subscriptions of a node.
+        /// The maximum number of subscriptions to a PubSub node.
         now subscribers: u32 = 100_000, in 1..=1_000_000;
-        /// Publishes of one sender, averaged over 25 seconds and counted by each server; or "none".
+        /// The rate limit for publish requests of one sender, or "none". It is averaged over 25
+        /// seconds and counted on each cluster node.
         now publishes_per_second: Limit = Limit::AtMost(20), in 1..=1_000_000;
     }
 }

@@ -4,41 +4,51 @@ use std::path::PathBuf;
 
 use crate::{Uri, words};
 
-/// The first label of the gateway.
+/// The subdomain of the push gateway.
 pub const PUSH_LABEL: &str = "push";
 
 settings! {
-    /// Devices that are away are woken (XEP-0357; docs/features/push.md).
+    /// Push notifications (XEP-0357) for offline devices. See docs/features/push.md.
     pub struct Push {
-        /// Whether the module is there, with its gateway at push.DOMAIN.
+        /// Enable push notifications and the gateway at push.DOMAIN.
         restart enabled: bool = true;
-        /// A wake-up tells the "count" of messages, their "sender" too, or also the "body".
+        /// The content of a notification: "count" (the number of messages), "sender" (also the
+        /// sender) or "body" (also the message body).
         now content: PushContent = PushContent::Count;
-        /// A connected device that is silent for so long about a message counts as away.
+        /// The time after which a connected device that has not acknowledged a message is treated
+        /// as offline.
         now unacknowledged_seconds: u32 = 15, in 1..=3_600;
-        /// While another client of the account is active, a wake-up waits so long for the message to be read there.
+        /// The delay of a notification while another client of the account is active, so that the
+        /// message can be read there first.
         now grace_seconds: u32 = 10, in 0..=3_600;
-        /// A session whose device has a push registration can be resumed for this long, if that is longer than c2s.resume_seconds. It stays in its rooms meanwhile.
+        /// The time for which a session can be resumed if its device has a push registration.
+        /// Applies if it is longer than `c2s.resume_seconds`. The session stays in its rooms during
+        /// this time.
         now hibernation_seconds: u32 = 259_200, in 0..=2_592_000;
-        /// A registration is deleted when its XMPP push service has answered only with permanent errors for this long.
+        /// The time after which a registration is deleted if its XMPP push service has returned
+        /// only permanent errors.
         now rejected_seconds: u32 = 259_200, in 1..=31_536_000;
-        /// Registrations of one account. The oldest goes.
+        /// The maximum number of push registrations per account. At the limit, the oldest is
+        /// deleted.
         now per_account: u32 = 10, in 1..=100;
-        /// Wake-ups that one node has in hand. Further ones are found in the store a minute later.
+        /// The maximum number of pending notifications that a node keeps in memory. Further ones
+        /// are loaded from the database a minute later.
         now due: u32 = 65_536, in 1..=10_000_000;
-        /// Whether endpoints of WebPush may have private addresses. Every account can then have the server post to them.
+        /// Allow Web Push endpoints with private IP addresses. Any account can then make the server
+        /// send POST requests to such addresses.
         restart private_addresses: bool = false;
-        /// The authorities of push services' certificates, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for push services. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
-        /// Apple's push service, for an app of the operator's.
+        /// Apple Push Notification service (APNs), for your own app.
         section apns: Apns = Apns::default();
-        /// Google's push service, for an app of the operator's.
+        /// Firebase Cloud Messaging (FCM), for your own app.
         section fcm: Fcm = Fcm::default();
     }
 }
 
 words! {
-    /// The things that a push service learns of a message.
+    /// The message data that a push notification discloses to the push service.
     pub enum PushContent {
         Count = "count",
         Sender = "sender",
@@ -47,27 +57,27 @@ words! {
 }
 
 settings! {
-    /// Apple's push service, for an app of the operator's.
+    /// Apple Push Notification service (APNs), for your own app.
     pub struct Apns {
-        /// The file of the signing key. Absent: APNs is not offered.
+        /// The file with the APNs signing key. If unset, APNs is disabled.
         restart key: Option<PathBuf> = None, like "\"/etc/meerkat/AuthKey.p8\"";
-        /// The id of that key.
+        /// The ID of the signing key.
         restart key_id: Option<String> = None, like "\"ABC123DEFG\"";
-        /// The id of the developer's team.
+        /// The Apple developer team ID.
         restart team_id: Option<String> = None, like "\"DEF123GHIJ\"";
-        /// The app's bundle id.
+        /// The app's bundle ID.
         restart topic: Option<String> = None, like "\"com.example.chat\"";
-        /// Absent: the service for production.
+        /// The URL of APNs. Default: Apple's production service.
         restart url: Option<Uri> = None, like "\"https://api.sandbox.push.apple.com\"";
     }
 }
 
 settings! {
-    /// Google's push service, for an app of the operator's.
+    /// Firebase Cloud Messaging (FCM), for your own app.
     pub struct Fcm {
-        /// The JSON file of a service account. Absent: FCM is not offered.
+        /// The JSON key file of a service account. If unset, FCM is disabled.
         restart service_account: Option<PathBuf> = None, like "\"/etc/meerkat/firebase.json\"";
-        /// Absent: Google's.
+        /// The URL of FCM. Default: Google's service.
         restart url: Option<Uri> = None, like "\"https://fcm.googleapis.com\"";
     }
 }

@@ -1,5 +1,4 @@
-//! From the tree of what was written to a `Config`: each section takes its keys, every fault is noted, none
-//! ends the reading.
+//! Converts the source tree to a `Config`. Errors are collected and do not stop the conversion.
 
 use std::borrow::Cow;
 
@@ -12,7 +11,7 @@ use crate::values::Tables;
 
 pub(crate) struct Reader {
     pub problems: Vec<Problem>,
-    /// Every key there is, with its path.
+    /// The full paths of all known keys.
     known: Vec<String>,
 }
 
@@ -43,7 +42,7 @@ impl Reader {
         );
     }
 
-    /// One of these words.
+    /// Reads a string that must be one of `words`.
     pub fn word(
         &mut self,
         node: &Node,
@@ -70,7 +69,7 @@ impl Reader {
         found
     }
 
-    /// A table: every key that it has is read or refused.
+    /// Reads a table, and reports its unknown keys.
     pub fn section(&mut self, section: &mut dyn Section, node: &Node, path: &str) {
         let node = &expanded(node);
         let Content::Table(table) = &node.content else {
@@ -92,7 +91,7 @@ impl Reader {
         self.fault(node, path, Fault::UnknownKey { nearest });
     }
 
-    /// An entry of a list of tables that must have all its required keys.
+    /// Reads a new entry of a list of tables, and reports missing required keys.
     fn entry(&mut self, section: &mut dyn Section, node: &Node, path: &str) {
         let node = &expanded(node);
         self.section(section, node, path);
@@ -148,7 +147,8 @@ impl<T: Section + Setting + Default + 'static> Setting for Tables<T> {
     }
 }
 
-/// A table or list that an environment variable holds as TOML; any other node as it is.
+/// Parses a table or list that an environment variable contains as TOML. Returns any other node
+/// unchanged.
 pub(crate) fn expanded(node: &Node) -> Cow<'_, Node> {
     let parsed = match &node.content {
         Content::Text(text) => parse_value(text, &node.origin),
@@ -172,7 +172,7 @@ pub(crate) fn is_written(node: &Node, path: &[&str]) -> bool {
     inner.is_some_and(|node| is_written(node, rest))
 }
 
-/// The paths of all keys and sections, without indices.
+/// Collects the paths of all keys and sections, without indices.
 fn collect_keys(section: &dyn Section, path: &str, known: &mut Vec<String>) {
     for (key, setting) in section.keys().iter().zip(section.settings()) {
         let path = join(path, key.name);

@@ -2,14 +2,18 @@
 
 use meerkat_base::percent;
 
-/// What the URL says.
+/// A parsed Redis URL.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RedisUrl {
+    /// Whether the scheme is `rediss`.
     pub tls: bool,
+    /// The percent-decoded user name. `None` if it is missing or empty.
     pub user: Option<String>,
+    /// The percent-decoded password. `None` if it is missing or empty.
     pub password: Option<String>,
-    /// At least one.
+    /// The hosts and ports. Never empty.
     pub servers: Vec<(String, u16)>,
+    /// The database number, 0 by default.
     pub database: u32,
 }
 
@@ -17,16 +21,17 @@ const PORT: u16 = 6379;
 const SENTINEL_PORT: u16 = 26379;
 
 impl RedisUrl {
+    /// Parses `storage.redis.url`. Returns `None` if it is malformed.
     pub fn parse(url: &str) -> Option<RedisUrl> {
         RedisUrl::with_default_port(url, PORT)
     }
 
-    /// The URL of `storage.redis.sentinel_url`. A Sentinel has no databases.
+    /// Parses `storage.redis.sentinel_url`, which must not select a database.
     pub fn of_sentinels(url: &str) -> Option<RedisUrl> {
         RedisUrl::with_default_port(url, SENTINEL_PORT).filter(|url| url.database == 0)
     }
 
-    /// "HOST:PORT, HOST:PORT", for the operator.
+    /// Formats the servers as "HOST:PORT, HOST:PORT", for messages.
     pub fn addresses(&self) -> String {
         self.servers
             .iter()
@@ -42,7 +47,7 @@ impl RedisUrl {
             "rediss" => true,
             _ => return None,
         };
-        // A password may hold an `@` that nobody escaped: the last one is its end.
+        // A password may contain an unescaped `@`, so split at the last one.
         let (who, place) = rest
             .rsplit_once('@')
             .map_or((None, rest), |(who, place)| (Some(who), place));
@@ -68,13 +73,14 @@ impl RedisUrl {
     }
 }
 
-/// `None` where it is empty.
+/// Percent-decodes a user name or password. The inner option is `None` if it is empty, the outer
+/// one if it is malformed.
 fn word(text: &str) -> Option<Option<String>> {
     let text = percent::decode(text)?;
     Some((!text.is_empty()).then_some(text))
 }
 
-/// `HOST`, `HOST:PORT`, or likewise with an IPv6 address in brackets.
+/// Parses `HOST` or `HOST:PORT`. An IPv6 address must be in brackets.
 fn server(text: &str, default_port: u16) -> Option<(String, u16)> {
     let (host, port) = match text.strip_prefix('[').map(|rest| rest.split_once(']')) {
         Some(Some((host, ""))) => (host, None),
@@ -99,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_url_says() {
+    fn url_parts_are_parsed() {
         let url =
             RedisUrl::parse("rediss://chat:p%40ss@w@[::1]:7000,cache.example/3").expect("a URL");
         assert!(url.tls);
@@ -118,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_none() {
+    fn malformed_urls_are_rejected() {
         for url in [
             "",
             "redis:",

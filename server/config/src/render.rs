@@ -1,11 +1,12 @@
-//! A configuration as TOML: resolved, or as the reference with sentences for each key.
+//! Renders a configuration as TOML: either the resolved values, or the reference file with
+//! descriptions.
 
 use crate::Config;
 use crate::read::join;
 use crate::scalar::grouped;
 use crate::schema::{Applies, Key, Section, Setting, Shown};
 
-/// Every key with the value that it has, secrets masked; what is absent is left out.
+/// Renders every key with its effective value. Secrets are masked, and unset keys are omitted.
 pub fn resolved_toml(config: &Config) -> String {
     let mut page = Page {
         text: String::new(),
@@ -16,8 +17,8 @@ pub fn resolved_toml(config: &Config) -> String {
     page.text.trim_start().to_owned()
 }
 
-/// The text of `config/meerkat.toml`: every key with its default, its range and its sentences. What is absent
-/// by default is commented out: `#key = ...` is a setting, `# Words` are words.
+/// Renders `config/meerkat.toml`: every key with its description, range and default. Keys that are
+/// unset by default are commented out as `#key = ...`; descriptions have a space after the `#`.
 pub fn reference_toml() -> String {
     let mut page = Page {
         text: REFERENCE_HEAD.to_owned(),
@@ -29,30 +30,32 @@ pub fn reference_toml() -> String {
 }
 
 const REFERENCE_HEAD: &str = "\
-# Meerkat's configuration: every key, with its default. A server without any file behaves as this one says.
+# Meerkat's configuration: every key with its default. Without a file, the server uses these values.
 #
-# Looked for at `--config FILE`, MEERKAT_CONFIG, /member/meerkat.toml, /etc/meerkat/meerkat.toml, and last
-# meerkat.toml in the data directory, where `meerkatctl setup` writes in a container.
-# `meerkat --check` says what is wrong with it, and prints what results. An environment variable goes before
-# the file: MEERKAT__STORAGE__SQLITE__PATH is storage.sqlite.path, MEERKAT__STORAGE__SQLITE__PATH_FILE names a
-# file to read it from, MEERKAT__LISTEN__C2S__0__PORT is the port of the first entry of listen.c2s.
+# The server reads the first of: `--config FILE`, MEERKAT_CONFIG, /member/meerkat.toml,
+# /etc/meerkat/meerkat.toml, and meerkat.toml in the data directory (which `meerkatctl setup` writes in a
+# container). Run `meerkat --check` to validate the configuration and print the effective values.
 #
-# A reload is `meerkatctl server reload`, or SIGHUP. In brackets behind a key's sentences: what it may be, and
-# when a change takes effect: `new connections` for those that begin after a reload, with their sessions;
-# `restart` when the server starts again; nothing in brackets for a change that a reload applies at once.
+# Environment variables override the file. MEERKAT__STORAGE__SQLITE__PATH sets storage.sqlite.path,
+# MEERKAT__STORAGE__SQLITE__PATH_FILE names a file that contains the value, and MEERKAT__LISTEN__C2S__0__PORT
+# sets the port of the first entry of listen.c2s.
+#
+# To reload, run `meerkatctl server reload` or send SIGHUP. A reload applies a change immediately, unless the
+# parentheses after the key's description contain `new connections` (it applies to connections and sessions
+# that start after the reload) or `restart` (it requires a restart). They also give the range of a number.
 ";
 
 struct Page {
     text: String,
-    /// Whether keys are explained.
+    /// Whether to include descriptions.
     reference: bool,
-    /// Whether all of the current table is commented out.
+    /// Whether the whole current table is commented out.
     commented: bool,
 }
 
 impl Page {
-    /// What stands in a table. Values come first: behind a header they would belong to that table.
-    /// Against a `blank`, only values that differ from it are shown.
+    /// Renders the content of a table. Values come before subtables, since TOML assigns a value to
+    /// the preceding header. If `blank` is given, only values that differ from it are rendered.
     fn body(&mut self, section: &dyn Section, path: &str, blank: Option<&dyn Section>) {
         let blanks = blank.map(|blank| blank.settings());
         let settings = section.settings();
@@ -77,11 +80,12 @@ impl Page {
         }
     }
 
-    /// What can be written as `key = value`; absent is `Some(None)`.
+    /// Returns the value of a setting that is rendered as `key = value`, or `Some(None)` if it is
+    /// unset.
     fn value(&self, setting: &dyn Setting) -> Option<Option<String>> {
         match setting.shown() {
             Shown::Value(value) => Some(value.map(|value| value.shown)),
-            // An empty list is not the default list, and must be said.
+            // An empty list must be explicit, since omitting it would select the default list.
             Shown::Sections { entries, .. } if entries.is_empty() && !self.reference => {
                 Some(Some("[]".into()))
             }
@@ -150,7 +154,7 @@ impl Page {
         self.text.push('\n');
     }
 
-    /// Words, filled to the width of the file.
+    /// Appends a description as comment lines, wrapped at [`WIDTH`].
     fn about(&mut self, words: &str) {
         let mut width = 0;
         for word in words.split_whitespace() {
@@ -167,7 +171,7 @@ impl Page {
     }
 }
 
-/// The range of a number, and when a change takes effect if that is not at once.
+/// Formats a key's range and its reload behaviour, unless changes apply immediately.
 fn remarks(key: &Key) -> String {
     let range = key.range.as_ref().map(|range| {
         let (least, most) = range.clone().into_inner();

@@ -7,12 +7,14 @@ use std::str::FromStr;
 use crate::{Domain, HostPort, Limit, Tables, words};
 
 settings! {
-    /// Streams to and from other servers (docs/configure/federation.md).
+    /// Federation with other XMPP servers (s2s). See docs/configure/federation.md.
     pub struct S2s {
-        /// "verified": the other server needs a valid certificate for its domain. "dialback": any certificate will do,
-        /// and DNS is believed. "refuse": no stream either way.
+        /// The authentication required of remote servers: "verified" requires a valid certificate
+        /// for the domain, "dialback" accepts any certificate and trusts DNS, and "refuse" blocks
+        /// streams in both directions.
         now policy: Policy = Policy::Verified;
-        /// The authorities whose certificates other servers may have, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for remote servers. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/tls/partners-ca.pem\"";
         /// Accept a DNSSEC-validated `TLSA 3 1 1` record in place of a CA (DANE). See `dane_resolver`.
         now dane: bool = false;
@@ -20,61 +22,72 @@ settings! {
         /// address of `general.name_servers`, or of /etc/resolv.conf if that has `options trust-ad`; never Docker's
         /// 127.0.0.11. Without a resolver, DANE accepts no certificate.
         now dane_resolver: Option<SocketAddr> = None, like "\"127.0.0.1:53\"";
-        /// Whether DNS may lead to private, loopback and link-local addresses, and to ports below 1024 other than 443.
+        /// Allow connections to private, loopback and link-local addresses found in DNS, and to
+        /// ports below 1024 other than 443.
         now private_addresses: bool = false;
-        /// This server's addresses as others reach them. With them host-meta names its ports of direct TLS (XEP-0487).
+        /// The public IP addresses of this server. If set, host-meta advertises the direct TLS
+        /// ports (XEP-0487).
         restart public_addresses: Vec<IpAddr> = vec![];
-        /// How long a message waits for a server that is away, before its sender is told.
+        /// The time for which a message to an unreachable server is queued before it is bounced.
         now wait_hours: u32 = 24, in 0..=720;
-        /// For a domain that was not reached in so many days, a message waits for `connect_seconds` only.
+        /// If a domain has not been reached for this many days, messages to it are queued only for
+        /// `connect_seconds`.
         now reached_days: u32 = 7, in 1..=30;
-        /// How long a stanza that is not saved waits for a stream.
+        /// The time for which a stanza that is not saved to the database waits for a stream.
         now connect_seconds: u32 = 60, in 1..=3_600;
-        /// A stream without a stanza for so long is closed; one that the other server opened, after six times as long.
+        /// The time without a stanza after which an outgoing stream is closed. The timeout of
+        /// incoming streams is six times as long.
         new idle_seconds: u32 = 600, in 1..=86_400;
-        /// The longest pause between two attempts to connect. The first is a second, and each is twice the last.
+        /// The maximum delay between connection attempts. The delay starts at one second and
+        /// doubles after each attempt.
         now retry_seconds: u32 = 300, in 1..=86_400;
-        /// Attempts to connect at the same time; and as many again to verify dialback keys.
+        /// The maximum number of concurrent connection attempts. Dialback verification has a
+        /// separate limit of the same size.
         restart connecting: u32 = 256, in 1..=65_536;
-        /// Messages that may wait for one pair of domains, or for one component.
+        /// The maximum number of queued messages per pair of domains or per component.
         now waiting_messages: u32 = 10_000, in 1..=100_000_000;
-        /// Stanzas that are not saved (IQs, presence, groupchat) and may wait there.
+        /// The maximum number of queued stanzas that are not saved to the database (IQs, presence
+        /// and groupchat), per pair of domains or per component.
         new unsaved_stanzas: u32 = 4_096, in 1..=1_000_000;
-        /// Their bytes.
+        /// The maximum total size of the stanzas counted by `unsaved_stanzas`.
         new unsaved_bytes: u32 = 4_194_304, in 10_000..=1_073_741_824;
-        /// Domains without a stream to which one account may write in an hour; or "none".
+        /// The maximum number of domains without an open stream to which one account may send per
+        /// hour, or "none".
         now new_domains_per_hour: Limit = Limit::AtMost(1_000), in 1..=100_000;
-        /// The largest stanza of a server or a component.
+        /// The maximum size of a stanza from a remote server or a component.
         new stanza_bytes: u32 = 524_288, in 10_000..=8_388_608;
-        /// Pairs of domains on one incoming stream.
+        /// The maximum number of domain pairs on one incoming stream.
         now pairs: u32 = 256, in 1..=65_536;
-        /// Incoming streams of one domain on one node.
+        /// The maximum number of incoming streams per remote domain on each node.
         now streams: u32 = 16, in 1..=65_536;
-        /// A domain that sends more than this to one node is read more slowly; or "none".
+        /// The rate limit for data from one remote domain to one node, or "none". A domain that
+        /// exceeds it is throttled.
         new bytes_per_second: Limit = Limit::AtMost(1_048_576), in 1_000..=10_000_000_000;
-        /// Bytes that it may send at once, above that rate.
+        /// The burst size for `bytes_per_second`.
         new burst_bytes: u64 = 8_388_608, in 10_000..=10_000_000_000;
-        /// Settings of other domains that differ from the general ones. Of several that match, the narrowest counts.
+        /// Overrides for individual remote domains. If several entries match, the most specific one
+        /// applies.
         now remote: Tables<Remote> = Tables::default();
     }
 }
 
 settings! {
-    /// Another domain, or all below one.
+    /// Overrides for a remote domain or for all of its subdomains.
     pub struct Remote {
-        /// The domain, or "*.DOMAIN".
+        /// The remote domain, or "*.DOMAIN" for all of its subdomains.
         required domain: DomainPattern = DomainPattern::Exact(Domain::localhost()), like "\"example.net\"";
-        /// As `s2s.policy`.
+        /// Overrides `s2s.policy`.
         now policy: Option<Policy> = None, like "\"dialback\"";
-        /// Hosts with or without a port, tried in this order in place of the domain's SRV records. They may be private.
+        /// The hosts to connect to, with optional ports, tried in order instead of the domain's SRV
+        /// records. Private addresses are allowed.
         now addresses: Vec<HostPort> = vec![];
-        /// How TLS begins at `addresses`: "starttls" or "direct".
+        /// The TLS mode for `addresses`: "starttls" or "direct".
         now tls: S2sTls = S2sTls::Starttls;
     }
 }
 
 words! {
-    /// The proof that another server must give of its domain.
+    /// The authentication required of a remote server.
     pub enum Policy {
         Verified = "verified",
         Dialback = "dialback",
@@ -83,27 +96,31 @@ words! {
 }
 
 words! {
-    /// How TLS begins between servers. No stream is without it.
+    /// The TLS mode of an s2s connection. TLS is always required.
     pub enum S2sTls {
         Starttls = "starttls",
-        /// With the first byte (XEP-0368).
+        /// Direct TLS (XEP-0368).
         Direct = "direct",
     }
 }
 
+/// A domain name or a wildcard.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DomainPattern {
+    /// Matches only this domain.
     Exact(Domain),
+    /// `*.DOMAIN`: matches subdomains at any depth, but not the domain itself.
     Below(Domain),
 }
 
 impl S2s {
+    /// Returns the policy for a remote domain.
     pub fn policy(&self, domain: &str) -> Policy {
         self.narrowest(domain, |remote| remote.policy)
             .unwrap_or(self.policy)
     }
 
-    /// The entry that has addresses for a domain.
+    /// Returns the most specific matching entry that has `addresses`.
     pub fn addresses(&self, domain: &str) -> Option<&Remote> {
         self.narrowest(domain, |remote| {
             (!remote.addresses.is_empty()).then_some(remote)
@@ -133,7 +150,7 @@ impl S2s {
 }
 
 impl S2sTls {
-    /// The first label of its SRV records.
+    /// Returns the service label of this mode's SRV records.
     pub fn service(self) -> &'static str {
         match self {
             S2sTls::Starttls => "_xmpp-server",
@@ -141,6 +158,7 @@ impl S2sTls {
         }
     }
 
+    /// Returns the default port of this mode.
     pub fn usual_port(self) -> u16 {
         match self {
             S2sTls::Starttls => 5269,
@@ -170,6 +188,7 @@ impl std::fmt::Display for DomainPattern {
 }
 
 impl DomainPattern {
+    /// Whether the pattern matches a normalised domain.
     pub fn matches(&self, domain: &str) -> bool {
         match self {
             DomainPattern::Exact(name) => name.as_str() == domain,
@@ -183,7 +202,7 @@ mod tests {
     use super::Policy::*;
 
     #[test]
-    fn the_narrowest_entry_that_has_a_policy_decides() {
+    fn most_specific_entry_with_a_policy_applies() {
         let text = "s2s.remote = [{ domain = 'Good.spam.example', policy = 'dialback' },
             { domain = '*.spam.example', policy = 'refuse' }, { domain = 'b.spam.example', addresses = ['b'] }]";
         let s2s = crate::parse(text, "".as_ref(), &[]).unwrap().s2s;

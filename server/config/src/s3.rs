@@ -6,45 +6,48 @@ use crate::values::{Secret, Uri};
 use crate::words;
 
 settings! {
-    /// A bucket for uploads and for the cold archive, at Amazon S3 or whoever speaks its protocol.
-    /// `modules.upload.store = "s3"` puts uploads there, `modules.mam.cold.store = "s3"` old messages; without that, what is
-    /// there already is still served.
+    /// A bucket on Amazon S3 or a compatible service. `modules.upload.store = "s3"` uses it for
+    /// uploads, and `modules.mam.cold.store = "s3"` for the cold archive. Existing objects are
+    /// served even without these settings.
     pub struct S3 {
-        /// Where it is. Absent: Amazon's own of the region.
+        /// The URL of the S3 service. Default: Amazon's endpoint for the region.
         restart endpoint: Option<Uri> = None, like "\"https://s3.example.com\"";
-        /// Where clients reach it, for `put = "direct"` and `get = "redirect"`. Absent: as `endpoint`.
+        /// The URL at which clients reach the service, for `put = "direct"` and `get = "redirect"`.
+        /// Default: `endpoint`.
         restart client_endpoint: Option<Uri> = None, like "\"https://s3.example.com\"";
-        /// The bucket. The server does not make it.
+        /// The name of the bucket. It must already exist.
         restart bucket: Option<String> = None, like "\"meerkat\"";
-        /// The region that requests are signed for. Default: "us-east-1"; without `access_key`, `AWS_REGION` or the
-        /// region of the AWS profile comes first.
+        /// The region for request signatures. Default: "us-east-1"; if `access_key` is unset,
+        /// `AWS_REGION` or the region of the AWS profile takes precedence.
         restart region: Option<String> = None, like "\"us-east-1\"";
-        /// The key that requests are signed with. It needs PutObject, GetObject, DeleteObject and ListBucket. Default:
-        /// the AWS credential chain (environment, profile, web identity, container credentials, EC2 instance role).
+        /// The access key ID. It needs the permissions PutObject, GetObject, DeleteObject and
+        /// ListBucket. Default: the AWS credential chain (environment, profile, web identity,
+        /// container credentials, EC2 instance role).
         restart access_key: Option<String> = None, like "\"AKIA...\"";
-        /// Its secret.
+        /// The secret access key.
         restart secret_key: Option<Secret> = None, like "\"...\"";
-        /// Whether the bucket is the first part of the path, https://HOST/BUCKET/KEY, or else of the host,
-        /// https://BUCKET.HOST/KEY.
+        /// Use path-style URLs (`https://HOST/BUCKET/KEY`) instead of virtual-hosted URLs
+        /// (`https://BUCKET.HOST/KEY`).
         restart path_style: bool = true;
-        /// What the key of each object begins with.
+        /// The prefix of the object keys of uploads.
         restart prefix: String = "uploads/".to_owned();
-        /// A file of certificate authorities, PEM, trusted beside the system's.
+        /// A PEM file with CA certificates to trust in addition to the system's.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/tls/s3-ca.pem\"";
-        /// How clients put: "through" the server (answered 201), or "direct" to S3 at a signed URL (which answers 200).
+        /// The upload path: "through" the server, which responds with 201, or "direct" to a
+        /// presigned S3 URL, which responds with 200.
         restart put: S3Put = S3Put::Through;
-        /// How clients read: "through" the server, or by "redirect" to a signed URL of S3 that soon expires, or by
-        /// redirect to the "public" URL of a bucket that everybody may read.
+        /// The download path: "through" the server, "redirect" to a short-lived presigned S3 URL,
+        /// or "public" to redirect to the URL of a publicly readable bucket.
         restart get: S3Get = S3Get::Through;
-        /// What public URLs begin with, before the object's key. Absent: the bucket's own URL.
+        /// The base of public URLs, to which the object key is appended. Default: the bucket's URL.
         restart public_url: Option<Uri> = None, like "\"https://cdn.example.com\"";
-        /// How long S3 may take to answer, and to take or give the next bytes.
+        /// The timeout for a response from S3, and for each read or write during a transfer.
         restart wait_seconds: u32 = 10, in 1..=300;
     }
 }
 
 impl S3 {
-    /// The access key and its secret, if both are set. An empty value counts as unset.
+    /// Returns the access key and its secret, if both are set. An empty value counts as unset.
     pub fn key_pair(&self) -> Option<(&str, &str)> {
         let keys = self
             .access_key
@@ -55,7 +58,7 @@ impl S3 {
 }
 
 words! {
-    /// How a file comes into a bucket.
+    /// The path by which clients upload files to the bucket.
     pub enum S3Put {
         Through = "through",
         Direct = "direct",
@@ -63,7 +66,7 @@ words! {
 }
 
 words! {
-    /// How a file in a bucket is read.
+    /// The path by which clients download files from the bucket.
     pub enum S3Get {
         Through = "through",
         Redirect = "redirect",

@@ -1,4 +1,4 @@
-//! Values: how each type is read and written.
+//! Parsing and formatting of each value type.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -19,15 +19,15 @@ use crate::words::Word;
 
 /// A single value, or a list of them.
 pub(crate) trait Scalar: Sized {
-    /// The value that `node` holds, or `None` after its faults were reported.
+    /// Parses the value of `node`. On failure, reports the errors to `reader` and returns `None`.
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self>;
-    /// As TOML; `None` when absent.
+    /// Formats the value as TOML, or returns `None` if it is unset.
     fn to_toml(&self) -> Option<String>;
-    /// The same for people, without what is secret.
+    /// Like `to_toml`, with secrets masked.
     fn to_shown_toml(&self) -> Option<String> {
         self.to_toml()
     }
-    /// The value, if it is a path.
+    /// Returns the value if it is a path.
     fn to_file(&self) -> Option<&Path> {
         None
     }
@@ -53,7 +53,7 @@ impl<T: Scalar> Setting for T {
     }
 }
 
-/// A key that may be absent.
+/// An optional key.
 impl<T: Scalar> Scalar for Option<T> {
     fn take(node: &Node, key: &Key, path: &str, reader: &mut Reader) -> Option<Self> {
         T::take(node, key, path, reader).map(Some)
@@ -102,7 +102,8 @@ impl<T: Scalar> Scalar for Vec<T> {
     }
 }
 
-/// A list in an environment variable: TOML when it begins with a bracket, else words between commas.
+/// Parses a list in an environment variable: as TOML if it starts with a bracket, otherwise as
+/// comma-separated values.
 fn list(text: &str, node: &Node) -> Node {
     if text.trim_start().starts_with('[') {
         return parse_value(text, &node.origin).unwrap_or_else(|| node.clone());
@@ -137,7 +138,8 @@ impl Scalar for bool {
     }
 }
 
-/// A number within the key's range, and no greater than the type's `most`.
+/// Parses a number within the key's range, or up to the type's maximum `most` if the key has no
+/// range.
 fn number(node: &Node, key: &Key, most: u64, path: &str, reader: &mut Reader) -> Option<u64> {
     let range = key.range.clone().unwrap_or(0..=most);
     let found = match &node.content {
@@ -286,7 +288,7 @@ impl Scalar for PathBuf {
     }
 }
 
-/// Types that have a form as text, and say what that form is.
+/// Implements `Scalar` through `FromStr` and `Display`, with a description of the expected format.
 macro_rules! from_text {
     ($($Type:ty: $wanted:literal,)+) => { $(
         impl Scalar for $Type {
@@ -307,26 +309,26 @@ macro_rules! from_text {
 
 from_text! {
     IpAddr: "an IP address",
-    SocketAddr: "an IP address with a port, as \"192.0.2.53:53\"",
-    Network: "an IP address, or a network as \"10.0.0.0/8\"",
+    SocketAddr: "an IP address with a port, such as \"192.0.2.53:53\"",
+    Network: "an IP address, or a network such as \"10.0.0.0/8\"",
     Domain: "a domain name",
-    BareJid: "the address of an account, as \"juliet@example.com\"",
-    DomainPattern: "a domain name, or \"*.\" and one",
-    Delegated: "a namespace, and behind it any names of attributes",
-    LogFilter: "a part of the server and a level, as \"server::c2s=debug\"",
-    Uri: "a URI, as \"mailto:abuse@example.com\"",
-    Broker: "a host and a port, as \"127.0.0.1:19094\"",
-    NodeName: "a node's name, as \"meerkat@meerkat-0\"",
-    HostPort: "a host with or without a port, as \"meerkat-0:4369\"",
-    Seed: "another node, as \"meerkat@meerkat-0:4369\" or \"10.0.0.7:4369\"",
-    TopicName: "a topic's name (letters, digits, '.', '_', '-'), or nothing",
+    BareJid: "a bare JID, such as \"juliet@example.com\"",
+    DomainPattern: "a domain name, or \"*.\" followed by a domain name",
+    Delegated: "a namespace, optionally followed by attribute names",
+    LogFilter: "a log target and a level, such as \"server::c2s=debug\"",
+    Uri: "a URI, such as \"mailto:abuse@example.com\"",
+    Broker: "a host and a port, such as \"127.0.0.1:19094\"",
+    NodeName: "a node name, such as \"meerkat@meerkat-0\"",
+    HostPort: "a host with or without a port, such as \"meerkat-0:4369\"",
+    Seed: "another node, such as \"meerkat@meerkat-0:4369\" or \"10.0.0.7:4369\"",
+    TopicName: "a topic name (letters, digits, '.', '_', '-'), or empty",
 }
 
 pub(crate) fn quoted(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }
 
-/// A number with its digits in groups of three, as TOML allows.
+/// Formats a number with underscores between groups of three digits, as TOML allows.
 pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     if digits.len() < 5 {

@@ -1,7 +1,7 @@
-//! The tables in which keys are written down, and what can be asked of them.
+//! The `settings!` macro, which declares a section, and the traits that it implements.
 //!
-//! `settings!` declares a section. A section can be walked: reading, showing and comparing configurations are
-//! such walks, and know no key by name.
+//! Parsing, rendering and comparison traverse sections through these traits, without naming any
+//! key.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -9,57 +9,60 @@ use std::path::Path;
 use crate::read::Reader;
 use crate::source::Node;
 
-/// What is known of a key besides its type and value.
+/// The metadata of a key.
 pub(crate) struct Key {
     pub name: &'static str,
-    /// Sentences for the reference file.
+    /// The description for the reference file.
     pub about: &'static str,
     pub applies: Applies,
-    /// Whether a table without it is an error.
+    /// Whether the key must be set in its table.
     pub required: bool,
-    /// What a number may be, where that is less than its type can hold.
+    /// The valid range of a number, if it is narrower than that of its type.
     pub range: Option<RangeInclusive<u64>>,
-    /// TOML that the reference shows for a key that is absent by default.
+    /// The example value, as TOML, that the reference file shows for a key that is unset by
+    /// default.
     pub example: Option<&'static str>,
 }
 
-/// When a changed setting takes effect.
+/// The point at which a changed setting takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Applies {
-    /// A reload applies it.
+    /// Immediately on reload.
     Now,
-    /// A reload applies it to connections and sessions that begin afterwards.
+    /// For connections and sessions that start after a reload.
     New,
-    /// It needs a restart.
+    /// After a restart.
     Restart,
 }
 
-/// A table whose keys are known.
+/// A table with a fixed set of keys.
 pub(crate) trait Section {
     fn keys(&self) -> &'static [Key];
-    /// The values, in the order of `keys`.
+    /// Returns the values, in the order of `keys`.
     fn settings(&self) -> Vec<&dyn Setting>;
     fn settings_mut(&mut self) -> Vec<&mut dyn Setting>;
 }
 
-/// What a reload does to a section.
+/// The reload behaviour of a section.
 pub(crate) trait Reload {
-    /// Takes from the running configuration what only a restart may change.
+    /// Copies the values that require a restart from the running configuration.
     fn keep_until_restart(&mut self, running: &Self);
 }
 
-/// What stands behind a key: a value, a table, or a list of tables.
+/// The content of a key: a value, a table, or a list of tables.
 pub(crate) trait Setting {
-    /// Takes what `node` says; faults are reported to `reader`, and leave the setting as it was.
+    /// Reads the setting from `node`. Errors are reported to `reader` and leave the setting
+    /// unchanged.
     fn read(&mut self, node: &Node, key: &Key, path: &str, reader: &mut Reader);
     fn shown(&self) -> Shown<'_>;
-    /// The value, if it is a path.
+    /// Returns the value if it is a path.
     fn file(&self) -> Option<&Path> {
         None
     }
 }
 
-/// A fact about how a section was written. Two configurations with the same values are equal, however they were written.
+/// A flag that records how a section was written. It always compares equal, so that configurations
+/// are compared only by their values.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Noted(pub bool);
 
@@ -72,17 +75,17 @@ impl PartialEq for Noted {
 /// A value as TOML.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Toml {
-    /// As it would be written; a secret too.
+    /// The exact value, including secrets.
     pub exact: String,
-    /// As people are shown it.
+    /// The value with secrets masked.
     pub shown: String,
 }
 
 pub(crate) enum Shown<'a> {
-    /// TOML, or nothing when absent.
+    /// The value, or `None` if it is unset.
     Value(Option<Toml>),
     Section(&'a dyn Section),
-    /// `blank` is an entry with nothing but defaults.
+    /// A list of tables. `blank` is an entry with only default values.
     Sections {
         entries: Vec<&'a dyn Section>,
         blank: Box<dyn Section>,
@@ -91,10 +94,13 @@ pub(crate) enum Shown<'a> {
 
 /// Declares a section: a struct of settings with its defaults.
 ///
-/// A line reads `APPLIES NAME: TYPE = DEFAULT, in RANGE, like EXAMPLE;`. APPLIES is `now`, `new` or `restart`
-/// (when a change takes effect), `required` (no default), or `section` (a table of its own). RANGE bounds a number;
-/// EXAMPLE is TOML that the reference file shows for a key that is absent by default. A final `noted { NAME }`
-/// adds a [`Noted`] field that is not a key, and that only a restart changes.
+/// Each key is declared as `APPLIES NAME: TYPE = DEFAULT, in RANGE, like
+/// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no default), or `section`
+/// (a subtable). RANGE limits a number. EXAMPLE is TOML that the reference file shows for a key
+/// that is unset by default. A final `noted { NAME }` adds a [`Noted`] field, which is not a key
+/// and changes only on restart.
+///
+/// The doc comment of a key is its description in the reference file, and must end with a period.
 macro_rules! settings {
     (
         $(#[doc = $about:literal])+

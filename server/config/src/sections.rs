@@ -1,4 +1,4 @@
-//! The sections of the configuration, except those with a file of their own.
+//! The root of the configuration, and the sections that have no file of their own.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -10,45 +10,48 @@ use crate::{
 };
 
 settings! {
-    /// Everything that can be configured.
+    /// The complete configuration.
     pub struct Config {
-        /// What concerns the whole server.
+        /// General server settings.
         section general: General = General::default();
-        /// Certificates, and how TLS is spoken.
+        /// TLS settings and certificates.
         section tls: Tls = Tls::default();
-        /// Where the server listens.
+        /// Network listeners. A configured list replaces the default list.
         section listen: Listen = Listen::default();
-        /// How clients prove who they are.
+        /// Client authentication.
         section auth: Auth = Auth::default();
-        /// Bounds: nothing grows without one.
+        /// Resource limits.
         section limits: Limits = Limits::default();
-        /// What clients' streams and sessions do.
+        /// Client streams and sessions.
         section c2s: C2s = C2s::default();
-        /// Streams to and from other servers (docs/configure/federation.md).
+        /// Federation with other XMPP servers (s2s). See docs/configure/federation.md.
         section s2s: S2s = S2s::default();
-        /// What becomes of messages.
+        /// Message persistence.
         section messages: Messages = Messages::default();
-        /// Where everything durable is kept.
+        /// The database and other storage backends.
         section storage: Storage = Storage::default();
-        /// What waits in the store until the event stream has it.
+        /// The outbox, which keeps events in the database until the event stream has confirmed
+        /// them.
         section outbox: OutboxSettings = OutboxSettings::default();
-        /// Several servers that behave as one. They need one PostgreSQL database, and a cookie or certificates by which they
-        /// know each other; without either this server stands alone. (docs/operate/cluster.md says how to go about it, and which
-        /// variables a container may be given instead.)
+        /// Clustering. All nodes need the same PostgreSQL database, and authenticate each other
+        /// with a cookie or with certificates. If neither is set, the server runs standalone. See
+        /// docs/operate/cluster.md for the setup, and for the environment variables that containers
+        /// can use instead.
         section cluster: Cluster = Cluster::default();
-        /// Traces of stanzas, sent to an OpenTelemetry collector (docs/operate/tracing.md).
+        /// Stanza tracing with OpenTelemetry. See docs/operate/tracing.md.
         section tracing: Tracing = Tracing::default();
-        /// What goes beyond RFC 6120 and 6121, one section per module.
+        /// XMPP extensions beyond RFC 6120 and RFC 6121, with one section per module.
         section modules: Modules = Modules::default();
-        /// Settings of one served domain that differ from the general ones.
+        /// Overrides for individual served domains (virtual hosts).
         section domain: Tables<DomainSettings> = Tables::default();
-        /// Programs that serve a domain of their own through this server (docs/configure/components.md).
+        /// External components (XEP-0114): programs that serve their own domain through this
+        /// server. See docs/configure/components.md.
         section component: Tables<Component> = Tables::default();
     }
 }
 
 impl Config {
-    /// Writes down where the data is, once that is known, and what follows from it.
+    /// Sets the data directory, and the paths that default to locations in it.
     pub fn settle(&mut self, data_dir: PathBuf) {
         self.storage
             .sqlite
@@ -66,7 +69,7 @@ impl Config {
         self.general.data_dir = Some(data_dir);
     }
 
-    /// The settings of a served domain, or the defaults when it has none of its own.
+    /// Returns the overrides of a served domain, or the defaults if it has none.
     pub fn domain(&self, name: &str) -> DomainSettings {
         self.domain
             .iter()
@@ -75,7 +78,7 @@ impl Config {
             .unwrap_or_default()
     }
 
-    /// Whether messages to accounts of this domain are saved before they are delivered.
+    /// Returns the save mode for messages to accounts of this domain.
     pub fn save(&self, domain: &str) -> Save {
         self.domain(domain)
             .messages
@@ -83,7 +86,7 @@ impl Config {
             .unwrap_or(self.messages.save)
     }
 
-    /// How many days a message stays in the archives of this domain's accounts.
+    /// Returns the archive retention period for accounts of this domain.
     pub fn retention_days(&self, domain: &str) -> Limit {
         self.domain(domain)
             .modules
@@ -92,6 +95,7 @@ impl Config {
             .unwrap_or(self.modules.mam.retention_days)
     }
 
+    /// Whether SCRAM downgrade protection (XEP-0474) is enabled for this domain.
     pub fn downgrade_protection(&self, domain: &str) -> bool {
         self.domain(domain)
             .auth
@@ -99,7 +103,7 @@ impl Config {
             .unwrap_or(self.auth.downgrade_protection)
     }
 
-    /// The mechanisms that this domain offers, best first.
+    /// Returns the SASL mechanisms that this domain offers, in order of preference.
     pub fn mechanisms(&self, domain: &str) -> Vec<Mechanism> {
         self.domain(domain)
             .auth
@@ -109,38 +113,42 @@ impl Config {
 }
 
 settings! {
-    /// What concerns the whole server.
+    /// General server settings.
     pub struct General {
-        /// The served domains; the first is the default. `meerkatctl domain add` adds others while the server runs.
+        /// The XMPP domains to serve. The first is the default. `meerkatctl domain add` adds
+        /// further domains at run time.
         restart hosts: Vec<Domain> = vec![Domain::localhost()];
-        /// The folder of the database, the first certificate and the control socket. Absent: /var/lib/meerkat
-        /// where it can be written, else ./meerkat-data. `--data` and MEERKAT_DATA go before it.
+        /// The data directory, which holds the SQLite database, the self-signed certificate and the
+        /// control socket. `--data` and MEERKAT_DATA override this key. Default: /var/lib/meerkat
+        /// if it is writable, otherwise ./meerkat-data.
         restart data_dir: Option<PathBuf> = None, like "\"/var/lib/meerkat\"";
-        /// "production", or "development", where passwords that everybody knows are taken for services of other
-        /// machines too. (Those of this machine may have them anyway.)
+        /// The kind of deployment: "production" or "development". In production, default and
+        /// well-known passwords are accepted only for services on this machine.
         restart environment: Environment = Environment::Production;
-        /// The accounts that may give the commands of `meerkatctl` from a client, for all domains (XEP-0050, XEP-0133).
+        /// The JIDs of the administrators, who can run `meerkatctl` commands for all domains from
+        /// an XMPP client (Ad-Hoc Commands, XEP-0050 and XEP-0133).
         now admins: Vec<xmpp_core::BareJid> = vec![];
-        /// Where clients reach the HTTP ports, when that is not at the domain's own name and the port's number, behind a
-        /// proxy for instance. Absent: https://DOMAIN:PORT of the first port with TLS, else of the first.
+        /// The public base URL of the HTTP listeners. Set it if clients use another host name or
+        /// port, for example behind a reverse proxy. Default: `https://DOMAIN:PORT` of the first
+        /// listener with TLS, or else the URL of the first listener.
         now http_url: Option<Uri> = None, like "\"https://chat.example.com\"";
-        /// The name servers that are asked for other servers and by `meerkatctl doctor`, as "192.0.2.53:53". Empty: those of this machine.
+        /// The DNS servers for federation and `meerkatctl doctor`, such as "192.0.2.53:53". If
+        /// empty, the system's name servers are used.
         now name_servers: Vec<SocketAddr> = vec![];
-        /// The least important log lines that are written: "none", "error", "warn", "info", "debug" or
-        /// "trace".
+        /// The log level: "none", "error", "warn", "info", "debug" or "trace".
         now log_level: LogLevel = LogLevel::Info;
-        /// Levels for single parts that differ from `log_level`, as "server::c2s=debug". Libraries write
-        /// warnings and errors only, unless they are named here.
+        /// Log levels for individual targets, such as "server::c2s=debug". They override
+        /// `log_level`. Libraries log only warnings and errors unless they are listed here.
         now log_filters: Vec<LogFilter> = vec![];
-        /// "text" for people, "json" for machines: one object a line.
+        /// The log format: "text", or "json" for one object per line.
         restart log_format: LogFormat = LogFormat::Text;
-        /// How long a stopping server may take to end its streams and write out what is due.
+        /// The time that the server has at shutdown to close its streams and flush pending writes.
         now drain_seconds: u32 = 20, in 1..=3600;
     }
 }
 
 words! {
-    /// What the server is there for.
+    /// The kind of deployment.
     pub enum Environment {
         Production = "production",
         Development = "development",
@@ -148,7 +156,7 @@ words! {
 }
 
 words! {
-    /// How important a log line must be to be written.
+    /// The minimum severity of logged events.
     pub enum LogLevel {
         None = "none",
         Error = "error",
@@ -160,7 +168,7 @@ words! {
 }
 
 words! {
-    /// How log lines are written.
+    /// The format of log lines.
     pub enum LogFormat {
         Text = "text",
         Json = "json",
@@ -168,20 +176,22 @@ words! {
 }
 
 settings! {
-    /// Certificates, and how TLS is spoken.
+    /// TLS settings and certificates.
     pub struct Tls {
-        /// The oldest version of TLS that is accepted: "1.2" or "1.3".
+        /// The minimum TLS version: "1.2" or "1.3".
         restart min_version: TlsVersion = TlsVersion::Tls12;
-        /// Whether clients may resume TLS sessions by tickets, which makes reconnecting cheaper.
+        /// Enable TLS session resumption with tickets, which makes reconnecting cheaper.
         restart session_tickets: bool = true;
-        /// How often certificate files are looked at for a change.
+        /// The interval at which certificate files are checked for changes.
         now watch_seconds: u32 = 10, in 1..=86_400;
-        /// The secret that encrypts, in the database, the private keys of ACME and of `meerkatctl domain add`. It must be
-        /// the same on all nodes. For ACME, a single server generates one.
+        /// The secret that encrypts private keys in the database: those from ACME and from
+        /// `meerkatctl domain add`. It must be the same on all nodes. A standalone server generates
+        /// one for ACME.
         now seal_key: Option<Secret> = None, like "\"a long random text\"";
-        /// Certificates, chosen by SNI and by the stream's `to`; of several for one host (RSA and ECDSA,
-        /// say) a client gets the first that it can use. Without one the server signs one itself on its
-        /// first start. A changed file is taken up without a restart, a pair that does not fit is refused.
+        /// The certificates, selected by SNI or by the stream's `to` attribute. If a host has
+        /// several (such as RSA and ECDSA), a client gets the first that it supports. If none is
+        /// configured, the server generates a self-signed certificate on first start. Changed files
+        /// are reloaded without a restart; a certificate that does not match its key is rejected.
         now certificates: Tables<Certificate> = Tables::default();
         /// Automatic certificates (ACME, RFC 8555) for the domains that no entry of `tls.certificates` covers (docs/configure/tls.md).
         section acme: Acme = Acme::default();
@@ -189,19 +199,20 @@ settings! {
 }
 
 settings! {
-    /// A certificate with its key.
+    /// A certificate and its private key.
     pub struct Certificate {
-        /// The file of the certificate and its chain, PEM.
+        /// The PEM file with the certificate, followed by its chain.
         required certificate: PathBuf = PathBuf::new(), like "\"/etc/meerkat/tls/tls.crt\"";
-        /// The file of its private key, PEM.
+        /// The PEM file with the private key.
         required key: PathBuf = PathBuf::new(), like "\"/etc/meerkat/tls/tls.key\"";
-        /// The served domains that use it. Absent: those whose names the certificate has.
+        /// The served domains that use this certificate. Default: the domains named in the
+        /// certificate.
         now hosts: Option<Vec<Domain>> = None, like "[\"localhost\"]";
     }
 }
 
 words! {
-    /// A version of TLS.
+    /// A TLS version.
     pub enum TlsVersion {
         Tls12 = "1.2",
         Tls13 = "1.3",
@@ -209,51 +220,61 @@ words! {
 }
 
 settings! {
-    /// How clients prove who they are.
+    /// Client authentication.
     pub struct Auth {
-        /// The SASL mechanisms that are offered, best first. "-PLUS" needs TLS 1.3, or TLS 1.2 with SASL2; "PLAIN" needs
-        /// TLS. Setting a password stores credentials only for the mechanisms enabled at that time.
+        /// The SASL mechanisms to offer, in order of preference. "-PLUS" mechanisms require TLS
+        /// 1.3, or TLS 1.2 with SASL2. "PLAIN" requires TLS. Setting a password stores credentials
+        /// only for the mechanisms enabled at that time.
         new mechanisms: Vec<Mechanism> = Mechanism::ALL.to_vec();
-        /// Whether SCRAM tells clients what was offered, so that they notice who took something away (XEP-0474).
-        /// Some old ones fail on it, as older Converse.js does.
+        /// Enable SCRAM downgrade protection (XEP-0474), which lets clients detect a tampered list
+        /// of mechanisms. Some old clients, such as older versions of Converse.js, fail with it.
         new downgrade_protection: bool = true;
-        /// Whether "PLAIN" is offered without TLS too, on a listener with `tls = "none"`. For tests only.
+        /// Offer "PLAIN" on listeners with `tls = "none"`. Use this only for tests.
         new plain_without_tls: bool = false;
-        /// Whether clients may log in, bind and resume in one request (XEP-0388, XEP-0386). Tokens need it.
+        /// Enable SASL2 (XEP-0388) and Bind 2 (XEP-0386), so that clients can authenticate, bind
+        /// and resume in one request. FAST tokens require this.
         new sasl2: bool = true;
-        /// Where passwords are checked: "internal", "http", "ldap" or "jwt"; or "anonymous", for guests (docs/configure/authentication.md).
+        /// The authentication backend: "internal", "http", "ldap", "jwt" or "anonymous". See
+        /// docs/configure/authentication.md.
         restart directory: DirectoryKind = DirectoryKind::Internal;
-        /// With the "ldap" and "http" backends, the interval between checks of the accounts that have sessions; or "none".
-        /// A disabled or deleted account loses its sessions and push registrations.
+        /// With the "ldap" and "http" backends, the interval at which accounts with sessions are
+        /// checked again, or "none". A disabled or deleted account loses its sessions and push
+        /// registrations.
         restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
-        /// Rounds of PBKDF2 for passwords that are set from now on.
+        /// The number of PBKDF2 iterations for SCRAM credentials. A change applies only to
+        /// passwords that are set afterwards.
         now scram_iterations: u32 = 10_000, in 4_096..=10_000_000;
-        /// Failed attempts after which a stream is closed.
+        /// The number of failed authentication attempts after which a stream is closed.
         new attempts_per_stream: u32 = 5, in 1..=100;
-        /// Failed logins from one address within the window, after which further attempts from it are
-        /// refused; or "none". For other accounts one account counts with at most a tenth of the bound, so
-        /// that it alone never keeps them out.
+        /// The number of failed logins from one IP address within the window after which its
+        /// further attempts are rejected, or "none". One account's failures count against other
+        /// accounts with at most a tenth of the limit, so that a single account cannot lock out
+        /// others at the same address.
         now failed_logins_per_address: Limit = Limit::AtMost(100), in 1..=1_000_000;
-        /// The window of `failed_logins_per_address`.
+        /// The length of the window for `failed_logins_per_address`.
         now failed_logins_per_address_seconds: u32 = 300, in 1..=86_400;
-        /// Failed logins to one account within the window, after which addresses that failed are refused; or
-        /// "none".
+        /// The number of failed logins to one account within the window after which the IP
+        /// addresses that failed are rejected, or "none".
         now failed_logins_per_account: Limit = Limit::AtMost(20), in 1..=1_000_000;
-        /// The window of `failed_logins_per_account`.
+        /// The length of the window for `failed_logins_per_account`.
         now failed_logins_per_account_seconds: u32 = 300, in 1..=86_400;
-        /// Threads that hash passwords.
+        /// The number of threads that hash passwords.
         restart hashing_threads: u32 = 2, in 1..=256;
-        /// Passwords that may wait to be hashed; a login beyond that is told to try later.
+        /// The maximum number of passwords queued for hashing. Further logins fail with a temporary
+        /// error.
         restart hashing_queue: u32 = 1024, in 1..=1_000_000;
-        /// Tokens by which devices log in without the password (XEP-0484).
+        /// FAST (XEP-0484): tokens with which devices log in without the password.
         section fast: Fast = Fast::default();
-        /// The directory "http": a web service checks passwords.
+        /// The "http" authentication backend: a web service checks passwords.
         section http: HttpDirectory = HttpDirectory::default();
-        /// The directory "ldap": a user is searched for, and bound as.
+        /// The "ldap" authentication backend: the server searches for the user's entry and binds as
+        /// it.
         section ldap: LdapDirectory = LdapDirectory::default();
-        /// The directory "jwt": the password is a token that another service has signed.
+        /// The "jwt" authentication backend: the password is a JSON Web Token signed by another
+        /// service.
         section jwt: JwtDirectory = JwtDirectory::default();
-        /// The directory "anonymous": anybody comes as a guest, under a random name (XEP-0175).
+        /// The "anonymous" authentication backend: anyone can log in under a random name (SASL
+        /// ANONYMOUS, XEP-0175).
         section anonymous: Guests = Guests::default();
     }
 }
@@ -272,50 +293,52 @@ words! {
 }
 
 settings! {
-    /// What clients' streams and sessions do.
+    /// Client streams and sessions.
     pub struct C2s {
-        /// The longest time a session waits to be resumed after its connection broke; 0 switches resumption
-        /// off.
+        /// The maximum time for which a session can be resumed after its connection is lost (Stream
+        /// Management, XEP-0198). 0 disables resumption.
         new resume_seconds: u32 = 600, in 0..=86_400;
-        /// Silence after which the server asks whether a client is there; or "none".
+        /// The idle time after which the server pings a client, or "none".
         new ping_after_seconds: Limit = Limit::AtMost(180), in 1..=86_400;
-        /// How long the client may take to answer that.
+        /// The time that a client has to respond to a ping.
         new ping_timeout_seconds: u32 = 30, in 1..=3_600;
-        /// How long a client may take none of what is written to it before its connection counts as broken.
-        /// BOSH uses modules.bosh.inactivity_seconds instead.
+        /// The time for which a client may accept no data before its connection is treated as lost.
+        /// BOSH uses `modules.bosh.inactivity_seconds` instead.
         new write_timeout_seconds: u32 = 60, in 1..=3_600;
-        /// What a new session does that wants the resource of another: "replace" it, be "refuse"d, or be
-        /// "rename"d.
+        /// The action when a new session requests a resource that is in use: "replace" closes the
+        /// old session, "refuse" rejects the new one, and "rename" assigns it another resource.
         new conflict: Conflict = Conflict::Replace;
-        /// Whether bytes that cannot begin a stream are answered with RFC 3920's name for the error,
-        /// `xml-not-well-formed`, as health checks expect, instead of RFC 6120's `not-well-formed`.
+        /// Respond to data that cannot start a stream with the RFC 3920 error
+        /// `xml-not-well-formed`, which health checks expect, instead of RFC 6120's
+        /// `not-well-formed`.
         new rfc3920_error_names: bool = true;
     }
 }
 
 words! {
-    /// What happens when two sessions want one full address (RFC 6120 section 7.7.2.2).
+    /// The action when two sessions request the same full JID (RFC 6120 section 7.7.2.2).
     pub enum Conflict {
-        /// The old session ends.
+        /// The old session is closed.
         Replace = "replace",
-        /// The new one is refused.
+        /// The new session is rejected.
         Refuse = "refuse",
-        /// The new one is given another resource.
+        /// The new session gets another resource.
         Rename = "rename",
     }
 }
 
 settings! {
-    /// What becomes of messages.
+    /// Message persistence.
     pub struct Messages {
-        /// "always": a message is on disk before it is delivered or acknowledged. "unless-delivered": it goes
-        /// straight to a session that is there, and is saved when nobody took it.
+        /// The save mode. With "always", a message is written to disk before it is delivered or
+        /// acknowledged. With "unless-delivered", it goes directly to the recipient's sessions, and
+        /// is saved only if no session takes it.
         now save: Save = Save::Always;
     }
 }
 
 words! {
-    /// When a message is saved.
+    /// The policy for saving messages (delivery: save-mode).
     pub enum Save {
         Always = "always",
         UnlessDelivered = "unless-delivered",
@@ -323,54 +346,54 @@ words! {
 }
 
 settings! {
-    /// Settings of one served domain that differ from the general ones.
+    /// Overrides for one served domain.
     pub struct DomainSettings {
         /// The domain, one of `general.hosts`.
         required name: Domain = Domain::localhost(), like "\"localhost\"";
-        /// Whether an IQ to somebody's full address is passed on only with a subscription (RFC 6121 section
-        /// 8.5.3.1).
+        /// Deliver an IQ to another user's full JID only if a presence subscription exists
+        /// (RFC 6121 section 8.5.3.1).
         now strict_iq: bool = false;
-        /// What becomes of this domain's messages.
+        /// Message persistence for this domain.
         section messages: DomainMessages = DomainMessages::default();
-        /// How this domain's clients prove who they are.
+        /// Client authentication for this domain.
         section auth: DomainAuth = DomainAuth::default();
-        /// What goes beyond RFC 6120 and 6121 on this domain.
+        /// Module settings for this domain.
         section modules: DomainModules = DomainModules::default();
     }
 }
 
 settings! {
-    /// What goes beyond RFC 6120 and 6121 on one domain.
+    /// Module settings for one domain.
     pub struct DomainModules {
-        /// Message archives (XEP-0313).
+        /// Message Archive Management (MAM, XEP-0313) for this domain.
         section mam: DomainMam = DomainMam::default();
     }
 }
 
 settings! {
-    /// The archives of one domain's accounts.
+    /// Archive settings for one domain.
     pub struct DomainMam {
-        /// As `modules.mam.retention_days`.
+        /// Overrides `modules.mam.retention_days`.
         now retention_days: Option<Limit> = None, like "365";
     }
 }
 
 settings! {
-    /// What becomes of one domain's messages.
+    /// Message persistence for one domain.
     pub struct DomainMessages {
-        /// As `messages.save`.
+        /// Overrides `messages.save`.
         now save: Option<Save> = None, like "\"unless-delivered\"";
     }
 }
 
 settings! {
-    /// How one domain's clients prove who they are.
+    /// Client authentication for one domain.
     pub struct DomainAuth {
-        /// As `auth.mechanisms`.
+        /// Overrides `auth.mechanisms`.
         new mechanisms: Option<Vec<Mechanism>> = None, like "[\"SCRAM-SHA-256-PLUS\", \"SCRAM-SHA-256\"]";
-        /// As `auth.downgrade_protection`.
+        /// Overrides `auth.downgrade_protection`.
         new downgrade_protection: Option<bool> = None, like "false";
-        /// As `auth.directory`.
+        /// Overrides `auth.directory`.
         restart directory: Option<DirectoryKind> = None, like "\"internal\"";
     }
 }

@@ -1,6 +1,6 @@
-//! The tree of what was written: the file's TOML, with the environment laid over it.
+//! The source tree: the file's TOML, merged with the environment variables.
 //!
-//! Each node remembers its origin, so that any fault found later can say where it is.
+//! Each node records its origin, so that later errors can report their location.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,21 +20,21 @@ pub(crate) struct Node {
 #[derive(Debug, Clone)]
 pub(crate) enum Content {
     String(String),
-    /// `None`: more than 64 bits.
+    /// `None` if the number does not fit in 64 bits.
     Integer(Option<i64>),
     Boolean(bool),
     Float,
     Date,
     Array(Vec<Node>),
     Table(BTreeMap<String, Node>),
-    /// From the environment: the wanted type decides how it is read.
+    /// The text of an environment variable, parsed according to the key's type.
     Text(String),
-    /// From the environment: single entries of a list that the file does not have.
+    /// Entries from environment variables, by index, of a list that the file does not set.
     Entries(BTreeMap<usize, Node>),
 }
 
 impl Node {
-    /// The kind of value, for the end of "must be a number, not ...".
+    /// Describes the type of the value, to complete "must be a number, not ...".
     pub fn kind(&self) -> &'static str {
         match &self.content {
             Content::String(_) => "a string",
@@ -49,7 +49,7 @@ impl Node {
         }
     }
 
-    /// The origin of a key, or of the innermost table around it that was written at all.
+    /// Returns the origin of a key, or else of the innermost enclosing table that was set.
     pub fn origin_of(&self, path: &str) -> Origin {
         let mut node = self;
         for step in path.split(['.', '[']) {
@@ -75,7 +75,7 @@ impl Node {
     }
 }
 
-/// Reads TOML as far as it can be read; what is no TOML is reported and left out.
+/// Parses TOML with error recovery. Invalid parts are reported and skipped.
 pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<Problem>) -> Node {
     let file = File {
         name: name.into(),
@@ -149,7 +149,7 @@ impl File<'_> {
     }
 
     fn table(&self, table: &DeTable<'_>) -> Content {
-        // The place of an entry is that of its key: a value may begin lines later.
+        // Use the position of the key, since a value may start on a later line.
         let entries = table.iter().map(|(key, value)| {
             (
                 key.get_ref().to_string(),

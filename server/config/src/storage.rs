@@ -8,31 +8,39 @@ use crate::values::{Limit, Secret};
 use crate::{Kafka, S3, words};
 
 settings! {
-    /// Where everything durable is kept.
+    /// The database and other storage backends.
     pub struct Storage {
-        /// The main store: "sqlite" or "postgres". ("memory" forgets everything when the server stops, for tests.)
-        /// If this key is not set, storage.postgres.url selects "postgres", unless the SQLite database already has data.
+        /// The main database: "sqlite", "postgres", or "memory" (for tests; all data is lost at
+        /// shutdown). If this key is unset, `storage.postgres.url` selects "postgres", unless the
+        /// SQLite database already has data.
         restart main: MainStore = MainStore::Sqlite;
-        /// Writes that may wait for their transaction; those beyond are refused with `wait`.
+        /// The maximum number of queued database writes. Further writes fail with a temporary error
+        /// (type `wait`).
         restart waiting_writes: u32 = 16_384, in 64..=1_000_000;
-        /// The same in bytes.
+        /// The maximum total size of queued database writes.
         restart waiting_bytes: u64 = 64 << 20, in 1 << 20..=64 << 30;
-        /// Accounts of which existence, block list and the like are remembered.
+        /// The maximum number of accounts whose existence, block list and similar data are cached
+        /// in memory.
         restart cached_accounts: u32 = 100_000, in 1..=100_000_000;
-        /// Hours in which only servers of this release have used the database, after which its schema is finished and
-        /// no earlier release can use it any more (docs/operate/upgrade.md); or "none": when an operator says so.
+        /// The time after which a schema upgrade is finished automatically, counted while only this
+        /// release uses the database. Earlier releases cannot use the database afterwards. With
+        /// "none", the operator finishes it. See docs/operate/upgrade.md.
         now finish_upgrade_hours: Limit = Limit::AtMost(24), in 1..=8_760;
-        /// The embedded database.
+        /// SQLite, the embedded database.
         section sqlite: Sqlite = Sqlite::default();
-        /// A PostgreSQL database, which several servers may share.
+        /// PostgreSQL, which several nodes can share.
         section postgres: Postgres = Postgres::default();
-        /// A Redis server or cluster: what several servers share besides, and can do without.
+        /// An optional Redis server or cluster that nodes share. With PostgreSQL it caches the
+        /// account data needed to route messages. With any database it counts failed logins across
+        /// all nodes. While Redis is unavailable or slow, the database is queried instead.
         section redis: Redis = Redis::default();
-        /// The folder of uploads.
+        /// Disk storage for uploads.
         section disk: Disk = Disk::default();
-        /// A bucket for uploads, at Amazon S3 or whoever speaks its protocol.
+        /// A bucket on Amazon S3 or a compatible service. `modules.upload.store = "s3"` uses it for
+        /// uploads, and `modules.mam.cold.store = "s3"` for the cold archive. Existing objects are
+        /// served even without these settings.
         section s3: S3 = S3::default();
-        /// The event stream: topics of an Apache Kafka, of which others learn what happens here.
+        /// The event stream: publishes server events to Apache Kafka topics.
         section kafka: Kafka = Kafka::default();
     }
     noted {
@@ -41,16 +49,18 @@ settings! {
     }
 }
 
-/// A PostgreSQL URL that selects nothing, although `storage.main` is not set.
+/// A warning that `storage.postgres.url` is ignored although `storage.main` is unset.
 #[derive(Debug)]
 pub struct IgnoredPostgresUrl {
     sqlite: PathBuf,
 }
 
 impl IgnoredPostgresUrl {
+    /// The recommended action.
     pub const ADVICE: &str = "to move to PostgreSQL, stop the server, run `meerkatctl db copy --from sqlite --to postgres` \
          and set storage.main = \"postgres\"; to stay, set storage.main = \"sqlite\"";
 
+    /// Explains why the URL is ignored.
     pub fn cause(&self) -> String {
         match cfg!(feature = "postgres") {
             true => format!(
@@ -73,7 +83,8 @@ impl fmt::Display for IgnoredPostgresUrl {
 }
 
 impl Storage {
-    /// For a configuration without `main`: a PostgreSQL URL selects PostgreSQL, until `choose_main` knows better.
+    /// Selects PostgreSQL if `main` is unset and a URL is set. `choose_main` may revise this
+    /// choice.
     pub(crate) fn imply_main(&mut self) {
         self.main_is_implied.0 = self.postgres.url.is_some();
         if self.main_is_implied.0 && cfg!(feature = "postgres") {
@@ -91,6 +102,7 @@ impl Storage {
         }
     }
 
+    /// Returns a warning if `main` is unset and SQLite is used despite a PostgreSQL URL.
     pub fn ignored_postgres_url(&self, data_dir: &Path) -> Option<IgnoredPostgresUrl> {
         let is_ignored = self.main_is_implied.0 && self.main == MainStore::Sqlite;
         is_ignored.then(|| IgnoredPostgresUrl {
@@ -98,6 +110,7 @@ impl Storage {
         })
     }
 
+    /// Returns the path of the SQLite database.
     pub fn sqlite_path(&self, data_dir: &Path) -> PathBuf {
         self.sqlite
             .path
@@ -105,7 +118,7 @@ impl Storage {
             .unwrap_or_else(|| data_dir.join("meerkat.db"))
     }
 
-    /// The main store, for the log. It has no secrets.
+    /// Describes the main store for the log, without secrets.
     pub fn describe_main(&self, data_dir: &Path) -> String {
         match self.main {
             MainStore::Sqlite => {
@@ -120,7 +133,8 @@ impl Storage {
         }
     }
 
-    /// After which time the schema is finished by itself, if it is.
+    /// Returns the delay after which a schema upgrade is finished automatically, or `None` if that
+    /// is disabled.
     pub fn finish_after(&self) -> Option<Duration> {
         let hours = self.finish_upgrade_hours.at_most();
         hours.map(|hours| Duration::from_secs(hours.saturating_mul(3_600)))
@@ -128,7 +142,7 @@ impl Storage {
 }
 
 words! {
-    /// A store that can keep everything durable.
+    /// The main database backend.
     pub enum MainStore {
         Sqlite = "sqlite",
         Postgres = "postgres",
@@ -137,70 +151,75 @@ words! {
 }
 
 settings! {
-    /// The embedded database.
+    /// SQLite, the embedded database.
     pub struct Sqlite {
-        /// The file. Absent: meerkat.db in the data folder.
+        /// The database file. Default: `meerkat.db` in the data directory.
         restart path: Option<PathBuf> = None, like "\"/var/lib/meerkat/meerkat.db\"";
-        /// Connections that read at the same time, beside the one that writes.
+        /// The number of read connections, in addition to the one write connection.
         restart readers: u32 = 4, in 1..=256;
-        /// Whether the file may be made on a disk that other machines can have, too (NFS, SMB, FUSE). Two servers that
-        /// write it there damage it.
+        /// Allow creating the database on a network file system (NFS, SMB, FUSE). If two servers
+        /// write to the same file there, they corrupt it.
         restart network_disk: bool = false;
     }
 }
 
 settings! {
-    /// A PostgreSQL database, which several servers may share.
+    /// PostgreSQL, which several nodes can share.
     pub struct Postgres {
-        /// Where it is, as "postgres://USER:PASSWORD@HOST:PORT/DATABASE"; of several hosts, as "HOST:PORT,HOST:PORT",
-        /// the one counts that can be written. `?sslmode=verify-full` insists on TLS and a certificate of that
-        /// host; `&sslrootcert=FILE` trusts a certificate authority beside the system's. It is shown without the
-        /// password. With storage.main = "sqlite" only `meerkatctl db copy` uses it.
+        /// The connection URL, as "postgres://USER:PASSWORD@HOST:PORT/DATABASE". With several
+        /// hosts, as "HOST:PORT,HOST:PORT", Meerkat connects to the writable primary.
+        /// `?sslmode=verify-full` requires TLS and a valid certificate for the host, and
+        /// `&sslrootcert=FILE` trusts a CA in addition to the system's. The password is masked in
+        /// all output. With `storage.main = "sqlite"`, only `meerkatctl db copy` uses this URL.
         restart url: Option<Secret> = None, like "\"postgres://meerkat:meerkat@127.0.0.1:5432/meerkat\"";
-        /// Connections at one time, beside the one that saves messages.
+        /// The size of the connection pool, in addition to the one connection that saves messages.
         restart connections: u32 = 10, in 2..=1_000;
-        /// How long a read or a write waits for a connection of these before it is refused.
+        /// The time that a read or write waits for a pooled connection before it fails.
         restart acquire_seconds: u32 = 5, in 1..=300;
-        /// How long connecting may take.
+        /// The timeout for opening a connection.
         restart connect_seconds: u32 = 5, in 1..=300;
-        /// How long one statement may take.
+        /// The timeout for one SQL statement.
         restart statement_seconds: u32 = 10, in 1..=3600;
     }
 }
 
 settings! {
-    /// A Redis server or cluster: what several servers share besides, and can do without. While it is away or slow the
-    /// database is asked instead. With PostgreSQL it keeps what messages ask of accounts; with every store it
-    /// counts failed logins for all servers together.
+    /// An optional Redis server or cluster that nodes share. With PostgreSQL it caches the account
+    /// data needed to route messages. With any database it counts failed logins across all nodes.
+    /// While Redis is unavailable or slow, the database is queried instead.
     pub struct Redis {
-        /// Where it is, as "redis://USER:PASSWORD@HOST:PORT/DATABASE"; "rediss://" for TLS. Several servers of one
-        /// cluster are separated by commas: "redis://ONE:6379,TWO:6379". Absent: none. It is shown without the
-        /// password.
+        /// The connection URL, as "redis://USER:PASSWORD@HOST:PORT/DATABASE", or with "rediss://"
+        /// for TLS. Separate the servers of a Redis Cluster with commas:
+        /// "redis://ONE:6379,TWO:6379". The password is masked in all output. If unset, Redis is
+        /// not used.
         restart url: Option<Secret> = None, like "\"redis://127.0.0.1:6379\"";
-        /// The password, where it is not in the URL.
+        /// The password, if it is not in `url`.
         restart password: Option<Secret> = None, like "\"secret\"";
-        /// A file with the certificate authority to trust. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for Redis. Default: the system's CAs.
         restart authority: Option<PathBuf> = None, like "\"/etc/meerkat/redis-ca.pem\"";
-        /// Whether it is a Redis Cluster.
+        /// Connect to a Redis Cluster.
         restart cluster: bool = false;
-        /// The Redis Sentinels that monitor the primary, as "redis://USER:PASSWORD@ONE:26379,TWO:26379"; "rediss://" for
-        /// TLS. The host in `url` is then the primary's name at the Sentinels: "redis://USER:PASSWORD@mymaster".
+        /// The Redis Sentinels that monitor the primary, as
+        /// "redis://USER:PASSWORD@ONE:26379,TWO:26379", or with "rediss://" for TLS. The host in
+        /// `url` is then the name under which they monitor the primary:
+        /// "redis://USER:PASSWORD@mymaster".
         restart sentinel_url: Option<Secret> = None, like "\"redis://one:26379,two:26379,three:26379\"";
         /// The password of the Sentinels, if it is not in `sentinel_url`.
         restart sentinel_password: Option<Secret> = None, like "\"secret\"";
-        /// How long one answer may take. After that the database is asked.
+        /// The timeout for a Redis request, after which the database is queried instead.
         restart timeout_ms: u32 = 5, in 1..=1_000;
-        /// How long an account is kept.
+        /// The time for which an account is cached in Redis.
         restart account_seconds: u32 = 60, in 1..=3_600;
-        /// The largest account that is kept there, with its contacts; larger ones are read from the database.
+        /// The maximum size of a cached account, including its contacts. Larger accounts are read
+        /// from the database.
         restart account_bytes: u32 = 64 << 10, in 1_024..=16 << 20;
     }
 }
 
 settings! {
-    /// The folder of uploads.
+    /// Disk storage for uploads.
     pub struct Disk {
-        /// The folder. Absent: uploads in the data folder.
+        /// The directory for uploaded files. Default: `uploads` in the data directory.
         restart path: Option<PathBuf> = None, like "\"/var/lib/meerkat/uploads\"";
     }
 }

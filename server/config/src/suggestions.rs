@@ -1,14 +1,14 @@
-//! What somebody may have meant who wrote a key or a word that does not exist.
+//! Spelling suggestions for unknown keys and values.
 
 use strsim::jaro_winkler;
 
-/// The known key that is nearest to an unknown one. A like name in the same section goes before a like name
-/// elsewhere.
+/// Returns the known key that is most similar to an unknown one, preferring keys in the same
+/// section.
 pub(crate) fn nearest_key<'a>(unknown: &str, known: &'a [String]) -> &'a str {
     let (section, name) = split(unknown);
     let score = |candidate: &&String| {
         let (candidate_section, candidate_name) = split(candidate);
-        // Other servers' names for modules have words before ours: `mod_muc`, `mod_http_upload`.
+        // Other servers add prefixes to module names: `mod_muc`, `mod_http_upload`.
         let is_prefixed = candidate_section == "modules"
             && section == "modules"
             && name
@@ -27,7 +27,7 @@ pub(crate) fn nearest_key<'a>(unknown: &str, known: &'a [String]) -> &'a str {
         .map_or("", String::as_str)
 }
 
-/// The word that is nearest to an unknown one, upper and lower case being alike.
+/// Returns the word that is most similar to an unknown one, ignoring case.
 pub(crate) fn nearest_word<'a>(
     unknown: &str,
     words: impl Iterator<Item = &'a str>,

@@ -6,27 +6,31 @@ use hyper::header::{HeaderName, HeaderValue};
 
 use crate::values::{Secret, Uri};
 
-/// Where a collector takes spans (OTLP/HTTP, "Request").
+/// The collector's path for traces (OTLP/HTTP, "Request").
 const TRACES_PATH: &str = "/v1/traces";
 
 settings! {
-    /// Traces of stanzas, sent to an OpenTelemetry collector (docs/operate/tracing.md).
+    /// Stanza tracing with OpenTelemetry. See docs/operate/tracing.md.
     pub struct Tracing {
-        /// The collector's port for OTLP over HTTP, with or without "/v1/traces". Absent: nothing is traced.
+        /// The collector's OTLP/HTTP URL, with or without "/v1/traces". If unset, tracing is
+        /// disabled.
         restart endpoint: Option<Uri> = None, like "\"http://127.0.0.1:4318\"";
-        /// One of so many stanzas is traced; 0: none. Nodes with the same number choose the same stanzas.
+        /// Trace one in this many stanzas; 0 traces none. Nodes with the same value sample the same
+        /// stanzas.
         now sample_one_in: u32 = 1;
-        /// The name under which the traces are found.
+        /// The `service.name` of the traces.
         restart service_name: String = "meerkat".to_owned();
-        /// Headers of each request to the collector, as "Authorization=Bearer TOKEN".
+        /// Additional HTTP headers for requests to the collector, such as "Authorization=Bearer
+        /// TOKEN".
         restart headers: Vec<Secret> = vec![];
-        /// The authorities whose certificates the collector may have, PEM. Absent: the system's.
+        /// The PEM file with the CA certificates to trust for the collector. Default: the system's
+        /// CAs.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/tls/collector-ca.pem\"";
     }
 }
 
 impl Tracing {
-    /// Where spans are posted. `None`: there is no endpoint, or it is no URL that can be used.
+    /// Returns the URL to which spans are posted, or `None` if `endpoint` is unset or invalid.
     pub fn url(&self) -> Option<hyper::Uri> {
         let base = self
             .endpoint
@@ -35,12 +39,12 @@ impl Tracing {
             .trim_end_matches('/')
             .trim_end_matches(TRACES_PATH);
         let url: hyper::Uri = format!("{base}{TRACES_PATH}").parse().ok()?;
-        // A password in it would be logged, and not sent.
+        // A password in the URL would be logged, and would not be sent.
         let is_plain = !base.contains(['@', '?', '#']);
         (is_plain && matches!(url.scheme_str(), Some("http" | "https"))).then_some(url)
     }
 
-    /// Each of `headers`; `None` for one that is malformed.
+    /// Parses each of `headers`, yielding `None` for a malformed one.
     pub fn parsed_headers(&self) -> impl Iterator<Item = Option<(HeaderName, HeaderValue)>> {
         self.headers.iter().map(|header| {
             let (name, value) = header.reveal().split_once(['=', ':'])?;
@@ -63,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn an_endpoint_is_written_with_or_without_its_path() {
+    fn endpoint_path_is_optional() {
         for path in ["", "/", "/v1/traces", "/v1/traces/"] {
             let tracing = read(&format!("endpoint = 'https://[::1]:4318/otlp{path}'")).unwrap();
             assert_eq!(tracing.url().unwrap(), "https://[::1]:4318/otlp/v1/traces");
@@ -81,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_is_written_as_for_opentelemetry_or_for_curl() {
+    fn headers_accept_opentelemetry_and_curl_syntax() {
         for header in ["Authorization=Basic YQ==", "authorization: Basic YQ=="] {
             let tracing = read(&format!("headers = ['{header}']")).unwrap();
             let (name, value) = tracing.parsed_headers().next().unwrap().unwrap();

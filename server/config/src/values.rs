@@ -1,4 +1,4 @@
-//! The types of settings that the standard library does not have.
+//! Value types for settings.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv6Addr};
@@ -7,19 +7,22 @@ use std::str::FromStr;
 
 use crate::LogLevel;
 
-/// A bound that can be switched off: a number, or the word `"none"`.
+/// A limit that can be disabled: a number, or the string `"none"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Limit {
+    /// Unlimited.
     None,
+    /// The maximum, inclusive.
     AtMost(u64),
 }
 
 impl Limit {
-    /// Whether `count` is within the bound.
+    /// Whether `count` is within the limit.
     pub fn allows(self, count: u64) -> bool {
         self.at_most().is_none_or(|most| count <= most)
     }
 
+    /// Returns the maximum, or `None` if unlimited.
     pub fn at_most(self) -> Option<u64> {
         match self {
             Limit::None => None,
@@ -28,7 +31,7 @@ impl Limit {
     }
 }
 
-/// A list of tables, `[[listen.c2s]]` for instance.
+/// A list of tables, such as `[[listen.c2s]]`.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Tables<T>(pub Vec<T>);
 
@@ -49,27 +52,30 @@ impl<'a, T> IntoIterator for &'a Tables<T> {
     }
 }
 
-/// A served domain, prepared by RFC 7622 section 3.2, so that equal domains are equal bytes.
+/// A domain name, normalised according to RFC 7622 section 3.2, so that it can be compared byte by
+/// byte.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Domain(String);
 
 impl Domain {
-    /// What is served when nothing is configured.
+    /// Returns `localhost`, the default served domain.
     pub fn localhost() -> Self {
         Domain("localhost".into())
     }
 
-    /// Is the other one a subdomain of this one, at any depth?
+    /// Whether `other` is a subdomain of this domain, at any depth.
     pub fn is_above(&self, other: &str) -> bool {
         other
             .strip_suffix(self.as_str())
             .is_some_and(|labels| labels.ends_with('.'))
     }
 
+    /// Returns the JID that consists of this domain.
     pub fn jid(&self) -> xmpp_core::Jid {
-        xmpp_core::Jid::new(None, &self.0, None).expect("a prepared domain is an address")
+        xmpp_core::Jid::new(None, &self.0, None).expect("a prepared domain is a valid JID")
     }
 
+    /// Returns the normalised name.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -101,7 +107,7 @@ impl FromStr for Domain {
     }
 }
 
-/// An address, or a network as `10.0.0.0/8`.
+/// An IP address, or a network such as `10.0.0.0/8`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Network {
     address: IpAddr,
@@ -109,7 +115,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// Whether the network has this address; IPv4 addresses mapped into IPv6 count as IPv4.
+    /// Whether the network contains this address. IPv4-mapped IPv6 addresses count as IPv4.
     pub fn contains(&self, address: IpAddr) -> bool {
         match (self.address, address.to_canonical()) {
             (IpAddr::V4(ours), IpAddr::V4(theirs)) => {
@@ -162,10 +168,12 @@ impl fmt::Display for Network {
     }
 }
 
-/// A level for one part of the server, as `server::c2s=debug`.
+/// The log level of one target, such as `server::c2s=debug`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogFilter {
+    /// A prefix of the module paths to which the level applies.
     pub target: String,
+    /// The most verbose level that is logged.
     pub level: LogLevel,
 }
 
@@ -191,16 +199,18 @@ impl fmt::Display for LogFilter {
     }
 }
 
-/// An absolute URI, looked at no further than its scheme.
+/// An absolute URI. Only its scheme and the absence of whitespace and control characters are
+/// validated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Uri(String);
 
 impl Uri {
-    /// Without a slash at its end, for a path to follow.
+    /// Returns the URI without trailing slashes, so that a path can be appended.
     pub fn base(&self) -> &str {
         self.0.trim_end_matches('/')
     }
 
+    /// Returns the URI as written.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -230,16 +240,20 @@ impl fmt::Display for Uri {
     }
 }
 
-/// A password, a key, or a URL that may have a password in it. It is written out by `reveal` alone: shown,
-/// logged or compared for people, a URL has `***` in place of its password, and anything else is `***`.
+/// A password, a key, or a URL that may contain a password.
+///
+/// Only [`Secret::reveal`] exposes the value. `Display` and `Debug` replace the password of a URL,
+/// or any other value entirely, with `***`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(String);
 
 impl Secret {
+    /// Wraps a secret value.
     pub fn new(text: impl Into<String>) -> Secret {
         Secret(text.into())
     }
 
+    /// Returns the unmasked value, which must not be logged.
     pub fn reveal(&self) -> &str {
         &self.0
     }
@@ -250,11 +264,11 @@ impl fmt::Display for Secret {
         let Some((scheme, rest)) = self.0.split_once("://") else {
             return f.write_str(MASK);
         };
-        // A password may be in the query as well: nothing of that is shown.
+        // The query may also contain a password, so it is masked entirely.
         let (rest, query) = rest
             .split_once('?')
             .map_or((rest, ""), |(rest, _)| (rest, "?***"));
-        // And it may hold an `@` that nobody escaped: the last one is its end.
+        // A password may contain an unescaped `@`, so split at the last one.
         let (who, place) = rest
             .rsplit_once('@')
             .map_or((None, rest), |(who, place)| (Some(who), place));
@@ -279,7 +293,7 @@ impl fmt::Debug for Secret {
 
 const MASK: &str = "***";
 
-/// All addresses, IPv4 and, where the machine has it, IPv6.
+/// The wildcard address: IPv4 and, if the machine supports it, IPv6.
 pub(crate) const ALL_ADDRESSES: IpAddr = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
 
 #[cfg(test)]
@@ -287,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_network_has_its_addresses_and_no_others() {
+    fn network_contains_only_its_addresses() {
         let has = |network: &str, address: &str| {
             network
                 .parse::<Network>()
@@ -307,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_network() {
+    fn malformed_networks_are_rejected() {
         for text in [
             "",
             "10.0.0.0/",
@@ -322,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_is_written_as_it_was_read() {
+    fn network_round_trips() {
         for text in [
             "10.0.0.0/8",
             "192.0.2.7",
@@ -335,14 +349,14 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_that_is_off_allows_everything() {
+    fn disabled_limit_allows_everything() {
         assert!(Limit::None.allows(u64::MAX));
         assert!(Limit::AtMost(2).allows(2));
         assert!(!Limit::AtMost(2).allows(3));
     }
 
     #[test]
-    fn a_secret_is_shown_without_what_is_secret() {
+    fn secret_is_masked_when_formatted() {
         for (secret, shown) in [
             ("hunter2", "***"),
             ("", "***"),
@@ -368,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_uri_has_a_scheme_and_no_gaps() {
+    fn uri_requires_a_scheme_and_no_whitespace() {
         assert!("mailto:a@example.com".parse::<Uri>().is_ok());
         for text in ["a@example.com", ":x", "mailto:", "1x:y", "mailto:a b"] {
             assert!(text.parse::<Uri>().is_err(), "{text}");

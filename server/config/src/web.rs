@@ -1,4 +1,4 @@
-//! The modules of web pages, invitations and calls.
+//! Settings for web clients, invitations, calls and the file transfer proxy.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -7,61 +7,66 @@ use crate::values::ALL_ADDRESSES;
 use crate::{Limit, Secret, Tables, words};
 
 settings! {
-    /// XMPP over WebSocket (RFC 7395), at /ws-xmpp of the HTTP ports.
+    /// XMPP over WebSocket (RFC 7395), at /ws-xmpp on the HTTP listeners.
     pub struct Websocket {
-        /// Whether it is there.
+        /// Enable WebSocket connections.
         restart enabled: bool = true;
-        /// How often the server pings: proxies cut a silent connection, often after 60 seconds.
+        /// The interval between WebSocket pings. Proxies close idle connections, often after 60
+        /// seconds.
         new ping_seconds: u32 = 45, in 1..=3_600;
-        /// The pages that may connect besides the server's own, by BOSH too, as "https://chat.example.com"; "*" is all.
+        /// The origins that may connect by WebSocket or BOSH in addition to the server's own, such
+        /// as "https://chat.example.com". "*" allows all origins.
         now origins: Vec<String> = vec!["*".to_owned()];
-        /// Whether it takes TLS, here or at a trusted proxy, for BOSH too. Without TLS only SCRAM is offered.
+        /// Require TLS, at this server or at a trusted proxy, for WebSocket and BOSH. On
+        /// connections without TLS, only SCRAM is offered.
         new require_tls: bool = false;
     }
 }
 
 settings! {
-    /// XMPP over long polling (XEP-0124, XEP-0206), at /http-bind of the HTTP ports.
+    /// BOSH (XEP-0124, XEP-0206): XMPP over HTTP long polling, at /http-bind on the HTTP listeners.
     pub struct Bosh {
-        /// Whether it is there.
+        /// Enable BOSH.
         restart enabled: bool = true;
-        /// Sessions of one node.
+        /// The maximum number of BOSH sessions per node.
         now sessions: u32 = 10_000, in 1..=10_000_000;
-        /// The longest time for which a request is held. Keep it below the time that a proxy waits for an answer.
+        /// The maximum time for which a request is held open. Keep it below the response timeout of
+        /// your reverse proxy.
         new wait_seconds: u32 = 55, in 1..=120;
-        /// A client that sends no request for so long has lost its connection. Chrome runs the timers of a hidden tab
-        /// only once a minute, so keep this well above 60.
+        /// The time without a request after which a client is treated as disconnected. Chrome runs
+        /// the timers of a hidden tab only once a minute, so keep this well above 60.
         new inactivity_seconds: u32 = 150, in 1..=3_600;
     }
 }
 
 settings! {
-    /// Converse.js, a client for the browser, at / of the HTTP ports.
+    /// The Converse.js web client, at / on the HTTP listeners.
     pub struct WebClient {
-        /// Whether it is served.
+        /// Serve the web client.
         restart enabled: bool = true;
-        /// The folder that docker/fetch-web-client has filled. Absent: share/meerkat/web-client beside the program's
-        /// bin, else ./web-client.
+        /// The directory with the files that docker/fetch-web-client downloads. Default:
+        /// share/meerkat/web-client next to the executable's bin directory, otherwise ./web-client.
         now path: Option<PathBuf> = None, like "\"/usr/share/meerkat/web-client\"";
     }
 }
 
 settings! {
-    /// Invitations to become a contact or to make an account (XEP-0401, XEP-0445, XEP-0379).
+    /// Invitations to create an account or to become a contact (XEP-0401, XEP-0445, XEP-0379).
     pub struct Invites {
-        /// Whether the module is there.
+        /// Enable invitations.
         restart enabled: bool = true;
-        /// The invitations of "admins" (`general.admins`) or of "everybody" make accounts. Others only make contacts.
+        /// The users whose invitations can create accounts: "admins" (`general.admins`) or
+        /// "everybody". Invitations of other users only add a contact.
         now who: Inviters = Inviters::Admins;
-        /// An invitation ends after so many days.
+        /// The lifetime of an invitation.
         now days: u32 = 7, in 1..=3_650;
-        /// Open invitations of one account that is no admin.
+        /// The maximum number of open invitations per account, except for administrators.
         now per_account: u32 = 20, in 0..=10_000;
     }
 }
 
 words! {
-    /// The accounts whose invitations make accounts.
+    /// The users whose invitations can create accounts.
     pub enum Inviters {
         Admins = "admins",
         Everybody = "everybody",
@@ -69,11 +74,11 @@ words! {
 }
 
 settings! {
-    /// The STUN and TURN servers that clients use for calls (XEP-0215).
+    /// External Service Discovery (XEP-0215): the STUN and TURN servers that clients use for calls.
     pub struct ExternalServices {
-        /// A password is good for so many hours. Clients ask for one only when they log in.
+        /// The lifetime of the temporary credentials. Clients request them only at login.
         now hours: u32 = 168, in 1..=8_760;
-        /// The servers.
+        /// The STUN and TURN servers to advertise.
         restart services: Tables<ExternalService> = Tables::default();
     }
 }
@@ -81,21 +86,23 @@ settings! {
 settings! {
     /// A STUN or TURN server.
     pub struct ExternalService {
-        /// "stun", "stuns", "turn" or "turns".
+        /// The service type: "stun", "stuns", "turn" or "turns".
         required kind: ServiceKind = ServiceKind::Stun, like "\"turn\"";
-        /// Its name or address, as clients reach it.
+        /// The host name or IP address that clients connect to.
         required host: String = String::new(), like "\"turn.example.com\"";
-        /// Its port. Default: 3478, or 5349 for "stuns" and "turns".
+        /// The port. Default: 3478, or 5349 for "stuns" and "turns".
         restart port: Option<u16> = None, like "3478";
-        /// "udp" or "tcp". Default: "udp", or "tcp" for "stuns" and "turns".
+        /// The transport: "udp" or "tcp". Default: "udp", or "tcp" for "stuns" and "turns".
         restart transport: Option<Transport> = None, like "\"udp\"";
-        /// The `static-auth-secret` of coturn. Absent: it asks for no password.
+        /// The `static-auth-secret` of coturn. Leave it unset if the service requires no
+        /// credentials.
         restart secret: Option<Secret> = None, like "\"a long random text\"";
     }
 }
 
 impl ExternalService {
-    /// The port and the transport, with the defaults of RFC 8489 section 8 and RFC 8656 section 4.1.
+    /// Returns the port and the transport, with the defaults of RFC 8489 section 8 and RFC 8656
+    /// section 4.1.
     pub fn endpoint(&self) -> (u16, Transport) {
         let (port, transport) = match self.kind {
             ServiceKind::Stun | ServiceKind::Turn => (3478, Transport::Udp),
@@ -119,7 +126,7 @@ words! {
 }
 
 words! {
-    /// The protocol below that.
+    /// The transport protocol of an external service.
     pub enum Transport {
         Udp = "udp",
         Tcp = "tcp",
@@ -127,19 +134,21 @@ words! {
 }
 
 settings! {
-    /// A SOCKS5 proxy at proxy.DOMAIN, for files between clients that cannot reach each other (XEP-0065).
+    /// A SOCKS5 Bytestreams proxy (XEP-0065) at proxy.DOMAIN, for file transfers between clients
+    /// that cannot connect directly.
     pub struct Proxy {
-        /// Whether it is there. It takes a port of its own.
+        /// Enable the proxy, which listens on its own port.
         restart enabled: bool = false;
-        /// The address to listen on; "::" is all addresses, IPv6 and IPv4.
+        /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The port; 0 takes any that is free.
+        /// The TCP port. 0 selects a free port.
         restart port: u16 = 7777;
-        /// The name or address at which clients reach this very node. Absent: `ip` if that is one address, else the domain.
+        /// The host name or IP address at which clients reach this particular node. Default: `ip`
+        /// if it is a specific address, otherwise the domain.
         now host: Option<String> = None, like "\"node1.example.com\"";
-        /// Of each direction of a stream; or "none".
+        /// The rate limit for each direction of a stream, or "none".
         new bytes_per_second: Limit = Limit::AtMost(4 << 20), in 1_024..=1 << 40;
-        /// Streams that one account has on a node at the same time.
+        /// The maximum number of concurrent streams per account on each node.
         now streams_per_account: u32 = 8, in 1..=10_000;
     }
 }

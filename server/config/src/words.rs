@@ -1,4 +1,4 @@
-//! Enums whose values are words, for people to write and to read.
+//! Enums whose variants are written as strings in the configuration.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -6,9 +6,9 @@ use std::str::FromStr;
 #[doc(hidden)]
 pub use meerkat_base::string_enum;
 
-/// An enum that `words!` declared.
+/// An enum declared with `words!`.
 pub trait Word: Copy + Display + FromStr {
-    /// All words, in the order in which they are declared.
+    /// The strings of all variants, in declaration order.
     const WORDS: &'static [&'static str];
 }
 

@@ -1,18 +1,20 @@
-//! A token bucket. Bytes beyond it are waited for, which a peer feels as a slow server and not as a lost connection.
+//! A token bucket that throttles reads. A peer that exceeds the rate is delayed, not disconnected.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
+/// A token bucket in which one token is one byte.
 pub struct Bucket {
-    /// Bytes per second, and how many may come at once; `None`: as fast as they come.
+    /// Bytes per second and burst size. `None` means unlimited.
     rate: Option<(u64, u64)>,
     level: u64,
-    /// The time of `level`; in the future while bytes are owed.
+    /// The time at which `level` applies. It lies in the future while the bucket is overdrawn.
     at: Instant,
 }
 
 impl Bucket {
+    /// Creates a full bucket. `rate` is bytes per second and burst size, or `None` for no limit.
     pub fn new(rate: Option<(u64, u64)>) -> Bucket {
         Bucket {
             rate,
@@ -21,13 +23,15 @@ impl Bucket {
         }
     }
 
+    /// Changes the rate and refills the bucket. Does nothing if the rate is unchanged.
     pub fn set_rate(&mut self, rate: Option<(u64, u64)>) {
         if self.rate != rate {
             *self = Bucket::new(rate);
         }
     }
 
-    /// Takes bytes that were read. Gives the time before which no more are to be read, if they were too many.
+    /// Accounts for bytes that were read. If they exceed the rate, returns the time until which
+    /// reading must pause.
     pub fn take(&mut self, bytes: usize) -> Option<Instant> {
         let (per_second, burst) = self.rate?;
         let now = Instant::now();

@@ -1,4 +1,4 @@
-//! Counts by key within a window of time.
+//! A fixed-window rate limiter with one counter per key.
 
 use std::hash::Hash;
 use std::time::Duration;
@@ -6,16 +6,19 @@ use std::time::Duration;
 use ahash::HashMap;
 use tokio::time::Instant;
 
-/// Keys beyond so many share one count.
+/// The maximum number of counters. Further keys share one counter.
 const KEYS: usize = 262_144;
 
+/// Counts events per key, and resets all counters at the end of each window.
 pub struct RateLimit {
     window: Duration,
+    /// The end of the current window.
     pub ends: Instant,
     counts: HashMap<u64, u32>,
 }
 
 impl RateLimit {
+    /// Creates a limiter whose first window starts with the first event.
     pub fn per(window: Duration) -> RateLimit {
         RateLimit {
             window,
@@ -24,7 +27,7 @@ impl RateLimit {
         }
     }
 
-    /// Counts one more. False: that is more than the limit.
+    /// Counts one event. Returns false if the key has now exceeded `limit`.
     pub fn take(&mut self, key: impl Hash, limit: u32) -> bool {
         if self.ends <= Instant::now() {
             (self.ends, self.counts) = (Instant::now() + self.window, HashMap::default());

@@ -1,4 +1,4 @@
-//! The keys that ACME needs together.
+//! Validation of the ACME settings.
 
 use super::{Check, is_base};
 use crate::{Config, Fault, HttpTls};
@@ -15,7 +15,7 @@ impl Check<'_> {
             .as_deref()
             .is_some_and(|contact| !is_email_address(contact))
         {
-            let wanted = "an email address, as \"admin@example.com\"";
+            let wanted = "an email address, such as \"admin@example.com\"";
             self.fault("tls.acme.contact".into(), Fault::Malformed { wanted });
         }
         if acme
@@ -23,7 +23,7 @@ impl Check<'_> {
             .as_ref()
             .is_some_and(|hook| !is_base(hook.reveal()))
         {
-            let wanted = "an http or https URL without a query, as \"http://127.0.0.1:8053\"";
+            let wanted = "an http or https URL without a query, such as \"http://127.0.0.1:8053\"";
             self.fault("tls.acme.dns_hook".into(), Fault::Malformed { wanted });
         }
         if acme.enabled && acme.dns_hook.is_none() && config.listen.http.is_empty() {
@@ -50,7 +50,7 @@ impl Check<'_> {
                 .any(|at| at.tls == HttpTls::Direct);
         for (index, listener) in config.listen.http.iter().enumerate() {
             if listener.redirect && (listener.tls == HttpTls::Direct || !has_https) {
-                let wanted = "false, except on a port without TLS beside a port with TLS or general.http_url";
+                let wanted = "false, unless this listener has no TLS and a TLS listener or general.http_url is configured";
                 self.fault(
                     format!("listen.http[{index}].redirect"),
                     Fault::Malformed { wanted },
@@ -60,7 +60,7 @@ impl Check<'_> {
     }
 }
 
-/// RFC 8555 section 7.3: one address, without header fields.
+/// Accepts a single address without header fields (RFC 8555 section 7.3).
 fn is_email_address(contact: &str) -> bool {
     let address = contact.strip_prefix("mailto:").unwrap_or(contact);
     let has_parts = address

@@ -1,4 +1,4 @@
-//! The keys that directories, push services and web pages need together.
+//! Validation of the settings for authentication backends, push services and web clients.
 
 use super::Check;
 use crate::{Config, DirectoryKind, Fault, Uri};
@@ -23,17 +23,17 @@ impl Check<'_> {
             (
                 "auth.http.url",
                 uses(DirectoryKind::Http) && auth.http.url.is_none(),
-                "the directory \"http\"",
+                "the \"http\" authentication backend",
             ),
             (
                 "auth.ldap.url",
                 uses(DirectoryKind::Ldap) && auth.ldap.url.is_none(),
-                "the directory \"ldap\"",
+                "the \"ldap\" authentication backend",
             ),
             (
                 "auth.ldap.base",
                 uses(DirectoryKind::Ldap) && auth.ldap.base.is_none(),
-                "the directory \"ldap\"",
+                "the \"ldap\" authentication backend",
             ),
             (
                 "auth.ldap.password",
@@ -43,7 +43,7 @@ impl Check<'_> {
             (
                 "auth.jwt.jwks_url",
                 uses(DirectoryKind::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
-                "the directory \"jwt\" without a secret",
+                "the \"jwt\" authentication backend without a secret",
             ),
             (
                 "auth.jwt.issuer",
@@ -93,7 +93,7 @@ impl Check<'_> {
             self.url("auth.ldap.url", &Some(url.clone()), LDAP);
         }
         if auth.ldap.attribute_value.matches("{user}").count() != 1 {
-            let wanted = "a pattern that contains {user} once, as \"{user}@{domain}\"";
+            let wanted = "a pattern that contains {user} once, such as \"{user}@{domain}\"";
             self.fault(
                 "auth.ldap.attribute_value".into(),
                 Fault::Malformed { wanted },
@@ -108,7 +108,7 @@ impl Check<'_> {
                     .split_once("://")
                     .is_none_or(|(_, host)| host.contains(['/', '*']))
             {
-                let wanted = "\"*\", or an origin as \"https://chat.example.com\"";
+                let wanted = "\"*\", or an origin such as \"https://chat.example.com\"";
                 self.fault(
                     format!("modules.websocket.origins[{at}]"),
                     Fault::Malformed { wanted },

@@ -1,4 +1,4 @@
-//! What no single key can know: whether the keys go together.
+//! Validation of constraints that involve more than one key.
 
 mod acme;
 mod clients;
@@ -14,7 +14,7 @@ use crate::suggestions::nearest_word;
 use crate::values::Secret;
 use crate::{ColdStore, Config, MainStore, credentials};
 
-/// Everything in `config` that contradicts itself; `tree` says where it was written.
+/// Returns all inconsistencies in `config`. `tree` provides their source locations.
 pub(crate) fn check(config: &Config, tree: &Node) -> Vec<Problem> {
     let mut check = Check {
         tree,
@@ -118,7 +118,7 @@ impl Check<'_> {
             let has_rights =
                 !component.delegate.is_empty() || component.privileges != Default::default();
             if has_rights && config.hosts_of(component).is_empty() {
-                let by = "a component with rights that is not right below one of general.hosts";
+                let by = "a component with privileges or delegations that is not a direct subdomain of one of general.hosts";
                 self.fault(format!("component[{at}].hosts"), Fault::Needed { by });
             }
         }
@@ -126,12 +126,12 @@ impl Check<'_> {
 
     fn tracing(&mut self, config: &Config) {
         if config.tracing.endpoint.is_some() && config.tracing.url().is_none() {
-            let wanted = "an http or https URL without user or query, as \"http://127.0.0.1:4318\"";
+            let wanted = "an http or https URL without user or query, such as \"http://127.0.0.1:4318\"";
             self.fault("tracing.endpoint".into(), Fault::Malformed { wanted });
         }
         for (index, header) in config.tracing.parsed_headers().enumerate() {
             if header.is_none() {
-                let wanted = "a name and a value, as \"Authorization=Bearer TOKEN\"";
+                let wanted = "a name and a value, such as \"Authorization=Bearer TOKEN\"";
                 self.fault(
                     format!("tracing.headers[{index}]"),
                     Fault::Malformed { wanted },
@@ -190,7 +190,7 @@ impl Check<'_> {
             .iter()
             .map(|listener| (listener.ip, listener.port))
             .enumerate();
-        // Default ports for servers and components give way to whatever else has them.
+        // The default s2s and component listeners are skipped at startup if their port is in use.
         let (listen, default) = (&config.listen, crate::Listen::default());
         let s2s = listen
             .s2s
@@ -242,7 +242,7 @@ impl Check<'_> {
         }
     }
 
-    /// A queue that cannot hold the largest stanza would refuse it forever.
+    /// A queue that is smaller than the largest stanza could never accept that stanza.
     fn limits(&mut self, config: &Config) {
         let limits = &config.limits;
         let queues = [
@@ -279,7 +279,7 @@ impl Check<'_> {
         let fault = match url {
             Some(url) if is_postgres(url) => return,
             Some(_) => Fault::Malformed {
-                wanted: "a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\"",
+                wanted: "a URL, such as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\"",
             },
             None if config.storage.main == MainStore::Postgres => Fault::Needed {
                 by: "storage.main = \"postgres\"",
@@ -300,7 +300,7 @@ impl Check<'_> {
             );
         }
         if cold.store == Some(ColdStore::S3) && cold.prefix == config.storage.s3.prefix {
-            let wanted = "another prefix than storage.s3.prefix, under which uploads are";
+            let wanted = "different from storage.s3.prefix, which is used for uploads";
             self.fault(
                 "modules.mam.cold.prefix".into(),
                 Fault::Malformed { wanted },
@@ -326,7 +326,7 @@ impl Check<'_> {
             self.fault(
                 "cluster.cookie".into(),
                 Fault::Malformed {
-                    wanted: "nothing beside certificates",
+                    wanted: "unset when certificates are configured",
                 },
             );
         }
@@ -398,9 +398,9 @@ impl Check<'_> {
             );
         }
         let wanted = match RedisUrl::parse(url) {
-            None => "a URL, as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
+            None => "a URL, such as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
             Some(url) if url.servers.len() > 1 && !redis.cluster => {
-                "the URL of one server, or storage.redis.cluster = true with it"
+                "the URL of a single server, unless storage.redis.cluster = true"
             }
             Some(url) if url.database != 0 && redis.cluster => {
                 "a URL without a database: a Redis Cluster has only one"
@@ -410,13 +410,13 @@ impl Check<'_> {
         self.fault("storage.redis.url".into(), Fault::Malformed { wanted });
     }
 
-    /// It is the beginning of URLs: nothing can stand behind a query.
+    /// A path is appended to `base_url`, so it must not have a query.
     fn upload(&mut self, config: &Config) {
         let Some(base) = &config.modules.upload.base_url else {
             return;
         };
         if !is_base(base.as_str()) {
-            let wanted = "an http or https URL, as \"https://files.example.com\"";
+            let wanted = "an http or https URL, such as \"https://files.example.com\"";
             self.fault(
                 "modules.upload.base_url".into(),
                 Fault::Malformed { wanted },
@@ -425,7 +425,7 @@ impl Check<'_> {
     }
 }
 
-/// Can a path stand behind it?
+/// Whether this is an HTTP or HTTPS URL to which a path can be appended.
 fn is_base(url: &str) -> bool {
     ["https://", "http://"]
         .iter()
@@ -433,7 +433,7 @@ fn is_base(url: &str) -> bool {
         && !url.contains(['?', '#'])
 }
 
-/// Whether two listeners would take connections to the same address. "::" takes IPv4 too.
+/// Whether two listeners would accept connections on the same address. "::" also covers IPv4.
 fn overlap(one: (IpAddr, u16), other: (IpAddr, u16)) -> bool {
     let covers = |wide: IpAddr, narrow: IpAddr| match wide {
         IpAddr::V6(address) => address.is_unspecified(),

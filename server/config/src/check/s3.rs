@@ -1,10 +1,10 @@
-//! Whether the keys of `storage.s3` go together, and with those of uploads.
+//! Validation of `storage.s3`, and of the upload and cold archive settings that depend on it.
 
 use super::{Check, is_base};
 use crate::error::Fault;
 use crate::{ColdStore, Config, HttpTls, S3Get, S3Put, Secret, UploadStore};
 
-/// Amazon's largest object that one request puts or copies.
+/// The largest object that Amazon S3 can store or copy in one request.
 const S3_OBJECT_BYTES: u64 = 5 << 30;
 
 impl Check<'_> {
@@ -47,7 +47,7 @@ impl Check<'_> {
         }
         if has_uploads && upload.max_file_bytes > S3_OBJECT_BYTES {
             let fault = Fault::MoreThan {
-                other: "what S3 takes at once",
+                other: "the size limit of one S3 request",
                 value: S3_OBJECT_BYTES,
             };
             self.fault("modules.upload.max_file_bytes".into(), fault);
@@ -65,11 +65,12 @@ impl Check<'_> {
             if let Some(url) = url
                 && !is_base(url.as_str())
             {
-                let wanted = "an http or https URL, as \"https://s3.example.com\"";
+                let wanted = "an http or https URL, such as \"https://s3.example.com\"";
                 self.fault(key.into(), Fault::Malformed { wanted });
             }
         }
-        // XEP-0363 section 4: clients are sent nowhere without TLS, where there is TLS.
+        // XEP-0363 section 4: if the server offers TLS, clients must not be sent to a plaintext
+        // URL.
         let tls = config
             .listen
             .http
@@ -82,7 +83,7 @@ impl Check<'_> {
         };
         if tls && sent && url.is_some_and(|url| url.as_str().starts_with("http://")) {
             let wanted =
-                "an https URL, since clients are sent there, and a port in listen.http has TLS";
+                "an https URL, because clients use it and a listener in listen.http has TLS";
             self.fault(key.into(), Fault::Malformed { wanted });
         }
     }

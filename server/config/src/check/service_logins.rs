@@ -1,4 +1,4 @@
-//! Whether the keys for client certificates, tokens and Sentinel go together.
+//! Validation of the settings for Kafka authentication and Redis Sentinel.
 
 use super::Check;
 use crate::error::Fault;
@@ -53,7 +53,7 @@ impl Check<'_> {
             (None, Some(_)) => return,
             (None, None) => return self.needed(URL, OAUTHBEARER),
             (Some(_), Some(_)) => {
-                return self.malformed(URL, "absent when storage.kafka.oauth.token_path is set");
+                return self.malformed(URL, "unset when storage.kafka.oauth.token_path is set");
             }
         };
         // RFC 6749 section 3.2: the request carries the client's secret. A password in the URL would be logged.
@@ -88,13 +88,13 @@ impl Check<'_> {
         if RedisUrl::of_sentinels(url.reveal()).is_none() {
             self.malformed(
                 URL,
-                "a URL without a database, as \"redis://USER:PASSWORD@ONE:26379,TWO:26379\"",
+                "a URL without a database, such as \"redis://USER:PASSWORD@ONE:26379,TWO:26379\"",
             );
         }
         if redis.url.is_none() {
             self.needed(
                 "storage.redis.url",
-                "storage.redis.sentinel_url, as \"redis://NAME-OF-THE-PRIMARY\"",
+                "storage.redis.sentinel_url, such as \"redis://NAME-OF-THE-PRIMARY\"",
             );
         }
         if redis.cluster {

@@ -1,4 +1,4 @@
-//! Each key can be set by a variable, which goes before the file.
+//! Environment variables can set any key, and override the file.
 
 use std::path::PathBuf;
 
@@ -6,7 +6,7 @@ use super::{complaints, read_with};
 use crate::{Limit, LogFormat, Mechanism, TlsMode};
 
 #[test]
-fn scalars_lists_and_numbers() {
+fn variables_set_scalars_lists_and_numbers() {
     let config = read_with(
         "[general]\nlog_format = \"text\"\n",
         &[
@@ -43,7 +43,7 @@ fn scalars_lists_and_numbers() {
 }
 
 #[test]
-fn entries_of_a_list_of_tables() {
+fn variables_set_entries_of_a_list_of_tables() {
     let port = ("MEERKAT__LISTEN__C2S__0__PORT", "6222");
     let config = read_with("", &[port]).unwrap();
     let ports = |config: &crate::Config| {
@@ -57,7 +57,7 @@ fn entries_of_a_list_of_tables() {
     assert_eq!(
         ports(&config),
         [6222, 5223],
-        "the defaults keep their other entries"
+        "the other default entries must remain"
     );
 
     let third = [
@@ -80,7 +80,7 @@ fn entries_of_a_list_of_tables() {
 }
 
 #[test]
-fn from_a_file() {
+fn file_variable_reads_value_from_file() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("secret");
     std::fs::write(&file, "/from/a/file.db\n").unwrap();
@@ -101,8 +101,8 @@ fn from_a_file() {
     assert_eq!(
         found,
         [
-            "MEERKAT__STORAGE__SQLITE__PATH_FILE: storage.sqlite.path: MEERKAT__STORAGE__SQLITE__PATH is set too; only \
-          one of them can count"
+            "MEERKAT__STORAGE__SQLITE__PATH_FILE: storage.sqlite.path: MEERKAT__STORAGE__SQLITE__PATH is set too; set \
+          only one of them"
         ]
     );
     let found = complaints("", &[("MEERKAT__GENERAL__HOSTS_FILE", "/no/such/file")]);
@@ -115,7 +115,7 @@ fn from_a_file() {
 }
 
 #[test]
-fn faults_name_the_variable() {
+fn errors_name_the_variable() {
     let found = complaints(
         "[general]\ndrain_seconds = 0\n",
         &[
@@ -140,13 +140,13 @@ fn faults_name_the_variable() {
             "MEERKAT__MESSAGES: messages: must be a table, not this text",
             "MEERKAT__MODULES__HTTP_UPLOAD__URL: modules.http_upload: unknown key; the nearest known key is modules.upload",
             "MEERKAT__MODULES__REGISTER__ENABLED: modules.register.enabled: must be true or false, not this text",
-            "MEERKAT__TLS__CERTIFICATES__0__KEY: tls.certificates[0].certificate: missing; the table cannot do without it",
+            "MEERKAT__TLS__CERTIFICATES__0__KEY: tls.certificates[0].certificate: is required but not set",
         ]
     );
 }
 
 #[test]
-fn variables_without_a_key() {
+fn variables_without_a_key_are_errors() {
     let unknown = |variable: &str| complaints("", &[(variable, "x")]).remove(0);
     assert!(unknown("MEERKAT__FILE").starts_with("MEERKAT__FILE: file: unknown key; "));
     assert!(unknown("MEERKAT__").starts_with("MEERKAT__: unknown key; "));
@@ -155,7 +155,7 @@ fn variables_without_a_key() {
 }
 
 #[test]
-fn a_fault_between_two_keys_names_the_one_that_was_written() {
+fn conflict_with_a_default_names_the_variable() {
     assert_eq!(
         complaints("", &[("MEERKAT__LISTEN__C2S__0__PORT", "9100")]),
         [
@@ -165,7 +165,7 @@ fn a_fault_between_two_keys_names_the_one_that_was_written() {
 }
 
 #[test]
-fn bytes_that_are_no_text() {
+fn non_utf8_variable_is_an_error() {
     use std::os::unix::ffi::OsStringExt;
     let value = std::ffi::OsString::from_vec(vec![0xFF]);
     let environment = [("MEERKAT__GENERAL__LANGUAGE".into(), value)];

@@ -1,4 +1,4 @@
-//! Each fault names file, line, key, and what would have been right; all are reported at once.
+//! Each error names the file, line, key and expected value. All errors are reported at once.
 
 use std::path::Path;
 
@@ -11,7 +11,7 @@ fn an_empty_file_is_the_default() {
 }
 
 #[test]
-fn a_setting_counts_and_the_others_keep_their_defaults() {
+fn unset_keys_keep_their_defaults() {
     let config =
         read("[messages]\nsave = \"unless-delivered\"\n[limits]\nroster_items = 0x10\n").unwrap();
     let mut expected = Config::default();
@@ -21,7 +21,7 @@ fn a_setting_counts_and_the_others_keep_their_defaults() {
 }
 
 #[test]
-fn all_faults_at_once_in_the_order_of_the_file() {
+fn all_errors_are_reported_in_file_order() {
     let toml = r#"
 [general]
 hots = ["localhost"]
@@ -37,7 +37,7 @@ enabled = true
 "#;
     let expected = [
         "m.toml:3: general.hots: unknown key; the nearest known key is general.hosts",
-        "m.toml:4: general.log_level: \"loud\" is none of \"none\", \"error\", \"warn\", \"info\", \"debug\", \
+        "m.toml:4: general.log_level: \"loud\" is not one of \"none\", \"error\", \"warn\", \"info\", \"debug\", \
          \"trace\"; the nearest is \"debug\"",
         "m.toml:5: general.drain_seconds: must be a number from 1 to 3600, not a string",
         "m.toml:8: limits.stanza_bytes: must be from 10000 to 16777216, not 9999",
@@ -45,7 +45,7 @@ enabled = true
         "m.toml:11: modules.http_upload: unknown key; the nearest known key is modules.upload",
     ];
     let found = complaints(toml, &[]);
-    // Which level is nearest to "loud" is a matter of taste.
+    // The suggestion for "loud" is arbitrary, so it is not compared.
     let start = |line: &str| {
         line.split("; the nearest is")
             .next()
@@ -73,7 +73,7 @@ fn the_nearest_key_may_be_in_another_section() {
 }
 
 #[test]
-fn text_that_is_no_toml_is_reported_with_the_other_faults() {
+fn syntax_errors_are_reported_with_other_errors() {
     let found = complaints(
         "[general]\nhots = []\nlog_level = info\ndrain_seconds = 5\ndrain_seconds = 6\n",
         &[],
@@ -92,7 +92,7 @@ fn text_that_is_no_toml_is_reported_with_the_other_faults() {
 }
 
 #[test]
-fn a_port_twice() {
+fn duplicate_port_is_rejected() {
     let toml = "[[listen.c2s]]\nport = 5222\n[[listen.c2s]]\nip = \"127.0.0.1\"\nport = 5222\n\
                 [[listen.metrics]]\nip = \"0.0.0.0\"\nport = 5222\n";
     assert_eq!(
@@ -105,14 +105,14 @@ fn a_port_twice() {
 }
 
 #[test]
-fn one_port_on_two_addresses_is_no_fault_and_neither_is_any_free_port() {
+fn same_port_on_different_addresses_and_port_zero_are_accepted() {
     let two = "[[listen.c2s]]\nip = \"127.0.0.1\"\n[[listen.c2s]]\nip = \"127.0.0.2\"\n\
                [[listen.c2s]]\nip = \"::1\"\n[[listen.c2s]]\nport = 0\n[[listen.c2s]]\nport = 0\n";
     assert_eq!(read(two).unwrap().listen.c2s.len(), 5);
 }
 
 #[test]
-fn domains_that_are_not_served_or_served_twice() {
+fn unknown_and_duplicate_domains_are_rejected() {
     let toml = "[general]\nhosts = [\"Example.com\", \"b.example\", \"example.COM\"]\n[[domain]]\nname = \"example.con\"\n\
                 [[tls.certificates]]\ncertificate = \"c\"\nkey = \"k\"\nhosts = [\"b.exampel\"]\n";
     assert_eq!(
@@ -127,13 +127,13 @@ fn domains_that_are_not_served_or_served_twice() {
 }
 
 #[test]
-fn a_place_for_uploads_that_is_no_url_and_a_port_of_http_that_is_taken() {
+fn invalid_upload_url_and_duplicate_http_port_are_rejected() {
     let toml =
         "[modules.upload]\nbase_url = \"ftp://files.example.com\"\n[[listen.http]]\nport = 5222\n";
     assert_eq!(
         complaints(toml, &[]),
         [
-            "m.toml:2: modules.upload.base_url: must be an http or https URL, as \"https://files.example.com\"",
+            "m.toml:2: modules.upload.base_url: must be an http or https URL, such as \"https://files.example.com\"",
             "m.toml:4: listen.http[0].port: port 5222 is given twice, first at listen.c2s[0].port",
         ]
     );
@@ -141,7 +141,7 @@ fn a_place_for_uploads_that_is_no_url_and_a_port_of_http_that_is_taken() {
 
 #[cfg(feature = "s3")]
 #[test]
-fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
+fn s3_requires_a_bucket_and_https_for_clients() {
     assert_eq!(
         complaints(
             "[modules.upload]\nstore = \"s3\"\nmax_file_bytes = 9_000_000_000\n",
@@ -149,7 +149,7 @@ fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
         ),
         [
             "m.toml:1: storage.s3.bucket: is needed for modules.upload.store = \"s3\"",
-            "m.toml:3: modules.upload.max_file_bytes: must not be more than what S3 takes at once, which is 5368709120",
+            "m.toml:3: modules.upload.max_file_bytes: must not be more than the size limit of one S3 request, which is 5368709120",
         ]
     );
     let keys = "bucket = \"b\"\naccess_key = \"a\"\nsecret_key = \"s\"\n";
@@ -158,7 +158,7 @@ fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
     assert_eq!(
         complaints(&direct, &[]),
         [
-            "m.toml:2: storage.s3.endpoint: must be an https URL, since clients are sent there, and a port in listen.http \
+            "m.toml:2: storage.s3.endpoint: must be an https URL, because clients use it and a listener in listen.http \
           has TLS"
         ]
     );
@@ -183,26 +183,26 @@ fn a_bucket_that_lacks_its_name_or_sends_clients_where_there_is_no_tls() {
 
 #[cfg(not(feature = "s3"))]
 #[test]
-fn a_bucket_for_a_binary_that_knows_none() {
+fn s3_is_rejected_without_its_feature() {
     let found = complaints("[modules.upload]\nstore = \"s3\"\n", &[]);
     let sentence = "m.toml:2: modules.upload.store: this binary was built without it; build with `--features s3`";
     assert!(found.contains(&sentence.to_owned()), "{found:?}");
 }
 
 #[test]
-fn a_certificate_without_its_key_and_a_domain_without_its_name() {
+fn missing_required_keys_are_reported() {
     let toml = "[[tls.certificates]]\ncertificate = \"/c.pem\"\n[[domain]]\nstrict_iq = true\n";
     assert_eq!(
         complaints(toml, &[]),
         [
-            "m.toml:1: tls.certificates[0].key: missing; the table cannot do without it",
-            "m.toml:3: domain[0].name: missing; the table cannot do without it",
+            "m.toml:1: tls.certificates[0].key: is required but not set",
+            "m.toml:3: domain[0].name: is required but not set",
         ]
     );
 }
 
 #[test]
-fn values_that_are_malformed() {
+fn malformed_values_are_reported() {
     let toml = "[general]\nhosts = []\nlog_filters = [\"server\", \"server=debug\"]\n[[listen.c2s]]\nip = \"localhost\"\n\
                 proxy_protocol_from = [\"10.0.0.0/33\"]\nmax_connections = \"no\"\ntls = true\n\
                 [modules.contact]\nabuse = [\"abuse@example.com\", 7]\n[auth]\nmechanisms = [\"PLAN\"]\n";
@@ -210,15 +210,15 @@ fn values_that_are_malformed() {
         complaints(toml, &[]),
         [
             "m.toml:2: general.hosts: must not be empty",
-            "m.toml:3: general.log_filters[0]: must be a part of the server and a level, as \"server::c2s=debug\"",
+            "m.toml:3: general.log_filters[0]: must be a log target and a level, such as \"server::c2s=debug\"",
             "m.toml:5: listen.c2s[0].ip: must be an IP address",
-            "m.toml:6: listen.c2s[0].proxy_protocol_from[0]: must be an IP address, or a network as \"10.0.0.0/8\"",
-            "m.toml:7: listen.c2s[0].max_connections: \"no\" is none of \"none\"; the nearest is \"none\"",
+            "m.toml:6: listen.c2s[0].proxy_protocol_from[0]: must be an IP address, or a network such as \"10.0.0.0/8\"",
+            "m.toml:7: listen.c2s[0].max_connections: \"no\" is not one of \"none\"; the nearest is \"none\"",
             "m.toml:8: listen.c2s[0].tls: must be one of \"starttls\", \"starttls-optional\", \"direct\", \"none\", not \
              true or false",
-            "m.toml:10: modules.contact.abuse[0]: must be a URI, as \"mailto:abuse@example.com\"",
-            "m.toml:10: modules.contact.abuse[1]: must be a URI, as \"mailto:abuse@example.com\", not a number",
-            "m.toml:12: auth.mechanisms[0]: \"PLAN\" is none of \"SCRAM-SHA-512-PLUS\", \"SCRAM-SHA-256-PLUS\", \
+            "m.toml:10: modules.contact.abuse[0]: must be a URI, such as \"mailto:abuse@example.com\"",
+            "m.toml:10: modules.contact.abuse[1]: must be a URI, such as \"mailto:abuse@example.com\", not a number",
+            "m.toml:12: auth.mechanisms[0]: \"PLAN\" is not one of \"SCRAM-SHA-512-PLUS\", \"SCRAM-SHA-256-PLUS\", \
              \"SCRAM-SHA-1-PLUS\", \"SCRAM-SHA-512\", \"SCRAM-SHA-256\", \"SCRAM-SHA-1\", \"PLAIN\"; the nearest is \
              \"PLAIN\"",
         ]
@@ -226,7 +226,7 @@ fn values_that_are_malformed() {
 }
 
 #[test]
-fn another_servers_name_for_a_module_leads_to_ours() {
+fn module_names_of_other_servers_get_a_suggestion() {
     for (theirs, ours) in [
         ("http_upload", "upload"),
         ("mod_muc", "muc"),
@@ -242,7 +242,7 @@ fn another_servers_name_for_a_module_leads_to_ours() {
 }
 
 #[test]
-fn a_store_without_its_place() {
+fn postgres_requires_a_valid_url() {
     assert_eq!(
         complaints("[storage]\nmain = \"postgres\"\n", &[]),
         ["m.toml:1: storage.postgres.url: is needed for storage.main = \"postgres\""]
@@ -250,13 +250,13 @@ fn a_store_without_its_place() {
     assert_eq!(
         complaints("[storage.postgres]\nurl = \"mysql://a:b@h/d\"\n", &[]),
         [
-            "m.toml:2: storage.postgres.url: must be a URL, as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\""
+            "m.toml:2: storage.postgres.url: must be a URL, such as \"postgres://USER:PASSWORD@HOST:PORT/DATABASE\""
         ]
     );
 }
 
 #[test]
-fn a_password_is_not_shown() {
+fn password_is_masked() {
     let config =
         read("[storage.postgres]\nurl = \"postgres://meerkat:sesame@db:5432/meerkat\"\n").unwrap();
     let shown = crate::resolved_toml(&config);
@@ -268,7 +268,7 @@ fn a_password_is_not_shown() {
 }
 
 #[test]
-fn a_queue_that_cannot_hold_a_stanza() {
+fn queue_smaller_than_a_stanza_is_rejected() {
     assert_eq!(
         complaints("[limits]\nstanza_bytes = 500_000\n", &[]),
         [
@@ -278,7 +278,7 @@ fn a_queue_that_cannot_hold_a_stanza() {
 }
 
 #[test]
-fn tables_and_values_in_the_wrong_place() {
+fn wrong_types_are_reported() {
     let toml = "general = 5\nlisten = { c2s = { port = 5222 } }\n[limits]\nconnections = { most = 5 }\nroster_items = 1.5\n\
                 block_list_items = 99999999999999999999\n";
     assert_eq!(
@@ -294,7 +294,7 @@ fn tables_and_values_in_the_wrong_place() {
 }
 
 #[test]
-fn a_file_that_was_named_and_is_not_there() {
+fn missing_named_file_is_an_error() {
     let problems = load(Some(Path::new("/no/such/meerkat.toml")), &[]).unwrap_err();
     assert!(
         problems
@@ -305,7 +305,7 @@ fn a_file_that_was_named_and_is_not_there() {
 }
 
 #[test]
-fn bounds_that_can_be_switched_off_and_others_that_cannot() {
+fn only_optional_limits_accept_none() {
     let config = read("[limits]\nconnections_per_address = \"none\"\n").unwrap();
     assert!(config.limits.connections_per_address.allows(u64::MAX));
     assert_eq!(
@@ -315,7 +315,7 @@ fn bounds_that_can_be_switched_off_and_others_that_cannot() {
 }
 
 #[test]
-fn a_redis_has_one_server_or_is_a_cluster() {
+fn redis_url_must_match_cluster_mode() {
     let toml = |url: &str, cluster: bool| {
         format!("[storage.redis]\nurl = \"{url}\"\ncluster = {cluster}\n")
     };
@@ -326,7 +326,7 @@ fn a_redis_has_one_server_or_is_a_cluster() {
         (
             "redis://a,b",
             false,
-            "the URL of one server, or storage.redis.cluster = true with it",
+            "the URL of a single server, unless storage.redis.cluster = true",
         ),
         (
             "redis://a/1",
@@ -336,7 +336,7 @@ fn a_redis_has_one_server_or_is_a_cluster() {
         (
             "http://a",
             false,
-            "a URL, as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
+            "a URL, such as \"redis://USER:PASSWORD@HOST:PORT/DATABASE\"",
         ),
     ] {
         let toml = toml(url, cluster);
@@ -359,11 +359,11 @@ fn a_redis_has_one_server_or_is_a_cluster() {
 }
 
 #[test]
-fn a_cluster_has_one_kind_of_proof_and_times_that_go_together() {
+fn cluster_credentials_and_timeouts_are_validated() {
     for (toml, said) in [
         (
             "cookie = \"x\"\nca = \"a\"\ncertificate = \"b\"\nkey = \"c\"",
-            "m.toml:2: cluster.cookie: must be nothing beside certificates",
+            "m.toml:2: cluster.cookie: must be unset when certificates are configured",
         ),
         (
             "certificate = \"b\"\nkey = \"c\"",
@@ -388,7 +388,7 @@ fn a_cluster_has_one_kind_of_proof_and_times_that_go_together() {
         ),
         (
             "node = \"meerkat-0\"",
-            "m.toml:2: cluster.node: must be a node's name, as \"meerkat@meerkat-0\"",
+            "m.toml:2: cluster.node: must be a node name, such as \"meerkat@meerkat-0\"",
         ),
     ] {
         let found = complaints(&format!("[cluster]\n{toml}\n"), &[]);

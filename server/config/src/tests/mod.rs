@@ -1,4 +1,4 @@
-//! What reading promises, a file per promise.
+//! Tests of the configuration, with one file per guarantee.
 
 mod environment;
 mod errors;
@@ -23,8 +23,8 @@ fn read_with(toml: &str, variables: &[(&str, &str)]) -> Result<Config, Problems>
     parse(toml, Path::new("m.toml"), &environment)
 }
 
-/// All complaints, a line each.
+/// Returns all error messages, one per line.
 fn complaints(toml: &str, variables: &[(&str, &str)]) -> Vec<String> {
-    let problems = read_with(toml, variables).expect_err("something is wrong with it");
+    let problems = read_with(toml, variables).expect_err("the configuration must be invalid");
     problems.to_string().lines().map(str::to_owned).collect()
 }

@@ -1,4 +1,4 @@
-//! `config/meerkat.toml` says what the code says.
+//! Checks that `config/meerkat.toml` matches the declarations in the code.
 
 use std::path::PathBuf;
 
@@ -9,7 +9,8 @@ use crate::{Config, reference_toml};
 #[cfg(feature = "full")]
 use crate::{Save, Secret, resolved_toml};
 
-/// Set to write the file anew from the code: `MEERKAT_WRITE_REFERENCE=1 tests/run --cargo test --workspace --lib the_file_has_every_key`.
+/// Set this variable to regenerate the file: `MEERKAT_WRITE_REFERENCE=1 tests/run --cargo test
+/// --workspace --lib the_file_has_every_key`.
 const WRITE: &str = "MEERKAT_WRITE_REFERENCE";
 
 fn reference_path() -> PathBuf {
@@ -20,7 +21,7 @@ fn reference() -> String {
     std::fs::read_to_string(reference_path()).unwrap()
 }
 
-/// Takes the `#` from settings, which follow it without a space, and leaves it to words.
+/// Uncomments the settings, which have no space after the `#`, but not the descriptions.
 fn uncommented(toml: &str) -> String {
     let line = |line: &str| match line.strip_prefix('#') {
         Some(rest) if !rest.is_empty() && !rest.starts_with(' ') => format!("{rest}\n"),
@@ -29,7 +30,7 @@ fn uncommented(toml: &str) -> String {
     toml.lines().map(line).collect()
 }
 
-/// All that can be set at one time: nodes know each other by certificates or by a cookie.
+/// Returns the reference with all keys set, except the cluster cookie, which excludes certificates.
 #[cfg(feature = "full")]
 fn all_set() -> String {
     let text = uncommented(&reference());
@@ -38,14 +39,14 @@ fn all_set() -> String {
 }
 
 #[test]
-fn the_file_has_every_key_its_sentences_and_its_default() {
+fn the_file_has_every_key_with_description_and_default() {
     if std::env::var_os(WRITE).is_some() {
         return std::fs::write(in_checkout("config/meerkat.toml"), reference_toml()).unwrap();
     }
     let same = reference() == reference_toml();
     assert!(
         same,
-        "config/meerkat.toml is not what the code says; set {WRITE}=1 to write it"
+        "config/meerkat.toml is out of date; set {WRITE}=1 to regenerate it"
     );
 }
 
@@ -54,7 +55,7 @@ fn the_file_is_the_default() {
     assert_eq!(read(&reference()), Ok(Config::default()));
 }
 
-// The keys of a plugin are refused where it was not compiled in.
+// The keys of a backend are rejected if it is not compiled in.
 #[cfg(feature = "full")]
 #[test]
 fn the_file_loads_with_all_keys_uncommented() {
@@ -71,7 +72,7 @@ fn the_file_loads_with_all_keys_uncommented() {
 }
 
 #[test]
-fn every_key_is_explained_in_sentences() {
+fn every_key_has_a_description() {
     let mut words = String::new();
     for line in reference_toml().lines().skip_while(|line| !line.is_empty()) {
         let setting = line
@@ -85,7 +86,7 @@ fn every_key_is_explained_in_sentences() {
             // The second listener shows only what differs from the first.
             assert!(
                 ["port", "tls"].contains(&setting),
-                "{setting} has no sentence"
+                "{setting} has no description"
             );
         } else {
             let ends = words.is_empty() || words.ends_with('.') || words.ends_with(')');
@@ -95,12 +96,12 @@ fn every_key_is_explained_in_sentences() {
     }
 }
 
-// The keys of a plugin are refused where it was not compiled in.
+// The keys of a backend are rejected if it is not compiled in.
 #[cfg(feature = "full")]
 #[test]
-fn the_resolved_form_is_the_same_configuration() {
+fn resolved_toml_round_trips() {
     let mut config = read(&all_set()).unwrap();
-    // A password is not shown, so that there must be none.
+    // Secrets are masked in the output, so remove them or set them to the mask.
     config.storage.postgres.url = Some(Secret::new("postgres://meerkat@localhost/meerkat"));
     config.storage.redis.password = None;
     config.storage.s3.secret_key = Some(Secret::new("***"));

@@ -1,4 +1,4 @@
-//! A reload says what changed, and what of it needs a restart.
+//! A reload reports the changed keys, and which of them require a restart.
 
 use super::read;
 use crate::{Applies, Change, Config, diff, reloaded};
@@ -17,12 +17,12 @@ fn change(key: &str, old: Option<&str>, new: Option<&str>, applies: Applies) -> 
 }
 
 #[test]
-fn nothing_changed() {
+fn equal_configurations_have_no_changes() {
     assert_eq!(diff(&Config::default(), &Config::default()), []);
 }
 
 #[test]
-fn keys_that_apply_now_and_keys_that_do_not() {
+fn changes_report_when_they_apply() {
     let new = "[general]\nlog_level = \"debug\"\ndata_dir = \"/d\"\n[limits]\nbytes_per_second = \"none\"\n\
                offline_messages = 7\n";
     assert_eq!(
@@ -52,7 +52,7 @@ fn keys_that_apply_now_and_keys_that_do_not() {
 }
 
 #[test]
-fn entries_that_changed_came_or_went() {
+fn changed_added_and_removed_entries_are_reported() {
     let old = "[[listen.c2s]]\nport = 1\n[[listen.c2s]]\nport = 2\n";
     let new = "[[listen.c2s]]\nport = 3\n[[domain]]\nname = \"localhost\"\nmessages.save = \"unless-delivered\"\n";
     let gone = "{ ip = \"::\", port = 2, tls = \"starttls\", proxy_protocol_from = [], max_connections = \"none\", \
@@ -70,7 +70,7 @@ fn entries_that_changed_came_or_went() {
 }
 
 #[test]
-fn what_needs_a_restart_stays_and_is_said_again() {
+fn restart_keys_keep_their_value_and_are_reported_again() {
     let running = read("").unwrap();
     let new = "[general]\nlog_level = \"debug\"\nlog_format = \"json\"\n[[listen.c2s]]\nport = 1\n\
                [[tls.certificates]]\ncertificate = \"c\"\nkey = \"k\"\n[modules.csi]\nenabled = false\nheld_stanzas = 7\n\
@@ -114,7 +114,7 @@ fn what_needs_a_restart_stays_and_is_said_again() {
 }
 
 #[test]
-fn paths_that_were_settled_are_shown() {
+fn data_dir_sets_only_unset_paths() {
     let mut config = Config::default();
     config.settle("/data".into());
     assert_eq!(

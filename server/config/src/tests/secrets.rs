@@ -1,4 +1,4 @@
-//! Secrets are read, told apart, and never shown.
+//! Secrets are parsed and compared exactly, but never displayed.
 
 use std::path::Path;
 
@@ -7,11 +7,11 @@ use crate::schema::{Applies, Section, Shown};
 use crate::{Secret, Tables, source};
 
 settings! {
-    /// A service somewhere.
+    /// An example service.
     pub struct Service {
-        /// Where it is.
+        /// The service's URL.
         restart url: Secret = Secret::new("redis://localhost");
-        /// What opens it.
+        /// The service's key.
         now key: Option<Secret> = None;
     }
 }
@@ -27,7 +27,7 @@ fn read(toml: &str) -> Service {
 }
 
 #[test]
-fn what_is_shown_and_logged_is_masked() {
+fn secrets_are_masked_in_output() {
     let service = read("url = \"postgres://a:hunter2@b/c\"\nkey = \"hunter2\"\n");
     assert_eq!(service.url.reveal(), "postgres://a:hunter2@b/c");
     let settings = service.settings();
@@ -43,7 +43,7 @@ fn what_is_shown_and_logged_is_masked() {
 }
 
 #[test]
-fn another_secret_is_a_change_that_shows_neither() {
+fn changed_secret_is_reported_with_both_values_masked() {
     let (old, new) = (read("key = \"hunter2\"\n"), read("key = \"hunter3\"\n"));
     let changes = crate::changes::differences(&old, &new);
     assert_eq!(changes.len(), 1);
