@@ -1,4 +1,5 @@
-//! What plugins do, how long it takes, and how often it fails: the same few families for all of them.
+//! Metrics of backends: operation counts, durations and errors. All backends share the same metric
+//! families.
 
 use std::fmt;
 use std::time::Duration;
@@ -17,7 +18,8 @@ pub struct Plugins {
     durations: Per<Operation, Histogram>,
     batches: Per<Plugin, Histogram>,
     connections: Per<(Plugin, Pooled), Gauge>,
-    /// How much was told of it at all: one that is not configured is not shown.
+    /// The number of observations per backend. A backend without any is not configured, and is
+    /// omitted from the output.
     told: Per<Plugin, Counter>,
 }
 
@@ -60,27 +62,27 @@ impl Plugins {
         }
         let family = (
             "meerkat_plugin_operations",
-            "Operations of plugins that ended, well or not.",
+            "Completed backend operations, including failed ones.",
         );
         page.counters_of(family, &self.operations, operation)?;
         let family = (
             "meerkat_plugin_errors",
-            "Operations of plugins that failed.",
+            "Failed backend operations.",
         );
         page.counters_of(family, &self.errors, operation)?;
         let family = (
             "meerkat_plugin_operation_duration",
-            "Time of one operation of a plugin.",
+            "Duration of backend operations.",
         );
         page.histograms_of(family, Some(Unit::Seconds), &self.durations, operation)?;
         let family = (
             "meerkat_plugin_batch_items",
-            "Items in one transaction or request of a plugin.",
+            "Items per backend transaction or request.",
         );
         page.histograms_of(family, None, &self.batches, used)?;
         let family = (
             "meerkat_plugin_connections",
-            "Connections of a plugin's pool, and callers that wait for one.",
+            "Connections in a backend's pool, and callers waiting for a connection.",
         );
         page.gauges_of(family, &self.connections, |(plugin, _)| used(plugin))
     }
@@ -96,7 +98,7 @@ mod tests {
     use crate::metrics::Metrics;
 
     #[test]
-    fn a_plugin_is_shown_with_all_its_operations_once_it_told_anything() {
+    fn backend_is_exposed_with_all_operations_after_its_first_observation() {
         let metrics = Arc::new(Metrics::default());
         assert!(!metrics.exposition().contains("plugin=\""));
         metrics.operated(Operation::PostgresSave, Duration::from_millis(3), true);

@@ -1,4 +1,4 @@
-//! What is counted of the places of uploads. How long it takes there is said by their plugins (`plugins.rs`).
+//! Metrics of upload storage. The durations of its operations are in `backends.rs`.
 
 use std::fmt;
 
@@ -11,28 +11,28 @@ use crate::labels::label;
 use crate::page::Page;
 
 words! {
-    /// What is done with a blob.
+    /// An operation on a blob.
     pub enum BlobOperation {
         Put = "put",
         Read = "read",
         Remove = "remove",
-        /// What a client put past us becomes a blob.
+        /// Adopts an object that a client uploaded directly to the storage.
         Take = "take",
     }
 }
 
 words! {
-    /// How that ended.
+    /// The result of a blob operation.
     pub enum BlobResult {
         Done = "done",
-        /// It did not come whole: a client's doing.
+        /// The client did not send the whole upload.
         Incomplete = "incomplete",
         Failed = "failed",
     }
 }
 
 words! {
-    /// Bytes into the place, or out of it.
+    /// The direction of a transfer: into or out of the storage.
     pub enum BlobDirection {
         In = "in",
         Out = "out",
@@ -54,6 +54,7 @@ label!(
     BlobDirection::as_str
 );
 
+/// Operation and byte counters for each kind of upload storage.
 #[derive(Debug, Default)]
 pub struct BlobMetrics {
     operations: Per<(BlobKind, (BlobOperation, BlobResult)), Counter>,
@@ -61,18 +62,20 @@ pub struct BlobMetrics {
 }
 
 impl BlobMetrics {
+    /// Counts a completed operation.
     pub fn ended(&self, kind: BlobKind, operation: BlobOperation, result: BlobResult) {
         self.operations.of((kind, (operation, result))).add(1);
     }
 
+    /// Counts bytes transferred through this server.
     pub fn bytes(&self, kind: BlobKind, direction: BlobDirection, bytes: u64) {
         self.bytes.of((kind, direction)).add(bytes);
     }
 
     pub(crate) fn tell(&self, page: &mut Page) -> fmt::Result {
-        let help = "What was done where uploads are kept.";
+        let help = "Operations on upload storage, by result.";
         page.counters("meerkat_upload_store_operations", help, &self.operations)?;
-        let help = "Bytes of uploads into their places and out of them, through this server.";
+        let help = "Bytes transferred to and from upload storage through this node.";
         page.counters_in("meerkat_upload_store", help, Unit::Bytes, &self.bytes)
     }
 }

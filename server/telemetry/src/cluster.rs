@@ -1,4 +1,5 @@
-//! What is counted of the cluster, as this node sees it. A node alone is one of one, and leads.
+//! Cluster metrics, from this node's point of view. A standalone server is the leader of a one-node
+//! cluster.
 
 use std::fmt;
 
@@ -7,41 +8,62 @@ use prometheus_client::registry::Unit;
 
 use crate::page::Page;
 
+/// The latest cluster status, for the metrics page.
 #[derive(Debug, Default)]
 pub struct ClusterMetrics(Mutex<ClusterReading>);
 
-/// What was seen at one time.
+/// The cluster status at one point in time.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ClusterReading {
+    /// The number of nodes in the cluster.
     pub nodes: u64,
+    /// The number of nodes that are up.
     pub nodes_up: u64,
+    /// Whether this node has joined its cluster.
     pub is_joined: bool,
+    /// Whether this node is in contact with a quorum and its leader.
     pub has_quorum: bool,
+    /// Whether this node is the leader.
     pub leads: bool,
+    /// The current Raft term.
     pub term: u64,
+    /// The index of the last entry in this node's log.
     pub log: u64,
+    /// The index of the last applied entry.
     pub applied: u64,
+    /// The index of the last entry in this node's snapshot.
     pub snapshot: u64,
+    /// The number of leader changes that this node has observed.
     pub leader_changes: u64,
+    /// The number of new terms that this node has observed.
     pub elections: u64,
+    /// The totals of this node's links.
     pub links: Links,
 }
 
-/// All links of this node together.
+/// Totals over all links to other nodes. Counters start when the process starts.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Links {
+    /// The number of nodes to which both links are up.
     pub up: u64,
+    /// Messages that are queued or unacknowledged.
     pub queued_messages: u64,
+    /// The total size of the queued and unacknowledged messages.
     pub queued_bytes: u64,
-    /// Since this process began.
+    /// Messages sent.
     pub sent: u64,
+    /// Messages that other nodes acknowledged.
     pub confirmed: u64,
+    /// Messages received.
     pub received: u64,
+    /// Messages retransmitted after a link failure.
     pub resent: u64,
+    /// Messages returned as undeliverable because their node was down.
     pub came_back: u64,
 }
 
 impl ClusterMetrics {
+    /// Replaces the status.
     pub fn set(&self, seen: ClusterReading) {
         *self.0.lock() = seen;
     }
@@ -50,62 +72,62 @@ impl ClusterMetrics {
         let seen = *self.0.lock();
         let number = |count: u64| i64::try_from(count).unwrap_or(i64::MAX);
         let gauges = [
-            ("meerkat_cluster_nodes", "Nodes of the cluster.", seen.nodes),
+            ("meerkat_cluster_nodes", "Nodes in the cluster.", seen.nodes),
             (
                 "meerkat_cluster_nodes_up",
-                "Nodes of the cluster that are up.",
+                "Nodes in the cluster that are up.",
                 seen.nodes_up,
             ),
             (
                 "meerkat_cluster_joined",
-                "1 once this node takes part in its cluster.",
+                "1 if this node has joined its cluster.",
                 seen.is_joined.into(),
             ),
             (
                 "meerkat_cluster_quorum",
-                "1 while a majority and its leader are heard, so that clients can log in.",
+                "1 if this node is in contact with a quorum and its leader, so that clients can log in.",
                 seen.has_quorum.into(),
             ),
             (
                 "meerkat_cluster_leader",
-                "1 while this node leads.",
+                "1 if this node is the Raft leader.",
                 seen.leads.into(),
             ),
             (
                 "meerkat_cluster_term",
-                "The term of the cluster's log.",
+                "Current Raft term.",
                 seen.term,
             ),
             (
                 "meerkat_cluster_log_index",
-                "The last entry of this node's log.",
+                "Index of the last entry in this node's Raft log.",
                 seen.log,
             ),
             (
                 "meerkat_cluster_applied_index",
-                "The last entry that this node has applied.",
+                "Index of the last Raft log entry that this node has applied.",
                 seen.applied,
             ),
             (
                 "meerkat_cluster_snapshot_index",
-                "The last entry in this node's snapshot.",
+                "Index of the last Raft log entry in this node's snapshot.",
                 seen.snapshot,
             ),
             (
                 "meerkat_cluster_links_up",
-                "Nodes to which this one has both of its links.",
+                "Nodes to which both links of this node are up.",
                 seen.links.up,
             ),
             (
                 "meerkat_cluster_queued_parcels",
-                "Messages that wait for other nodes or are not confirmed by them.",
+                "Messages to other nodes that are queued or unacknowledged.",
                 seen.links.queued_messages,
             ),
         ];
         for (name, help, value) in gauges {
             page.gauge(name, help, None, number(value))?;
         }
-        let help = "What waits for other nodes or is not confirmed by them.";
+        let help = "Size of the messages to other nodes that are queued or unacknowledged.";
         page.gauge(
             "meerkat_cluster_queued",
             help,
@@ -115,12 +137,12 @@ impl ClusterMetrics {
         let counters = [
             (
                 "meerkat_cluster_elections",
-                "Terms that this node saw begin; many of them: the network or a disk is too slow.",
+                "New Raft terms observed by this node. Frequent elections indicate a slow network or disk.",
                 seen.elections,
             ),
             (
                 "meerkat_cluster_leader_changes",
-                "Other leaders that this node has seen.",
+                "Leader changes observed by this node.",
                 seen.leader_changes,
             ),
             (
@@ -130,22 +152,22 @@ impl ClusterMetrics {
             ),
             (
                 "meerkat_cluster_parcels_confirmed",
-                "Messages that other nodes confirmed.",
+                "Messages acknowledged by other nodes.",
                 seen.links.confirmed,
             ),
             (
                 "meerkat_cluster_parcels_received",
-                "Messages from other nodes.",
+                "Messages received from other nodes.",
                 seen.links.received,
             ),
             (
                 "meerkat_cluster_parcels_resent",
-                "Messages sent again after a link broke.",
+                "Messages retransmitted after a link failure.",
                 seen.links.resent,
             ),
             (
                 "meerkat_cluster_parcels_came_back",
-                "Messages that came back, because their node was gone.",
+                "Messages returned as undeliverable because their node was down.",
                 seen.links.came_back,
             ),
         ];

@@ -1,4 +1,4 @@
-//! What is counted of the event stream. All of it stays at nothing where there is none.
+//! Metrics of the event stream. They stay at zero if no event stream is configured.
 
 use std::fmt;
 use std::sync::atomic::AtomicBool;
@@ -11,29 +11,38 @@ use crate::instruments::{Counter, Gauge, Histogram};
 use crate::metrics::DURATIONS;
 use crate::page::Page;
 
-/// A driver has many words for one trouble: so many of them are told until it is over.
+/// The maximum number of distinct errors logged per outage. A driver reports one failure with many
+/// different messages.
 const TOLD_AT_MOST: usize = 8;
 
+/// Metrics of the outbox and the event stream.
 #[derive(Debug)]
 pub struct EventMetrics {
+    /// Rows in the outbox, one per commit.
     pub outbox_rows: Gauge,
+    /// The size of the outbox.
     pub outbox_bytes: Gauge,
+    /// The age of the oldest row in the outbox.
     pub outbox_age_millis: Gauge,
+    /// Whether the outbox has reached `outbox.max_bytes`.
     pub outbox_full: AtomicBool,
-    /// 1 or 0.
+    /// 1 if the event stream accepts events, otherwise 0.
     pub stream_up: Gauge,
-    /// Out of the outbox: handed to the stream, confirmed by it, refused by it (and sent again).
+    /// Outbox events passed to the event stream, including retries.
     pub produced: Counter,
+    /// Outbox events that the event stream confirmed.
     pub confirmed: Counter,
+    /// Outbox events that the event stream rejected. They are retried.
     pub failed: Counter,
-    /// Thrown away, because the outbox was full or they were too old.
+    /// Outbox events discarded because the outbox was full or they had expired.
     pub dropped: Counter,
-    /// Of those that may be lost: there was no room, or the stream did not get them.
+    /// Best-effort events dropped because the buffer was full or sending failed.
     pub lost: Counter,
+    /// The event stream driver's own total of lost best-effort events.
     pub lost_by_stream: Gauge,
-    /// From handing over a batch of events until all of it was confirmed.
+    /// The time from passing a batch of events to the stream until all are confirmed.
     pub publish_duration: Histogram,
-    /// The troubles that were told to the operator, each once, until they are over.
+    /// The errors logged during the current outage, so that each is logged only once.
     told: Mutex<Vec<String>>,
 }
 
@@ -58,7 +67,7 @@ impl Default for EventMetrics {
 }
 
 impl EventMetrics {
-    /// True: this trouble was not told yet, and is to be.
+    /// Records an error. Returns true if it is new in this outage and should be logged.
     pub fn record_trouble(&self, why: &str) -> bool {
         let mut told = self.told.lock();
         let is_new = told.len() < TOLD_AT_MOST && !told.iter().any(|known| known == why);
@@ -68,51 +77,51 @@ impl EventMetrics {
         is_new
     }
 
-    /// It is over. True: there was one.
+    /// Ends the current outage. Returns true if any error was recorded.
     pub fn clear_troubles(&self) -> bool {
         !std::mem::take(&mut *self.told.lock()).is_empty()
     }
 
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         let bytes = Some(Unit::Bytes);
-        let help = "Commits whose events wait in the outbox.";
+        let help = "Commits whose events are queued in the outbox.";
         page.gauge("meerkat_outbox_rows", help, None, self.outbox_rows.value())?;
-        let help = "What waits in the outbox for the event stream.";
+        let help = "Size of the events queued in the outbox.";
         page.gauge("meerkat_outbox", help, bytes, self.outbox_bytes.value())?;
-        let help = "Age of what has waited longest in the outbox.";
+        let help = "Age of the oldest event in the outbox.";
         let age = self.outbox_age_millis.value() as f64 / 1_000.0;
         page.gauge("meerkat_outbox_age", help, Some(Unit::Seconds), age)?;
-        let help = "1 while the outbox is full (outbox.max_bytes).";
+        let help = "1 if the outbox is full (outbox.max_bytes).";
         page.gauge(
             "meerkat_outbox_full",
             help,
             None,
             i64::from(self.outbox_full.load(Relaxed)),
         )?;
-        let help = "Events of the outbox thrown away: it was full, or they were too old.";
+        let help = "Events discarded because the outbox was full or they had expired.";
         page.counter("meerkat_outbox_dropped", help, None, self.dropped.value())?;
-        let help = "1 while the event stream takes what this server gives it.";
+        let help = "1 if the event stream accepts events from this node.";
         page.gauge(
             "meerkat_events_stream_up",
             help,
             None,
             self.stream_up.value(),
         )?;
-        let help = "Events of the outbox handed to the event stream, repetitions included.";
+        let help = "Outbox events sent to the event stream, including retries.";
         page.counter("meerkat_events_produced", help, None, self.produced.value())?;
-        let help = "Events of the outbox that the event stream confirmed.";
+        let help = "Outbox events confirmed by the event stream.";
         page.counter(
             "meerkat_events_confirmed",
             help,
             None,
             self.confirmed.value(),
         )?;
-        let help = "Events of the outbox that the event stream refused; they are sent again.";
+        let help = "Outbox events rejected by the event stream. They are retried.";
         page.counter("meerkat_events_failed", help, None, self.failed.value())?;
-        let help = "Events that may be lost and were (deliveries, pushes, presence, sessions).";
+        let help = "Best-effort events (deliveries, push, presence, sessions) that were lost.";
         let lost = self.lost.value() + self.lost_by_stream.value().max(0) as u64;
         page.counter("meerkat_events_lost", help, None, lost)?;
-        let help = "From handing events to the stream until all of them were confirmed.";
+        let help = "Time from sending a batch of events until all are confirmed.";
         page.histogram(
             "meerkat_events_publish_duration",
             help,

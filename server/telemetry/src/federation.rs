@@ -1,4 +1,4 @@
-//! Metrics of other servers and of components.
+//! Metrics of federation (s2s) and external components.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ use crate::labels::label;
 use crate::page::Page;
 
 words! {
-    /// The other end of a stream, and who opened it.
+    /// The kind of a stream: outgoing s2s, incoming s2s, or component.
     pub enum StreamKind {
         Outgoing = "outgoing",
         Incoming = "incoming",
@@ -19,15 +19,24 @@ words! {
 
 label!(StreamKind, "stream", StreamKind::ALL, StreamKind::as_str);
 
+/// Metrics of the streams with remote servers and components.
 #[derive(Debug, Default)]
 pub struct RemoteMetrics {
+    /// Open streams.
     pub streams: Per<StreamKind, Gauge>,
+    /// Stanzas received.
     pub received: Per<StreamKind, Counter>,
+    /// Stanzas sent.
     pub sent: Per<StreamKind, Counter>,
+    /// Malformed stanzas dropped without an error reply.
     pub dropped: Per<StreamKind, Counter>,
+    /// Routes whose remote server is unreachable.
     pub routes_away: Gauge,
+    /// Failed attempts to connect to a remote server.
     pub connect_failures: Counter,
+    /// Saved stanzas that were undeliverable and bounced.
     pub bounced: Counter,
+    /// Duplicate messages that were dropped.
     pub duplicates: Counter,
 }
 
@@ -35,38 +44,38 @@ impl RemoteMetrics {
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         page.gauges(
             "meerkat_s2s_streams",
-            "Streams with other servers and with components.",
+            "Open streams with remote servers and components.",
             &self.streams,
         )?;
         page.counters(
             "meerkat_s2s_stanzas_received",
-            "Stanzas from servers and components.",
+            "Stanzas received from remote servers and components.",
             &self.received,
         )?;
         page.counters(
             "meerkat_s2s_stanzas_sent",
-            "Stanzas to servers and components.",
+            "Stanzas sent to remote servers and components.",
             &self.sent,
         )?;
-        let help = "Malformed stanzas from servers and components that were dropped without an error reply.";
+        let help = "Malformed stanzas from remote servers and components that were dropped without an error reply.";
         page.counters("meerkat_s2s_stanzas_dropped", help, &self.dropped)?;
-        let help = "Routes whose server cannot be reached.";
+        let help = "Routes whose remote server is unreachable.";
         page.gauge(
             "meerkat_s2s_routes_away",
             help,
             None,
             self.routes_away.value(),
         )?;
-        let help = "Attempts to reach another server that failed.";
+        let help = "Failed attempts to connect to a remote server.";
         page.counter(
             "meerkat_s2s_connect_failures",
             help,
             None,
             self.connect_failures.value(),
         )?;
-        let help = "Saved stanzas that could not be brought, and whose senders were told.";
+        let help = "Saved stanzas that were undeliverable and bounced to their senders.";
         page.counter("meerkat_s2s_bounced", help, None, self.bounced.value())?;
-        let help = "Messages that another server sent a second time, and that were dropped.";
+        let help = "Duplicate messages from remote servers that were dropped.";
         page.counter(
             "meerkat_s2s_duplicates",
             help,

@@ -1,11 +1,11 @@
-//! Whether the server is ready to serve, by named conditions.
+//! The server's readiness, as a set of named conditions.
 
 use std::fmt::Write;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-/// The conditions under which the server is ready. A clone is the same.
+/// The conditions that must hold for the server to be ready. Clones share their state.
 #[derive(Debug, Clone, Default)]
 pub struct Health {
     conditions: Arc<Mutex<Vec<(&'static str, State)>>>,
@@ -13,13 +13,13 @@ pub struct Health {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum State {
-    /// Nothing was said of it yet.
+    /// No state has been reported yet.
     Awaited,
     Good,
     Bad(String),
 }
 
-/// One condition, in the hands of the part that knows about it.
+/// A handle through which a subsystem reports the state of one condition.
 #[derive(Debug, Clone)]
 pub struct Condition {
     health: Health,
@@ -27,7 +27,8 @@ pub struct Condition {
 }
 
 impl Health {
-    /// A condition, `"store"` for instance; the same for the same name. The server is not ready until it is good.
+    /// Returns the condition with this name, such as `"store"`, and registers it if it is new. The
+    /// server is not ready until it is good.
     pub fn condition(&self, name: &'static str) -> Condition {
         let mut conditions = self.conditions.lock();
         let known = conditions.iter().position(|(known, _)| *known == name);
@@ -49,7 +50,7 @@ impl Health {
             .all(|(_, state)| *state == State::Good)
     }
 
-    /// A line for each condition.
+    /// Returns the state of all conditions, one per line.
     pub fn report(&self) -> String {
         let mut report = String::new();
         for (name, state) in self.conditions.lock().iter() {
@@ -65,17 +66,18 @@ impl Health {
 }
 
 impl Condition {
+    /// Reports that the condition holds.
     pub fn good(&self) {
         self.set(State::Good);
     }
 
-    /// It does not hold, for this reason.
+    /// Reports that the condition does not hold, with the reason.
     pub fn bad(&self, reason: impl Into<String>) {
         self.set(State::Bad(reason.into()));
     }
 
     fn set(&self, state: State) {
-        // Conditions are only ever added, so that the index stays right.
+        // Conditions are never removed, so the index stays valid.
         if let Some((_, current)) = self.health.conditions.lock().get_mut(self.index) {
             *current = state;
         }
@@ -87,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ready_is_when_all_conditions_are_good() {
+    fn ready_only_when_all_conditions_are_good() {
         let health = Health::default();
         let (store, listening) = (health.condition("store"), health.condition("listening"));
         assert!(!health.is_ready());

@@ -1,4 +1,4 @@
-//! The port for machines that watch: `/metrics`, `/healthz` and `/readyz`.
+//! The monitoring endpoints: `/metrics`, `/healthz` and `/readyz`.
 
 use std::io;
 use std::net::SocketAddr;
@@ -21,20 +21,21 @@ use tokio::time::{Instant, Sleep, sleep};
 use crate::health::Health;
 use crate::metrics::Metrics;
 
-/// Connections at the same time; others wait to be accepted.
+/// The maximum number of concurrent connections. Further ones stay in the listen backlog.
 const CONNECTIONS: usize = 64;
-/// A connection on which nothing moved for so long is closed. Prometheus comes back every minute or sooner.
+/// The idle timeout of a connection. Prometheus scrapes at least once a minute.
 const IDLE: Duration = Duration::from_secs(90);
 
-/// What `/metrics` shows.
+/// The data source of `/metrics`.
 #[derive(Clone)]
 pub struct Shown {
+    /// The metrics to expose.
     pub metrics: Arc<Metrics>,
-    /// Called before they are shown, for what is looked at and not counted.
+    /// Called before each scrape, to update the gauges that are sampled on demand.
     pub look: Arc<dyn Fn() + Send + Sync>,
 }
 
-/// Answers on this port until it is dropped.
+/// Serves the endpoints on `listener` until the future is dropped.
 pub async fn serve(listener: TcpListener, shown: Shown, health: Health) -> io::Result<()> {
     let listener = Bounded {
         listener,
@@ -46,12 +47,13 @@ pub async fn serve(listener: TcpListener, shown: Shown, health: Health) -> io::R
 fn router(shown: Shown, health: Health) -> Router {
     Router::new()
         .route("/metrics", get(exposition).with_state(shown))
-        // Who can answer is alive; whether it can serve is another question.
+        // Any response proves liveness. Readiness has its own endpoint.
         .route("/healthz", get(|| async { "alive\n" }))
         .route("/readyz", get(readiness).with_state(health))
 }
 
-/// OpenMetrics for who asks for it, as Prometheus does; the older text form for others.
+/// Responds in OpenMetrics format if the client accepts it, as Prometheus does, and otherwise in
+/// the Prometheus text format.
 async fn exposition(State(shown): State<Shown>, headers: HeaderMap) -> impl IntoResponse {
     (shown.look)();
     let metrics = shown.metrics;
@@ -79,7 +81,7 @@ async fn readiness(State(health): State<Health>) -> impl IntoResponse {
     (status, health.report())
 }
 
-/// A listener whose connections are bounded in number and in idle time.
+/// A listener that limits the number and the idle time of its connections.
 struct Bounded {
     listener: TcpListener,
     permits: Arc<Semaphore>,
@@ -90,7 +92,7 @@ impl Listener for Bounded {
     type Addr = SocketAddr;
 
     async fn accept(&mut self) -> (Connection, SocketAddr) {
-        // The semaphore is never closed; if it were, nothing could be accepted any more.
+        // The semaphore is never closed. If it were, no further connection could be accepted.
         let Ok(permit) = self.permits.clone().acquire_owned().await else {
             std::future::pending().await
         };
@@ -117,7 +119,7 @@ struct Connection {
 }
 
 impl Connection {
-    /// What the socket said, or that it said nothing for too long.
+    /// Returns `outcome`, or a timeout error if the socket has been idle for too long.
     fn or_idle<T>(
         &mut self,
         cx: &mut Context<'_>,
@@ -197,7 +199,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn readiness_follows_the_conditions_and_life_does_not() {
+    async fn conditions_affect_readiness_but_not_liveness() {
         let health = Health::default();
         let store = health.condition("store");
         let address = start(&health).await;
@@ -225,7 +227,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn metrics_come_in_the_form_that_is_asked_for() {
+    async fn metrics_format_follows_accept_header() {
         let address = start(&Health::default()).await;
         let prometheus =
             "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.4";
@@ -243,24 +245,24 @@ mod tests {
         assert!(body.contains("meerkat_build_info{version=") && !body.contains("# EOF"));
         assert!(
             body.contains("\nmeerkat_connections 7\n"),
-            "it is looked at before it is shown"
+            "gauges must be sampled before the scrape"
         );
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_connection_is_closed() {
+    async fn idle_connection_is_closed() {
         let address = start(&Health::default()).await;
         let begun = Instant::now();
         let mut stream = TcpStream::connect(address).await.unwrap();
         stream.write_all(b"GET /healthz HT").await.unwrap();
-        // Without an answer: there was no whole request.
+        // No response is expected, since the request was incomplete.
         let read = stream.read(&mut [0; 64]).await;
         assert!(matches!(read, Ok(0) | Err(_)), "{read:?}");
         assert!(begun.elapsed() >= IDLE && begun.elapsed() < 2 * IDLE);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn connections_are_bounded_in_number() {
+    async fn concurrent_connections_are_limited() {
         let address = start(&Health::default()).await;
         let mut silent = Vec::new();
         for _ in 0..CONNECTIONS {
@@ -271,7 +273,7 @@ mod tests {
         assert!(head.starts_with("http/1.1 200 "));
         assert!(
             begun.elapsed() >= IDLE,
-            "it was served before another connection was closed"
+            "the request was served before another connection was closed"
         );
     }
 }

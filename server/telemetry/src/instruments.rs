@@ -1,4 +1,4 @@
-//! Counters, gauges and histograms on plain atomics: nothing hashes, locks or allocates when counting.
+//! Counters, gauges and histograms on plain atomics. Updates do not hash, lock or allocate.
 
 use std::marker::PhantomData;
 use std::sync::atomic::Ordering::Relaxed;
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use crate::labels::Label;
 
-/// A number that only grows.
+/// A monotonically increasing value.
 #[derive(Debug, Default)]
 pub struct Counter(AtomicU64);
 
@@ -21,7 +21,7 @@ impl Counter {
     }
 }
 
-/// A number that goes up and down.
+/// A value that can increase and decrease.
 #[derive(Debug, Default)]
 pub struct Gauge(AtomicI64);
 
@@ -74,12 +74,12 @@ impl<L: Label, T> Per<L, T> {
     }
 }
 
-/// How often a value fell between two bounds. Values and bounds are whole numbers, of nanoseconds or of
-/// things.
+/// A histogram with fixed buckets. Values and bucket bounds are integers: nanoseconds or item
+/// counts.
 #[derive(Debug)]
 pub struct Histogram {
     bounds: &'static [u64],
-    /// One for each bound, and one for what is greater than the last.
+    /// One count per bound, and one for values above the last bound.
     counts: Box<[AtomicU64]>,
     sum: AtomicU64,
 }
@@ -104,7 +104,8 @@ impl Histogram {
         self.observe(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX));
     }
 
-    /// The sum of all values, their number, and the number in each bucket, the last of which has no bound.
+    /// Returns the sum, the count, and the upper bound and count of each bucket. The sum and the
+    /// bounds are divided by `unit`; the last bound is infinite.
     pub(crate) fn read(&self, unit: f64) -> (f64, u64, Vec<(f64, u64)>) {
         let counts = self.counts.iter().map(|count| count.load(Relaxed));
         let bounds = self
@@ -113,7 +114,7 @@ impl Histogram {
             .map(|bound| *bound as f64 / unit)
             .chain([f64::INFINITY]);
         let buckets: Vec<(f64, u64)> = bounds.zip(counts).collect();
-        // From the buckets, and not from a counter of its own: both must agree in every reading.
+        // Derived from the buckets rather than a separate counter, so that the two always agree.
         let count = buckets.iter().map(|(_, count)| count).sum();
         (self.sum.load(Relaxed) as f64 / unit, count, buckets)
     }
@@ -124,7 +125,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_on_a_bound_is_within_it() {
+    fn bucket_bounds_are_inclusive() {
         let histogram = Histogram::new(&[10, 20]);
         for value in [0, 10, 11, 20, 21, 1_000] {
             histogram.observe(value);

@@ -1,18 +1,19 @@
-//! Labels of metrics: closed sets of words, each the index of its instrument.
+//! Metric labels: closed sets of values, each of which indexes an instrument.
 
 use meerkat_config::words;
 use meerkat_storage::cache::{CacheAction, CacheOutcome};
 use meerkat_storage::{Operation, Plugin, Pooled};
 use xmpp_core::{Condition, Kind, StreamCondition};
 
-/// A label, or several together, with all values that it can have.
+/// A label, or a combination of labels, with a fixed set of values.
 pub trait Label: Copy {
+    /// The number of values.
     const COUNT: usize;
-    /// From 0 to `COUNT - 1`.
+    /// Returns the index of this value, from 0 to `COUNT - 1`.
     fn index(self) -> usize;
-    /// In the order of their indices.
+    /// Returns all values in index order.
     fn all() -> Vec<Self>;
-    /// Names and values.
+    /// Returns the label names and their values.
     fn pairs(self) -> Vec<(&'static str, &'static str)>;
 }
 
@@ -35,7 +36,7 @@ impl<A: Label, B: Label> Label for (A, B) {
     }
 }
 
-/// Makes a label of an enum without fields: `label!(TYPE, "name", ALL VALUES, value -> word)`.
+/// Implements [`Label`] for a fieldless enum: `label!(TYPE, "name", ALL VALUES, value -> string)`.
 macro_rules! label {
     ($Type:ty, $name:literal, $all:expr, $word:expr) => {
         impl $crate::labels::Label for $Type {
@@ -59,7 +60,8 @@ macro_rules! label {
 pub(crate) use label;
 
 words! {
-    /// A SASL mechanism: those that can be configured, and those that tokens and directories bring.
+    /// A SASL mechanism, including those that FAST and the authentication backends add to the
+    /// configurable ones.
     pub enum Mechanism {
         ScramSha512Plus = "SCRAM-SHA-512-PLUS",
         ScramSha256Plus = "SCRAM-SHA-256-PLUS",
@@ -77,48 +79,48 @@ words! {
 }
 
 words! {
-    /// How an attempt to log in ended.
+    /// The result of a login attempt.
     pub enum Login {
         Success = "success",
-        /// Wrong password, unknown user, wrong proof.
+        /// The password or proof was wrong, or the user does not exist.
         NotAuthorized = "not-authorized",
         /// The account is banned.
         Disabled = "account-disabled",
-        /// What the client sent was no proof at all.
+        /// The client's request was malformed.
         Malformed = "malformed-request",
-        /// The client gave up.
+        /// The client aborted the exchange.
         Aborted = "aborted",
-        /// Too many failures before.
+        /// The limit on failed logins was reached.
         Limited = "limited",
-        /// The store or the hashing pool could not answer.
+        /// The store or the hashing pool was unavailable.
         Temporary = "temporary-auth-failure",
     }
 }
 
 words! {
-    /// Where a session is in its life.
+    /// The connection state of a session.
     pub enum SessionState {
-        /// It has a connection.
+        /// The session has a connection.
         Connected = "connected",
-        /// It waits to be resumed.
+        /// The session awaits resumption.
         Resumable = "resumable",
     }
 }
 
 words! {
-    /// A queue of the whole server. (Queues of single sessions are bounds, and count when they are full.)
+    /// A server-wide queue. Per-session queues are counted only when they reach their limit.
     pub enum Queue {
-        /// Writes that wait for their transaction.
+        /// Writes queued for a transaction.
         StoreWrites = "store_writes",
-        /// Routed stanzas whose commit is awaited.
+        /// Routed stanzas that await their commit.
         Commits = "commits",
-        /// Passwords that wait to be hashed.
+        /// Passwords queued for hashing.
         Hashing = "hashing",
     }
 }
 
 words! {
-    /// Why the store could not do something.
+    /// The kind of a store error.
     pub enum StoreFailure {
         Unavailable = "unavailable",
         Conflict = "conflict",
@@ -169,7 +171,7 @@ label!(
     }
 );
 
-/// Two plugins may call what they do by the same word.
+/// Includes the backend, since two backends may use the same operation name.
 impl Label for Operation {
     const COUNT: usize = Operation::ALL.len();
 
@@ -206,11 +208,11 @@ mod tests {
                 .all(|(index, label)| label.index() == index)
         );
         let words: std::collections::HashSet<_> = all.iter().map(|label| label.pairs()).collect();
-        assert_eq!(words.len(), L::COUNT, "two values have the same words");
+        assert_eq!(words.len(), L::COUNT, "two values have the same labels");
     }
 
     #[test]
-    fn each_value_has_an_index_of_its_own() {
+    fn each_label_value_has_a_unique_index() {
         holds::<Login>();
         holds::<SessionState>();
         holds::<Queue>();

@@ -1,6 +1,6 @@
-//! What the server tells of itself: log lines, metrics, traces, and whether it is well.
+//! Observability: logging, metrics, traces and health checks.
 //!
-//! Nothing here knows a session or a store; they count into `metrics::Metrics` and report to
+//! This crate does not call sessions or stores. They record into `metrics::Metrics` and report to
 //! `health::Health`.
 
 mod backends;

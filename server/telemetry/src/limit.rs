@@ -1,4 +1,4 @@
-//! Every bound that can bite, by the name of its configuration key.
+//! The limits whose violations are counted, named after their configuration keys.
 
 use meerkat_config::words;
 use xmpp_core::Exceeded;
@@ -6,7 +6,7 @@ use xmpp_core::Exceeded;
 use crate::labels::label;
 
 words! {
-    /// A bound. The name is the last part of its configuration key.
+    /// A limit. Its name is the last part of its configuration key.
     pub enum Bound {
         // limits
         Connections = "connections",
@@ -17,14 +17,14 @@ words! {
         StanzaElements = "stanza_elements",
         StanzaDepth = "stanza_depth",
         StanzaAttributes = "stanza_attributes",
-        /// Refuses nothing: the session is read more slowly.
+        /// Throttles the session instead of rejecting anything.
         BytesPerSecond = "bytes_per_second",
         SessionsPerAccount = "sessions_per_account",
         MailboxStanzas = "mailbox_stanzas",
         MailboxBytes = "mailbox_bytes",
         UnacknowledgedStanzas = "unacknowledged_stanzas",
         UnacknowledgedBytes = "unacknowledged_bytes",
-        /// Refuses nothing: the session is read no further until a commit.
+        /// Pauses reading until the next commit instead of rejecting anything.
         PendingCommitStanzas = "pending_commit_stanzas",
         PendingCommitBytes = "pending_commit_bytes",
         DirectedPresences = "directed_presences",
@@ -124,21 +124,21 @@ mod tests {
     }
 
     #[test]
-    fn every_limit_of_the_configuration_has_a_bound() {
+    fn every_configured_limit_has_a_label() {
         let limits = keys("limits");
         assert!(limits.len() > 20);
         for key in limits {
-            // The burst belongs to the rate.
+            // The burst size is part of the rate limit.
             assert!(
                 key == "burst_bytes" || key.parse::<Bound>().is_ok(),
-                "no bound is named {key}"
+                "no limit label is named {key}"
             );
         }
     }
 
-    /// All code of the server, without its tests.
+    /// Appends the source code below a directory to `text`, without inline test modules.
     fn code(folder: &Path, text: &mut String) {
-        for entry in std::fs::read_dir(folder).expect("a folder").flatten() {
+        for entry in std::fs::read_dir(folder).expect("a directory").flatten() {
             let path = entry.path();
             if path.is_dir() {
                 code(&path, text);
@@ -149,9 +149,9 @@ mod tests {
         }
     }
 
-    /// A bound that nobody counts is a promise that nobody keeps.
+    /// A limit that is never counted is probably not enforced.
     #[test]
-    fn every_bound_is_counted_somewhere() {
+    fn every_limit_is_counted_somewhere() {
         let mut text = String::new();
         code(
             &meerkat_base::testing::workspace().join("server"),
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn every_bound_is_a_key_of_the_configuration() {
+    fn every_limit_label_is_a_configuration_key() {
         let reference = reference_toml();
         for bound in Bound::ALL
             .iter()

@@ -1,4 +1,4 @@
-//! What is counted, and how it is told to Prometheus.
+//! The server's metrics and their Prometheus exposition.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -32,56 +32,79 @@ use crate::push::PushMetrics;
 use crate::rooms::RoomMetrics;
 use crate::{otlp, process};
 
-/// Everything that is counted. The fields are public: whoever counts seldom does so directly; what is counted
-/// for each stanza has a method.
+/// All metrics of the server. Frequent events, such as stanzas, have methods; rare ones update the
+/// public fields directly.
 #[derive(Debug)]
 pub struct Metrics {
-    /// Clients' connections that are open, whether or not they logged in.
+    /// Open client connections, authenticated or not.
     pub connections: Gauge,
+    /// Accepted client connections.
     pub connections_accepted: Counter,
+    /// Sessions, by connection state.
     pub sessions: Per<SessionState, Gauge>,
+    /// Stanzas received from clients.
     pub stanzas_received: Per<Kind, Counter>,
+    /// Stanzas sent to clients.
     pub stanzas_sent: Per<Kind, Counter>,
+    /// Bytes received from clients, after TLS decryption.
     pub bytes_received: Counter,
+    /// Bytes sent to clients, before TLS encryption.
     pub bytes_sent: Counter,
+    /// Login attempts, by mechanism and result.
     pub logins: Per<(Mechanism, Login), Counter>,
+    /// Accounts created by clients and operators.
     pub accounts_created: Counter,
-    /// From the moment a client's stanza was read until it was handled.
+    /// The time from reading a client's stanza until it is handled.
     pub route_duration: Histogram,
+    /// Writes per database transaction.
     pub store_batch_writes: Histogram,
+    /// The duration of database transactions.
     pub store_batch_duration: Histogram,
+    /// Failed store operations.
     pub store_failures: Per<StoreFailure, Counter>,
+    /// Commits whose outcome could not be determined in time (delivery: unanswered-commit).
     pub commits_in_doubt: Counter,
+    /// Failovers and restores that lost acknowledged commits.
     pub database_rollbacks: Counter,
+    /// Metrics of backends.
     pub plugins: Plugins,
-    /// What was asked of the cache that nodes share, and what came of it.
+    /// Requests to the shared Redis cache, by action and outcome.
     pub cache_operations: Per<(CacheAction, CacheOutcome), Counter>,
+    /// The lengths of the server-wide queues.
     pub queue_length: Per<Queue, Gauge>,
-    /// How often each bound bit.
+    /// Operations rejected or throttled, by limit.
     pub refusals: Per<Bound, Counter>,
     /// Stream errors that were sent.
     pub stream_errors: Per<StreamCondition, Counter>,
-    /// Stanza errors that the server itself answered.
+    /// Stanza errors that the server itself returned.
     pub stanza_errors: Per<Condition, Counter>,
-    /// What becomes of uploads at their places.
+    /// Metrics of upload storage.
     pub blobs: BlobMetrics,
-    /// Files of the cold archive, their bytes, and the messages in them.
+    /// The number of files in the cold archive.
     pub cold_files: Gauge,
+    /// The total size of the cold archive.
     pub cold_bytes: Gauge,
+    /// The number of messages in the cold archive.
     pub cold_messages: Gauge,
-    /// Of the event stream.
+    /// Metrics of the event stream.
     pub events: Arc<EventMetrics>,
-    /// Of the cluster.
+    /// Metrics of the cluster.
     pub cluster: ClusterMetrics,
+    /// Metrics of federation and components.
     pub remote: RemoteMetrics,
+    /// Metrics of MUC rooms.
     pub rooms: RoomMetrics,
+    /// Metrics of PubSub and PEP.
     pub pubsub: PubsubMetrics,
+    /// Metrics of push notifications.
     pub push: PushMetrics,
+    /// Trace spans that the collector accepted.
     pub spans_exported: Counter,
+    /// Trace spans that were dropped or rejected.
     pub spans_lost: Counter,
-    /// The most consecutive failed ACME orders of any domain.
+    /// The highest number of consecutive failed ACME orders of any domain.
     pub acme_failures: Gauge,
-    /// The validity of each certificate, in seconds since 1970, by its file.
+    /// The validity period of each certificate in Unix seconds, by file.
     certificates: Mutex<BTreeMap<String, Range<i64>>>,
     started: SystemTime,
 }
@@ -133,7 +156,7 @@ const MICROSECOND: u64 = 1_000;
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
 
-/// Bounds in nanoseconds.
+/// Histogram bucket bounds in nanoseconds.
 pub(crate) const DURATIONS: &[u64] = &[
     10 * MICROSECOND,
     25 * MICROSECOND,
@@ -156,41 +179,47 @@ pub(crate) const DURATIONS: &[u64] = &[
 pub(crate) const BATCH_SIZES: &[u64] = &[1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096];
 
 impl Metrics {
+    /// Counts a stanza received from a client.
     pub fn stanza_in(&self, kind: Kind) {
         self.stanzas_received.of(kind).add(1);
     }
 
+    /// Counts a stanza sent to a client.
     pub fn stanza_out(&self, kind: Kind) {
         self.stanzas_sent.of(kind).add(1);
     }
 
+    /// Counts bytes received from a client.
     pub fn bytes_in(&self, bytes: usize) {
         self.bytes_received.add(bytes as u64);
     }
 
+    /// Counts bytes sent to a client.
     pub fn bytes_out(&self, bytes: usize) {
         self.bytes_sent.add(bytes as u64);
     }
 
+    /// Records the time that handling a stanza took.
     pub fn routed(&self, took: Duration) {
         self.route_duration.observe_duration(took);
     }
 
+    /// Counts a login attempt.
     pub fn login(&self, mechanism: Mechanism, result: Login) {
         self.logins.of((mechanism, result)).add(1);
     }
 
-    /// A bound bit.
+    /// Counts an operation that a limit rejected or throttled.
     pub fn refused(&self, bound: Bound) {
         self.refusals.of(bound).add(1);
     }
 
-    /// A session sent more than its share, and was read more slowly.
+    /// Counts a session that was throttled for exceeding its rate limit.
     pub fn slowed_down(&self) {
         self.refused(Bound::BytesPerSecond);
     }
 
-    /// A stream error is sent; a bound that it tells of has bitten.
+    /// Counts a sent stream error, and the exceeded limit that caused it, if any.
     pub fn stream_error(&self, error: &StreamError) {
         self.stream_errors.of(error.condition).add(1);
         error
@@ -199,26 +228,27 @@ impl Metrics {
             .for_each(|exceeded| self.refused(exceeded.into()));
     }
 
+    /// Counts a stanza error that the server returned.
     pub fn stanza_error(&self, condition: Condition) {
         self.stanza_errors.of(condition).add(1);
     }
 
-    /// The certificates that are in use now, each with its validity in seconds since 1970.
+    /// Replaces the set of certificates in use. Each has its validity period in Unix seconds.
     pub fn set_certificates(&self, validity: impl IntoIterator<Item = (String, Range<i64>)>) {
         *self.certificates.lock() = validity.into_iter().collect();
     }
 
-    /// All metrics in OpenMetrics' text form.
+    /// Renders all metrics in the OpenMetrics text format.
     pub fn exposition(self: &Arc<Self>) -> String {
         let mut registry = Registry::default();
         registry.register_collector(Box::new(self.clone()));
         let mut text = String::new();
-        // Only a writer can fail, and a string does not.
+        // Writing to a string cannot fail.
         let _ = encode(&mut text, &registry);
         text
     }
 
-    /// All metrics in Prometheus's older text form.
+    /// Renders all metrics in the Prometheus text format 0.0.4.
     pub fn text(self: &Arc<Self>) -> String {
         page::older_form(&self.exposition())
     }
@@ -306,56 +336,56 @@ impl Metrics {
     fn traffic(&self, page: &mut Page) -> fmt::Result {
         page.gauge(
             "meerkat_connections",
-            "Open connections of clients.",
+            "Open client connections.",
             None,
             self.connections.value(),
         )?;
         let accepted = self.connections_accepted.value();
         page.counter(
             "meerkat_connections_accepted",
-            "Connections of clients accepted.",
+            "Accepted client connections.",
             None,
             accepted,
         )?;
         page.gauges(
             "meerkat_sessions",
-            "Sessions with a connection, and those that wait to be resumed.",
+            "Client sessions that are connected or awaiting resumption.",
             &self.sessions,
         )?;
         page.counters(
             "meerkat_stanzas_received",
-            "Stanzas from clients.",
+            "Stanzas received from clients.",
             &self.stanzas_received,
         )?;
         page.counters(
             "meerkat_stanzas_sent",
-            "Stanzas to clients.",
+            "Stanzas sent to clients.",
             &self.stanzas_sent,
         )?;
         let bytes = Some(Unit::Bytes);
         let received = self.bytes_received.value();
         page.counter(
             "meerkat_received",
-            "Bytes from clients, inside TLS.",
+            "Bytes received from clients, excluding TLS overhead.",
             bytes.clone(),
             received,
         )?;
         page.counter(
             "meerkat_sent",
-            "Bytes to clients, inside TLS.",
+            "Bytes sent to clients, excluding TLS overhead.",
             bytes,
             self.bytes_sent.value(),
         )?;
-        page.counters("meerkat_logins", "Attempts to log in.", &self.logins)?;
+        page.counters("meerkat_logins", "Login attempts, by mechanism and result.", &self.logins)?;
         let created = self.accounts_created.value();
         page.counter(
             "meerkat_accounts_created",
-            "Accounts made, by clients and by operators.",
+            "Accounts created by clients and operators.",
             None,
             created,
         )?;
         let help =
-            "From reading a stanza until it is in its mailboxes, saved, answered or refused.";
+            "Time from reading a stanza until it is queued for its recipients, saved, answered or rejected.";
         page.histogram(
             "meerkat_route_duration",
             help,
@@ -367,11 +397,11 @@ impl Metrics {
     fn cold_archive(&self, page: &mut Page) -> fmt::Result {
         page.gauge(
             "meerkat_cold_files",
-            "Files of the cold archive.",
+            "Files in the cold archive.",
             None,
             self.cold_files.value(),
         )?;
-        let help = "Bytes of the files of the cold archive.";
+        let help = "Total size of the files in the cold archive.";
         page.gauge(
             "meerkat_cold",
             help,
@@ -387,14 +417,14 @@ impl Metrics {
     }
 
     fn store(&self, page: &mut Page) -> fmt::Result {
-        let help = "Writes in one transaction of the store.";
+        let help = "Writes per database transaction.";
         page.histogram(
             "meerkat_store_batch_writes",
             help,
             None,
             &self.store_batch_writes,
         )?;
-        let help = "Time of one transaction of the store.";
+        let help = "Duration of database transactions.";
         page.histogram(
             "meerkat_store_batch_duration",
             help,
@@ -403,7 +433,7 @@ impl Metrics {
         )?;
         page.counters(
             "meerkat_store_failures",
-            "What the store could not do.",
+            "Failed database operations, by kind of error.",
             &self.store_failures,
         )?;
         let help = "Commits whose reply was lost and whose outcome could not be looked up in time.";
@@ -420,11 +450,11 @@ impl Metrics {
             None,
             self.database_rollbacks.value(),
         )?;
-        let help = "Requests to the cache that servers share in Redis.";
+        let help = "Requests to the shared Redis cache.";
         page.counters("meerkat_cache_operations", help, &self.cache_operations)?;
         page.gauges(
             "meerkat_queue_length",
-            "Items that wait for the store, for their commit, or for the derivation of keys.",
+            "Queued database writes, stanzas awaiting their commit, and passwords awaiting hashing.",
             &self.queue_length,
         )?;
         self.blobs.tell(page)
@@ -433,7 +463,7 @@ impl Metrics {
     fn errors(&self, page: &mut Page) -> fmt::Result {
         page.counters(
             "meerkat_refusals",
-            "Operations rejected or throttled, by limit. The label is the end of a key of config/meerkat.toml, or open_files.",
+            "Operations rejected or throttled, by limit. The label is the last part of a key in config/meerkat.toml, or open_files.",
             &self.refusals,
         )?;
         page.counters(
@@ -443,7 +473,7 @@ impl Metrics {
         )?;
         page.counters(
             "meerkat_stanza_errors",
-            "Stanza errors that the server answered.",
+            "Stanza errors returned by the server.",
             &self.stanza_errors,
         )
     }
@@ -451,7 +481,7 @@ impl Metrics {
     fn build_and_certificates(&self, page: &mut Page) -> fmt::Result {
         let mut family = page.family(
             "meerkat_build_info",
-            "The build that runs.",
+            "Always 1. The label is the running version.",
             None,
             MetricType::Gauge,
         )?;
@@ -459,7 +489,7 @@ impl Metrics {
             .encode_family(&[("version", env!("CARGO_PKG_VERSION"))])?
             .encode_gauge(&1)?;
 
-        let help = "When each certificate expires, in seconds since 1970.";
+        let help = "Expiry time of each certificate, in seconds since the Unix epoch.";
         let name = "meerkat_certificate_expiry_timestamp";
         let mut family = page.family(name, help, Some(&Unit::Seconds), MetricType::Gauge)?;
         let certificates = self.certificates.lock();
@@ -469,7 +499,7 @@ impl Metrics {
                 .encode_gauge(&validity.end)?;
         }
 
-        let help = "The length of each certificate's validity period.";
+        let help = "Length of each certificate's validity period.";
         let mut family = page.family(
             "meerkat_certificate_lifetime",
             help,
@@ -483,7 +513,7 @@ impl Metrics {
                 .encode_gauge(&lifetime)?;
         }
 
-        let help = "Consecutive failed ACME orders, of the domain that has the most.";
+        let help = "Highest number of consecutive failed ACME orders of any domain.";
         page.gauge(
             "meerkat_acme_failures",
             help,
@@ -492,7 +522,8 @@ impl Metrics {
         )
     }
 
-    /// The names that every Prometheus client library uses.
+    /// Writes the standard process metrics, with the names that all Prometheus client libraries
+    /// use.
     fn process(&self, page: &mut Page) -> fmt::Result {
         let (bytes, seconds) = (Some(Unit::Bytes), Some(Unit::Seconds));
         let started = self
@@ -502,7 +533,7 @@ impl Metrics {
             .as_secs_f64();
         page.gauge(
             "process_start_time",
-            "Start of the process, in seconds since 1970.",
+            "Start time of the process, in seconds since the Unix epoch.",
             seconds.clone(),
             started,
         )?;
@@ -517,13 +548,13 @@ impl Metrics {
         )?;
         page.gauge(
             "process_resident_memory",
-            "Resident memory.",
+            "Resident memory size.",
             bytes.clone(),
             usage.resident_bytes,
         )?;
         page.gauge(
             "process_virtual_memory",
-            "Virtual memory.",
+            "Virtual memory size.",
             bytes,
             usage.virtual_bytes,
         )?;
@@ -534,7 +565,7 @@ impl Metrics {
             usage.open_files,
         )?;
         if let Some(most) = usage.most_open_files {
-            page.gauge("process_max_fds", "Most open file descriptors.", None, most)?;
+            page.gauge("process_max_fds", "Maximum number of open file descriptors.", None, most)?;
         }
         Ok(())
     }
@@ -545,7 +576,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_counted_is_told() {
+    fn recorded_values_appear_in_the_exposition() {
         let metrics = Arc::new(Metrics::default());
         metrics.stanza_in(Kind::Presence);
         metrics.stanza_in(Kind::Presence);

@@ -1,5 +1,5 @@
-//! Spans on their way to a collector: OTLP over HTTP, in Protocol Buffers. No stanza waits for a collector; spans that
-//! find no room are counted as lost.
+//! Exports spans to a collector with OTLP over HTTP, encoded as Protocol Buffers. Stanzas never
+//! wait for the collector: if the queue is full, spans are dropped and counted as lost.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,25 +24,27 @@ use crate::page::Page;
 
 pub(crate) const QUEUED_SPANS: usize = 8_192;
 const BATCH_SPANS: usize = 512;
-/// A client chooses its ids, and might fill the queue with megabytes.
+/// The maximum length of an attribute value. Clients choose their stanza IDs, and could otherwise
+/// fill the queue with megabytes.
 const VALUE_CHARS: usize = 256;
-/// A batch that is not full is followed by this pause, so that a quiet server makes few requests.
+/// The delay after a partial batch, so that a quiet server makes few requests.
 const PAUSE: Duration = Duration::from_millis(100);
 const REQUEST_LIMIT: Duration = Duration::from_secs(10);
-/// The pauses between the attempts of one batch: a collector that restarts loses nothing.
+/// The delays between the attempts to send a batch, so that a collector restart loses no spans.
 const RETRY_SECONDS: [u64; 4] = [1, 2, 4, 8];
-/// A stopping server waits so long for its last spans.
+/// The time allowed at shutdown for exporting the remaining spans.
 const STOP_LIMIT: Duration = Duration::from_secs(1);
 
-/// The service that takes spans.
+/// A client for an OpenTelemetry collector.
 pub struct Collector {
+    /// The URL to which spans are posted.
     pub url: Uri,
     headers: HeaderMap,
     client: HttpClient,
 }
 
 impl Collector {
-    /// `None`: none is configured.
+    /// Creates the client, or returns `None` if no collector is configured.
     pub fn of(settings: &Tracing) -> Result<Option<Collector>, HttpError> {
         let Some(url) = settings.url() else {
             return Ok(None);
@@ -55,7 +57,8 @@ impl Collector {
         }))
     }
 
-    /// Gives the number of spans that it rejected (OTLP/HTTP, "Partial Success").
+    /// Posts spans, and returns the number that the collector rejected (OTLP/HTTP, "Partial
+    /// Success").
     pub async fn post(&self, spans: &ExportTraceServiceRequest) -> Result<u64, HttpError> {
         let head = Request::post(&self.url).header(CONTENT_TYPE, "application/x-protobuf");
         let head = self
@@ -70,11 +73,11 @@ impl Collector {
     }
 }
 
-/// The queue before the task that sends.
+/// The queue that feeds the export task.
 pub(crate) struct Exporter {
     queue: mpsc::Sender<Span>,
     metrics: Arc<Metrics>,
-    /// The task holds its receiver until it ends.
+    /// Signals shutdown. The task holds the receiver until it exits.
     stopping: watch::Sender<()>,
 }
 
@@ -126,7 +129,7 @@ struct ExportTask {
     collector: Collector,
     resource: Resource,
     metrics: Arc<Metrics>,
-    /// An outage is logged when it begins and when it ends.
+    /// Whether the last request failed. Only the start and the end of an outage are logged.
     is_failing: bool,
 }
 
@@ -154,7 +157,7 @@ impl ExportTask {
         }
     }
 
-    /// Tries until the batch is taken or given up; gives the number of rejected spans.
+    /// Sends a batch with retries, and returns the number of rejected spans.
     async fn send(&mut self, spans: Vec<Span>) -> Result<u64, HttpError> {
         let scope = Some(InstrumentationScope {
             name: "meerkat".to_owned(),
@@ -192,10 +195,10 @@ impl ExportTask {
             error,
         ) {
             (false, Some(error)) => {
-                tracing::warn!(%url, %error, "the collector of tracing.endpoint takes no spans")
+                tracing::warn!(%url, %error, "failed to export spans to tracing.endpoint")
             }
             (true, None) => {
-                tracing::info!(%url, "the collector of tracing.endpoint takes spans again")
+                tracing::info!(%url, "span export to tracing.endpoint has recovered")
             }
             _ => {}
         }
@@ -227,13 +230,13 @@ pub(crate) fn attribute(key: &str, value: &str) -> KeyValue {
 }
 
 pub(crate) fn write_metrics(metrics: &Metrics, page: &mut Page) -> std::fmt::Result {
-    let help = "Spans of traces that the collector took.";
+    let help = "Trace spans accepted by the collector.";
     page.counter(
         "meerkat_spans_exported",
         help,
         None,
         metrics.spans_exported.value(),
     )?;
-    let help = "Spans of traces that found no room, or that the collector did not take.";
+    let help = "Trace spans lost because the queue was full or the collector did not accept them.";
     page.counter("meerkat_spans_lost", help, None, metrics.spans_lost.value())
 }

@@ -1,4 +1,4 @@
-//! The page that Prometheus reads, metric by metric.
+//! Encodes the metrics page that Prometheus scrapes.
 
 use std::fmt;
 
@@ -11,7 +11,8 @@ use prometheus_client::registry::Unit;
 use crate::instruments::{Counter, Gauge, Histogram, Per};
 use crate::labels::Label;
 
-/// Names are given without unit and without `_total`: the encoder adds both.
+/// An encoder for metric families. Pass names without the unit and `_total`: the encoder appends
+/// both.
 pub(crate) struct Page<'a>(pub DescriptorEncoder<'a>);
 
 impl Page<'_> {
@@ -82,7 +83,7 @@ impl Page<'_> {
         self.gauges_of((name, help), gauges, |_| true)
     }
 
-    /// Those of the labels that `shown` picks.
+    /// Writes the counters whose labels `shown` selects.
     pub fn counters_of<L: Label>(
         &mut self,
         (name, help): (&str, &str),
@@ -132,7 +133,7 @@ impl Page<'_> {
         Ok(())
     }
 
-    /// Durations are kept in nanoseconds, and shown in seconds.
+    /// Writes a histogram. Durations are stored in nanoseconds and exposed in seconds.
     pub fn histogram(
         &mut self,
         name: &str,
@@ -146,8 +147,8 @@ impl Page<'_> {
     }
 }
 
-/// OpenMetrics' text form in Prometheus's older one: a counter is described by its whole name, and units and
-/// the mark of the end are comments that mean nothing.
+/// Converts OpenMetrics text to the Prometheus text format 0.0.4, which describes a counter by its
+/// full name and has no `UNIT` or `EOF` lines.
 pub(crate) fn older_form(openmetrics: &str) -> String {
     let mut text = String::with_capacity(openmetrics.len());
     let mut lines = openmetrics.lines().peekable();
@@ -173,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_older_form_names_counters_as_their_samples() {
+    fn prometheus_format_describes_counters_by_their_full_name() {
         let openmetrics = "# HELP a_bytes Words, words.\n# TYPE a_bytes counter\n# UNIT a_bytes bytes\na_bytes_total 1\n\
                            # HELP b A counter.\n# TYPE b gauge\nb{c=\"# EOF\"} 2\n# EOF\n";
         let older = "# HELP a_bytes_total Words, words.\n# TYPE a_bytes_total counter\na_bytes_total 1\n\

@@ -15,13 +15,13 @@ impl PubsubMetrics {
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         page.counter(
             "meerkat_pubsub_items",
-            "Items that were published to nodes of accounts and of the service.",
+            "Items published to PubSub and PEP nodes.",
             None,
             self.items.value(),
         )?;
         page.counter(
             "meerkat_pubsub_events",
-            "Events of those nodes, once for each recipient.",
+            "PubSub and PEP event notifications, counted once per recipient.",
             None,
             self.events.value(),
         )

@@ -1,4 +1,4 @@
-//! Metrics of push.
+//! Metrics of push notifications.
 
 use std::fmt;
 
@@ -9,23 +9,26 @@ use crate::labels::label;
 use crate::page::Page;
 
 words! {
-    /// The result of an attempt to wake a device.
+    /// The result of an attempt to send a push notification.
     pub enum WakeUp {
         Sent = "sent",
-        /// The service knows the device no more: its registration goes.
+        /// The push service does not know the device, so its registration is deleted.
         Gone = "gone",
-        /// The service takes nothing from this server until the operator mends a key.
+        /// The push service rejects this server's credentials until the operator fixes them.
         Refused = "refused",
-        /// It is tried again.
+        /// The attempt failed and is retried.
         Failed = "failed",
     }
 }
 
 label!(WakeUp, "result", WakeUp::ALL, WakeUp::as_str);
 
+/// Counts of sent and pending push notifications.
 #[derive(Debug, Default)]
 pub struct PushMetrics {
+    /// Attempts to send a notification, by result.
     pub wake_ups: Per<WakeUp, Counter>,
+    /// Devices with a message that may require a notification.
     pub due: Gauge,
 }
 
@@ -33,12 +36,12 @@ impl PushMetrics {
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         page.counters(
             "meerkat_push_wake_ups",
-            "Attempts to wake a device, by their result.",
+            "Attempts to send a push notification, by result.",
             &self.wake_ups,
         )?;
         page.gauge(
             "meerkat_push_due",
-            "Devices with a message that they may have to be woken for.",
+            "Devices with a message that may require a push notification.",
             None,
             self.due.value(),
         )

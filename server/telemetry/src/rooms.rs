@@ -1,4 +1,4 @@
-//! Metrics of rooms.
+//! Metrics of MUC rooms.
 
 use std::fmt;
 
@@ -17,23 +17,23 @@ impl RoomMetrics {
     pub(crate) fn write_metrics(&self, page: &mut Page) -> fmt::Result {
         page.gauge(
             "meerkat_muc_rooms",
-            "Rooms in use of which this is the owner node.",
+            "Active MUC rooms that this node owns.",
             None,
             self.rooms.value(),
         )?;
         page.gauge(
             "meerkat_muc_occupants",
-            "Occupants of those rooms, on whatever node.",
+            "Occupants of the MUC rooms that this node owns, wherever they are connected.",
             None,
             self.occupants.value(),
         )?;
         page.counter(
             "meerkat_muc_messages",
-            "Messages that those rooms sent to all.",
+            "Messages broadcast by the MUC rooms that this node owns.",
             None,
             self.messages.value(),
         )?;
-        let help = "Requests that no owner node decided in time; their senders were told to wait.";
+        let help = "MUC requests that failed with a temporary error because the room's owner node did not respond in time.";
         page.counter("meerkat_muc_timeouts", help, None, self.timeouts.value())
     }
 }

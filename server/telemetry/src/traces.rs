@@ -1,8 +1,9 @@
-//! Traces of stanzas (docs/operate/tracing.md); `otlp.rs` sends them.
+//! Stanza tracing (docs/operate/tracing.md). `otlp.rs` exports the spans.
 //!
-//! A trace's id is a hash of the stanza's header and of the time at which it came. Both travel with a stanza anyway, to
-//! other nodes and into the store, so that each node finds the trace by itself, days later too, and no format carries a
-//! context. The same hash decides whether a stanza is sampled, and names the root span.
+//! A trace ID is a hash of the stanza's header and its arrival time. Both already accompany the
+//! stanza to other nodes and into the store, so every node can derive the ID, even days later, and
+//! no format has to carry a trace context. The same hash determines the sampling decision and the
+//! ID of the root span.
 
 use std::fmt::Display;
 use std::sync::Arc;
@@ -23,14 +24,14 @@ use xmpp_core::{Jid, Stanza};
 use crate::metrics::Metrics;
 use crate::otlp::{Collector, Exporter, attribute};
 
-/// Begins spans. The default traces nothing.
+/// Creates spans. The default tracer records nothing.
 #[derive(Default)]
 pub struct Tracer {
     exporter: Option<Arc<Exporter>>,
     sample_one_in: AtomicU32,
 }
 
-/// A place in a stanza's trace: the parent of spans that begin at one moment. Empty where the stanza is not traced.
+/// A parent span and a start time for new child spans. Empty if the stanza is not traced.
 #[derive(Default, Clone)]
 pub struct TraceContext(Option<Box<Context>>);
 
@@ -42,18 +43,19 @@ struct Context {
     since_nanos: u64,
 }
 
-/// A step of a stanza's way, which ends when this is dropped. Empty where the stanza is not traced.
+/// One step in the processing of a stanza, which ends on drop. Empty if the stanza is not traced.
 #[derive(Default)]
 pub struct Span(Option<Box<OpenSpan>>);
 
 struct OpenSpan {
     context: Context,
-    /// A stanza is refused through a shared reference; nobody contends for the lock.
+    /// Needs a mutex because stanzas are rejected through a shared reference. The lock is never
+    /// contended.
     data: Mutex<SpanData>,
 }
 
 impl Tracer {
-    /// Starts the task that sends spans, where there is a collector.
+    /// Creates the tracer, and starts the export task if a collector is configured.
     pub fn start(
         settings: &Tracing,
         node: &str,
@@ -68,18 +70,19 @@ impl Tracer {
         })
     }
 
+    /// Applies the sampling rate of a reloaded configuration.
     pub fn reload(&self, settings: &Tracing) {
         self.sample_one_in.store(settings.sample_one_in, Relaxed);
     }
 
-    /// Sends the spans that still wait.
+    /// Flushes the queued spans and stops the export task.
     pub async fn stop(&self) {
         if let Some(exporter) = &self.exporter {
             exporter.stop().await;
         }
     }
 
-    /// The root span of a stanza that comes to the server now, at `time`.
+    /// Starts the root span of a stanza that has just arrived, at `time`.
     #[inline]
     pub fn root(&self, stanza: &Stanza, time: Millis) -> Span {
         self.context(stanza, time)
@@ -88,7 +91,7 @@ impl Tracer {
             .unwrap_or_default()
     }
 
-    /// The place below the root span of a stanza that came at `time`, to whatever node.
+    /// Returns the context of the root span of a stanza that arrived at `time`, on any node.
     #[inline]
     pub fn context(&self, stanza: &Stanza, time: Millis) -> TraceContext {
         TraceContext(
@@ -126,7 +129,7 @@ impl Tracer {
 }
 
 impl TraceContext {
-    /// A span from the moment at which this context was made.
+    /// Creates a child span that starts at the time when this context was created.
     #[inline]
     pub fn span(&self, name: &str) -> Span {
         self.0
@@ -171,11 +174,12 @@ impl Context {
 }
 
 impl Span {
+    /// Whether the stanza is traced.
     pub fn is_recording(&self) -> bool {
         self.0.is_some()
     }
 
-    /// The place below this span, from now on.
+    /// Returns a context for children of this span that start now.
     #[inline]
     pub fn context(&self) -> TraceContext {
         TraceContext(self.0.as_ref().map(|open| {
@@ -186,6 +190,7 @@ impl Span {
         }))
     }
 
+    /// Adds an attribute.
     #[inline]
     pub fn set(&self, key: &str, value: &dyn Display) {
         if let Some(open) = &self.0 {
@@ -196,6 +201,7 @@ impl Span {
         }
     }
 
+    /// Sets the span's status to an error with this message.
     pub fn fail(&self, why: &dyn Display) {
         if let Some(open) = &self.0 {
             open.data.lock().status = Some(Status {
@@ -224,7 +230,7 @@ impl Drop for OpenSpan {
     }
 }
 
-/// All that a trace knows of a stanza: its payload never leaves the server this way.
+/// Returns the stanza attributes that traces include. The payload is never exported.
 fn header(stanza: &Stanza) -> [(&'static str, Option<&str>); 5] {
     [
         ("xmpp.kind", Some(stanza.kind.as_str())),
@@ -235,7 +241,7 @@ fn header(stanza: &Stanza) -> [(&'static str, Option<&str>); 5] {
     ]
 }
 
-/// Nanoseconds since 1970.
+/// Returns the Unix time in nanoseconds.
 fn now() -> u64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
@@ -250,7 +256,7 @@ mod tests {
     use super::*;
     use crate::otlp::QUEUED_SPANS;
 
-    /// The tests never yield to its task, so that nothing is sent.
+    /// The tests never yield to the export task, so nothing is sent.
     fn tracer(sample_one_in: u32, metrics: &Arc<Metrics>) -> Tracer {
         let settings = Tracing {
             endpoint: "http://127.0.0.1:0".parse().ok(),
@@ -284,7 +290,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn spans_beyond_the_queue_are_counted_and_nobody_waits() {
+    async fn full_queue_drops_and_counts_spans_without_blocking() {
         let metrics = Arc::default();
         let tracer = tracer(1, &metrics);
         (0..QUEUED_SPANS + 5).for_each(|_| drop(tracer.root(&Stanza::message(Type::Chat), 7)));

@@ -16,7 +16,7 @@ const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
 #[derive(Debug)]
 pub struct TargetFilter {
     default: LevelFilter,
-    /// Of two equal prefixes, the later one applies.
+    /// If a prefix occurs twice, the later entry applies.
     prefixes: Vec<(String, LevelFilter)>,
 }
 
@@ -45,7 +45,7 @@ impl TargetFilter {
         }
     }
 
-    /// The most verbose level that is logged for a target.
+    /// Returns the most verbose level that is logged for a target.
     pub fn level(&self, target: &str) -> LevelFilter {
         let former = former_target(target);
         let names = [target, former.as_deref().unwrap_or(target)];

@@ -1,8 +1,7 @@
-//! Log lines: text for people or JSON for machines, on standard output, with a level that can change at run
-//! time.
+//! Logging to standard output, as text or JSON, with a level that can be changed at run time.
 //!
-//! The server's own code is heard from the configured level up; libraries from warnings up, unless a filter
-//! names them: below that, some of them repeat what they carry.
+//! Meerkat's own code logs at the configured level. Libraries log only warnings and errors unless a
+//! filter names them, because some of them log payloads at lower levels.
 
 mod filter;
 mod former_targets;
@@ -19,7 +18,7 @@ use tracing_subscriber::{Layer, reload};
 
 pub use filter::TargetFilter;
 
-/// The switch of the log. A clone is not needed: it is shared by reference.
+/// The handle that changes log levels at run time. It is shared by reference.
 #[derive(Debug)]
 pub struct Logging {
     handle: reload::Handle<TargetFilter, Registry>,
@@ -32,24 +31,28 @@ struct Chosen {
     filters: Vec<LogFilter>,
 }
 
-/// Sends the process's log lines to standard output. Called once, first thing in `main`.
+/// Installs the global subscriber, which logs to standard output. Call it once, at the start of
+/// `main`.
 pub fn init(general: &General) -> Logging {
     let (subscriber, logging) = build(general, io::stdout, io::stdout().is_terminal());
-    // It fails when somebody was first, a test for instance; lines go there then.
+    // Fails if a subscriber is already installed, as in tests. That subscriber then gets the
+    // events.
     let _ = subscriber.try_init();
     logging
 }
 
 impl Logging {
+    /// Returns the current log level.
     pub fn level(&self) -> LogLevel {
         self.chosen.lock().level
     }
 
+    /// Changes the log level, and keeps the filters.
     pub fn set_level(&self, level: LogLevel) {
         self.change(|chosen| chosen.level = level);
     }
 
-    /// As a reload does: the level and the filters of a new configuration.
+    /// Applies the level and the filters of a reloaded configuration.
     pub fn apply(&self, general: &General) {
         self.change(|chosen| {
             chosen.level = general.log_level;
@@ -60,7 +63,7 @@ impl Logging {
     fn change(&self, change: impl FnOnce(&mut Chosen)) {
         let mut chosen = self.chosen.lock();
         change(&mut chosen);
-        // It fails when the subscriber is gone; then there is no log to change.
+        // Fails only if the subscriber has been dropped.
         let _ = self.handle.reload(chosen.targets());
     }
 }
@@ -170,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn filters_are_for_single_parts() {
+    fn filters_apply_to_individual_targets() {
         let log_filters = vec![
             "hyper=info".parse().unwrap(),
             "server::c2s=error".parse().unwrap(),
@@ -189,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn json_is_one_object_a_line() {
+    fn json_has_one_object_per_line() {
         let general = General {
             log_format: LogFormat::Json,
             ..General::default()
@@ -210,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn text_is_one_line_an_event_and_without_colours_in_a_file() {
+    fn text_has_one_line_per_event_and_no_colours_in_a_file() {
         logged(&General::default(), |_, lines| {
             tracing::info!(target: "server", jid = "juliet@localhost", "the session began");
             let text = lines.take();

@@ -1,4 +1,4 @@
-//! The page obeys the rules that `promtool check metrics` and the OpenMetrics text format have.
+//! The metrics page follows the rules of `promtool check metrics` and the OpenMetrics text format.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use meerkat_storage::{Operation, Plugin, Pooled, StoreObserver};
 
 use crate::metrics::Metrics;
 
-/// A family of the page: its type, unit, help, and samples as (name, labels, value).
+/// A metric family: its type, unit, help text, and samples as (name, labels, value).
 #[derive(Default)]
 pub(crate) struct Family {
     pub kind: String,
@@ -16,12 +16,12 @@ pub(crate) struct Family {
     pub samples: Vec<(String, String, f64)>,
 }
 
-/// Reads the page and checks its form: each family in one piece, described before its samples, `# EOF` at the
-/// end.
+/// Parses the page and checks its structure: each family is contiguous, its metadata precedes its
+/// samples, and the page ends with `# EOF`.
 pub(crate) fn families(text: &str) -> BTreeMap<String, Family> {
     let mut families: BTreeMap<String, Family> = BTreeMap::new();
     let mut current = String::new();
-    let body = text.strip_suffix("# EOF\n").expect("it ends with its mark");
+    let body = text.strip_suffix("# EOF\n").expect("the page ends with the EOF marker");
     for line in body.lines() {
         if let Some(rest) = line.strip_prefix("# ") {
             let [keyword, name, value] = rest.splitn(3, ' ').collect::<Vec<_>>()[..] else {
@@ -42,7 +42,7 @@ pub(crate) fn families(text: &str) -> BTreeMap<String, Family> {
         } else {
             let (series, value) = line.rsplit_once(' ').unwrap_or_else(|| panic!("{line}"));
             let (name, labels) = series.split_once('{').unwrap_or((series, ""));
-            assert!(name.starts_with(&current), "{line} is not of {current}");
+            assert!(name.starts_with(&current), "{line} does not belong to {current}");
             let sample = (
                 name.to_owned(),
                 labels.trim_end_matches('}').to_owned(),
@@ -93,8 +93,8 @@ fn names_follow_the_conventions() {
             family.help
         );
         assert!(!family.samples.is_empty(), "{name}");
-        // OpenMetrics: the unit is the end of the name. promtool: base units only, and `_total` for counters
-        // alone.
+        // OpenMetrics requires the unit as the name's suffix. promtool allows only base units, and
+        // `_total` only for counters.
         if let Some(unit) = &family.unit {
             assert!(name.ends_with(&format!("_{unit}")), "{name}");
             assert!(["seconds", "bytes"].contains(&unit.as_str()), "{name}");
@@ -116,7 +116,7 @@ fn names_follow_the_conventions() {
 }
 
 #[test]
-fn samples_have_the_names_of_their_type_and_no_series_comes_twice() {
+fn sample_names_match_their_type_and_series_are_unique() {
     let mut seen = HashSet::new();
     for (name, family) in page() {
         let suffixes: &[&str] = match family.kind.as_str() {
@@ -131,7 +131,7 @@ fn samples_have_the_names_of_their_type_and_no_series_comes_twice() {
             assert!(value.is_finite() && value >= 0.0, "{sample} {value}");
             assert!(
                 seen.insert((sample.clone(), labels.clone())),
-                "{sample}{{{labels}}} comes twice"
+                "{sample}{{{labels}}} is a duplicate"
             );
         }
     }
@@ -139,13 +139,13 @@ fn samples_have_the_names_of_their_type_and_no_series_comes_twice() {
 }
 
 #[test]
-fn histograms_are_cumulative_and_end_with_everything() {
+fn histograms_are_cumulative_and_end_with_the_total() {
     let mut histograms = 0;
     for (name, family) in page()
         .into_iter()
         .filter(|(_, family)| family.kind == "histogram")
     {
-        // Buckets and sums of one histogram have the same labels, but for the bound.
+        // The buckets and sums of one histogram have the same labels, except for `le`.
         let mut buckets: HashMap<String, Vec<(f64, f64)>> = HashMap::new();
         let mut single: HashMap<(String, String), f64> = HashMap::new();
         for (sample, labels, value) in family.samples {
@@ -188,12 +188,12 @@ fn histograms_are_cumulative_and_end_with_everything() {
             assert!(single("_sum").is_some(), "{name}");
         }
     }
-    // Four of the server, and one for each operation and plugin of the two that told.
+    // Four server-wide histograms, and one for each operation and each backend of the two in use.
     assert_eq!(histograms, 4 + (4 + 7) + 2);
 }
 
 #[test]
-fn the_process_tells_of_itself() {
+fn process_metrics_are_exposed() {
     let page = page();
     for name in [
         "process_cpu_seconds",

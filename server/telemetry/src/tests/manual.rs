@@ -1,4 +1,4 @@
-//! The tables of docs/reference/metrics.md are what the server says of its metrics.
+//! Checks that the tables in docs/reference/metrics.md match the metrics that the server exposes.
 
 use std::fmt::Write;
 use std::sync::Arc;
@@ -10,13 +10,14 @@ use meerkat_storage::{Operation, Plugin, Pooled, StoreObserver};
 use super::exposition::{Family, families};
 use crate::metrics::Metrics;
 
-/// A label with more values is named without them.
+/// The maximum number of label values that a table lists.
 const NAMED_VALUES: usize = 8;
 
-/// What begins so is told under this heading; the rest under the last.
+/// The sections of the page in reverse order, with the name prefixes of their metrics. The last
+/// entry takes all remaining metrics.
 const HEADINGS: [(&str, &[&str]); 6] = [
     (
-        "The process",
+        "Process, certificates and tracing",
         &[
             "process_",
             "meerkat_build_",
@@ -25,52 +26,53 @@ const HEADINGS: [(&str, &[&str]); 6] = [
             "meerkat_spans_",
         ],
     ),
-    ("The cluster", &["meerkat_cluster_"]),
-    ("The event stream", &["meerkat_events_", "meerkat_outbox_"]),
+    ("Cluster", &["meerkat_cluster_"]),
+    ("Event stream", &["meerkat_events_", "meerkat_outbox_"]),
     (
-        "Stores and services",
+        "Storage and backends",
         &[
             "meerkat_store_",
             "meerkat_queue_",
             "meerkat_plugin_",
             "meerkat_cache_",
             "meerkat_cold_",
-            "meerkat_upload_",
+            "meerkat_database_",
         ],
     ),
-    ("Other servers and components", &["meerkat_s2s_"]),
-    ("Clients", &[""]),
+    ("Federation and components", &["meerkat_s2s_"]),
+    ("Clients, MUC, PubSub, push and uploads", &[""]),
 ];
 
-/// `MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib telemetry::manual_tests` writes the tables anew.
+/// Regenerate the tables with `MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib
+/// tests::manual`.
 #[test]
-fn the_manual_shows_each_metric_as_the_server_describes_it() {
+fn manual_matches_the_exposed_metrics() {
     let file = workspace().join("docs/reference/metrics.md");
     let text = std::fs::read_to_string(&file).expect("docs/reference/metrics.md");
     let (begin, end) = ("<!-- metrics:begin -->\n", "<!-- metrics:end -->");
     let (before, rest) = text
         .split_once(begin)
-        .expect("the mark where the tables begin");
-    let (shown, after) = rest.split_once(end).expect("the mark where they end");
+        .expect("the marker before the tables");
+    let (shown, after) = rest.split_once(end).expect("the marker after the tables");
     let tables = tables();
     if std::env::var_os("MEERKAT_WRITE_METRICS").is_some() {
         std::fs::write(
             in_checkout("docs/reference/metrics.md"),
             format!("{before}{begin}{tables}{end}{after}"),
         )
-        .expect("written");
+        .expect("the page is writable");
         return;
     }
     assert!(
         shown == tables,
-        "docs/reference/metrics.md is not what the server says of its metrics. This writes it anew:\n\
-         MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib telemetry::manual_tests"
+        "docs/reference/metrics.md is out of date. Regenerate it with:\n\
+         MEERKAT_WRITE_METRICS=1 tests/run --cargo test --workspace --lib tests::manual"
     );
 }
 
 fn tables() -> String {
     let mut tables = HEADINGS.map(|(heading, _)| {
-        format!("\n## {heading}\n\n| metric | type | labels | is |\n|---|---|---|---|\n")
+        format!("\n## {heading}\n\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n")
     });
     for (name, family) in families(&everything().exposition()) {
         let is_below = |(_, prefixes): &(&str, &[&str])| {
@@ -79,7 +81,7 @@ fn tables() -> String {
         let heading = HEADINGS
             .iter()
             .position(is_below)
-            .expect("the last takes all");
+            .expect("the last heading matches every metric");
         let total = if family.kind == "counter" {
             "_total"
         } else {
@@ -94,13 +96,13 @@ fn tables() -> String {
             tables[heading],
             "| `{name}{total}` | {kind} | {labels} | {help} |"
         )
-        .expect("a line");
+        .expect("writing to a string cannot fail");
     }
     tables.reverse();
     tables.concat() + "\n"
 }
 
-/// Metrics of a server that uses every plugin.
+/// Returns the metrics of a server that uses every backend.
 fn everything() -> Arc<Metrics> {
     let metrics = Arc::new(Metrics::default());
     metrics.set_certificates([("/tls.crt".to_owned(), 1_792_224_000..1_800_000_000)]);
@@ -113,7 +115,7 @@ fn everything() -> Arc<Metrics> {
     metrics
 }
 
-/// Each label of a family, with its values where they are few and always the same.
+/// Lists the labels of a family, with their values if these are few and fixed.
 fn labels(family: &Family) -> String {
     let mut labels: Vec<(String, Vec<String>)> = Vec::new();
     for (_, sample, _) in &family.samples {
