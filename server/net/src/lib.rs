@@ -1,6 +1,6 @@
 //! Networking without sessions: TLS, DNS, sockets, the PROXY protocol and the HTTP client.
 //!
-//! Nothing in this crate knows about accounts, storage or routing.
+//! This crate does not depend on accounts, storage or routing.
 
 pub mod dns;
 pub mod http_client;

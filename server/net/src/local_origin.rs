@@ -7,14 +7,14 @@ use std::fmt;
 pub struct LocalOrigin {
     /// An index into [`LOCAL_HOSTS`].
     host: u8,
-    /// As the client sees it: a container's port may be published under another number.
+    /// The port as the client sees it. A container's port may be published under another number.
     port: u16,
 }
 
 const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 impl LocalOrigin {
-    /// `None` for any other host.
+    /// Returns `None` unless the host is `localhost`, `127.0.0.1` or `[::1]`.
     pub fn new(host: &str, port: Option<u16>) -> Option<LocalOrigin> {
         let host = LOCAL_HOSTS
             .iter()

@@ -5,19 +5,23 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// Descriptors that an idle server has open: listeners, the runtime, the control socket.
 const IDLE: u64 = 64;
-/// The least and the most descriptors reserved for probes, the control socket, peers, files and outgoing connections.
+/// The minimum and maximum number of descriptors reserved for probes, the control socket, peers,
+/// files and outgoing connections.
 const RESERVE: (u64, u64) = (128, 1_024);
-/// This many free descriptors below the reserve count as none: they come and go with every request.
+/// The margin below the reserve that counts as exhausted, since usage fluctuates by this much with
+/// every request.
 const NEARLY: u64 = 16;
 
 /// The limits of this process. `u64::MAX` means unlimited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
+    /// The limit in effect.
     pub soft: u64,
+    /// The maximum to which the process may raise the soft limit.
     pub hard: u64,
 }
 
-/// How a configuration divides the descriptors.
+/// The descriptors that a configuration needs for connections and for the database.
 #[derive(Debug, Clone, Copy)]
 pub struct Budget {
     connections: u64,
@@ -57,7 +61,8 @@ pub fn warn_if_too_low(config: &Config) {
 }
 
 impl Limits {
-    /// Prefers /proc, because rustix assumes that no system call filter rejects `getrlimit`.
+    /// Reads the limits. Prefers /proc, because rustix assumes that no system call filter rejects
+    /// `getrlimit`.
     pub fn current() -> Limits {
         Limits::from_proc().unwrap_or_else(|| {
             let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
@@ -84,6 +89,7 @@ impl Limits {
 }
 
 impl Budget {
+    /// Computes the budget of a configuration.
     pub fn of(config: &Config) -> Budget {
         let database = match config.storage.main {
             MainStore::Postgres => config.storage.postgres.connections,
@@ -97,13 +103,14 @@ impl Budget {
         }
     }
 
-    /// The lowest descriptor number that a public connection may not have. The numbers from here on are the reserve.
+    /// Returns the lowest descriptor number that a public connection may not use. Higher numbers
+    /// are also reserved.
     pub fn ceiling(self, limit: u64) -> u64 {
         let reserve = (limit / 32).clamp(RESERVE.0, RESERVE.1) + self.database;
         limit - reserve.min(limit / 4)
     }
 
-    /// The approximate number of public connections that fit.
+    /// Returns the approximate number of public connections that `limit` allows.
     pub fn capacity(self, limit: u64) -> u64 {
         self.ceiling(limit).saturating_sub(IDLE)
     }
@@ -114,10 +121,12 @@ impl Budget {
         open + NEARLY >= self.ceiling(limit)
     }
 
+    /// Whether `limit` is high enough for `limits.connections`.
     pub fn fits(self, limit: u64) -> bool {
         self.capacity(limit) >= self.connections
     }
 
+    /// Returns instructions for raising the limit.
     pub fn advice(self) -> String {
         let needed = self.connections + IDLE + RESERVE.1 + self.database;
         format!(

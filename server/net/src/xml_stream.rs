@@ -1,4 +1,5 @@
-//! The socket of a server or a component, with the scanner of what comes and the bytes that are to go.
+//! An XML stream with a remote server or a component: a socket, an input scanner and an output
+//! buffer.
 
 use std::fmt;
 use std::io::{self, ErrorKind};
@@ -11,34 +12,42 @@ use xmpp_core::{Frame, Limits, Scanner, StreamCondition, StreamError};
 
 use crate::socket::{Socket, buffers};
 
-/// From a connection's first byte until it is authenticated.
+/// The time allowed from the start of a connection until it is authenticated.
 pub const NEGOTIATION: Duration = Duration::from_secs(30);
-/// Bytes that may come during a negotiation, and in one element of it.
+/// The maximum amount of data received before authentication.
 const NEGOTIATION_BYTES: usize = 65_536;
+/// The maximum size of one element before authentication.
 const ELEMENT_BYTES: usize = 10_000;
 const LAST_WORDS: Duration = Duration::from_secs(2);
 
+/// An s2s or component stream.
 pub struct XmlStream {
+    /// The underlying connection.
     pub socket: Socket,
+    /// The parser of incoming data.
     pub scanner: Scanner,
+    /// Outgoing data that the socket has not accepted yet.
     pub out: Vec<u8>,
-    /// The socket has not taken all that was written.
+    /// Whether the last flush was incomplete.
     pub is_blocked: bool,
     received: usize,
 }
 
+/// The reason why a stream ended.
 #[derive(Debug, Clone, PartialEq)]
 pub enum StreamEnd {
-    /// The other end closed the stream, with an error or without.
+    /// The peer closed the stream, possibly with an error.
     Received(Option<StreamError>),
-    /// This end closed it in good order.
+    /// This side closed the stream in an orderly way.
     Closed(Option<StreamError>),
-    /// The other end broke a rule or was silent, and is told so.
+    /// The peer violated the protocol or timed out, and is sent this error.
     Fault(StreamError),
+    /// The connection failed, or was closed without ending the stream.
     Broken(ErrorKind),
 }
 
 impl XmlStream {
+    /// Creates an unauthenticated stream with the content namespace `content`.
     pub fn new(socket: Socket, content: &'static str) -> XmlStream {
         let scanner = Scanner::with_content(
             Limits {
@@ -56,7 +65,8 @@ impl XmlStream {
         }
     }
 
-    /// The other end is authenticated. Its stanzas may have twice the parts of a client's, which it may have wrapped.
+    /// Raises the limits after the peer has authenticated. Its stanzas may have twice the elements
+    /// and depth of a client's, since they may wrap a client's stanza.
     pub fn allow_stanzas(&mut self, config: &Config) {
         self.scanner.set_limits(Limits {
             stanza_bytes: config.s2s.stanza_bytes as usize,
@@ -67,7 +77,7 @@ impl XmlStream {
         });
     }
 
-    /// Sends what is due, and waits for the next frame of a negotiation.
+    /// Flushes the output, and waits for the next frame of the negotiation.
     pub async fn negotiate(&mut self) -> Result<Frame, StreamEnd> {
         self.flush().await?;
         loop {
@@ -81,6 +91,7 @@ impl XmlStream {
         }
     }
 
+    /// Fails if the peer has sent more data than is allowed before authentication.
     pub fn check_unauthenticated(&self) -> Result<(), StreamEnd> {
         match self.received > NEGOTIATION_BYTES {
             true => Err(StreamEnd::fault(
@@ -91,7 +102,8 @@ impl XmlStream {
         }
     }
 
-    /// Feeds the scanner. 0: nothing is there.
+    /// Reads available data into the scanner. Returns the number of bytes, or 0 if none is
+    /// available.
     pub fn try_read(&mut self) -> Result<usize, StreamEnd> {
         let mut buffer = buffers::read_buffer();
         match self.socket.try_read(&mut buffer) {
@@ -106,6 +118,7 @@ impl XmlStream {
         }
     }
 
+    /// Sends as much output as possible without blocking, and updates `is_blocked`.
     pub fn try_flush(&mut self) -> Result<(), StreamEnd> {
         if self.out.is_empty() && !self.is_blocked {
             return Ok(());
@@ -123,6 +136,7 @@ impl XmlStream {
         }
     }
 
+    /// Sends all output.
     pub async fn flush(&mut self) -> Result<(), StreamEnd> {
         loop {
             self.try_flush()?;
@@ -133,13 +147,14 @@ impl XmlStream {
         }
     }
 
-    /// Gives the connection up for TLS. Nothing that came in the clear is taken for encrypted (RFC 6120 section 5.4.3.3).
+    /// Takes the TCP stream for a TLS handshake. Fails if plaintext follows STARTTLS, so that it is
+    /// never treated as encrypted (RFC 6120 section 5.4.3.3).
     pub async fn take_plain(&mut self) -> Result<TcpStream, StreamEnd> {
         if !self.scanner.take_rest().iter().all(u8::is_ascii_whitespace) {
             self.out.clear();
             return Err(StreamEnd::fault(
                 StreamCondition::PolicyViolation,
-                "bytes behind STARTTLS",
+                "unexpected data after STARTTLS",
             ));
         }
         self.flush().await?;
@@ -149,13 +164,14 @@ impl XmlStream {
         }
     }
 
+    /// Queues the stream error, if any, and the closing tag.
     pub fn write_end(&mut self, error: Option<&StreamError>) {
         self.out
             .extend(error.map(StreamError::to_xml).unwrap_or_default());
         self.out.extend_from_slice(b"</stream:stream>");
     }
 
-    /// Sends what is due, and leaves the other end time to read it.
+    /// Flushes the output and closes the connection, giving the peer time to read it.
     pub async fn disconnect(&mut self) {
         let _ = tokio::time::timeout(LAST_WORDS, self.flush()).await;
         self.socket.close();
@@ -163,12 +179,15 @@ impl XmlStream {
     }
 }
 
-/// A stream that carries stanzas of ours ends when a write is unanswered for so long: they wait in the store.
+/// The TCP timeout of a stream that sends stanzas. It can be short, since unconfirmed stanzas
+/// remain in the store.
 pub const SENDING_TIMEOUT: Duration = Duration::from_secs(20);
-/// A stream that only receives outlasts a cut, since many servers keep a stanza nowhere but in its connection.
+/// The TCP timeout of a stream that only receives. It is long enough to survive a network
+/// partition, since many servers buffer stanzas only in their connection.
 pub const RECEIVING_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Has the kernel end a connection whose other end does not answer for so long. It asks after a minute of silence.
+/// Makes the kernel close the connection if the peer is unresponsive for `timeout`. Keepalive
+/// probes start after one idle minute.
 pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
     let socket = SockRef::from(stream);
     let _ = socket.set_tcp_keepalive(
@@ -182,6 +201,7 @@ pub fn watch_connection(stream: &TcpStream, timeout: Duration) {
 }
 
 impl StreamEnd {
+    /// Creates a [`StreamEnd::Fault`] with a descriptive text.
     pub fn fault(
         condition: StreamCondition,
         text: impl Into<std::borrow::Cow<'static, str>>,
@@ -189,14 +209,15 @@ impl StreamEnd {
         StreamEnd::Fault(StreamError::new(condition).with_text(text))
     }
 
+    /// Creates the error for a peer that did not authenticate in time.
     pub fn unauthenticated() -> StreamEnd {
         StreamEnd::fault(
             StreamCondition::ConnectionTimeout,
-            "no authentication in time",
+            "authentication timed out",
         )
     }
 
-    /// The error that this end sends.
+    /// Returns the error that this side sends, if any.
     pub fn sent(&self) -> Option<&StreamError> {
         match self {
             StreamEnd::Fault(error) | StreamEnd::Closed(Some(error)) => Some(error),
@@ -204,7 +225,7 @@ impl StreamEnd {
         }
     }
 
-    /// Has one end merely no more use for the stream?
+    /// Whether the stream ended normally, because one side did not need it any more.
     pub fn is_orderly(&self) -> bool {
         match self {
             StreamEnd::Closed(_) | StreamEnd::Received(None) => true,
@@ -238,8 +259,8 @@ impl fmt::Display for StreamEnd {
                 write!(f, "this server ended the stream with {error}")
             }
             StreamEnd::Broken(ErrorKind::UnexpectedEof) => f.write_str("it closed the connection"),
-            StreamEnd::Broken(ErrorKind::InvalidData) => f.write_str("TLS broke off"),
-            StreamEnd::Broken(kind) => write!(f, "the connection broke ({kind})"),
+            StreamEnd::Broken(ErrorKind::InvalidData) => f.write_str("the TLS connection failed"),
+            StreamEnd::Broken(kind) => write!(f, "the connection failed ({kind})"),
         }
     }
 }

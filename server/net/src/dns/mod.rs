@@ -18,25 +18,33 @@ use tokio::net::TcpStream;
 pub use zone::Zone;
 
 const PATIENCE: Duration = Duration::from_secs(3);
-/// The absence of a name is remembered no longer: a record that was forgotten is soon added.
+/// The maximum time for which a negative answer is cached, since a missing record is often added
+/// soon.
 const NEGATIVE_TTL: Duration = Duration::from_secs(10);
-/// A stream asks once and lasts long, and the name server has a cache of its own.
+/// The cache is small: streams are long-lived and resolve only once, and the name server has its
+/// own cache.
 const CACHED_ANSWERS: u64 = 128;
 /// Docker's embedded resolver validates nothing and passes on the AD bit of its upstream.
 const DOCKER_RESOLVER: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 11);
 
+/// A caching DNS resolver.
 pub struct Dns {
     resolver: TokioResolver,
     /// The resolver whose AD bit is trusted.
     validator: Option<SocketAddr>,
 }
 
+/// An SRV record (RFC 2782).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Srv {
+    /// Targets with lower values are tried first.
     pub priority: u16,
+    /// The relative weight among targets of equal priority.
     pub weight: u16,
-    /// Empty for the target `.`: the service is not offered (RFC 2782).
+    /// The target host. Empty for the target `.`, which means that the service is not offered
+    /// (RFC 2782).
     pub host: String,
+    /// The target port.
     pub port: u16,
 }
 
@@ -58,6 +66,7 @@ impl Dns {
         })
     }
 
+    /// Looks up the SRV records of a TCP service, such as `_xmpp-server`.
     pub async fn srv(&self, service: &str, domain: &str) -> Result<Vec<Srv>, DnsError> {
         Ok(self
             .records(&format!("{service}._tcp.{domain}"), RecordType::SRV)
@@ -67,7 +76,8 @@ impl Dns {
             .collect())
     }
 
-    /// IPv6 and IPv4 in turn (RFC 8305 section 4). One family is enough where the other's question fails.
+    /// Looks up a host's addresses, alternating between IPv6 and IPv4 (RFC 8305 section 4). A
+    /// failed query is ignored if the other family has addresses.
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
         let (six, four) = tokio::join!(
             self.records(host, RecordType::AAAA),
@@ -84,7 +94,8 @@ impl Dns {
         Ok(found.into_iter().map(|(_, address)| address).collect())
     }
 
-    /// Does a validated `TLSA 3 1 1` name this key, at a host to which validated records of the domain lead (RFC 7673)?
+    /// Whether a DNSSEC-validated `TLSA 3 1 1` record matches this key. The host must be the domain
+    /// itself or a target of its validated SRV records (RFC 7673).
     pub async fn has_tlsa(
         &self,
         service: &str,
@@ -132,7 +143,8 @@ impl Dns {
         }
     }
 
-    /// Past the resolver and its cache, which neither ask for the AD bit nor keep it.
+    /// Returns DNSSEC-validated records. Bypasses the resolver and its cache, which neither request
+    /// nor keep the AD bit.
     async fn validated(&self, name: &str, kind: RecordType) -> Vec<RData> {
         let exchange = async {
             let mut query = Message::query();
@@ -168,8 +180,9 @@ impl Dns {
     }
 }
 
-/// The resolver whose AD bit DANE trusts. It must validate, and nobody may be able to set the bit on the way from it
-/// (RFC 4035 section 4.9.3). A loopback address alone shows neither: it is often a forwarder.
+/// Returns the resolver whose AD bit DANE trusts. It must validate, and the path to it must be
+/// secure against tampering (RFC 4035 section 4.9.3). A loopback address alone proves neither,
+/// since it is often a forwarder.
 pub fn dane_resolver(config: &Config) -> Option<SocketAddr> {
     config.s2s.dane_resolver.or_else(|| {
         let mut servers = config.general.name_servers.clone();
@@ -182,7 +195,7 @@ pub fn dane_resolver(config: &Config) -> Option<SocketAddr> {
     })
 }
 
-/// The name servers of a resolv.conf(5) that has `options trust-ad`.
+/// Returns the name servers of a resolv.conf(5) that has `options trust-ad`.
 fn trusted_servers(resolv_conf: &str) -> Vec<SocketAddr> {
     let values = |keyword: &str| -> Vec<&str> {
         let lines = resolv_conf
@@ -247,14 +260,15 @@ fn resolver(
     builder.build()
 }
 
-/// May a name that a stranger has given lead to this address?
+/// Whether an address is public, and thus safe to connect to for a name from an untrusted source.
 pub fn is_public(address: IpAddr) -> bool {
     let inner = |high: u16, low: u16| {
         is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into())
     };
     match address.to_canonical() {
         IpAddr::V4(v4) => {
-            // This network, the shared space of RFC 6598, protocol assignments, multicast and beyond.
+            // "This network", shared address space (RFC 6598), protocol assignments, and multicast
+            // and above.
             let is_special = matches!(
                 v4.octets(),
                 [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]
@@ -262,7 +276,8 @@ pub fn is_public(address: IpAddr) -> bool {
             !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
         }
         IpAddr::V6(v6) => match v6.segments() {
-            // NAT64 and 6to4 lead to the IPv4 address within them, and Teredo to one that is hidden.
+            // NAT64 and 6to4 addresses embed an IPv4 address. Teredo addresses embed an obfuscated
+            // one.
             [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
             [0x2001, 0, ..] => false,
             [first, ..] => first >> 13 == 1,

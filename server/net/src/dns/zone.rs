@@ -1,7 +1,8 @@
 //! Queries for records that the operator may have created a moment ago.
 //!
-//! A caching resolver remembers for up to hours that a name did not exist (RFC 2308), so these queries go to the zone's own
-//! name servers. The resolver answers only where those cannot be found or reached.
+//! Recursive resolvers cache negative answers for up to hours (RFC 2308), so these queries go to
+//! the zone's authoritative name servers. The recursive resolver is used only if they cannot be
+//! found or reached.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -13,22 +14,25 @@ use meerkat_config::Config;
 
 use super::{Dns, DnsError, Srv, as_srv, resolver};
 
-/// The name servers of one zone that are queried.
+/// The maximum number of name servers queried per zone.
 const MAX_SERVERS: usize = 4;
 const MAX_ALIASES: usize = 8;
 
+/// A resolver that queries authoritative name servers, without a cache.
 pub struct Zone {
     /// `general.name_servers`. They may have their own view of the zone, so no other server is queried.
     configured: Vec<SocketAddr>,
 }
 
 impl Zone {
+    /// Uses `general.name_servers`, or else each zone's authoritative name servers.
     pub fn new(config: &Config) -> Zone {
         Zone {
             configured: config.general.name_servers.clone(),
         }
     }
 
+    /// Looks up a host's IPv4 and IPv6 addresses, following CNAME records.
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
         let host = &self.canonical_name(host).await;
         let (four, six) = tokio::join!(
@@ -47,6 +51,7 @@ impl Zone {
         Ok(found)
     }
 
+    /// Looks up the SRV records of a full name, such as `_xmpp-client._tcp.example.org`.
     pub async fn srv(&self, name: &str) -> Result<Vec<Srv>, DnsError> {
         Ok(self
             .records(name, RecordType::SRV)
@@ -80,7 +85,7 @@ impl Zone {
             .all(|answer| answer.iter().any(matches)))
     }
 
-    /// Empty until every name server has the name.
+    /// Returns the records, or none until every name server has them.
     async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {
         let mut answers = self.answers(name, kind).await?;
         Ok(if answers.iter().any(Vec::is_empty) {
@@ -90,7 +95,7 @@ impl Zone {
         })
     }
 
-    /// One answer per name server; at least one.
+    /// Returns one answer per name server, and at least one.
     async fn answers(&self, name: &str, kind: RecordType) -> Result<Vec<Vec<RData>>, DnsError> {
         // A new resolver has an empty cache. /etc/hosts often maps the machine's own name to a loopback address.
         let dns = Dns {
@@ -98,7 +103,8 @@ impl Zone {
             validator: None,
         };
         if self.configured.is_empty() {
-            // From the top, so that the resolver is not asked for a name that does not exist yet.
+            // Search from the top down, so that the resolver is not queried for a name that does
+            // not exist yet.
             for zone in ancestors(name) {
                 let servers = name_servers(&dns, zone).await;
                 let asked =
@@ -113,7 +119,7 @@ impl Zone {
     }
 }
 
-/// `example.org`, `chat.example.org` and so on down to the name itself.
+/// Yields `example.org`, `chat.example.org` and so on, down to the name itself.
 fn ancestors(name: &str) -> impl Iterator<Item = &str> {
     name.rmatch_indices('.')
         .skip(1)
@@ -121,7 +127,7 @@ fn ancestors(name: &str) -> impl Iterator<Item = &str> {
         .chain([name])
 }
 
-/// One address of each name server. IPv4 comes first, since many hosts have no IPv6 route.
+/// Returns one address per name server. IPv4 is preferred, since many hosts have no IPv6 route.
 async fn name_servers(dns: &Dns, zone: &str) -> Vec<IpAddr> {
     let records = dns.records(zone, RecordType::NS).await.unwrap_or_default();
     let hosts = records.iter().filter_map(|record| match record {

@@ -1,4 +1,5 @@
-//! Requests of the server's own to other services: HTTP/1.1, or under TLS HTTP/2, bounded in time and size.
+//! The HTTP client for requests to other services: HTTP/1.1, or HTTP/2 over TLS, with time and size
+//! limits.
 
 mod connector;
 pub mod happy_eyeballs;
@@ -30,8 +31,9 @@ use crate::dns::is_public;
 use connector::Connector;
 use verifier::PinningVerifier;
 
+/// The content type of a form body.
 pub const FORM: &str = "application/x-www-form-urlencoded";
-/// Idle connections that are kept to one host.
+/// The maximum number of idle connections per host.
 const KEPT_CONNECTIONS: usize = 32;
 const LARGEST_ANSWER_BYTES: usize = 1 << 20;
 /// The idle time after which [`HttpClient::http2_only`] closes a connection.
@@ -39,41 +41,52 @@ const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// Web application firewalls block requests without a User-Agent.
 const PRODUCT: &str = "meerkat";
 
-/// Keeps its connections open between requests.
+/// An HTTP client with a connection pool.
 pub struct HttpClient {
     client: Client<HttpsConnector<Connector>, Body>,
     /// Replaces `client` for `https` URLs.
     http2: Option<Client<HttpsConnector<Connector>, Body>>,
-    /// For a whole request, from its name's lookup to the last byte of its answer.
+    /// The timeout of a whole request, from the DNS lookup to the last byte of the response.
     limit: Duration,
 }
 
-/// The addresses that a name may lead to. They are checked where they are connected to: a second lookup might give others.
+/// The addresses that a host name may resolve to. They are checked when connecting, since a second
+/// lookup could return different ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reach {
+    /// All addresses.
     Any,
+    /// Only public addresses, for URLs from untrusted sources.
     Public,
 }
 
+/// The failure of an HTTP request, or of creating a client.
 #[derive(Debug)]
 pub enum HttpError {
-    /// The file of certificate authorities cannot be used.
-    Authorities { file: PathBuf, why: String },
-    /// No connection was made, or it broke.
+    /// The CA file cannot be used.
+    Authorities {
+    /// The path of the file.
+    file: PathBuf,
+    /// The cause.
+    why: String,
+    },
+    /// Connecting failed, or the connection was lost.
     Transport(String),
-    /// No whole answer came in this time.
+    /// The response was not complete within this time.
     Timeout(Duration),
-    /// The answer is no success.
+    /// The response status is not 2xx.
     Status(StatusCode),
 }
 
 impl HttpClient {
-    /// Trusts the authorities of a PEM file, or else the system's.
+    /// Creates a client that trusts the CAs of a PEM file, or else the system's. `limit` is the
+    /// request timeout.
     pub fn new(authorities: Option<&Path>, limit: Duration) -> Result<HttpClient, HttpError> {
         HttpClient::reaching(Reach::Any, authorities, limit)
     }
 
-    /// A URL with an address in place of a name is for the caller to check.
+    /// Like [`HttpClient::new`], but restricts the addresses that names may resolve to. The caller
+    /// must check URLs that contain an IP address.
     pub fn reaching(
         reach: Reach,
         authorities: Option<&Path>,
@@ -117,7 +130,7 @@ impl HttpClient {
         })
     }
 
-    /// Gives the body of a successful answer.
+    /// Sends a request, and returns the body of a successful response.
     pub async fn send(&self, head: request::Builder, body: Bytes) -> Result<Bytes, HttpError> {
         let (status, body) = self.exchange(head, body, LARGEST_ANSWER_BYTES).await?;
         if status.is_success() {
@@ -127,7 +140,8 @@ impl HttpClient {
         }
     }
 
-    /// No redirect is followed. The status counts also where the body cannot be read.
+    /// Sends a request without following redirects. Returns the status even if the body cannot be
+    /// read or exceeds `answer_bytes`.
     pub async fn exchange(
         &self,
         head: request::Builder,
@@ -179,14 +193,14 @@ fn builder(limit: Duration) -> Builder {
         .timer(TokioTimer::new())
         .pool_timer(TokioTimer::new())
         .pool_max_idle_per_host(KEPT_CONNECTIONS)
-        // All requests to a host share one connection of HTTP/2, also one that has died in silence.
+        // All requests to a host share one HTTP/2 connection, so a dead one must be detected.
         .http2_keep_alive_interval(limit / 2)
         .http2_keep_alive_timeout(limit);
     builder
 }
 
 impl Reach {
-    /// `PermissionDenied`: it has none that may be called.
+    /// Resolves a host to its permitted addresses. Fails with `PermissionDenied` if it has none.
     pub async fn addresses(self, host: &str) -> io::Result<Vec<SocketAddr>> {
         let found = tokio::net::lookup_host((host.trim_matches(['[', ']']), 0)).await?;
         let allowed: Vec<_> = found
@@ -203,7 +217,8 @@ impl Reach {
     }
 }
 
-/// Trusts the CAs of a PEM file, or else the system's. A server may also present a certificate of that file as its own.
+/// Builds a TLS configuration that trusts the CAs of a PEM file, or else the system's. A server may
+/// also present a certificate of that file as its own.
 pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let tls =
@@ -227,12 +242,12 @@ pub fn tls_config(authorities: Option<&Path>) -> Result<ClientConfig, HttpError>
         .with_no_client_auth())
 }
 
-/// The value of an `Authorization` header for `USER:PASSWORD` (RFC 7617).
+/// Returns the value of an `Authorization` header for `USER:PASSWORD` (RFC 7617).
 pub fn basic_authorization(credentials: &str) -> String {
     format!("Basic {}", BASE64.encode(credentials))
 }
 
-/// A body of the type [`FORM`].
+/// Encodes a body of the type [`FORM`].
 pub fn form(fields: &[(&str, &str)]) -> Bytes {
     fields
         .iter()
@@ -242,7 +257,7 @@ pub fn form(fields: &[(&str, &str)]) -> Bytes {
         .into()
 }
 
-/// Only the innermost cause says what happened: the outer ones are "client error" and the like.
+/// Keeps only the innermost cause, since the outer errors are generic, such as "client error".
 fn transport(error: impl std::error::Error) -> HttpError {
     let cause = std::iter::successors(error.source(), |cause| cause.source()).last();
     HttpError::Transport(cause.map_or_else(|| error.to_string(), ToString::to_string))
@@ -254,7 +269,7 @@ impl fmt::Display for HttpError {
             HttpError::Authorities { file, why } => write!(f, "{}: {why}", file.display()),
             HttpError::Transport(why) => f.write_str(why),
             HttpError::Timeout(limit) => write!(f, "no answer within {} s", limit.as_secs()),
-            HttpError::Status(status) => write!(f, "the answer is {status}"),
+            HttpError::Status(status) => write!(f, "HTTP status {status}"),
         }
     }
 }

@@ -48,7 +48,8 @@ impl ProxySettings {
         }
     }
 
-    /// `None`: connect directly. The error does not quote the variable, which may contain a password.
+    /// Returns the proxy for a host, or `None` to connect directly. The error does not quote the
+    /// variable, which may contain a password.
     pub fn proxy_for(&self, host: &str, port: u16) -> io::Result<Option<Proxy>> {
         if self.url.is_empty() || self.is_exempt(&host.to_lowercase(), port) {
             return Ok(None);

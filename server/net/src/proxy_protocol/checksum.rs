@@ -1,10 +1,12 @@
-//! What follows the addresses in version 2: values of many types, all passed over but the checksum (section 2.2.4).
+//! The TLVs that follow the addresses in version 2. All except the checksum are ignored
+//! (section 2.2.4).
 
 use super::ProxyError;
 
 const TYPE_CRC32C: u8 = 0x03;
 
-/// Checks that the values, at the header's end, are whole, and the checksum among them if there is one.
+/// Checks that the TLVs at the end of the header are complete, and verifies the checksum if
+/// present.
 pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
     let mut rest = values;
     while let [kind, high, low, after @ ..] = rest {
@@ -15,7 +17,7 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
         if *kind == TYPE_CRC32C {
             let claimed: [u8; 4] = value.try_into().map_err(|_| ProxyError::Malformed)?;
             let at = header.len() - after.len();
-            // It was computed with zeros in its own place.
+            // The checksum is computed with its own field set to zero.
             let whole = header.iter().enumerate().map(|(index, byte)| match index {
                 index if (at..at + claimed.len()).contains(&index) => 0,
                 _ => *byte,
@@ -33,7 +35,8 @@ pub fn verify(header: &[u8], values: &[u8]) -> Result<(), ProxyError> {
     }
 }
 
-/// RFC 9260 appendix A, bit by bit: a header is short, and comes once per connection.
+/// Computes CRC-32C (RFC 9260 appendix A) bit by bit, since a header is short and occurs once per
+/// connection.
 fn crc32c(bytes: impl Iterator<Item = u8>) -> u32 {
     const POLYNOMIAL: u32 = 0x82F6_3B78;
     let step = |crc: u32, _| {

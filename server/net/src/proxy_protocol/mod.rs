@@ -1,17 +1,18 @@
-//! The PROXY protocol, versions 1 and 2 (HAProxy's proxy-protocol.txt): where a connection really comes from.
+//! The PROXY protocol, versions 1 and 2 (HAProxy's proxy-protocol.txt), which conveys a
+//! connection's original source address.
 //!
-//! It is believed from named proxies alone, and these must send it. From anybody else a header is what it looks
-//! like, bytes that begin no stream.
+//! Only configured proxies are trusted, and they must send the header. From any other peer, a
+//! header is ordinary data and fails as an invalid stream.
 //!
-//! | version 1 | |
+//! | version 1 | meaning |
 //! |---|---|
 //! | `PROXY TCP4 192.0.2.1 192.0.2.2 40000 5222\r\n` | source, destination, their ports; or `TCP6` |
-//! | `PROXY UNKNOWN ...\r\n` | nothing that could be told |
+//! | `PROXY UNKNOWN ...\r\n` | the source is unknown |
 //!
-//! | version 2, bytes | |
+//! | version 2, bytes | meaning |
 //! |---|---|
 //! | 12 | signature |
-//! | 1 | 0x20 LOCAL, the proxy speaks for itself; 0x21 PROXY |
+//! | 1 | 0x20 LOCAL (the proxy's own connection), 0x21 PROXY |
 //! | 1 | 0x00 unspecified, 0x11 TCP over IPv4, 0x21 TCP over IPv6, 0x31 a Unix stream |
 //! | 2 | length of the rest, big-endian |
 //! | 12 or 36 | source, destination, their ports |
@@ -30,37 +31,38 @@ use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// A proxy sends its header with its first segment.
+/// The timeout for the header. A proxy sends it in its first segment.
 const HEADER_WAIT: Duration = Duration::from_secs(5);
 
 const SIGNATURE_V1: &[u8] = b"PROXY ";
 const SIGNATURE_V2: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
-/// Section 2.1: the longest line, its end included.
+/// The maximum line length, including CRLF (section 2.1).
 const LINE_MAX_BYTES: usize = 107;
-/// What follows the first 16 bytes of version 2: addresses, and what a proxy tells of TLS and the like.
+/// The maximum length after the first 16 bytes of version 2: the addresses and the TLVs, such as
+/// TLS details.
 const REST_MAX_BYTES: usize = 4096;
 
-/// Bytes that any header has, and no more than the shortest one.
+/// The length of the first read. Every header is at least this long.
 const BEGIN_BYTES: usize = SIGNATURE_V2.len();
 
-/// Why a connection from a named proxy is refused.
+/// The reason for rejecting a connection from a trusted proxy.
 #[derive(Debug)]
 pub enum ProxyError {
-    /// The header did not come in time.
+    /// The header did not arrive in time.
     TimedOut,
-    /// The proxy closed the connection before the header was whole.
+    /// The proxy closed the connection before the header was complete.
     Closed,
-    /// The connection broke.
+    /// The connection failed.
     Io(io::Error),
-    /// It began with something else.
+    /// The connection did not start with a header.
     Missing,
-    /// A header that is longer than any.
+    /// The header exceeds the maximum length.
     TooLong,
-    /// A version, command, family or protocol that does not exist or cannot be a TCP connection.
+    /// The version, command, family or protocol is unknown, or does not describe a TCP connection.
     Unsupported,
-    /// It is not as the protocol wants it.
+    /// The header violates the protocol.
     Malformed,
-    /// The checksum that it carries is that of another header.
+    /// The checksum does not match the header.
     Checksum,
 }
 
@@ -69,15 +71,15 @@ impl std::error::Error for ProxyError {}
 impl fmt::Display for ProxyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            ProxyError::TimedOut => "the PROXY header did not come in time",
-            ProxyError::Closed => "the connection was closed before the PROXY header was whole",
+            ProxyError::TimedOut => "timed out waiting for the PROXY header",
+            ProxyError::Closed => "the connection was closed before the PROXY header was complete",
             ProxyError::Io(error) => {
-                return write!(f, "the connection broke before the PROXY header: {error}");
+                return write!(f, "the connection failed before the PROXY header: {error}");
             }
-            ProxyError::Missing => "the connection of a proxy began without a PROXY header",
+            ProxyError::Missing => "a trusted proxy connected without a PROXY header",
             ProxyError::TooLong => "the PROXY header is too long",
             ProxyError::Unsupported => {
-                "the PROXY header speaks of something that is no TCP connection"
+                "the PROXY header does not describe a TCP connection"
             }
             ProxyError::Malformed => "the PROXY header is malformed",
             ProxyError::Checksum => "the PROXY header has a wrong checksum",
@@ -94,8 +96,8 @@ impl From<io::Error> for ProxyError {
     }
 }
 
-/// The connection behind its header, if one is due from this peer, and where it comes from. No byte behind the
-/// header is read.
+/// Reads the header if the peer is a trusted proxy, and returns the stream with the client's
+/// address. Consumes no bytes after the header.
 pub async fn receive(
     mut stream: TcpStream,
     peer: SocketAddr,
@@ -110,7 +112,8 @@ pub async fn receive(
     Ok((stream, source.unwrap_or(peer)))
 }
 
-/// `None`: the proxy speaks for itself, or cannot tell.
+/// Returns the source address, or `None` if the connection is the proxy's own or the source is
+/// unknown.
 async fn read_header(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyError> {
     let mut begin = [0; BEGIN_BYTES];
     let mut filled = 0;
@@ -119,7 +122,7 @@ async fn read_header(stream: &mut TcpStream) -> Result<Option<SocketAddr>, Proxy
             0 => return Err(ProxyError::Closed),
             read => filled += read,
         }
-        // One who sends something else is not waited for.
+        // Fail as soon as the data cannot be a header.
         if !may_begin(&begin[..filled]) {
             return Err(ProxyError::Missing);
         }
@@ -143,7 +146,7 @@ fn may_begin(bytes: &[u8]) -> bool {
 
 async fn read_v1(stream: &mut TcpStream, begin: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
     let mut line = begin.to_vec();
-    // Bytes are looked at before they are taken, so that none behind the line is.
+    // Peek before reading, so that no bytes after the line are consumed.
     while line.last() != Some(&b'\n') {
         let mut seen = [0; LINE_MAX_BYTES];
         let room = LINE_MAX_BYTES - line.len();
@@ -179,13 +182,13 @@ async fn read_v2(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyErro
     parse_v2(&header)
 }
 
-/// A line with its end.
+/// Parses a version 1 line, including its CRLF.
 fn parse_v1(line: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
     let line = line.strip_suffix(b"\r\n").ok_or(ProxyError::Malformed)?;
     let line = String::from_utf8_lossy(line);
     let words: Vec<&str> = line.split(' ').collect();
     match words[..] {
-        // Section 2.1: whatever follows is ignored.
+        // Section 2.1: the rest of the line is ignored.
         [_, "UNKNOWN", ..] => Ok(None),
         [
             _,
@@ -220,7 +223,7 @@ fn address(family: &str, text: &str) -> Result<IpAddr, ProxyError> {
     }
 }
 
-/// Section 2.1: decimal, without leading zeros or signs.
+/// Parses a port: decimal, without leading zeros or a sign (section 2.1).
 fn port(text: &str) -> Result<u16, ProxyError> {
     let is_plain =
         text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
@@ -230,13 +233,13 @@ fn port(text: &str) -> Result<u16, ProxyError> {
         .ok_or(ProxyError::Malformed)
 }
 
-/// A whole header, of which signature and length are right.
+/// Parses a complete version 2 header whose signature and length have been checked.
 fn parse_v2(header: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
     let [command, family, _, _, rest @ ..] = &header[SIGNATURE_V2.len()..] else {
         return Err(ProxyError::Malformed);
     };
     match command {
-        // Section 2.2: whatever is in it is passed over.
+        // Section 2.2: the content of a LOCAL header is ignored.
         0x20 => return Ok(None),
         0x21 => {}
         _ => return Err(ProxyError::Unsupported),
@@ -264,7 +267,7 @@ fn parse_v2(header: &[u8]) -> Result<Option<SocketAddr>, ProxyError> {
             let port = u16::from_be_bytes([rest[16], rest[17]]);
             (Some((IpAddr::from(Ipv6Addr::from(*source)), port)), values)
         }
-        // A client on the proxy's own machine: it has no address but the proxy's.
+        // A Unix socket client is on the proxy's machine, so the proxy's address applies.
         0x31 => (None, rest.get(216..).ok_or(ProxyError::Malformed)?),
         _ => return Err(ProxyError::Unsupported),
     };

@@ -32,7 +32,7 @@ fn addresses_v6() -> Vec<u8> {
 }
 
 fn all_good() -> Vec<(Vec<u8>, Option<&'static str>)> {
-    // ALPN, authority, NOOP, TLS with its version and name inside, an unknown one.
+    // TLVs: ALPN, authority, NOOP, TLS with a nested version, and an unknown type.
     let values = [
         &[0x01, 0, 11][..],
         b"xmpp-client",
@@ -71,7 +71,7 @@ fn all_good() -> Vec<(Vec<u8>, Option<&'static str>)> {
     ]
 }
 
-/// The checksum was computed elsewhere, by a table.
+/// The checksum comes from an independent, table-driven implementation.
 fn with_checksum() -> Vec<u8> {
     v2(
         0x21,
@@ -103,7 +103,7 @@ async fn ends() -> Ends {
     Ends { near, far, peer }
 }
 
-/// Sends the pieces one after the other, and returns what the server made of them and what was left.
+/// Sends the pieces in order, and returns the server's result and the unread bytes.
 async fn send(pieces: &[&[u8]]) -> (Result<Option<SocketAddr>, ProxyError>, Vec<u8>) {
     let Ends {
         mut near,
@@ -113,7 +113,8 @@ async fn send(pieces: &[&[u8]]) -> (Result<Option<SocketAddr>, ProxyError>, Vec<
     let write = async {
         for piece in pieces {
             near.write_all(piece).await.unwrap();
-            // In paused time this is over when the server has read the piece and waits for the next.
+            // With paused time, this returns once the server has read the piece and waits for the
+            // next.
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         near.shutdown().await.unwrap();
@@ -131,7 +132,7 @@ async fn send(pieces: &[&[u8]]) -> (Result<Option<SocketAddr>, ProxyError>, Vec<
 }
 
 #[tokio::test(start_paused = true)]
-async fn each_form_is_understood_and_nothing_behind_it_is_taken() {
+async fn each_header_form_is_parsed_without_consuming_later_bytes() {
     for (header, source) in all_good() {
         let (received, rest) = send(&[&[&header[..], STREAM].concat()]).await;
         let expected = source.map(|source| source.parse().unwrap());
@@ -141,7 +142,7 @@ async fn each_form_is_understood_and_nothing_behind_it_is_taken() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_header_may_be_cut_anywhere() {
+async fn header_may_be_split_anywhere() {
     for (header, source) in all_good() {
         let whole = [&header[..], STREAM].concat();
         let expected: Option<SocketAddr> = source.map(|source| source.parse().unwrap());
@@ -163,7 +164,7 @@ async fn a_header_may_be_cut_anywhere() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_header_that_ends_early_is_refused() {
+async fn truncated_header_is_rejected() {
     for (header, _) in all_good() {
         for end in 0..header.len() {
             let (received, _) = send(&[&header[..end]]).await;
@@ -177,7 +178,7 @@ async fn a_header_that_ends_early_is_refused() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_wrong_header_is_refused() {
+async fn invalid_header_is_rejected() {
     use ProxyError::*;
     let long = [
         b"PROXY UNKNOWN ".to_vec(),
@@ -277,7 +278,7 @@ async fn a_wrong_header_is_refused() {
 }
 
 #[tokio::test]
-async fn one_who_is_not_named_is_neither_believed_nor_asked() {
+async fn header_from_untrusted_peer_is_not_parsed() {
     let Ends {
         mut near,
         far,
@@ -295,7 +296,7 @@ async fn one_who_is_not_named_is_neither_believed_nor_asked() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silent_proxy_is_not_waited_for() {
+async fn stalled_proxy_times_out() {
     for beginning in [
         &b""[..],
         b"PROXY TCP4 192.0.2.7",
@@ -319,7 +320,7 @@ async fn a_silent_proxy_is_not_waited_for() {
 }
 
 #[test]
-fn no_bytes_make_a_parser_fail_badly() {
+fn mutated_headers_do_not_panic() {
     let mut random = StdRng::seed_from_u64(7);
     let good: Vec<Vec<u8>> = all_good().into_iter().map(|(header, _)| header).collect();
     for _ in 0..200_000 {

@@ -1,5 +1,6 @@
-//! The connection of a client that polls. A write is done only when the client has asked again behind the answer that carried
-//! it: a closed tab takes no message with it (delivery: waits-until-acknowledged).
+//! The socket of a BOSH client. A write completes only when the client sends another request after
+//! the response that carried the data, so that closing a browser tab loses no message
+//! (delivery: waits-until-acknowledged).
 
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
@@ -9,16 +10,22 @@ use tokio::sync::Notify;
 
 use super::memory::MemorySocket;
 
+/// The stream's end of a BOSH session.
 pub struct BoshSocket {
+    /// The XML from the client's requests.
     pub from_client: MemorySocket,
+    /// The XML for responses to the client.
     pub to_client: Arc<Unpolled>,
+    /// Whether the client's HTTP connection uses TLS.
     pub is_encrypted: bool,
 }
 
-/// The bytes of one write: writers flush before their next.
+/// The outgoing buffer of a BOSH session. It holds one write, since writers flush before they write
+/// again.
 #[derive(Default)]
 pub struct Unpolled {
     state: Mutex<State>,
+    /// Notified when data is written or the buffer is closed.
     pub written: Notify,
     confirmed: Notify,
 }
@@ -31,25 +38,31 @@ struct State {
 }
 
 impl Unpolled {
+    /// Whether there is data to send, or the buffer is closed.
     pub fn has_news(&self) -> bool {
         !self.state.lock().bytes.is_empty() || self.is_closed()
     }
 
+    /// Whether the buffer is closed.
     pub fn is_closed(&self) -> bool {
         self.state.lock().is_closed
     }
 
+    /// Takes the buffered data for a response. The write stays incomplete until
+    /// [`Unpolled::confirm`].
     pub fn take(&self) -> Vec<u8> {
         let mut state = self.state.lock();
         state.is_under_way |= !state.bytes.is_empty();
         std::mem::take(&mut state.bytes)
     }
 
+    /// Records that the client has received the data, and wakes the writer.
     pub fn confirm(&self) {
         self.state.lock().is_under_way = false;
         self.confirmed.notify_one();
     }
 
+    /// Closes the buffer, and wakes the writer and any pending request.
     pub fn close(&self) {
         self.state.lock().is_closed = true;
         self.written.notify_one();

@@ -1,27 +1,30 @@
-//! Read and write buffers, lent to whoever has something to read or write. An idle connection has
-//! none.
+//! Pools of read and write buffers. Connections borrow them only during I/O, so an idle connection
+//! has none.
 
 use parking_lot::Mutex;
 
-/// Buffers kept for later; more are given back to the allocator.
+/// The maximum number of buffers in each pool. Further ones are freed.
 const KEPT: usize = 64;
-/// A buffer that grew beyond this is not kept.
+/// The maximum capacity of a pooled write buffer.
 const KEPT_BYTES: usize = 256 * 1024;
+/// The size of a read buffer.
 pub const READ_BYTES: usize = 16 * 1024;
 
 static WRITE: Mutex<Vec<Vec<u8>>> = Mutex::new(Vec::new());
 static READ: Mutex<Vec<Box<[u8; READ_BYTES]>>> = Mutex::new(Vec::new());
 
-/// An empty buffer to write into; back to the pool when dropped.
+/// An initially empty write buffer, which returns to the pool on drop.
 pub struct WriteBuffer(pub Vec<u8>);
 
-/// A buffer to read into; back to the pool when dropped.
+/// A read buffer, which returns to the pool on drop.
 pub struct ReadBuffer(Option<Box<[u8; READ_BYTES]>>);
 
+/// Takes a write buffer from the pool, or creates one.
 pub fn write_buffer() -> WriteBuffer {
     WriteBuffer(WRITE.lock().pop().unwrap_or_default())
 }
 
+/// Takes a read buffer from the pool, or allocates one. It may contain stale data.
 pub fn read_buffer() -> ReadBuffer {
     let buffer = READ
         .lock()

@@ -1,5 +1,5 @@
-//! A connection in memory: the scenarios' clients speak through it, in paused time, to the same code that
-//! serves sockets.
+//! An in-memory connection. Scenario tests use it to run the real socket-handling code with paused
+//! time.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -11,9 +11,10 @@ use std::task::{Context, Poll, Waker};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-/// Bytes that may lie in one direction, as in a socket's buffer.
+/// The buffer size of each direction, like that of a kernel socket.
 const CAPACITY: usize = 64 * 1024;
 
+/// One end of an in-memory connection. Dropping it closes both directions.
 pub struct MemorySocket {
     incoming: Arc<Direction>,
     outgoing: Arc<Direction>,
@@ -23,12 +24,12 @@ pub struct MemorySocket {
 #[derive(Default)]
 struct Direction {
     bytes: Mutex<(VecDeque<u8>, bool)>,
-    /// Tasks that wait for bytes.
+    /// The task that waits for data.
     reader: Mutex<Option<Waker>>,
     drained: Notify,
 }
 
-/// Two ends; `peer` is the address that the server's end (the first) sees.
+/// Creates the server's and the client's end of a connection. `peer` is the client's address.
 pub fn pair(peer: SocketAddr) -> (MemorySocket, MemorySocket) {
     let (up, down) = (
         Arc::new(Direction::default()),
@@ -48,17 +49,19 @@ pub fn pair(peer: SocketAddr) -> (MemorySocket, MemorySocket) {
 }
 
 impl MemorySocket {
+    /// Returns the client's address.
     pub fn peer(&self) -> SocketAddr {
         self.peer
     }
 
+    /// Waits until data is available or the connection is closed.
     pub async fn readable(&self) -> io::Result<()> {
         poll_fn(|context| self.poll_readable(context)).await
     }
 
-    /// One waiter at a time, as with a socket.
+    /// Polls for data or closure. Like a socket, it supports only one waiter at a time.
     pub fn poll_readable(&self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        // Before it looks, so that it is told of what comes behind its look.
+        // Register the waker before checking, so that no wakeup is missed.
         *self.incoming.reader.lock() = Some(context.waker().clone());
         let bytes = self.incoming.bytes.lock();
         match bytes.0.is_empty() && !bytes.1 {
@@ -67,6 +70,7 @@ impl MemorySocket {
         }
     }
 
+    /// Waits until the buffer has room or the connection is closed.
     pub async fn writable(&self) -> io::Result<()> {
         loop {
             let drained = self.outgoing.drained.notified();
@@ -80,6 +84,8 @@ impl MemorySocket {
         }
     }
 
+    /// Reads available data. Returns 0 at the end of the stream, and `WouldBlock` if there is no
+    /// data.
     pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut bytes = self.incoming.bytes.lock();
         if bytes.0.is_empty() {
@@ -95,6 +101,8 @@ impl MemorySocket {
         Ok(read)
     }
 
+    /// Writes as much as fits. Fails with `WouldBlock` if the buffer is full, and `BrokenPipe` if
+    /// it is closed.
     pub fn try_write(&self, source: &[u8]) -> io::Result<usize> {
         let mut bytes = self.outgoing.bytes.lock();
         if bytes.1 {
@@ -111,7 +119,7 @@ impl MemorySocket {
         Ok(taken)
     }
 
-    /// Closes both directions: what lies in them can still be read.
+    /// Closes both directions. Buffered data can still be read.
     pub fn close(&self) {
         for direction in [&self.incoming, &self.outgoing] {
             direction.bytes.lock().1 = true;

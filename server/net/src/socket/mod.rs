@@ -1,5 +1,5 @@
-//! A connection's two directions behind one type, driven by readiness: an idle connection waits
-//! without a read or a write buffer of ours.
+//! One socket type for all transports. I/O is readiness-based, so an idle connection holds no read
+//! or write buffer of its own.
 
 pub mod bosh;
 pub mod buffers;
@@ -23,35 +23,39 @@ use bosh::BoshSocket;
 use memory::MemorySocket;
 use websocket::WebSocket;
 
-/// Plain text that rustls may hold before it has been sent.
+/// The maximum amount of unsent data that rustls may buffer.
 const TLS_BUFFER_BYTES: usize = 64 * 1024;
 
-/// A peer that was told to go may take so long to do so.
+/// The time that a peer has to close its side after this side has closed.
 const LINGER: Duration = Duration::from_secs(3);
-/// And may send so much meanwhile.
+/// The maximum amount of data that is discarded during [`LINGER`].
 const LINGER_BYTES: usize = 16 * 1024 * 1024;
 
+/// A bidirectional byte stream over any transport.
 pub enum Socket {
+    /// Unencrypted TCP.
     Plain(TcpStream),
-    /// The lock is held for one read or write that does not wait.
+    /// TLS over TCP. The lock is held only for one non-blocking read or write.
     Tls(TcpStream, Box<Mutex<Connection>>),
-    /// These two take only whole elements.
+    /// A WebSocket connection. Each write must consist of complete XML elements.
     WebSocket(Box<WebSocket>),
+    /// A BOSH session. Each write must consist of complete XML elements.
     Bosh(Box<BoshSocket>),
-    /// In memory, for tests that run in paused time.
+    /// An in-memory connection, for tests that run with paused time.
     Memory(MemorySocket),
-    /// Nothing: it was taken away to begin TLS on it.
+    /// A placeholder after the stream has been taken for a TLS handshake.
     Closed,
 }
 
 impl Socket {
-    /// A connection whose handshake is done.
+    /// Wraps a connection whose TLS handshake is complete.
     pub fn tls(stream: TcpStream, connection: impl Into<Connection>) -> Socket {
         let mut connection = connection.into();
         connection.set_buffer_limit(Some(TLS_BUFFER_BYTES));
         Socket::Tls(stream, Box::new(Mutex::new(connection)))
     }
 
+    /// Whether the transport uses TLS.
     pub fn is_encrypted(&self) -> bool {
         match self {
             Socket::WebSocket(web) => web.below.is_encrypted(),
@@ -60,11 +64,12 @@ impl Socket {
         }
     }
 
-    /// Is it one that web pages use?
+    /// Whether the transport is WebSocket or BOSH.
     pub fn is_of_page(&self) -> bool {
         matches!(self, Socket::WebSocket(_) | Socket::Bosh(_))
     }
 
+    /// Returns the address of the remote end.
     pub fn peer(&self) -> io::Result<SocketAddr> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.peer_addr(),
@@ -75,8 +80,10 @@ impl Socket {
         }
     }
 
-    /// One waiter at a time. By polling, because every idle connection carries this wait: tokio's own
-    /// `readable` would need twenty times the memory.
+    /// Waits until the socket is readable. Supports only one waiter at a time.
+    ///
+    /// Every idle connection holds this future, so it polls directly: Tokio's `readable` would need
+    /// twenty times the memory.
     pub async fn readable(&self) -> io::Result<()> {
         poll_fn(|context| self.poll_readable(context)).await
     }
@@ -91,6 +98,7 @@ impl Socket {
         }
     }
 
+    /// Waits until the socket is writable.
     pub async fn writable(&self) -> io::Result<()> {
         match self {
             Socket::Plain(stream) | Socket::Tls(stream, _) => stream.writable().await,
@@ -101,7 +109,8 @@ impl Socket {
         }
     }
 
-    /// Reads what is there. 0: the peer has closed. `WouldBlock`: nothing is there.
+    /// Reads available data. Returns 0 if the peer has closed, and `WouldBlock` if there is no
+    /// data.
     pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
         match self {
             Socket::Plain(stream) => read_plain(stream, buffer),
@@ -113,8 +122,8 @@ impl Socket {
         }
     }
 
-    /// Takes some of the bytes; `WouldBlock` when none can be taken now. What was taken may be held
-    /// back by TLS until [`Socket::try_flush`].
+    /// Writes some of the bytes, or fails with `WouldBlock`. TLS may buffer accepted bytes until
+    /// `try_flush`.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Socket::Plain(stream) => stream.try_write(bytes),
@@ -137,7 +146,7 @@ impl Socket {
         }
     }
 
-    /// Sends what TLS held back; `WouldBlock` while some is left.
+    /// Sends buffered data. Fails with `WouldBlock` while some remains.
     fn try_flush(&self) -> io::Result<()> {
         match self {
             Socket::Tls(stream, connection) => write_tls(stream, &mut connection.lock()),
@@ -147,8 +156,8 @@ impl Socket {
         }
     }
 
-    /// Writes and sends all that goes without waiting. `WouldBlock`: what is left is left in `bytes`, or
-    /// in TLS.
+    /// Writes and flushes as much as possible without blocking. On `WouldBlock`, the remainder is
+    /// in `bytes` or in the transport's buffer.
     pub fn try_write_all(&self, bytes: &mut &[u8]) -> io::Result<()> {
         while !bytes.is_empty() {
             let taken = self.try_write(bytes)?;
@@ -157,7 +166,7 @@ impl Socket {
         self.try_flush()
     }
 
-    /// Writes everything, waiting where it must.
+    /// Writes and flushes all bytes.
     pub async fn write_all(&self, mut bytes: &[u8]) -> io::Result<()> {
         loop {
             match self.try_write_all(&mut bytes) {
@@ -167,7 +176,8 @@ impl Socket {
         }
     }
 
-    /// Says goodbye to TLS and closes the sending side, as far as that goes without waiting.
+    /// Sends the TLS `close_notify` and shuts down the write side, as far as possible without
+    /// blocking.
     pub fn close(&self) {
         if let Socket::Tls(stream, connection) = self {
             let mut connection = connection.lock();
@@ -185,9 +195,11 @@ impl Socket {
         }
     }
 
-    /// Behind [`Socket::close`]: reads what the peer still sends and drops it, until it closes too, or has had time
-    /// and bytes enough. A socket that is closed with unread bytes resets the connection, and then the peer may
-    /// never read why its stream ended (RFC 1122 section 4.2.2.13).
+    /// Discards incoming data after [`Socket::close`], until the peer closes or a time or size
+    /// limit is reached.
+    ///
+    /// Closing a socket with unread data resets the connection, so the peer might never read the
+    /// stream error (RFC 1122 section 4.2.2.13).
     pub async fn linger(&self) {
         let _ = tokio::time::timeout(LINGER, self.discard()).await;
     }
@@ -196,7 +208,7 @@ impl Socket {
         let mut left = LINGER_BYTES;
         while left > 0 {
             self.readable().await?;
-            // The buffer is the thread's, and is not held while waiting.
+            // The pooled buffer must not be held across an await.
             let read = {
                 let mut buffer = buffers::read_buffer();
                 let read = match self {
@@ -219,7 +231,8 @@ impl Socket {
         Ok(())
     }
 
-    /// The plain stream, to begin TLS on it. Gives the socket back when it is not one, or is shared.
+    /// Extracts the TCP stream for a TLS handshake. Returns the socket as the error if it is shared
+    /// or not plain TCP.
     pub fn into_plain(self: Arc<Socket>) -> Result<TcpStream, Arc<Socket>> {
         match Arc::try_unwrap(self) {
             Ok(Socket::Plain(stream)) => Ok(stream),
@@ -233,15 +246,15 @@ fn closed() -> io::Error {
     io::ErrorKind::NotConnected.into()
 }
 
-/// With epoll a read that does not fill the buffer has drained the socket: whoever asks for more waits for
-/// the next event, without asking the kernel.
+/// Reads without blocking. With epoll, a short read has drained the socket, so the next read waits
+/// for an event and saves a system call.
 fn read_plain(stream: &TcpStream, buffer: &mut [u8]) -> io::Result<usize> {
     let mut last = None;
     let read = stream.try_io(Interest::READABLE, || {
         let read = (&*SockRef::from(stream)).read(buffer)?;
         if cfg!(target_os = "linux") && (1..buffer.len()).contains(&read) {
             last = Some(read);
-            // By this tokio learns that nothing is left, unless there was an event meanwhile.
+            // Clears Tokio's readiness flag, unless a new event has arrived.
             return Err(io::ErrorKind::WouldBlock.into());
         }
         Ok(read)
@@ -257,7 +270,7 @@ fn read_tls(
     loop {
         match connection.reader().read(buffer) {
             Err(e) if e.kind() == io::ErrorKind::WouldBlock => {}
-            // A peer that closes TCP without a close_notify has closed all the same.
+            // Treat a TCP close without `close_notify` as a normal end of stream.
             Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(0),
             done => return done,
         }
@@ -265,7 +278,7 @@ fn read_tls(
             return Ok(0);
         }
         let processed = connection.process_new_packets();
-        // An alert, a key update or a ticket may be due.
+        // An alert, a key update or a ticket may have to be sent.
         if connection.wants_write() {
             let _ = write_tls(stream, connection);
         }
@@ -280,7 +293,7 @@ fn write_tls(stream: &TcpStream, connection: &mut Connection) -> io::Result<()> 
     Ok(())
 }
 
-/// Reads and writes that answer `WouldBlock` where a blocking stream would wait.
+/// Adapts a Tokio stream to non-blocking `Read` and `Write`.
 struct NotWaiting<'a>(&'a TcpStream);
 
 impl Read for NotWaiting<'_> {
@@ -310,9 +323,10 @@ mod tests {
 
     use super::*;
 
-    /// A kernel that finds unread bytes at the close sends RST in place of FIN, and the client's next read fails.
+    /// If there is unread data at close, the kernel sends RST instead of FIN, and the client's next
+    /// read fails.
     #[tokio::test]
-    async fn a_client_that_still_sends_reads_the_last_word_and_an_orderly_end() {
+    async fn client_that_is_still_sending_gets_final_data_and_clean_close() {
         let (mut client, server) = sockets().await;
         client.write_all(&[b'x'; 10_000]).await.unwrap();
         server.readable().await.unwrap();
@@ -321,7 +335,7 @@ mod tests {
         server.close();
         let server = tokio::spawn(async move { server.linger().await });
 
-        // More than both kernels hold: somebody takes it in.
+        // This exceeds both kernel buffers, so it completes only if the server reads.
         client.write_all(&vec![b'x'; 8_000_000]).await.unwrap();
         let mut heard = String::new();
         client.read_to_string(&mut heard).await.unwrap();
@@ -331,7 +345,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_sends_without_end_is_not_listened_to_without_end() {
+    async fn lingering_stops_for_a_client_that_keeps_sending() {
         let (mut client, server) = sockets().await;
         server.close();
         let server = tokio::spawn(async move { server.linger().await });

@@ -1,6 +1,8 @@
-//! WebSocket (RFC 6455) below a stream (RFC 7395). Frames are unmasked where they were read and never gathered, so that the
-//! scanner's bounds are the only ones, and an idle connection has no buffer. There is no compression: it takes 300 KB a
-//! session, and lengths tell secrets.
+//! WebSocket framing (RFC 6455) for XMPP streams (RFC 7395).
+//!
+//! Frames are unmasked in place and never reassembled, so only the XML scanner's limits apply and
+//! an idle connection has no buffer. Compression is not supported: it costs 300 KB per session, and
+//! compressed lengths leak secrets.
 //!
 //! ```text
 //! FIN, 3 zeros, opcode | MASK, length: 0-125, or 126 and two bytes, or 127 and eight | mask, from clients | payload
@@ -21,13 +23,15 @@ const BINARY: u8 = 2;
 const CLOSE: u8 = 8;
 const PING: u8 = 9;
 const PONG: u8 = 10;
-/// Reads in a row that bring nothing for the stream, and so pass its rate limit.
+/// The maximum number of consecutive reads without stream data. Such reads bypass the stream's rate
+/// limit.
 const EMPTY_READS: usize = 16;
 
-/// A status of section 7.4.1, and its reason.
+/// A close status code (section 7.4.1) and its reason.
 type Closure = (u16, &'static str);
 const NORMAL: Closure = (1000, "");
 
+/// The server's side of a WebSocket connection, after the HTTP upgrade.
 pub struct WebSocket {
     pub(crate) below: Socket,
     incoming: Mutex<Incoming>,
@@ -37,25 +41,26 @@ pub struct WebSocket {
 
 #[derive(Default)]
 struct Incoming {
-    /// Of the current frame, as far as it has come.
+    /// The part of the current frame's header that has arrived.
     header: [u8; 14],
     header_bytes: usize,
-    /// Once the header is whole: the payload that is still to come, and the mask from there on.
+    /// The remaining payload length and the mask at that offset, once the header is complete.
     payload: Option<(u64, [u8; 4])>,
     control: Vec<u8>,
-    /// Only the newest is answered (section 5.5.3).
+    /// The payload of the latest ping. Only that ping is answered (section 5.5.3).
     ping: Option<Vec<u8>>,
     is_in_message: bool,
     closure: Option<Closure>,
 }
 
 struct Outgoing {
-    /// The rest of one write: writers flush before their next.
+    /// The unsent remainder of one write. Writers flush before they write again.
     unsent: Vec<u8>,
     next_ping: Instant,
 }
 
 impl WebSocket {
+    /// Wraps an upgraded connection in WebSocket framing.
     pub fn over(below: Socket, ping_every: Duration) -> Socket {
         let outgoing = Mutex::new(Outgoing {
             unsent: Vec::new(),
@@ -69,10 +74,12 @@ impl WebSocket {
         }))
     }
 
+    /// Returns the time at which the next ping is due.
     pub fn next_ping(&self) -> Instant {
         self.outgoing.lock().next_ping
     }
 
+    /// Sends a ping if one is due.
     pub fn ping_if_due(&self) {
         if self.next_ping() <= Instant::now() {
             self.outgoing.lock().next_ping = Instant::now() + self.ping_every;
@@ -83,7 +90,8 @@ impl WebSocket {
     pub(crate) fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut incoming = self.incoming.lock();
         for _ in 0..EMPTY_READS {
-            // The first byte is room for the boundary of a message whose header came earlier.
+            // Reserve the first byte for the boundary of a message whose header arrived in an
+            // earlier read.
             let read = if incoming.closure.is_none() {
                 self.below.try_read(&mut buffer[1..])?
             } else {
@@ -102,7 +110,7 @@ impl WebSocket {
         Ok(0)
     }
 
-    /// Takes whole elements, all of them.
+    /// Writes complete XML elements, and always accepts all of them.
     pub(crate) fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         let mut frames = buffers::write_buffer();
         pieces(bytes).for_each(|piece| write_frame(TEXT, &piece.standing_alone(), &mut frames.0));
@@ -112,7 +120,7 @@ impl WebSocket {
         }
     }
 
-    /// Keeps what is not taken.
+    /// Sends frames, and buffers any that the socket does not accept.
     pub(crate) fn send(&self, mut frames: &[u8]) -> io::Result<()> {
         let unsent = &mut self.outgoing.lock().unsent;
         let mut earlier = &unsent[..];
@@ -130,7 +138,7 @@ impl WebSocket {
         self.below.close();
     }
 
-    /// Not to a client that reads nothing.
+    /// Sends a control frame, unless earlier data is still unsent.
     fn send_control(&self, opcode: u8, payload: &[u8]) {
         let mut frame = Vec::new();
         write_frame(opcode, &[payload], &mut frame);
@@ -139,7 +147,7 @@ impl WebSocket {
 }
 
 impl Incoming {
-    /// Moves the text of `buffer[1..]` to the front, and gives its length.
+    /// Moves the text payload in `buffer[1..]` to the front, and returns its length.
     fn unframe(&mut self, buffer: &mut [u8]) -> usize {
         let (mut at, mut kept) = (1, 0);
         while self.closure.is_none() {
@@ -184,11 +192,11 @@ impl Incoming {
         };
         let (is_final, short) = (first & 0x80 != 0, second & 0x7F);
         let is_in_message = match (first & 0x7F, self.is_in_message) {
-            _ if second & 0x80 == 0 => return Err((1002, "a client's frames are masked")),
-            (BINARY, _) => return Err((1003, "XMPP is sent as text")),
+            _ if second & 0x80 == 0 => return Err((1002, "client frames must be masked")),
+            (BINARY, _) => return Err((1003, "XMPP requires text frames")),
             (TEXT, false) | (CONTINUATION, true) => !is_final,
             (CLOSE | PING | PONG, as_before) if is_final && short < 126 => as_before,
-            _ => return Err((1002, "a frame of an unknown kind, or out of turn")),
+            _ => return Err((1002, "unknown or unexpected frame")),
         };
         let length_bytes = match short {
             126 => 2,
@@ -236,11 +244,11 @@ fn write_frame(opcode: u8, parts: &[&[u8]], out: &mut Vec<u8>) {
 mod tests {
     use super::*;
 
-    /// RFC 6455 section 5.7, behind the first byte.
+    /// The example frame of RFC 6455 section 5.7, without its first byte.
     const HELLO: [u8; 10] = [0x85, 0x37, 0xfa, 0x21, 0x3d, 0x7f, 0x9f, 0x4d, 0x51, 0x58];
 
     #[test]
-    fn frames_are_read_however_they_are_cut() {
+    fn frames_may_be_split_anywhere() {
         let long = [0x81, 0xFF, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, b'!'];
         let frames = [
             &[TEXT][..],
@@ -268,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_faulty_header_closes_with_its_status() {
+    fn invalid_header_closes_with_matching_status() {
         for (first, second, status) in [
             (0x81, 5, 1002),
             (0x82, 0x85, 1003),

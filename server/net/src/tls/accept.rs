@@ -1,4 +1,4 @@
-//! The server's side of a handshake.
+//! The server's side of TLS handshakes with clients.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,20 +18,22 @@ use super::{AcceptError, Tls};
 /// RFC 9266 section 2.
 const EXPORTER_LABEL: &[u8] = b"EXPORTER-Channel-Binding";
 
-/// A connection whose handshake is done. What the client sent right behind it is in `connection` already, perhaps
-/// all of it: read from there before waiting for the socket.
+/// A connection whose handshake is complete. `connection` may already contain all the data that the
+/// client sent after the handshake, so read from it before waiting for the socket.
 pub struct Accepted {
+    /// The TCP stream.
     pub socket: TcpStream,
+    /// The TLS state.
     pub connection: ServerConnection,
-    /// What SASL may bind to.
+    /// The channel binding data for SASL.
     pub info: TlsInfo,
-    /// The host that the client named in its handshake.
+    /// The server name that the client sent (SNI).
     pub sni: Option<String>,
 }
 
 impl Tls {
-    /// Shakes hands within a time. `to` is where the client's stream went before STARTTLS; `direct` says that there
-    /// was none.
+    /// Performs the handshake with an XMPP client, with the timeout `within`. `to` is the domain of
+    /// the stream before STARTTLS. `direct` selects direct TLS.
     pub async fn accept(
         &self,
         socket: TcpStream,
@@ -39,14 +41,15 @@ impl Tls {
         direct: bool,
         within: Duration,
     ) -> Result<Accepted, AcceptError> {
-        // Boxed: what a handshake needs is not carried by the connection's task for the rest of its life.
+        // Boxed, so that the connection's task does not carry the handshake state for its whole
+        // lifetime.
         match timeout(within, Box::pin(self.shake_hands(socket, to, direct))).await {
             Ok(accepted) => accepted,
             Err(_) => Err(AcceptError::TimedOut),
         }
     }
 
-    /// Shakes hands with a client that speaks HTTP behind it, with the same certificates.
+    /// Performs the handshake with an HTTPS client, using the same certificates.
     pub async fn accept_https(
         &self,
         socket: TcpStream,
@@ -64,7 +67,7 @@ impl Tls {
             .unwrap_or(Err(AcceptError::TimedOut))
     }
 
-    /// The host that the client named, and what it is shown.
+    /// Returns the client's SNI name and the identity to present.
     fn identity(
         &self,
         hello: &ClientHello<'_>,
@@ -103,7 +106,8 @@ impl Tls {
 
 fn info(connection: &ServerConnection, identity: &Identity) -> Result<TlsInfo, AcceptError> {
     let version_1_3 = connection.protocol_version() == Some(ProtocolVersion::TLSv1_3);
-    // On TLS 1.2 it is defined with the extended master secret only, and no mechanism uses it there.
+    // On TLS 1.2, the exporter is defined only with the extended master secret, and no mechanism
+    // uses it.
     let exporter = if version_1_3 {
         exporter(connection)?
     } else {

@@ -1,5 +1,5 @@
-//! A handshake that takes any certificate, and proves only that the other end has its key. The certificate itself is
-//! checked afterwards (`trust.rs`), when the domain is known for which it is to stand.
+//! A verifier that accepts any certificate, and checks only that the peer has its private key.
+//! `trust.rs` validates the certificate later, when the peer's domain is known.
 
 use std::sync::Arc;
 
@@ -15,6 +15,8 @@ use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Signatu
 use x509_parser::asn1_rs::{Any, FromDer};
 use x509_parser::x509::SubjectPublicKeyInfo;
 
+/// Verifies handshake signatures, but not the certificate. The caller must validate the certificate
+/// separately.
 #[derive(Debug)]
 pub struct AnyCertificate(pub Arc<CryptoProvider>);
 
@@ -147,7 +149,7 @@ fn public_key(certificate: &[u8]) -> Result<SubjectPublicKeyInfo<'_>, Certificat
     Ok(parsed.tbs_certificate.subject_pki)
 }
 
-/// The content of the first DER value.
+/// Returns the content of the first DER value.
 fn content(der: &[u8]) -> Option<&[u8]> {
     Some(Any::from_der(der).ok()?.1.data)
 }

@@ -1,4 +1,4 @@
-//! A certificate with its key, as read from two files, and what TLS and SASL must know of it.
+//! Loads a certificate and its key, and extracts the data that TLS and SASL need.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -17,27 +17,29 @@ use super::error::{CertificateError, CertificateFault};
 use super::pem;
 use super::selection::ascii;
 
-/// No chain and no key comes near it.
+/// The maximum file size, far above that of any real chain or key.
 pub const FILE_MAX_BYTES: u64 = 1 << 20;
 
-/// A certificate whose key fits.
+/// A certificate chain with its matching private key.
 #[derive(Debug)]
 pub struct Certificate {
     /// The certificate's file.
     pub file: PathBuf,
     pub certified: Arc<CertifiedKey>,
-    /// The names that it is for, in lower-case ASCII; `*.` may stand before one.
+    /// The subject alternative names, in lower-case ASCII. A name may start with `*.`.
     pub names: Vec<String>,
-    /// Seconds since 1970, when it begins and ceases to be valid.
+    /// The start and end of the validity period, in Unix seconds.
     pub valid: (i64, i64),
-    /// SHA-256.
+    /// The SHA-256 hash of the certificate.
     pub fingerprint: [u8; 32],
-    /// What `tls-server-end-point` binds to. `None` where RFC 5929 section 4.1 leaves it undefined.
+    /// The `tls-server-end-point` channel binding. `None` if RFC 5929 section 4.1 leaves it
+    /// undefined.
     pub end_point: Option<Vec<u8>>,
 }
 
 impl Certificate {
-    /// Whether it has the host's name. A wildcard stands for one label (RFC 6125 section 6.4.3).
+    /// Whether the certificate names this host. A wildcard matches one label (RFC 6125
+    /// section 6.4.3).
     pub fn covers(&self, host: &str) -> bool {
         let host = ascii(host);
         let parent = host.split_once('.').map(|(_, parent)| parent);
@@ -47,22 +49,22 @@ impl Certificate {
     }
 }
 
-/// Where a pair is, and which table of the configuration names it.
+/// The paths of a certificate and its key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PairFiles {
     pub certificate: PathBuf,
     pub key: PathBuf,
-    /// `tls.certificates[0]`, for instance.
+    /// The configuration table that names them, such as `tls.certificates[0]`.
     pub table: String,
 }
 
 impl PairFiles {
-    /// Reads both and checks that they belong together. An expired certificate is accepted.
+    /// Reads both files and checks that the key matches. An expired certificate is accepted.
     pub fn load(&self, provider: &CryptoProvider) -> Result<Certificate, CertificateError> {
         self.parse(read(&self.certificate), read(&self.key), provider)
     }
 
-    /// As `load`, with the contents of both files in hand.
+    /// Like `load`, but takes the contents of both files.
     pub fn parse(
         &self,
         chain: Result<Vec<u8>, CertificateFault>,
@@ -144,7 +146,7 @@ fn read(file: &Path) -> Result<Vec<u8>, CertificateFault> {
     pem::read(file, FILE_MAX_BYTES)
 }
 
-/// What is read out of the certificate itself.
+/// The data extracted from the leaf certificate.
 struct Parsed {
     names: Vec<String>,
     valid: (i64, i64),
@@ -196,15 +198,16 @@ fn address(octets: &[u8]) -> Option<String> {
         .map(|v6| std::net::Ipv6Addr::from(v6).to_string())
 }
 
-/// The hash of `tls-server-end-point`, by the algorithm with which the certificate is signed: SHA-256 in place of
-/// MD5 and SHA-1, undefined where there is no single hash (RFC 5929 section 4.1).
+/// Returns the hash function for `tls-server-end-point`: that of the certificate's signature, with
+/// SHA-256 replacing MD5 and SHA-1. Returns `None` unless the signature uses exactly one hash
+/// function (RFC 5929 section 4.1).
 pub(super) fn binding_hash(
     algorithm: &AlgorithmIdentifier<'_>,
 ) -> Option<&'static digest::Algorithm> {
     if let Ok(SignatureAlgorithm::RSASSA_PSS(parameters)) = SignatureAlgorithm::try_from(algorithm)
     {
         let hash = parameters.hash_algorithm_oid().to_id_string();
-        // The mask's hash is a second one if it differs.
+        // A different hash in the mask generation function counts as a second hash function.
         let mask = parameters.mask_gen_algorithm().ok()?.hash.to_id_string();
         return if hash == mask { hash_of(&hash) } else { None };
     }
@@ -218,15 +221,15 @@ pub(super) fn binding_hash(
         "1.2.840.113549.1.1.12" | "1.2.840.10045.4.3.3" => Some(&digest::SHA384),
         "1.2.840.113549.1.1.13" | "1.2.840.10045.4.3.4" => Some(&digest::SHA512),
         "1.2.840.113549.1.1.16" => Some(&digest::SHA512_256),
-        // Ed25519 and Ed448 among them.
+        // Includes Ed25519 and Ed448.
         _ => None,
     }
 }
 
-/// A hash by its own identifier, as RSASSA-PSS names it.
+/// Returns the binding hash for a hash OID in RSASSA-PSS parameters.
 fn hash_of(identifier: &str) -> Option<&'static digest::Algorithm> {
     match identifier {
-        // SHA-1 is what RSASSA-PSS means when it names none.
+        // SHA-1, the default of RSASSA-PSS, is replaced with SHA-256.
         "1.3.14.3.2.26" | "2.16.840.1.101.3.4.2.1" => Some(&digest::SHA256),
         "2.16.840.1.101.3.4.2.2" => Some(&digest::SHA384),
         "2.16.840.1.101.3.4.2.3" => Some(&digest::SHA512),

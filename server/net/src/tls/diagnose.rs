@@ -1,4 +1,4 @@
-//! Certificates examined for the operator: do files, key, names, chain and dates do for what is served?
+//! The certificate checks of `meerkatctl doctor`: files, keys, names, chains and validity periods.
 
 use std::path::Path;
 use std::time::Duration;
@@ -16,11 +16,13 @@ use super::selection::{ascii, is_public_name};
 use super::{pem, self_signed};
 
 const DAY_SECONDS: i64 = 86_400;
-/// A certificate is overdue for renewal in its last days, or in the last fifth of a shorter lifetime.
+/// A certificate is overdue for renewal when fewer than this many days and less than a fifth of its
+/// lifetime remain.
 const SOON_DAYS: i64 = 14;
 const SOON_SHARE: i64 = 5;
 
-/// `now` since 1970.
+/// Checks the configured certificates against the served domains. `now` is the time since the Unix
+/// epoch.
 pub fn examine(
     settings: &meerkat_config::Tls,
     hosts: &[Domain],
@@ -57,7 +59,7 @@ pub fn examine(
             Err(error) => findings.push(Finding::failed(
                 "certificate",
                 error.to_string(),
-                "a server does not start with it, and one that runs goes on with what it had: correct the files",
+                "fix the files: the server does not start with them, and a running server keeps its previous certificate",
             )),
         }
     }
@@ -76,22 +78,22 @@ pub fn examine(
     findings
 }
 
-/// None is configured: the server signs one itself.
+/// Checks the self-signed certificate, which is used if none is configured.
 fn own(data_dir: &Path, now: Duration, provider: &CryptoProvider) -> Finding {
     let files = self_signed::files(data_dir);
-    let advice = "clients refuse it, or ask their users: enable [tls.acme], or name one from a CA under [[tls.certificates]] (docs/configure/tls.md)";
+    let advice = "clients reject it or show a warning: enable [tls.acme], or add a certificate from a CA to [[tls.certificates]] (docs/configure/tls.md)";
     let seen = if files.certificate.exists() {
         match files.load(provider) {
             Ok(certificate) => format!(
-                "{} is signed by the server itself, for {}, and has {} days left",
+                "{} is self-signed for {} and has {} days left",
                 files.certificate.display(),
                 certificate.names.join(", "),
                 days_left(&certificate, now)
             ),
-            Err(error) => format!("{error}: the next start makes another"),
+            Err(error) => format!("{error}: the next start generates a new one"),
         }
     } else {
-        "none is configured: the first start makes one that is signed by the server itself"
+        "no certificate is configured: the first start generates a self-signed one"
             .to_owned()
     };
     Finding::warning("certificate", seen, advice)
@@ -103,14 +105,14 @@ fn days_left(certificate: &Certificate, now: Duration) -> i64 {
 
 fn dates(certificate: &Certificate, now: Duration) -> Finding {
     let (file, names) = (certificate.file.display(), certificate.names.join(", "));
-    let advice = "renew it; the server takes up changed files by itself";
+    let advice = "renew it; the server reloads changed files automatically";
     let seconds = now.as_secs() as i64;
     if certificate.valid.0 > seconds {
         let days = (certificate.valid.0 - seconds).div_euclid(DAY_SECONDS) + 1;
-        let advice = "look at this machine's clock, or wait";
+        let advice = "check this machine's clock, or wait";
         return Finding::failed(
             "certificate",
-            format!("{file} ({names}) is not valid before {days} days from now"),
+            format!("{file} ({names}) becomes valid in {days} days"),
             advice,
         );
     }
@@ -118,7 +120,7 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
     match days_left(certificate, now) {
         gone if gone < 0 => Finding::failed(
             "certificate",
-            format!("{file} ({names}) has expired {} days ago", -gone),
+            format!("{file} ({names}) expired {} days ago", -gone),
             advice,
         ),
         few if few < SOON_DAYS && certificate.valid.1 - seconds < lifetime / SOON_SHARE => {
@@ -130,12 +132,12 @@ fn dates(certificate: &Certificate, now: Duration) -> Finding {
         }
         days => Finding::ok(
             "certificate",
-            format!("{file} ({names}): its key fits, {days} days left"),
+            format!("{file} ({names}): the key matches, {days} days left"),
         ),
     }
 }
 
-/// Is one of them for this host (RFC 6120 section 13.7.1)?
+/// Checks that one of the certificates names this host (RFC 6120 section 13.7.1).
 fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
     let check = format!("certificate {host}");
     let mut fitting = certificates
@@ -143,12 +145,12 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
         .filter(|certificate| is_for(certificate, host));
     match fitting.next() {
         Some(certificate) => {
-            Finding::ok(check, format!("{} is for it", certificate.file.display()))
+            Finding::ok(check, format!("{} covers this domain", certificate.file.display()))
         }
         None => Finding::failed(
             check,
-            "no certificate has its name: clients that look at it refuse the connection",
-            format!("get a certificate for {host}, and name it under [[tls.certificates]]"),
+            "no certificate covers this domain: clients that verify certificates refuse to connect",
+            format!("get a certificate for {host}, and add it to [[tls.certificates]]"),
         ),
     }
 }
@@ -169,7 +171,8 @@ fn is_for(certificate: &Certificate, host: &Domain) -> bool {
     verify_server_name(&parsed, &name).is_ok()
 }
 
-/// Does it lead to an authority that this machine trusts, as most clients' machines will?
+/// Checks that the chain leads to a CA that this machine trusts, as an indication of what clients
+/// trust.
 fn chain(
     host: &Domain,
     certificates: &[Certificate],
@@ -188,7 +191,7 @@ fn chain(
         verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, algorithms);
     let error = match verified {
         Ok(()) => return None,
-        // That it has expired is said already.
+        // Expiry is reported by `dates`.
         Err(rustls::Error::InvalidCertificate(rustls::CertificateError::Expired)) => return None,
         Err(rustls::Error::InvalidCertificate(rustls::CertificateError::ExpiredContext {
             ..
@@ -200,19 +203,19 @@ fn chain(
     Some(Finding::warning(
         format!("certificate {host}"),
         format!(
-            "{} and the {} certificates behind it lead to no authority that this machine trusts ({error})",
+            "{} and its {} intermediate certificates do not lead to a CA that this machine trusts ({error})",
             certificate.file.display(),
             intermediates.len()
         ),
-        "put the authority's intermediate certificates behind it in the same file; for an authority of your own, its clients must know it",
+        "append the CA's intermediate certificates to the file; if you use a private CA, clients must trust it",
     ))
 }
 
-/// What this machine trusts.
+/// Loads the CA certificates that this machine trusts.
 pub fn system_roots() -> RootCertStore {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    // That crate also reads this file, but skips what it does not understand.
+    // `rustls_native_certs` also reads this file, but skips sections that it cannot parse.
     if let Some(file) = std::env::var_os("SSL_CERT_FILE") {
         match pem::read_certificates(Path::new(&file)) {
             Ok(certificates) => _ = roots.add_parsable_certificates(certificates),

@@ -1,4 +1,4 @@
-//! What can be wrong with a certificate, and how a handshake fails.
+//! Certificate and handshake errors.
 
 use std::path::PathBuf;
 use std::{fmt, io};
@@ -6,9 +6,11 @@ use std::{fmt, io};
 /// A certificate or key that cannot be used. Its text names the configuration key, the file and the reason.
 #[derive(Debug)]
 pub struct CertificateError {
-    /// The configuration key in full, `tls.certificates[0].key` for instance.
+    /// The full configuration key, such as `tls.certificates[0].key`.
     pub key: String,
+    /// The affected file.
     pub file: PathBuf,
+    /// The cause.
     pub fault: CertificateFault,
 }
 
@@ -20,42 +22,53 @@ impl fmt::Display for CertificateError {
     }
 }
 
-/// The reason, as what follows the file's name in a sentence.
+/// The cause of a certificate error. Its text completes a sentence that starts with the file name.
 #[derive(Debug)]
 pub enum CertificateFault {
-    /// The file is not there, or may not be read.
+    /// The file does not exist or cannot be read.
     Unreadable(io::Error),
-    /// The server's own certificate cannot be put where it belongs.
+    /// The self-signed certificate cannot be written.
     Unwritable(io::Error),
-    /// Larger than this many bytes.
+    /// The file is larger than this many bytes.
     TooLarge(u64),
-    /// DER or PKCS #12.
+    /// The file is DER or PKCS #12 instead of PEM.
     Binary,
-    /// A PEM section holds certificates in a format that this command converts.
+    /// A PEM section contains certificates in an unsupported format.
     Unsupported {
+        /// The section's label, such as `PKCS7`.
         label: String,
+        /// The line of its BEGIN marker.
         line: usize,
+        /// The command that converts the format.
         converter: &'static str,
     },
     /// The key belongs to the certificate at this position of the chain, counted from 1.
     WrongOrder(usize),
-    /// A PEM section is cut off or garbled.
+    /// A PEM section is truncated or corrupt.
     NotPem(String),
-    /// PEM without a certificate, or no PEM.
+    /// The file contains no PEM certificate.
     NoCertificate,
-    /// PEM without a private key, or no PEM.
+    /// The file contains no PEM private key.
     NoKey,
     /// The key is protected by a passphrase.
     EncryptedKey,
-    /// The certificate's own bytes are wrong.
+    /// The certificate's DER encoding is invalid.
     BadCertificate(String),
-    /// The key is of a kind that TLS does not use, or damaged.
+    /// The key is corrupt, or its type is not supported for TLS.
     BadKey(String),
-    /// A good key, but of another certificate.
-    OtherKey { certificate: PathBuf },
-    /// It would replace the only certificate of this served domain, and has only these names.
-    DropsDomain { domain: String, names: Vec<String> },
-    /// No certificate can be signed for the served domains.
+    /// The key is valid, but does not match the certificate.
+    OtherKey {
+    /// The certificate's file.
+    certificate: PathBuf,
+    },
+    /// The certificate would replace the only one of a served domain, without covering that domain.
+    DropsDomain {
+    /// The served domain.
+    domain: String,
+    /// The names in the new certificate.
+    names: Vec<String>,
+    },
+    /// Generating a self-signed certificate for the served domains failed.
     NotSigned(String),
 }
 
@@ -89,7 +102,7 @@ impl fmt::Display for CertificateFault {
             NotPem(reason) => write!(f, "is not PEM: {reason}"),
             NoCertificate => write!(f, "holds no certificate in PEM"),
             NoKey => write!(f, "holds no private key in PEM"),
-            EncryptedKey => write!(f, "holds a key with a passphrase; give it without one"),
+            EncryptedKey => write!(f, "holds a key with a passphrase; remove the passphrase"),
             BadCertificate(reason) => {
                 write!(f, "holds a certificate that cannot be used: {reason}")
             }
@@ -108,26 +121,27 @@ impl fmt::Display for CertificateFault {
                     names.join(", ")
                 )
             }
-            NotSigned(reason) => write!(f, "cannot be made: {reason}"),
+            NotSigned(reason) => write!(f, "cannot be generated: {reason}"),
         }
     }
 }
 
-/// Why a handshake came to no connection.
+/// The reason why a TLS handshake failed.
 #[derive(Debug)]
 pub enum AcceptError {
-    /// It took longer than it may.
+    /// The handshake timed out.
     TimedOut,
-    /// The client went away in the middle of it.
+    /// The client closed the connection during the handshake.
     Closed,
-    /// The connection failed below TLS.
+    /// The TCP connection failed.
     Io(io::Error),
-    /// What was sent is no TLS, or no TLS that both sides speak; the client was told by an alert.
+    /// The data was not TLS, or the two sides have no parameters in common. An alert was sent to
+    /// the client.
     Refused(rustls::Error),
 }
 
 impl AcceptError {
-    /// A word for each kind, for metrics.
+    /// Returns a short name for the kind of error, for metrics.
     pub fn kind(&self) -> &'static str {
         match self {
             AcceptError::TimedOut => "timeout",
@@ -143,20 +157,20 @@ impl std::error::Error for AcceptError {}
 impl fmt::Display for AcceptError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            AcceptError::TimedOut => write!(f, "the TLS handshake took too long"),
+            AcceptError::TimedOut => write!(f, "the TLS handshake timed out"),
             AcceptError::Closed => write!(
                 f,
                 "the client closed the connection during the TLS handshake"
             ),
             AcceptError::Io(error) => {
-                write!(f, "the connection broke during the TLS handshake: {error}")
+                write!(f, "the connection failed during the TLS handshake: {error}")
             }
             AcceptError::Refused(error) => write!(f, "the TLS handshake failed: {error}"),
         }
     }
 }
 
-/// rustls's errors come wrapped in those of the connection.
+/// Extracts the rustls error, which arrives wrapped in an I/O error.
 impl From<io::Error> for AcceptError {
     fn from(error: io::Error) -> Self {
         if error.kind() == io::ErrorKind::UnexpectedEof {

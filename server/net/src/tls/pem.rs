@@ -23,10 +23,13 @@ const DASHES: &str = "-----";
 const BEGIN: &str = "-----BEGIN";
 const END: &str = "-----END";
 
-/// What a caller needs from a file. Sections of other kinds are ignored, so one file can hold a chain and its key.
+/// The content that a caller needs from a file. Sections of other kinds are ignored, so one file
+/// can hold a chain and its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PemContent {
+    /// All certificates.
     Certificates,
+    /// The first private key.
     PrivateKey,
 }
 
@@ -37,17 +40,17 @@ struct Section<'a> {
     line: usize,
 }
 
-/// The certificates of a file, in order. There is at least one.
+/// Reads the certificates of a file, in order. Fails if there are none.
 pub fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, CertificateFault> {
     certificates(&read(file, BUNDLE_MAX_BYTES)?)
 }
 
-/// The wanted content of a file, as PEM that every parser reads.
+/// Reads the selected content of a file, and returns it as strict PEM that any parser accepts.
 pub fn read_clean(file: &Path, content: PemContent) -> Result<String, CertificateFault> {
     clean(&read(file, BUNDLE_MAX_BYTES)?, content)
 }
 
-/// The certificates of a PEM text, in order. There is at least one.
+/// Parses the certificates of a PEM text, in order. Fails if there are none.
 pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, CertificateFault> {
     let text = ascii_text(pem);
     let mut certificates = Vec::new();
@@ -70,7 +73,7 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Certific
     Ok(certificates)
 }
 
-/// The first private key of a PEM text.
+/// Parses the first private key of a PEM text.
 pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFault> {
     let text = ascii_text(pem);
     let Some(section) = sections(&text)?
@@ -85,7 +88,8 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFaul
     };
     match section.label {
         "ENCRYPTED PRIVATE KEY" => Err(CertificateFault::EncryptedKey),
-        // The old form of a passphrase is a header inside an ordinary section (RFC 1421 section 4.6.1.1).
+        // Legacy encryption is marked by a header inside an ordinary section (RFC 1421
+        // section 4.6.1.1).
         _ if section.body.contains("4,ENCRYPTED") => Err(CertificateFault::EncryptedKey),
         "PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs8(section.decode()?.into())),
         "RSA PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs1(section.decode()?.into())),
@@ -97,7 +101,7 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateFaul
     }
 }
 
-/// The wanted content of a PEM text, in the strict format of RFC 7468 section 3.
+/// Returns the selected content of a PEM text, in the strict format of RFC 7468 section 3.
 pub fn clean(pem: &[u8], content: PemContent) -> Result<String, CertificateFault> {
     if content == PemContent::Certificates {
         return Ok(certificates(pem)?
@@ -137,7 +141,7 @@ fn ascii_text(bytes: &[u8]) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// DER and PKCS #12 begin with a SEQUENCE, and have bytes that no text has.
+/// DER and PKCS #12 start with a SEQUENCE tag, and contain bytes that do not occur in text.
 fn is_binary(bytes: &[u8]) -> bool {
     bytes.first() == Some(&0x30) && bytes.contains(&0x02)
 }
@@ -203,7 +207,8 @@ fn is_commented_out(before: &str) -> bool {
     !start.is_empty() && start.chars().all(|character| "#;/ \t".contains(character))
 }
 
-/// Any text may stand between sections (RFC 7468 section 2), but a marker there is the rest of a damaged section.
+/// Any text may appear between sections (RFC 7468 section 2), but a marker there is the remainder
+/// of a damaged section.
 fn check_between_sections(text: &str, first_line: usize) -> Result<(), CertificateFault> {
     let is_marker = |line: &str| {
         let words = line.trim_matches(['-', ' ', '\t']);

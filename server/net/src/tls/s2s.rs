@@ -1,4 +1,5 @@
-//! Handshakes with other servers. Each side shows its certificate, and there are no tickets: streams last long.
+//! TLS handshakes with remote servers. Both sides present a certificate. Session tickets are
+//! disabled, since streams are long-lived.
 
 use std::io;
 use std::sync::Arc;
@@ -18,7 +19,8 @@ use super::{AnyCertificate, Tls, ascii};
 const ALPN_SERVER: &[u8] = b"xmpp-server";
 
 impl Tls {
-    /// `to` is where the stream went before STARTTLS; with direct TLS there was none.
+    /// Accepts a handshake from a remote server. `to` is the domain of the stream before STARTTLS,
+    /// or `None` with direct TLS.
     pub async fn accept_server(
         &self,
         socket: TcpStream,
@@ -43,7 +45,8 @@ impl Tls {
         Ok((socket, connection.into()))
     }
 
-    /// Without `ours` this side shows no certificate.
+    /// Starts a handshake with the server of `theirs`. Presents the certificate of `ours`, or none
+    /// if that is `None`.
     pub async fn connect_server(
         &self,
         socket: TcpStream,
@@ -74,7 +77,8 @@ impl Tls {
         Ok((socket, connection.into()))
     }
 
-    /// A service or a component without a certificate of its own has that of the domain above it.
+    /// Selects a domain's certificate. A service or component without its own uses that of its
+    /// parent domain.
     fn own_certificate(
         &self,
         domain: Option<&str>,

@@ -1,5 +1,5 @@
-//! Which certificate a client is shown: by SNI, else by the stream's `to`, else the default one; of several for
-//! one host, the first that the client can use.
+//! Certificate selection: by SNI, then by the stream's `to`, then the default. If a host has
+//! several certificates, the first that the client supports is used.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -21,7 +21,7 @@ pub const ALPN_HTTP: &[u8] = b"http/1.1";
 
 static ONLY_1_3: [&SupportedProtocolVersion; 1] = [&rustls::version::TLS13];
 
-/// A certificate, and how TLS is spoken with it.
+/// A certificate with its rustls configuration for each protocol.
 #[derive(Debug)]
 pub struct Identity {
     pub certificate: Certificate,
@@ -30,11 +30,11 @@ pub struct Identity {
     pub https: Arc<ServerConfig>,
 }
 
-/// What all identities have in common; it does not change while the server runs.
+/// Builds identities from the TLS settings that they share, which are fixed until a restart.
 pub struct Maker {
     pub provider: Arc<CryptoProvider>,
     pub versions: &'static [&'static SupportedProtocolVersion],
-    /// What ticket keys follow from. `None`: no tickets.
+    /// The secret from which ticket keys are derived. `None` disables tickets.
     ticket_secret: Option<[u8; 32]>,
 }
 
@@ -53,7 +53,7 @@ impl Maker {
     pub fn identity(&self, certificate: Certificate) -> Identity {
         let starttls = self.server_config(&certificate);
         let mut direct = starttls.clone();
-        // A client that offers ALPN without it means another protocol, and is refused (RFC 7301 section 3.2).
+        // A client that offers only other ALPN protocols is rejected (RFC 7301 section 3.2).
         direct.alpn_protocols = vec![ALPN_CLIENT.to_vec()];
         let mut https = starttls.clone();
         https.alpn_protocols = vec![ALPN_HTTP.to_vec()];
@@ -66,7 +66,8 @@ impl Maker {
         }
     }
 
-    /// Has the client a signature scheme for the certificate's key, and before TLS 1.3 a cipher suite?
+    /// Whether the client supports a signature scheme for the certificate's key and, before TLS
+    /// 1.3, a cipher suite.
     pub fn can_use(&self, hello: &ClientHello<'_>, certificate: &Certificate) -> bool {
         let key = &certificate.certified.key;
         let offered =
@@ -84,50 +85,54 @@ impl Maker {
             .with_cert_resolver(Arc::new(SingleCertAndKey::from(
                 certificate.certified.clone(),
             )));
-        // Sessions are in the clients' tickets, and nothing is kept here.
+        // Session state is stored only in the clients' tickets.
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
         if let Some(secret) = &self.ticket_secret {
             config.ticketer = Arc::new(Tickets::new(secret, certificate.fingerprint));
-            // A client opens one connection at a time; each ticket costs it and us a record.
+            // One ticket suffices, since a client opens one connection at a time. Each ticket costs
+            // a TLS record.
             config.send_tls13_tickets = 1;
         }
         config
     }
 }
 
-/// The identities in force.
+/// The identities in use, indexed by name.
 pub struct Choice {
     pub identities: Vec<Arc<Identity>>,
     /// By full name, in lower-case ASCII.
     by_name: HashMap<String, Candidates>,
-    /// By what follows the `*.`.
+    /// By the domain after the `*.`.
     by_wildcard: HashMap<String, Candidates>,
-    /// The first served domain's.
+    /// The identities of the first served domain.
     default: Candidates,
     first: Arc<Identity>,
 }
 
-/// The identities of one name, in the configuration's order: with an RSA key and with an ECDSA key, say.
+/// The identities for one name, in configuration order, such as one with an RSA key and one with an
+/// ECDSA key.
 #[derive(Debug, Clone)]
 struct Candidates {
     claim: Claim,
     indexes: Vec<usize>,
 }
 
-/// Why a name is an identity's, the strongest reason first. A weaker one does not count where there is a stronger.
+/// The reason why an identity serves a name, strongest first. Only identities with the strongest
+/// claim are candidates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Claim {
-    /// The configuration gives the host to it.
+    /// The identity's `hosts` lists the name.
     Configured,
-    /// Its certificate has the name, and the configuration gives it no hosts.
+    /// The certificate contains the name, and the identity has no `hosts`.
     Own,
-    /// Its certificate has the name, and the configuration gives it other hosts.
+    /// The certificate contains the name, but the identity's `hosts` lists other names.
     Other,
 }
 
 impl Choice {
-    /// `identities` each with the hosts that the configuration gives it. `None` when there are none.
+    /// Indexes the identities, each given with its configured hosts. Returns `None` if there are
+    /// none.
     pub fn new(identities: Vec<(Arc<Identity>, Vec<String>)>, served: &[String]) -> Option<Choice> {
         let first = identities.first()?.0.clone();
         let default = Candidates {
@@ -170,8 +175,9 @@ impl Choice {
         Some(choice)
     }
 
-    /// The identity for a client that named `sni` in its TLS handshake and `to` in its stream before that: the first
-    /// of the host's that it can use, or the first of all, over which the handshake then fails.
+    /// Selects the identity for a client's SNI name, or else its stream's `to`. Returns the first
+    /// candidate that the client supports, or else the first candidate, with which the handshake
+    /// then fails.
     pub fn choose(
         &self,
         sni: Option<&str>,
@@ -192,7 +198,7 @@ impl Choice {
             .unwrap_or(&self.first)
     }
 
-    /// Was an identity made for the host?
+    /// Whether any identity serves the host.
     pub fn serves(&self, host: &str) -> bool {
         self.candidates(host).is_some()
     }
@@ -200,7 +206,7 @@ impl Choice {
     fn candidates(&self, host: &str) -> Option<&Candidates> {
         let name = ascii(host);
         let exact = self.by_name.get(name.as_ref());
-        // RFC 6125 section 6.4.3: a wildcard stands for one label.
+        // RFC 6125 section 6.4.3: a wildcard matches one label.
         exact.or_else(|| self.by_wildcard.get(name.split_once('.')?.1))
     }
 }
@@ -215,8 +221,8 @@ fn claim(names: &mut HashMap<String, Candidates>, name: &str, claim: Claim, inde
     }
 }
 
-/// A domain as certificates and SNI write it; what has no such form is left as it is. An IPv6 address loses its
-/// brackets.
+/// Converts a domain to the lower-case ASCII form of certificates and SNI, and removes the brackets
+/// of an IPv6 address. A name without such a form is returned unchanged.
 pub fn ascii(host: &str) -> Cow<'_, str> {
     let host = host.strip_suffix('.').unwrap_or(host);
     if let Some(address) = host

@@ -1,4 +1,5 @@
-//! The certificate that the server signs itself when none is configured, so that it can be tried at once.
+//! The self-signed certificate that the server generates if none is configured, so that it works
+//! without setup.
 
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
@@ -15,12 +16,12 @@ use super::selection::ascii;
 
 const DAY_SECONDS: u64 = 86_400;
 const VALID_DAYS: u64 = 365;
-/// A certificate that ends within this time is signed anew.
+/// A certificate that expires within this time is regenerated.
 const RENEW_DAYS: u64 = 30;
-/// For clients whose clock is behind.
+/// Allows for clients whose clock is slow.
 const BACKDATED_DAYS: u64 = 1;
 
-/// Where the pair is.
+/// Returns the paths of the certificate and its key.
 pub fn files(data_dir: &Path) -> PairFiles {
     let folder = data_dir.join("tls");
     PairFiles {
@@ -30,7 +31,8 @@ pub fn files(data_dir: &Path) -> PairFiles {
     }
 }
 
-/// Whether the certificate is for exactly these hosts and lasts for a while. `now` in seconds since 1970.
+/// Whether the certificate names exactly these hosts and is not due for renewal. `now` is in Unix
+/// seconds.
 pub fn serves(certificate: &Certificate, hosts: &[String], now: u64) -> bool {
     let mut names = certificate.names.clone();
     let mut wanted = names_of(hosts);
@@ -39,7 +41,8 @@ pub fn serves(certificate: &Certificate, hosts: &[String], now: u64) -> bool {
     names == wanted && certificate.valid.1 > (now + RENEW_DAYS * DAY_SECONDS) as i64
 }
 
-/// Makes a pair, unless the one that is there will do. Whether one was made.
+/// Generates a certificate and key, unless the existing ones are suitable. Returns whether it
+/// generated them.
 pub fn ensure(
     data_dir: &Path,
     hosts: &[String],
@@ -72,7 +75,7 @@ pub fn ensure(
             .create(folder)
             .map_err(|fault| unwritable(folder, fault))?;
     }
-    // A crash between the two leaves a pair that does not fit, and the next start makes another.
+    // A crash between the two writes leaves a mismatched pair, which the next start regenerates.
     atomic_file::write(&files.key, key.as_bytes(), 0o600)
         .map_err(|fault| unwritable(&files.key, fault))?;
     atomic_file::write(&files.certificate, certificate.as_bytes(), 0o644)
@@ -80,7 +83,7 @@ pub fn ensure(
     Ok(true)
 }
 
-/// Certificate and key in PEM.
+/// Generates a certificate and its key, both as PEM.
 fn sign(hosts: &[String], now: u64) -> Result<(String, String), rcgen::Error> {
     let mut parameters = CertificateParams::new(names_of(hosts))?;
     let day = |day: i64| {

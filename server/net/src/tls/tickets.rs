@@ -1,17 +1,18 @@
-//! Session tickets (RFC 8446 section 4.6.1, RFC 5077) that every node can open, before and after a restart: their
-//! keys follow from one secret that all nodes share, the certificate, and the time. Nothing is remembered here.
+//! Stateless session tickets (RFC 8446 section 4.6.1, RFC 5077) that every node can decrypt, even
+//! after a restart. Their keys are derived from a secret that all nodes share, the certificate, and
+//! the time.
 //!
-//! | bytes | a ticket |
+//! | bytes | field |
 //! |---|---|
-//! | 8 | the period, big-endian, that says which key |
+//! | 8 | the period, big-endian, which selects the key |
 //! | 12 | nonce |
 //! | n | the session's state, sealed with AES-256-GCM-SIV, the period as associated data |
 //! | 16 | tag |
 //!
-//! With GCM-SIV a nonce that chance repeats on another node gives no key away.
+//! With GCM-SIV, an accidental nonce collision between nodes does not reveal the key.
 //!
-//! A ticket belongs to a certificate: with another one the handshake is a full one again, so that a client's
-//! `tls-server-end-point` is always of the certificate that the server has in hand.
+//! A ticket is bound to a certificate. A new certificate forces a full handshake, so that a
+//! client's `tls-server-end-point` always matches the server's current certificate.
 
 use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -20,15 +21,15 @@ use aws_lc_rs::aead::{AES_256_GCM_SIV, Aad, LessSafeKey, NONCE_LEN, Nonce, Unbou
 use aws_lc_rs::{hkdf, rand};
 use rustls::server::ProducesTickets;
 
-/// A key seals tickets for one period, and opens them for two.
+/// The key rotation period. A key encrypts tickets for one period, and decrypts them for two.
 const PERIOD: Duration = Duration::from_secs(12 * 3600);
 
-/// A session's state is some two hundred bytes; what is much longer is not ours.
+/// Session state takes about two hundred bytes, so a much longer ticket is invalid.
 const TICKET_MAX_BYTES: usize = 4096;
 
 const PERIOD_BYTES: usize = 8;
 
-/// Seals and opens the tickets of one certificate.
+/// Encrypts and decrypts the tickets of one certificate.
 pub struct Tickets {
     keys: hkdf::Prk,
     fingerprint: [u8; 32],
@@ -64,7 +65,7 @@ impl Tickets {
         }
         let (period_bytes, rest) = ticket.split_first_chunk::<PERIOD_BYTES>()?;
         let (nonce, sealed) = rest.split_first_chunk::<NONCE_LEN>()?;
-        // The clock of the node that sealed it may be a little ahead.
+        // The clock of the issuing node may be slightly ahead.
         let age = period(now).checked_sub(u64::from_be_bytes(*period_bytes).checked_sub(1)?)?;
         if age > 2 {
             return None;
@@ -92,7 +93,7 @@ impl ProducesTickets for Tickets {
         true
     }
 
-    /// A ticket that is sealed in the last second of a period lives for one more.
+    /// A ticket issued in the last second of a period is valid for one more period.
     fn lifetime(&self) -> u32 {
         PERIOD.as_secs() as u32
     }
@@ -135,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn another_node_with_the_secret_opens_a_ticket() {
+    fn node_with_the_same_secret_decrypts_a_ticket() {
         let ticket = tickets().seal(START, b"state").unwrap();
         assert_eq!(
             tickets().open(START + SECOND, &ticket).as_deref(),
@@ -144,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ticket_lives_at_least_as_long_as_it_says_and_at_most_two_periods() {
+    fn ticket_is_valid_for_its_lifetime_and_at_most_two_periods() {
         let lifetime = Duration::from_secs(tickets().lifetime().into());
         for sealed in [START, START + PERIOD / 2, START + PERIOD - SECOND] {
             let ticket = tickets().seal(sealed, b"state").unwrap();
@@ -154,14 +155,14 @@ mod tests {
     }
 
     #[test]
-    fn a_node_whose_clock_is_behind_opens_a_ticket_and_one_from_the_far_future_is_refused() {
+    fn clock_skew_is_tolerated_up_to_one_period() {
         let ahead = tickets().seal(START, b"state").unwrap();
         assert!(tickets().open(START - SECOND, &ahead).is_some());
         assert!(tickets().open(START - PERIOD - SECOND, &ahead).is_none());
     }
 
     #[test]
-    fn another_secret_or_certificate_opens_nothing() {
+    fn ticket_is_rejected_with_another_secret_or_certificate() {
         let ticket = tickets().seal(START, b"state").unwrap();
         assert!(
             Tickets::new(&[8; 32], [1; 32])
@@ -176,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_or_cut_or_overlong_ticket_is_refused() {
+    fn modified_truncated_or_oversized_ticket_is_rejected() {
         let ticket = tickets().seal(START, b"state").unwrap();
         for index in 0..ticket.len() {
             let mut changed = ticket.clone();

@@ -1,4 +1,5 @@
-//! Whether another server's certificate stands for a domain (RFC 6120 section 13.7.2, RFC 6125), and if not, why in words.
+//! Validates a remote server's certificate for a domain (RFC 6120 section 13.7.2, RFC 6125), and
+//! explains failures.
 
 use std::fmt;
 use std::path::Path;
@@ -17,37 +18,46 @@ use xmpp_core::stream_error::printable;
 use super::certificate::names;
 use super::{ascii, pem, system_roots};
 
-/// The authorities that other servers may have their certificates from.
+/// The CAs that are trusted for remote servers.
 pub struct Trust(OnceLock<Arc<RootCertStore>>);
 
-/// The certificate that the other end of a connection has shown.
+/// The certificate that a peer has presented.
 pub struct PeerCertificate {
     der: CertificateDer<'static>,
-    /// Dates and signatures, whatever the name.
+    /// The result of validating the dates and signatures, regardless of the name.
     chain: Result<(), Distrust>,
-    /// Its DNS names and addresses; and the domains of its SRVName and XmppAddr entries.
+    /// The DNS names and IP addresses, and the domains of the SRVName and XmppAddr entries.
     names: Vec<String>,
     xmpp_names: Vec<String>,
-    /// Seconds since 1970.
+    /// The end of the validity period, in Unix seconds.
     pub expires: i64,
-    /// SHA-256 of its public key, as `TLSA 3 1 1` has it.
+    /// The SHA-256 hash of the public key, as in a `TLSA 3 1 1` record.
     pub key_hash: [u8; 32],
+    /// The names, issuer and expiry date, for display.
     pub description: String,
 }
 
+/// The reason why a peer's certificate is not trusted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Distrust {
+    /// The peer presented no certificate.
     Missing,
+    /// The certificate expired at this Unix time.
     Expired(i64),
+    /// The certificate becomes valid at this Unix time.
     NotYetValid(i64),
+    /// The certificate is self-signed and is not a trust anchor.
     SelfSigned,
+    /// The chain does not lead to a trusted CA. Contains the issuer's name.
     UnknownAuthority(String),
+    /// The certificate does not cover the domain. Contains the names that it covers.
     OtherName(String),
+    /// Parsing or validation failed for this other reason.
     Invalid(String),
 }
 
 impl Trust {
-    /// The authorities of a PEM file; or the system's, which are read when the first certificate comes.
+    /// Trusts the CAs of a PEM file, or else the system's, which are loaded on first use.
     pub fn new(authorities: Option<&Path>) -> Result<Trust, String> {
         let roots = authorities
             .map(|file| read_roots(file).map_err(|why| format!("{}: {why}", file.display())));
@@ -59,6 +69,8 @@ impl Trust {
         ))
     }
 
+    /// Parses a peer's chain. Fails only if the certificate is missing or malformed;
+    /// [`PeerCertificate::check`] reports whether it is trusted.
     pub fn examine(
         &self,
         chain: Option<&[CertificateDer<'static>]>,
@@ -109,7 +121,8 @@ impl Trust {
         self.0.get_or_init(|| Arc::new(system_roots()))
     }
 
-    /// A key usage of servers is as good as one of clients, on either side: public authorities issue no other.
+    /// Accepts either the server or the client extended key usage, on both sides, since public CAs
+    /// issue only server certificates.
     fn verify_chain(
         &self,
         der: &CertificateDer<'_>,
@@ -139,6 +152,7 @@ impl Trust {
 }
 
 impl PeerCertificate {
+    /// Checks that the chain is trusted and that the certificate covers `domain`.
     pub fn check(&self, domain: &str) -> Result<(), Distrust> {
         self.chain.clone()?;
         let domain = ascii(domain);
@@ -154,7 +168,7 @@ impl PeerCertificate {
     }
 }
 
-/// SRVName (RFC 4985) and XmppAddr (RFC 6120 section 13.7.1.4).
+/// Returns the domains of the SRVName (RFC 4985) and XmppAddr (RFC 6120 section 13.7.1.4) entries.
 fn xmpp_names(certificate: &X509Certificate<'_>) -> Vec<String> {
     use x509_parser::asn1_rs::{Any, FromDer};
     let Ok(Some(extension)) = certificate.subject_alternative_name() else {
@@ -195,16 +209,16 @@ fn day(seconds: i64) -> String {
         .collect()
 }
 
-/// As it follows "its certificate".
+/// The text completes a sentence that starts with "its certificate".
 impl fmt::Display for Distrust {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Distrust::Missing => f.write_str("was not shown"),
+            Distrust::Missing => f.write_str("was not presented"),
             Distrust::Expired(time) => write!(f, "expired on {}", day(*time)),
             Distrust::NotYetValid(time) => write!(f, "is not valid before {}", day(*time)),
             Distrust::SelfSigned => f.write_str("is self-signed"),
             Distrust::UnknownAuthority(issuer) => {
-                write!(f, "is from an authority that is not trusted ({issuer})")
+                write!(f, "is from an untrusted CA ({issuer})")
             }
             Distrust::OtherName(names) if names.is_empty() => {
                 f.write_str("has no subject alternative name")
@@ -227,6 +241,7 @@ pub fn is_pinned(roots: &RootCertStore, certificate: &CertificateDer<'_>) -> boo
             .any(|anchor| anchor.name_constraints.is_none() && roots.roots.contains(anchor))
 }
 
+/// Reads the CA certificates of a PEM file. The error message does not include the path.
 pub fn read_roots(file: &Path) -> Result<RootCertStore, String> {
     let mut roots = RootCertStore::empty();
     let certificates = pem::read_certificates(file).map_err(|fault| format!("it {fault}"))?;

@@ -1,4 +1,4 @@
-//! The certificates as configured and as last read, and how a change of a file is taken up.
+//! Tracks the configured certificates, and reloads them when their files change.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -13,43 +13,45 @@ use super::error::{CertificateError, CertificateFault};
 use super::selection::{Choice, Identity, Maker};
 use super::{Source, StoredIdentity, is_public_name, self_signed};
 
-/// After a renewal that failed: there are days left, and a line in the log for each try.
+/// The delay after a failed renewal. Days remain until expiry, and each attempt logs an error.
 const RENEWAL_PAUSE_SECONDS: u64 = 6 * 3600;
 
-/// A pair that does not fit may be half of a change: it is read once more before anybody is told.
+/// The handling of an invalid pair. It may be a half-written update, so it is read again before an
+/// error is logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Patience {
-    /// A pair that cannot be used is left for the next look.
+    /// Check the pair again next time.
     LookAgain,
-    /// It is refused, and looked at again when it has changed.
+    /// Reject the pair, and check it again only after it changes.
     Refuse,
 }
 
-/// What the configuration says of certificates, and what came of it.
+/// The certificate configuration and the certificates loaded from it.
 pub struct Watched {
     hosts: Vec<String>,
     data_dir: PathBuf,
     pairs: Vec<Pair>,
-    /// Those of domains that were added at run time.
+    /// The certificates of domains that were added at run time.
     pub stored: Vec<StoredIdentity>,
-    /// Those from ACME.
+    /// The certificates from ACME.
     pub issued: Vec<StoredIdentity>,
     uses_acme: bool,
     self_signed: bool,
-    /// When the server's own certificate may be renewed, after that failed.
+    /// The earliest Unix time at which a failed renewal of the self-signed certificate is retried.
     renew_after: u64,
     pub watch_seconds: u32,
 }
 
 struct Pair {
     files: PairFiles,
-    /// The hosts that the configuration gives it.
+    /// The configured `hosts`.
     hosts: Vec<String>,
-    /// The files when they were last read.
+    /// The metadata of the files when they were last read.
     stamp: Stamp,
-    /// The last pair of theirs that was good.
+    /// The last valid version of the pair.
     identity: Option<Arc<Identity>>,
-    /// A newer good pair, which is not in use while that would leave a served domain without a certificate.
+    /// A newer valid version, which is not used while that would leave a served domain without a
+    /// certificate.
     candidate: Option<Arc<Identity>>,
 }
 
@@ -57,11 +59,11 @@ struct Pair {
 pub struct Entry {
     pub identity: Arc<Identity>,
     pub source: Source,
-    /// The hosts that are assigned to it.
+    /// The hosts assigned to the certificate.
     hosts: Vec<String>,
 }
 
-/// What changes when a file does: when it was written, its size, and which file it is.
+/// The modification time, size and inode of both files, to detect changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Stamp([Option<(i64, i64, u64, u64)>; 2]);
 
@@ -76,8 +78,8 @@ impl Stamp {
 }
 
 impl Watched {
-    /// Reads the configured certificates, or makes one. `before` lends what it has to a pair that cannot be read
-    /// now; what is wrong is returned beside the rest.
+    /// Loads the configured certificates, or generates a self-signed one. A pair that cannot be
+    /// loaded keeps its version from `before`. Also returns all errors.
     pub fn read(
         settings: &meerkat_config::Tls,
         hosts: &[Domain],
@@ -117,7 +119,8 @@ impl Watched {
             };
             match pair.files.load(&maker.provider) {
                 Ok(certificate) => pair.candidate = Some(Arc::new(maker.identity(certificate))),
-                // That the server's own could not be made is said already.
+                // Skip the error if the failure to generate the self-signed certificate is already
+                // reported.
                 Err(error) if errors.is_empty() || !watched.self_signed => errors.push(error),
                 Err(_) => {}
             }
@@ -155,7 +158,7 @@ impl Watched {
         self.pairs.iter().find(same)?.identity.clone()
     }
 
-    /// Looks at the files. What has changed and is good is taken up: true if there is any. What is not is returned.
+    /// Reloads changed files. Returns whether a new certificate is in use, and the errors.
     pub fn look(&mut self, maker: &Maker, patience: Patience) -> (bool, Vec<CertificateError>) {
         let (mut has_changed, mut errors) = (false, Vec::new());
         if self.self_signed
@@ -170,7 +173,7 @@ impl Watched {
             }
         }
         for pair in &mut self.pairs {
-            // Taken before the files are read: what changes meanwhile is seen at the next look.
+            // Taken before reading the files, so that the next check detects a concurrent change.
             let stamp = Stamp::of(&pair.files);
             if stamp == pair.stamp {
                 continue;
@@ -195,7 +198,7 @@ impl Watched {
         }
         let (taken_up, refused) = self.promote_candidates();
         if patience == Patience::LookAgain {
-            // The next look reads them again, and reports them.
+            // The next check rereads and reports these pairs.
             for pair in self
                 .pairs
                 .iter_mut()
@@ -208,8 +211,9 @@ impl Watched {
         (taken_up, errors)
     }
 
-    /// Puts newly read pairs into use, except one that lacks a served domain which no other certificate has. A renewal hook that
-    /// runs for every certificate of the machine writes such pairs. Returns whether any is in use now, and the refusals.
+    /// Activates newly read pairs, except any that would leave a served domain without a
+    /// certificate. A renewal hook that runs for every certificate on the machine writes such
+    /// pairs. Returns whether any was activated, and the errors.
     fn promote_candidates(&mut self) -> (bool, Vec<CertificateError>) {
         let newest = self
             .pairs
@@ -268,7 +272,8 @@ impl Watched {
         )
     }
 
-    /// A certificate from the operator overrides one from ACME, and that overrides the self-signed one.
+    /// Returns the certificates in use. One from the operator overrides one from ACME, which
+    /// overrides the self-signed one.
     pub fn entries(&self) -> Vec<Entry> {
         let entry = |source| {
             move |stored: &StoredIdentity| Entry {
@@ -317,7 +322,8 @@ impl Watched {
             || self.stored.iter().any(|stored| stored.domain == name)
     }
 
-    /// What an operator should know of the certificates in force, a sentence each.
+    /// Returns warnings about expired and not yet valid certificates, and about served domains
+    /// without one.
     pub fn warnings(&self, choice: &Choice) -> Vec<String> {
         let mut warnings = Vec::new();
         for identity in &choice.identities {
@@ -340,14 +346,14 @@ impl Watched {
             .filter(|host| !choice.serves(host) && !is_ordered(host))
         {
             warnings.push(format!(
-                "no certificate is for the served domain {host}: its clients will refuse the one they see"
+                "no certificate covers the served domain {host}: its clients will reject the default certificate"
             ));
         }
         warnings
     }
 }
 
-/// Seconds since 1970.
+/// Returns the Unix time in seconds.
 fn now() -> u64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)

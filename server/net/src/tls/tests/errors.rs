@@ -6,7 +6,7 @@ use x509_parser::x509::AlgorithmIdentifier;
 use super::super::certificate::{FILE_MAX_BYTES, binding_hash};
 use super::*;
 
-/// What a start with this pair says, the folder's name cut out.
+/// Returns the startup errors for this pair, without the directory name.
 fn refusal(bench: &Bench, pair: meerkat_config::Certificate) -> String {
     let started = Tls::start(
         &settings(vec![pair]),
@@ -22,7 +22,7 @@ fn refusal(bench: &Bench, pair: meerkat_config::Certificate) -> String {
 }
 
 #[test]
-fn a_pair_that_cannot_be_used_is_named_with_its_key_file_and_reason() {
+fn invalid_pair_error_names_key_file_and_reason() {
     let bench = Bench::new();
     let (crt, key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
     let (_, other_key) = bench.sign(&["montague.example"], &rcgen::PKCS_ECDSA_P256_SHA256);
@@ -52,12 +52,12 @@ fn a_pair_that_cannot_be_used_is_named_with_its_key_file_and_reason() {
         (
             &crt,
             encrypted,
-            "key: p.key holds a key with a passphrase; give it without one",
+            "key: p.key holds a key with a passphrase; remove the passphrase",
         ),
         (
             &crt,
             &encrypted_sec1,
-            "key: p.key holds a key with a passphrase; give it without one",
+            "key: p.key holds a key with a passphrase; remove the passphrase",
         ),
         (
             no_certificate,
@@ -88,7 +88,7 @@ fn a_pair_that_cannot_be_used_is_named_with_its_key_file_and_reason() {
 }
 
 #[test]
-fn a_file_that_is_not_there_or_may_not_be_read_is_named() {
+fn missing_or_unreadable_file_is_reported() {
     let bench = Bench::new();
     let mut pair = bench.pair("p", &["montague.example"]);
     fs::remove_file(&pair.key).unwrap();
@@ -101,7 +101,7 @@ fn a_file_that_is_not_there_or_may_not_be_read_is_named() {
 }
 
 #[test]
-fn all_wrong_pairs_are_named_at_once() {
+fn all_invalid_pairs_are_reported_at_once() {
     let bench = Bench::new();
     let pairs = vec![
         bench.write("a", "", ""),
@@ -130,9 +130,9 @@ fn all_wrong_pairs_are_named_at_once() {
 }
 
 #[test]
-fn a_folder_that_cannot_be_written_is_named() {
+fn unwritable_directory_is_reported() {
     let bench = Bench::new();
-    // A file in the way stops root too.
+    // A file in place of the directory causes a failure even for root.
     fs::write(bench.path("tls"), "").unwrap();
     let started = Tls::start(
         &settings(vec![]),
@@ -155,7 +155,7 @@ fn a_folder_that_cannot_be_written_is_named() {
 
 /// RFC 5929 section 4.1.
 #[test]
-fn the_end_point_is_hashed_as_the_certificate_is_signed() {
+fn end_point_hash_follows_signature_algorithm() {
     let simple = |oid: &str| {
         let numbers: Vec<u64> = oid
             .split('.')
@@ -177,7 +177,7 @@ fn the_end_point_is_hashed_as_the_certificate_is_signed() {
         ("1.2.840.10045.4.3.2".into(), Some(&digest::SHA256)),
         ("1.2.840.10045.4.3.3".into(), Some(&digest::SHA384)),
         ("1.2.840.10045.4.3.4".into(), Some(&digest::SHA512)),
-        // Ed25519 uses no hash that could be named.
+        // Ed25519 has no separate hash function.
         ("1.3.101.112".into(), None),
     ] {
         assert_eq!(simple(&oid), expected, "{oid}");
@@ -186,7 +186,7 @@ fn the_end_point_is_hashed_as_the_certificate_is_signed() {
 
 /// `signatureAlgorithm` of certificates that OpenSSL signed with RSASSA-PSS.
 #[test]
-fn the_end_point_of_an_rsa_pss_certificate_takes_the_hash_of_its_parameters() {
+fn rsa_pss_end_point_hash_follows_its_parameters() {
     const HEAD: &str = "06092a864886f70d01010a";
     let pss = |length: &str, hash: &str, mask: &str, salt: &str| {
         let digest = |last: &str| format!("300d060960864801650304020{last}0500");
@@ -194,7 +194,7 @@ fn the_end_point_of_an_rsa_pss_certificate_takes_the_hash_of_its_parameters() {
         format!("{length}a00f{}{mask}{salt}", digest(hash))
     };
     for (parameters, expected) in [
-        // All by default: SHA-1.
+        // Default parameters: SHA-1.
         (
             "300d06092a864886f70d01010a3000".to_owned(),
             Some(&digest::SHA256),
@@ -224,7 +224,7 @@ fn the_end_point_of_an_rsa_pss_certificate_takes_the_hash_of_its_parameters() {
 }
 
 #[tokio::test]
-async fn each_kind_of_key_is_served_with_its_end_point() {
+async fn each_key_type_is_served_with_its_end_point_binding() {
     let bench = Bench::new();
     for (kind, hash) in [
         (&rcgen::PKCS_ECDSA_P256_SHA256, &digest::SHA256),
@@ -239,7 +239,7 @@ async fn each_kind_of_key_is_served_with_its_end_point() {
         let expected = digest::digest(hash, &shown(&near.unwrap()))
             .as_ref()
             .to_vec();
-        // What counts is the authority's signature, which is ECDSA with SHA-256, and not the key.
+        // The hash depends on the CA's signature, ECDSA with SHA-256, and not on the key type.
         assert_eq!(far.unwrap().info.server_end_point, Some(expected));
     }
 }

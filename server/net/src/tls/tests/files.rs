@@ -42,7 +42,7 @@ fn is_shown(tls: &Tls, file: &Path) -> bool {
 }
 
 #[tokio::test]
-async fn a_new_pair_is_taken_up_and_a_connection_keeps_the_old_one() {
+async fn new_pair_is_loaded_and_open_connection_keeps_the_old_one() {
     let bench = Bench::new();
     let pair = bench.pair("a", &["montague.example", "capulet.example"]);
     let old = der_of(&pair.certificate);
@@ -78,7 +78,7 @@ fn an_unchanged_file_is_not_read_again() {
 }
 
 #[test]
-fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
+fn invalid_pair_is_logged_once_and_the_old_one_stays() {
     let bench = Bench::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = bench.start(vec![pair.clone()]);
@@ -92,7 +92,7 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
         ("rubbish", "holds no certificate in PEM"),
     ] {
         fs::write(&pair.certificate, wrong).unwrap();
-        // The first look waits for the other half of a change.
+        // The first check logs nothing, since the other file may be about to change.
         let (seen, lines) = logged(|| tls.look(Patience::LookAgain));
         assert!(!seen && lines.is_empty(), "{lines:?}");
         let (_, lines) = logged(|| tls.look(Patience::Refuse));
@@ -103,7 +103,7 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
         );
         assert!(lines[0].contains(reason), "{lines:?}");
         assert!(is_shown(&tls, &bench.path("old.crt")));
-        // It is not said again until the file changes again.
+        // The error is not logged again until the file changes.
         let (seen, lines) = logged(|| tls.look(Patience::Refuse));
         assert!(seen && lines.is_empty(), "{lines:?}");
     }
@@ -121,9 +121,9 @@ fn a_wrong_pair_is_refused_with_one_line_and_the_old_one_stays() {
     assert!(is_shown(&tls, &pair.certificate));
 }
 
-/// The folder that a Kubernetes secret is mounted as: links to a folder that is replaced as a whole.
+/// Kubernetes mounts a secret as symlinks to a directory that is replaced as a whole.
 #[test]
-fn a_replaced_link_is_seen() {
+fn replaced_symlink_is_detected() {
     let bench = Bench::new();
     for (folder, size) in [("one", 0), ("two", 1)] {
         fs::create_dir(bench.path(folder)).unwrap();
@@ -146,7 +146,7 @@ fn a_replaced_link_is_seen() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_watch_sees_a_change_within_its_interval() {
+async fn watcher_detects_a_change_within_its_interval() {
     let bench = Bench::new();
     let pair = bench.pair("a", &["montague.example"]);
     let tls = Arc::new(bench.start(vec![pair.clone()]));
@@ -159,7 +159,7 @@ async fn the_watch_sees_a_change_within_its_interval() {
             .0,
     )
     .unwrap();
-    // The key comes a moment later; nothing is refused meanwhile.
+    // The key is written a moment later. No error is reported in between.
     tokio::time::sleep(Duration::from_millis(5_500)).await;
     bench.pair("a", &["montague.example"]);
     tokio::time::sleep(Duration::from_millis(1_500)).await;
@@ -167,7 +167,7 @@ async fn the_watch_sees_a_change_within_its_interval() {
     watch.abort();
 }
 
-/// A long interval does not keep a shorter one from being obeyed.
+/// A pending long interval must not delay a new, shorter one.
 #[tokio::test(start_paused = true)]
 async fn a_reload_changes_the_interval_at_once() {
     let bench = Bench::new();
@@ -191,13 +191,13 @@ async fn a_reload_changes_the_interval_at_once() {
 }
 
 #[test]
-fn a_reload_takes_up_pairs_and_hosts_and_names_what_it_refuses() {
+fn reload_applies_pairs_and_hosts_and_reports_invalid_pairs() {
     let bench = Bench::new();
     let a = bench.pair("a", &["montague.example"]);
     let tls = bench.start(vec![a.clone()]);
     fs::copy(&a.certificate, bench.path("old.crt")).unwrap();
 
-    // A pair more, and one that was good and is not now.
+    // Add a pair, and corrupt the existing one.
     let b = bench.pair("b", &["capulet.example"]);
     fs::write(&a.key, "rubbish").unwrap();
     let wanted = settings(vec![b.clone(), a.clone()]);
@@ -217,7 +217,7 @@ fn a_reload_takes_up_pairs_and_hosts_and_names_what_it_refuses() {
         [b.certificate.clone(), a.certificate]
     );
 
-    // Nothing good at all: everything stays.
+    // If no pair is valid, nothing changes.
     let c = bench.write("c", "", "");
     assert_eq!(
         tls.reload(&settings(vec![c]), &hosts(&["montague.example"]))
@@ -226,7 +226,7 @@ fn a_reload_takes_up_pairs_and_hosts_and_names_what_it_refuses() {
     );
     assert!(is_shown(&tls, &bench.path("old.crt")));
 
-    // A pair that is configured no more goes.
+    // A pair that was removed from the configuration is dropped.
     assert!(
         tls.reload(&settings(vec![b.clone()]), &hosts(&["capulet.example"]))
             .is_empty()
@@ -236,7 +236,7 @@ fn a_reload_takes_up_pairs_and_hosts_and_names_what_it_refuses() {
 }
 
 #[test]
-fn an_expired_certificate_is_taken_with_a_warning() {
+fn expired_certificate_is_accepted_with_a_warning() {
     let bench = Bench::new();
     let key = KeyPair::generate().unwrap();
     let mut parameters = CertificateParams::new(vec!["montague.example".to_owned()]).unwrap();
@@ -249,7 +249,7 @@ fn an_expired_certificate_is_taken_with_a_warning() {
         lines[0].contains("WARN") && lines[0].contains("a.crt has expired"),
         "{lines:?}"
     );
-    // The other served domain has none.
+    // The other served domain has no certificate.
     assert!(lines[1].contains("capulet.example"), "{lines:?}");
     assert_eq!(lines.len(), 2);
     assert_eq!(tls.certificates()[0].expires, 1_009_843_200);

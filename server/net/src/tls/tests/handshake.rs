@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use super::*;
 
 #[tokio::test]
-async fn tls_1_3_gives_sasl_what_the_client_has_too() {
+async fn tls_1_3_channel_bindings_match_the_client() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;
@@ -42,7 +42,7 @@ async fn tls_1_2_has_no_exporter() {
 }
 
 #[tokio::test]
-async fn tls_1_2_is_refused_where_1_3_is_the_least() {
+async fn tls_1_2_is_rejected_if_minimum_is_1_3() {
     let bench = Bench::new();
     let mut settings = settings(vec![bench.pair("a", &["montague.example"])]);
     settings.min_version = TlsVersion::Tls13;
@@ -56,7 +56,7 @@ async fn tls_1_2_is_refused_where_1_3_is_the_least() {
 
 /// XEP-0368 section 3, RFC 7301 section 3.2.
 #[tokio::test]
-async fn direct_tls_takes_alpn_for_clients_or_none_and_no_other() {
+async fn direct_tls_accepts_only_client_alpn_or_none() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let mut client = bench.client(&[&TLS13]);
@@ -80,14 +80,14 @@ async fn direct_tls_takes_alpn_for_clients_or_none_and_no_other() {
         far,
         Err(AcceptError::Refused(Error::NoApplicationProtocol))
     ));
-    // Behind STARTTLS the protocol is settled, whatever a client offers.
+    // After STARTTLS the protocol is already determined, so ALPN is ignored.
     let (near, far) = shake_hands(&tls, &client, "montague.example", None).await;
     assert!(near.is_ok() && far.is_ok());
 }
 
 /// A client that sends its first bytes in one segment with its Finished.
 #[tokio::test]
-async fn bytes_in_the_segment_of_the_handshake_are_in_the_connection() {
+async fn data_sent_with_the_handshake_is_buffered_in_the_connection() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (mut near, far) = sockets().await;
@@ -120,7 +120,7 @@ async fn bytes_in_the_segment_of_the_handshake_are_in_the_connection() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_says_nothing_is_not_waited_for_longer_than_said() {
+async fn handshake_with_a_silent_client_times_out() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (_near, far) = sockets().await;
@@ -131,7 +131,7 @@ async fn a_client_that_says_nothing_is_not_waited_for_longer_than_said() {
 }
 
 #[tokio::test]
-async fn what_is_no_tls_is_refused_and_one_who_leaves_has_closed() {
+async fn non_tls_data_and_early_close_are_distinct_errors() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (mut near, far) = sockets().await;

@@ -1,4 +1,4 @@
-//! Real handshakes on loopback with a client that trusts a certificate authority of ours.
+//! Real handshakes on loopback, with a client that trusts a test CA.
 
 mod errors;
 mod files;
@@ -30,7 +30,7 @@ use super::{AcceptError, Accepted, Tls};
 const PATIENCE: Duration = Duration::from_secs(20);
 const SECRET: [u8; 32] = [42; 32];
 
-/// A folder with certificates, and the authority that signs them.
+/// A temporary directory for certificates, and the CA that signs them.
 struct Bench {
     folder: TempDir,
     authority: CertifiedIssuer<'static, KeyPair>,
@@ -143,7 +143,7 @@ type Ends = (
     Result<Accepted, AcceptError>,
 );
 
-/// STARTTLS: the client knows the server as `name`.
+/// Performs a STARTTLS handshake in which the client expects the server name `name`.
 async fn shake_hands(tls: &Tls, client: &ClientConfig, name: &str, to: Option<&str>) -> Ends {
     connect(tls, client, name, to, false).await
 }
@@ -164,7 +164,7 @@ async fn connect(
     )
 }
 
-/// The client's end and the server's.
+/// Returns the client's and the server's end of a TCP connection.
 async fn sockets() -> (TcpStream, TcpStream) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let (near, far) = tokio::join!(
@@ -174,7 +174,7 @@ async fn sockets() -> (TcpStream, TcpStream) {
     (near.unwrap(), far.unwrap().0)
 }
 
-/// The certificate that the client was shown.
+/// Returns the certificate that the server presented.
 fn shown(stream: &TlsStream<TcpStream>) -> CertificateDer<'static> {
     stream.get_ref().1.peer_certificates().unwrap()[0]
         .clone()

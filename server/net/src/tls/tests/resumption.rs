@@ -4,7 +4,8 @@ use tokio::io::AsyncReadExt;
 
 use super::*;
 
-/// Connects, and reads what the server sends behind its handshake: a ticket, in TLS 1.3.
+/// Connects and returns the kind of handshake. Also reads the ticket that follows a TLS 1.3
+/// handshake.
 async fn kind(tls: &Tls, client: &ClientConfig) -> HandshakeKind {
     let (near, far) = shake_hands(tls, client, "montague.example", Some("montague.example")).await;
     let (mut near, far) = (near.unwrap(), far.unwrap());
@@ -16,7 +17,7 @@ async fn kind(tls: &Tls, client: &ClientConfig) -> HandshakeKind {
 }
 
 #[tokio::test]
-async fn a_client_resumes_by_a_ticket_and_again() {
+async fn client_resumes_repeatedly_with_tickets() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     for version in [&TLS12, &TLS13] {
@@ -33,7 +34,7 @@ async fn a_client_resumes_by_a_ticket_and_again() {
 }
 
 #[tokio::test]
-async fn a_resumed_connection_binds_to_the_same_certificate_and_to_keys_of_its_own() {
+async fn resumed_connection_has_same_end_point_and_new_exporter() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let client = bench.client(&[&TLS13]);
@@ -56,7 +57,7 @@ async fn a_resumed_connection_binds_to_the_same_certificate_and_to_keys_of_its_o
 }
 
 #[tokio::test]
-async fn another_node_with_the_same_secret_resumes_and_one_with_another_does_not() {
+async fn resumption_on_another_node_requires_the_same_secret() {
     let bench = Bench::new();
     let settings = settings(vec![bench.pair("a", &["montague.example"])]);
     let node = |secret| {
@@ -77,7 +78,7 @@ async fn another_node_with_the_same_secret_resumes_and_one_with_another_does_not
 }
 
 #[tokio::test]
-async fn with_another_certificate_the_handshake_is_a_full_one() {
+async fn new_certificate_forces_a_full_handshake() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let client = bench.client(&[&TLS13]);
@@ -89,7 +90,7 @@ async fn with_another_certificate_the_handshake_is_a_full_one() {
 }
 
 #[tokio::test]
-async fn without_tickets_every_handshake_is_a_full_one() {
+async fn disabling_tickets_disables_resumption() {
     let bench = Bench::new();
     let mut settings = settings(vec![bench.pair("a", &["montague.example"])]);
     settings.session_tickets = false;
@@ -103,7 +104,7 @@ async fn without_tickets_every_handshake_is_a_full_one() {
 }
 
 #[tokio::test]
-async fn a_handshake_gives_one_ticket() {
+async fn handshake_issues_one_ticket() {
     let bench = Bench::new();
     let tls = bench.start(vec![bench.pair("a", &["montague.example"])]);
     let (near, far) = shake_hands(&tls, &bench.client(&[&TLS13]), "montague.example", None).await;

@@ -4,7 +4,7 @@ use super::super::selection::ascii;
 use super::*;
 
 #[tokio::test]
-async fn sni_goes_before_to_and_to_before_the_default() {
+async fn sni_overrides_to_and_to_overrides_the_default() {
     let bench = Bench::new();
     let montague = bench.pair("montague", &["montague.example", "unknown.example"]);
     let capulet = bench.pair("capulet", &["capulet.example", "unknown.example"]);
@@ -36,9 +36,10 @@ async fn sni_goes_before_to_and_to_before_the_default() {
     }
 }
 
-/// RFC 8446 section 4.4.2.2: the certificate fits the client's signature schemes, and in TLS 1.2 its cipher suites.
+/// RFC 8446 section 4.4.2.2: the certificate must match the client's signature schemes and, in TLS
+/// 1.2, its cipher suites.
 #[tokio::test]
-async fn of_two_certificates_for_a_host_the_client_gets_the_first_that_it_can_use() {
+async fn client_gets_the_first_certificate_that_it_supports() {
     let bench = Bench::new();
     let modern = bench.pair("modern", &["capulet.example"]);
     let (certificate, key) = bench.sign(&["capulet.example"], &rcgen::PKCS_RSA_SHA256);
@@ -64,7 +65,8 @@ async fn of_two_certificates_for_a_host_the_client_gets_the_first_that_it_can_us
     }
 }
 
-/// A client that can verify no other keys; before TLS 1.3 its cipher suites say so too.
+/// Creates a client that supports only one key type, in its signature schemes and its TLS 1.2
+/// cipher suites.
 fn client_of_one_kind(
     root: CertificateDer<'static>,
     version: &'static SupportedProtocolVersion,
@@ -95,7 +97,7 @@ fn the_default_is_the_certificate_of_the_first_served_domain() {
 }
 
 #[test]
-fn a_configured_host_goes_before_the_names_of_certificates() {
+fn configured_hosts_override_certificate_names() {
     let bench = Bench::new();
     let mut wide = bench.pair(
         "wide",
@@ -106,13 +108,13 @@ fn a_configured_host_goes_before_the_names_of_certificates() {
     let tls = bench.start(vec![wide, narrow]);
     assert_eq!(file(&tls, Some("montague.example")), "wide.crt");
     assert_eq!(file(&tls, Some("capulet.example")), "narrow.crt");
-    // A name that nobody else has, an SRV target for instance.
+    // A name that no other certificate has, such as an SRV target.
     assert_eq!(file(&tls, Some("chat.example")), "wide.crt");
 }
 
 /// RFC 6125 section 6.4.3.
 #[test]
-fn a_wildcard_stands_for_one_label() {
+fn wildcard_matches_one_label() {
     let bench = Bench::new();
     let tls = bench.start(vec![
         bench.pair("first", &["montague.example"]),
@@ -143,7 +145,7 @@ fn names_are_compared_in_lower_case_ascii() {
 }
 
 #[test]
-fn what_has_no_ascii_form_is_no_error() {
+fn names_without_an_ascii_form_do_not_panic() {
     for odd in [
         "",
         ".",

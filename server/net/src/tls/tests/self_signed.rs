@@ -7,7 +7,7 @@ use super::super::watch::Patience;
 use super::*;
 
 const DAY: u64 = 86_400;
-/// 2027.
+/// A time in 2027.
 const NOW: u64 = 1_800_000_000;
 
 fn provider() -> rustls::crypto::CryptoProvider {
@@ -23,7 +23,7 @@ fn mode(file: &Path) -> u32 {
 }
 
 #[tokio::test]
-async fn without_a_certificate_one_is_made_for_all_domains_and_used_again() {
+async fn certificate_is_generated_for_all_domains_and_reused() {
     let folder = tempfile::tempdir().unwrap();
     let served = hosts(&["montague.example", "münchen.example", "127.0.0.1"]);
     let start = || {
@@ -50,7 +50,7 @@ async fn without_a_certificate_one_is_made_for_all_domains_and_used_again() {
         ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"]
     );
 
-    // A client that was told to trust it does so for each of them.
+    // A client that trusts the certificate accepts it for every domain.
     let made = der_of(&files.certificate);
     let client = client(made.clone(), &[&TLS13]);
     for name in ["montague.example", "xn--mnchen-3ya.example", "127.0.0.1"] {
@@ -62,7 +62,7 @@ async fn without_a_certificate_one_is_made_for_all_domains_and_used_again() {
 }
 
 #[test]
-fn it_is_made_anew_when_the_hosts_change_or_it_ends_soon_or_is_damaged() {
+fn certificate_is_regenerated_on_host_change_expiry_or_corruption() {
     let folder = tempfile::tempdir().unwrap();
     let two = names(&["montague.example", "capulet.example"]);
     let make = |hosts: &[String], now| ensure(folder.path(), hosts, &provider(), now).unwrap();
@@ -86,11 +86,11 @@ fn it_is_made_anew_when_the_hosts_change_or_it_ends_soon_or_is_damaged() {
 }
 
 #[test]
-fn one_that_ends_soon_is_renewed_while_the_server_runs() {
+fn expiring_certificate_is_renewed_at_run_time() {
     let folder = tempfile::tempdir().unwrap();
     let served = hosts(&["montague.example"]);
     let tls = Tls::start(&settings(vec![]), &served, folder.path(), SECRET).unwrap();
-    // As if it had been made nearly a year ago; the time of day is the machine's.
+    // Backdate the certificate by nearly a year, since the watcher uses the system clock.
     let files = files(folder.path());
     fs::remove_file(&files.key).unwrap();
     let now = std::time::SystemTime::now()
@@ -115,7 +115,7 @@ fn one_that_ends_soon_is_renewed_while_the_server_runs() {
 }
 
 #[test]
-fn a_reload_with_other_hosts_makes_another() {
+fn reload_with_new_hosts_regenerates_the_certificate() {
     let folder = tempfile::tempdir().unwrap();
     let tls = Tls::start(
         &settings(vec![]),
