@@ -4,10 +4,10 @@ use xmpp_core::BareJid;
 
 use crate::{Account, Store, StoreError};
 
-/// Accounts that are read from the store at one time.
+/// The number of accounts read from the store per query.
 const PAGE_SIZE: usize = 200;
 
-/// The accounts of a domain, one after the other.
+/// An asynchronous iterator over the accounts of a domain, ordered by JID.
 pub struct AccountPager<'a> {
     store: &'a dyn Store,
     domain: &'a str,
@@ -17,6 +17,7 @@ pub struct AccountPager<'a> {
 }
 
 impl<'a> AccountPager<'a> {
+    /// Creates a pager that starts at the first account of `domain`.
     pub fn of(store: &'a dyn Store, domain: &'a str) -> AccountPager<'a> {
         AccountPager {
             store,
@@ -26,6 +27,7 @@ impl<'a> AccountPager<'a> {
         }
     }
 
+    /// Returns the next account, or `None` after the last one.
     pub async fn next(&mut self) -> Result<Option<Account>, StoreError> {
         if self.page.len() == 0 {
             let page = self

@@ -1,7 +1,7 @@
-//! Archives (XEP-0313): which of an owner's messages are asked for.
+//! Queries on MAM archives (XEP-0313).
 //!
-//! An archive's order is the order of ids, which is the order of commits: who reads on behind the last
-//! id that it saw misses nothing.
+//! An archive is ordered by message id, and ids increase in commit order. A reader that continues
+//! after the last id it has seen therefore misses no message.
 
 use std::cell::RefCell;
 use std::num::NonZeroUsize;
@@ -17,15 +17,17 @@ use xmpp_core::BareJid;
 
 use crate::{AccountNumber, Lease, MessageId, Saved, StoreFut};
 
-/// Stands for the other party's bare address in an archive's index: a number, since an index entry per
-/// message and owner is what an archive is made of. Never changes its meaning; two addresses share one
-/// about as often as 64 random bits do.
+/// A hash of the other party's bare JID, as stored in an archive's index.
+///
+/// The index has one entry per message and owner, so it stores a number instead of the JID. The
+/// hash function must never change. Collisions are about as likely as with 64 random bits.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Default, Serialize, Deserialize,
 )]
 pub struct RemoteJidHash(pub u64);
 
-/// Each thread remembers the numbers of so many addresses: a conversation has the same two in every message.
+/// The capacity of the per-thread hash cache. All messages of a conversation have the same two
+/// JIDs.
 const REMEMBERED: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
 
 thread_local! {
@@ -34,6 +36,7 @@ thread_local! {
 }
 
 impl RemoteJidHash {
+    /// Returns the hash of `jid`: the first 64 bits of its SHA-256 digest.
     pub fn of(jid: &BareJid) -> RemoteJidHash {
         PEERS.with_borrow_mut(|peers| *peers.get_or_insert_ref(jid, || RemoteJidHash::hash_of(jid)))
     }
@@ -49,28 +52,30 @@ impl RemoteJidHash {
     }
 }
 
-/// Which of an owner's archived messages. What is absent does not limit; what is there does together.
+/// The conditions of an archive query. A message must meet all conditions that are set.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Filter {
-    /// Messages from or to this address.
+    /// Matches messages from or to this JID.
     pub with: Option<RemoteJidHash>,
-    /// Saved then or later, and not later than then.
+    /// Matches messages saved at or after this time.
     pub start: Option<Millis>,
+    /// Matches messages saved at or before this time.
     pub end: Option<Millis>,
-    /// Behind this one and before that one, neither included.
+    /// Matches messages with a greater id.
     pub after: Option<MessageId>,
+    /// Matches messages with a smaller id.
     pub before: Option<MessageId>,
-    /// Only these, at most [`Filter::IDS`].
+    /// Matches only these ids, of which there are at most [`Filter::IDS`].
     pub ids: Option<Vec<MessageId>>,
-    /// Only what the owner sent.
+    /// If true, matches only messages that the owner sent.
     pub sent: bool,
-    /// Messages whose body has all of these [`words`], in any order. A store that was not told to search
-    /// by words need not know what to do.
+    /// Matches messages whose body contains all [`words`] of this text, in any order. A store need
+    /// not support this unless full-text search is enabled.
     pub text: Option<String>,
 }
 
-/// The words of a text, as they are searched for: runs of letters and digits, in small letters and without
-/// accents and the like.
+/// Splits a text into search terms: runs of letters and digits, in lower case and without
+/// diacritics.
 pub fn words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|c: char| !c.is_alphanumeric() && canonical_combining_class(c) == 0);
     let plain = |word: &str| -> String {
@@ -87,19 +92,23 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
 }
 
 impl Filter {
+    /// The maximum length of [`Filter::ids`].
     pub const IDS: usize = 256;
 }
 
-/// From which end of what matches a page is taken. It is in order of ids either way.
+/// The end of the result set from which a page is taken. The page is ordered by id in both cases.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
+    /// The first matching messages.
     Oldest,
+    /// The last matching messages.
     Newest,
 }
 
+/// Read access to MAM archives, and their maintenance.
 pub trait Archive: Send + Sync {
-    /// Up to `limit` messages of the owner's archive that match. Those of an account that is gone are
-    /// nobody's.
+    /// Returns up to `limit` matching messages from the owner's archive. The archive of a deleted
+    /// account is empty.
     fn archived<'a>(
         &'a self,
         owner: AccountNumber,
@@ -107,70 +116,78 @@ pub trait Archive: Send + Sync {
         end: End,
         limit: usize,
     ) -> StoreFut<'a, Vec<Saved>>;
-    /// How many match, counted to `at_most`.
+    /// Counts the matching messages, up to `at_most`.
     fn count_archived<'a>(
         &'a self,
         owner: AccountNumber,
         filter: &'a Filter,
         at_most: u64,
     ) -> StoreFut<'a, u64>;
-    /// Looks at every message and every entry, a part at a time while the store is in use, and counts what
-    /// it sees. It may take minutes.
+    /// Checks every message and archive entry for consistency, in batches, while the store is in
+    /// use. This can take minutes.
     fn verify_archives<'a>(&'a self) -> StoreFut<'a, Verified>;
-    /// Does what nobody keeps go by months, by [`Archive::tend_archives`]? Else only by slices.
+    /// Returns true if [`Archive::tend_archives`] drops expired messages as monthly partitions.
+    /// Otherwise they are only deleted in batches.
     fn drops_months(&self) -> bool {
         false
     }
-    /// Looks after what the archives are kept in, where there is anything to look after. A part of a job.
+    /// Maintains the partitions or files that hold the archives, if the store has any. Runs under
+    /// the lease of a job.
     fn tend_archives<'a>(&'a self, _lease: &'a Lease, _keep: &'a Keep) -> StoreFut<'a, Tended> {
         Box::pin(std::future::ready(Ok(Tended::default())))
     }
 }
 
-/// What the served domains keep in their archives.
+/// The retention policy of the served domains.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Keep {
-    /// All of them: what accounts of another one have stays.
+    /// All served domains. The archives of other domains do not expire.
     pub domains: Vec<String>,
-    /// None of them keeps what came before then; `None`: one keeps everything.
+    /// Messages older than this have expired in every domain. `None` if a domain keeps messages
+    /// indefinitely.
     pub before: Option<Millis>,
 }
 
-/// What became of looking after them.
+/// The result of [`Archive::tend_archives`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Tended {
-    /// Months that were made ahead, and those that were dropped.
+    /// The monthly partitions that were created in advance.
     pub made: Vec<String>,
+    /// The partitions and cold files that were dropped.
     pub dropped: Vec<String>,
-    /// Messages of the latter that stay because somebody waits for them.
+    /// The number of messages from dropped partitions that were kept because they are still in an
+    /// offline queue.
     pub still_waiting: u64,
 }
 
-/// What a look at all messages and entries has seen, and whether it is as it should be.
+/// The result of a consistency check of all messages and entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Verified {
+    /// The number of stored messages.
     pub messages: u64,
-    /// Entries in archives, and entries of messages that wait.
+    /// The number of archive entries.
     pub archived: u64,
+    /// The number of offline queue entries.
     pub waiting: u64,
-    /// Faults: entries whose message is not there.
+    /// Error: entries whose message is missing.
     pub without_message: u64,
-    /// Messages that no entry needs, and that are not about to be deleted.
+    /// Error: messages that no entry refers to and that are not scheduled for deletion.
     pub without_entry: u64,
-    /// Entries of an owner that their message does not name, or in another role or with another peer, or that are not
-    /// found by it.
+    /// Error: entries whose owner is not listed in the message, is listed with a different role or
+    /// peer, or cannot be found through the message.
     pub not_named: u64,
-    /// Messages whose stanza, owners or time cannot be read.
+    /// Error: messages whose stanza, owners or timestamp cannot be parsed.
     pub unreadable: u64,
-    /// Ids that were given twice, or are larger than the next one to be given.
+    /// Error: ids that were assigned twice, or that exceed the next id to be assigned.
     pub wrong_ids: u64,
-    /// No fault: messages that came earlier than the one before them, by more than commits and clocks
-    /// account for. A search by time may miss them.
+    /// Messages whose timestamp precedes that of the previous message by more than [`DISORDER`].
+    /// This is not an error, but a query by time may miss them.
     pub out_of_order: u64,
 }
 
 impl Verified {
+    /// Returns the total number of errors found.
     pub fn faults(&self) -> u64 {
         self.without_message
             + self.without_entry
@@ -180,6 +197,6 @@ impl Verified {
     }
 }
 
-/// How much later a message may have been committed than it came, and how far a clock may have been
-/// set back, for a search by time to find it still.
+/// The maximum commit delay or backward clock step that a query by time tolerates without missing a
+/// message.
 pub const DISORDER: Millis = 10 * 60 * 1000;

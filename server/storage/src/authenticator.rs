@@ -1,12 +1,15 @@
-//! The questions to a directory that keeps passwords outside this server. An error is an outage, and no failed login.
+//! The interface to an external authentication backend. An error means an outage, not a failed
+//! login.
 
 use meerkat_base::time::Millis;
 use xmpp_core::BareJid;
 
 use crate::StoreFut;
 
+/// A backend that checks credentials outside this server, such as LDAP, HTTP or JWT.
 pub trait Authenticator: Send + Sync {
-    /// `None`: the secret is wrong. Without a `user` the secret itself is to name one.
+    /// Verifies a secret, and returns `None` if it is wrong. If `user` is `None`, the secret itself
+    /// must identify the user.
     fn verify<'a>(
         &'a self,
         user: Option<&'a str>,
@@ -14,22 +17,27 @@ pub trait Authenticator: Send + Sync {
         secret: &'a str,
     ) -> StoreFut<'a, Option<Identified>>;
 
-    /// `None`: this directory cannot say.
+    /// Returns whether the user exists, or `None` if this backend cannot determine that.
     fn exists<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, Option<bool>>;
 
-    /// Whether the account is known to be deleted or disabled. Its devices lose their tokens, so doubt is an error.
+    /// Returns true if the account is known to be deleted or disabled. Its devices then lose their
+    /// tokens, so an uncertain result must be an error.
     fn is_withdrawn<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, bool> {
         Box::pin(async move { Ok(self.exists(user, domain).await? == Some(false)) })
     }
 }
 
+/// A successfully authenticated identity.
 pub struct Identified {
+    /// The account that the secret belongs to.
     pub account: BareJid,
-    /// The end of a secret that has one.
+    /// The expiry time of the secret, if it has one.
     pub until: Option<Millis>,
 }
 
 impl Identified {
+    /// Creates the identity for a password login, which does not expire. Returns `None` if `user`
+    /// and `domain` do not form a valid JID.
     pub fn by_password(user: &str, domain: &str) -> Option<Identified> {
         Some(Identified {
             account: BareJid::new(Some(user), domain).ok()?,

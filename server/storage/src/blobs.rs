@@ -1,7 +1,8 @@
-//! What is uploaded: bytes of some length under names that the server made, on a disk or elsewhere.
+//! Blob storage for uploads: byte sequences under server-generated names, on disk or in an object
+//! store.
 //!
-//! Whose they are, for how long, and which of several attempts to bring them counts, is told by rows in the store
-//! ([`crate::files`]).
+//! Rows in the store ([`Files`](crate::Files)) record a blob's owner, its expiry, and which of
+//! several upload attempts succeeded.
 
 use std::ops::Range;
 use std::pin::Pin;
@@ -15,29 +16,32 @@ use meerkat_base::string_enum;
 
 use crate::{StoreError, StoreFut};
 
-/// What is written and read to try a place out.
+/// The content of the blob that [`try_out`] writes and reads back.
 const SMALL: &[u8] = b"meerkat was here\n";
 
-/// Bytes as they come; an error ends them, and then they are not whole.
+/// A stream of bytes. An error ends the stream and means that the content is incomplete.
 pub type Content = Pin<Box<dyn Stream<Item = Result<Bytes, std::io::Error>> + Send>>;
 
-/// The name of a blob: hexadecimal digits of chance, those of its file; then, behind a point, those of the attempt that
-/// brought it. Nothing else is one, so that no name leads out of the folder.
+/// The name of a blob: random hexadecimal digits that identify the file, optionally followed by a
+/// dot and digits that identify the upload attempt.
+///
+/// No other text is a valid name, which rules out path traversal.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct BlobName(String);
 
 impl BlobName {
+    /// The number of random bytes in the file part of a name.
     pub const BYTES: usize = 20;
     const FILE_DIGITS: usize = 2 * BlobName::BYTES;
     const ATTEMPT_DIGITS: usize = 16;
 
-    /// A file's.
+    /// Creates the name of a file from random bytes.
     pub fn new(chance: [u8; BlobName::BYTES]) -> BlobName {
         BlobName(hex::encode(chance))
     }
 
-    /// One that nobody else brings: of two that fill one slot at a time, on two nodes too, neither overwrites what
-    /// the other has brought.
+    /// Returns a unique name for one upload attempt, so that concurrent uploads to one slot do not
+    /// overwrite each other, even on different nodes.
     pub fn attempt(&self, chance: u64) -> BlobName {
         BlobName(format!(
             "{}.{chance:0width$x}",
@@ -46,6 +50,7 @@ impl BlobName {
         ))
     }
 
+    /// Parses a name, with or without the attempt suffix. Returns `None` if it is invalid.
     pub fn parse(text: &str) -> Option<BlobName> {
         let is_digit = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
         let are = |part: &str, digits: usize| part.len() == digits && part.bytes().all(is_digit);
@@ -58,11 +63,12 @@ impl BlobName {
         is_name.then(|| BlobName(text.to_owned()))
     }
 
+    /// Returns the whole name, including any attempt suffix.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The file's part.
+    /// Returns the name without the attempt suffix.
     pub fn file(&self) -> &str {
         self.0.get(..BlobName::FILE_DIGITS).unwrap_or(&self.0)
     }
@@ -75,21 +81,26 @@ impl std::fmt::Display for BlobName {
 }
 
 string_enum! {
-    /// A kind of place for blobs.
+    /// The type of a blob storage backend.
     pub enum BlobKind {
+        /// A directory in the file system.
         Disk = "disk",
+        /// An S3-compatible object store.
         S3 = "s3",
     }
 }
 
-/// Where a blob is, as a file's row says it: "s3:NAME".
+/// The location of a blob, stored in a file's row as `KIND:NAME`, for example `s3:NAME`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BlobPlace {
+    /// The backend that holds the blob.
     pub kind: BlobKind,
+    /// The name of the blob in that backend.
     pub name: BlobName,
 }
 
 impl BlobPlace {
+    /// Parses `KIND:NAME`. Returns `None` if either part is invalid.
     pub fn parse(text: &str) -> Option<BlobPlace> {
         let (kind, name) = text.split_once(':')?;
         Some(BlobPlace {
@@ -105,38 +116,44 @@ impl std::fmt::Display for BlobPlace {
     }
 }
 
-/// Why a blob was not put.
+/// The reason why a blob was not stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutError {
-    /// The content broke off, or came to another length than was said.
+    /// The content stream failed, or its length differs from the declared size.
     Incomplete(String),
-    /// The place for blobs did not take it.
+    /// The backend failed to store the blob.
     Store(StoreError),
 }
 
-/// How much there is.
+/// The number and total size of stored files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Usage {
+    /// The number of files.
     pub count: u64,
+    /// The total size in bytes.
     pub bytes: u64,
 }
 
-/// What those who read a blob without us are told of it, as HTTP says it.
+/// The HTTP headers with which a backend serves a blob directly to clients.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shown {
-    /// `Content-Type`; nothing where nobody said it.
+    /// `Content-Type`, or `None` if the uploader declared no type.
     pub media_type: Option<String>,
     /// `Content-Disposition`.
     pub disposition: String,
 }
 
+/// A blob storage backend.
 pub trait Blobs: Send + Sync {
+    /// Returns the type of this backend.
     fn kind(&self) -> BlobKind;
-    /// Where it is, for the operator.
+    /// Returns the location of this backend, for display to the operator.
     fn place(&self) -> String;
-    /// Is it there, as far as can be said without keeping anybody waiting for long? The reason when not.
+    /// Checks whether the backend is available, without delaying the caller for long. The error
+    /// gives the reason if it is not.
     fn health<'a>(&'a self) -> StoreFut<'a, ()>;
-    /// Keeps exactly `size` bytes, durable when this returns: all, or nothing. Nobody reads half of it.
+    /// Stores exactly `size` bytes, atomically. The blob is durable when this returns, and readers
+    /// never see a partial blob.
     fn put<'a>(
         &'a self,
         name: &'a BlobName,
@@ -144,28 +161,32 @@ pub trait Blobs: Send + Sync {
         shown: &'a Shown,
         content: Content,
     ) -> Fut<'a, Result<(), PutError>>;
-    /// A part of a blob, which is to lie within it; nothing where there is no such blob.
+    /// Reads a byte range, which must lie within the blob. Returns `None` if the blob does not
+    /// exist.
     fn read<'a>(&'a self, name: &'a BlobName, range: Range<u64>) -> StoreFut<'a, Option<Content>>;
-    /// One blob. That there is none is no error.
+    /// Deletes one blob. A missing blob is not an error.
     fn remove<'a>(&'a self, name: &'a BlobName) -> StoreFut<'a, ()>;
-    /// Everything that any attempt brought for a file.
+    /// Deletes the blobs of all upload attempts for a file.
     fn clear<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()>;
-    /// Clears away what puts left behind that ended with their process, so long ago.
+    /// Deletes partial uploads that a terminated process left at least `older_than` ago, and
+    /// returns their number.
     fn tidy<'a>(&'a self, older_than: Duration) -> StoreFut<'a, u64>;
-    /// What an operator should change about the place, though it works.
+    /// Returns settings of the backend that work but that the operator should change.
     fn examine<'a>(&'a self) -> Fut<'a, Vec<Finding>> {
         Box::pin(std::future::ready(Vec::new()))
     }
-    /// Where clients can put and read without us.
+    /// Returns the interface for direct uploads and downloads, if the backend supports them.
     fn around(&self) -> Option<&dyn Around> {
         None
     }
 }
 
-/// How long a small blob took.
+/// The latencies measured by [`try_out`].
 #[derive(Debug, Clone, Copy)]
 pub struct Tried {
+    /// The time taken to write the blob.
     pub put: Duration,
+    /// The time taken to read it back.
     pub get: Duration,
 }
 
@@ -188,12 +209,12 @@ pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
     let (put, begun) = (begun.elapsed(), Instant::now());
     let read = read_whole(blobs, &name).await;
     let get = begun.elapsed();
-    // Whatever came of the reading.
+    // Remove the blob even if the read failed.
     blobs.remove(&name).await?;
     match read?.as_slice() == SMALL {
         true => Ok(Tried { put, get }),
         false => Err(StoreError::Damaged(format!(
-            "{}: what was read is not what was written",
+            "{}: the data read back differs from the data written",
             blobs.place()
         ))),
     }
@@ -201,9 +222,9 @@ pub async fn try_out(blobs: &dyn Blobs) -> Result<Tried, StoreError> {
 
 async fn read_whole(blobs: &dyn Blobs, name: &BlobName) -> Result<Vec<u8>, StoreError> {
     let lost =
-        |why: String| StoreError::Unavailable(format!("what was written cannot be read: {why}"));
+        |why: String| StoreError::Unavailable(format!("failed to read back the test blob: {why}"));
     let content = blobs.read(name, 0..SMALL.len() as u64).await?;
-    let mut content = content.ok_or_else(|| lost("it is not there".to_owned()))?;
+    let mut content = content.ok_or_else(|| lost("not found".to_owned()))?;
     let mut bytes = Vec::new();
     while let Some(part) = content.next().await {
         bytes.extend_from_slice(&part.map_err(|error| lost(error.to_string()))?);
@@ -211,10 +232,13 @@ async fn read_whole(blobs: &dyn Blobs, name: &BlobName) -> Result<Vec<u8>, Store
     Ok(bytes)
 }
 
-/// Ways around us. What a client puts there *arrives* under its file's name, may be overwritten for as long as the URL
-/// lasts, and is served to nobody; taken, it is a blob like another.
+/// Uploads and downloads that bypass this server, using presigned URLs.
+///
+/// A direct upload is first an [`Arrival`] under its file's name. The client can overwrite it while
+/// the URL is valid, so it is never served. [`Around::take`] turns it into an ordinary blob.
 pub trait Around: Send + Sync {
-    /// Where exactly this can be put for so long; nothing where clients put through us.
+    /// Returns a URL that accepts an upload of exactly this size and type for the duration `valid`.
+    /// Returns `None` if uploads go through this server.
     fn put_url<'a>(
         &'a self,
         file: &'a BlobName,
@@ -222,41 +246,51 @@ pub trait Around: Send + Sync {
         media_type: Option<&'a str>,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>>;
-    /// Where a blob can be read for so long; nothing where clients read through us.
+    /// Returns a URL that serves the blob for the duration `valid`. Returns `None` if downloads go
+    /// through this server.
     fn read_url<'a>(
         &'a self,
         name: &'a BlobName,
         shown: &'a Shown,
         valid: Duration,
     ) -> StoreFut<'a, Option<String>>;
-    /// Files for which something arrived, from the beginning or from where the last page ended. Nothing where nothing can.
+    /// Lists files with a pending direct upload, from the start or from the token of the previous
+    /// page. The list is empty if direct uploads are disabled.
     fn arrivals<'a>(&'a self, from: Option<String>, limit: usize) -> StoreFut<'a, ArrivalPage>;
+    /// Returns the pending direct upload for a file, if there is one.
     fn arrival<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, Option<Arrival>>;
-    /// Makes a blob of what arrived. False where that is another thing by now, or gone.
+    /// Turns a direct upload into the blob `blob`. Returns false if the upload has since been
+    /// replaced or deleted.
     fn take<'a>(
         &'a self,
         arrival: &'a Arrival,
         blob: &'a BlobName,
         shown: &'a Shown,
     ) -> StoreFut<'a, bool>;
+    /// Deletes the pending direct upload for a file.
     fn discard<'a>(&'a self, file: &'a BlobName) -> StoreFut<'a, ()>;
 }
 
-/// A page of files for which something arrived.
+/// One page of files with a pending direct upload.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ArrivalPage {
+    /// The names of the files.
     pub files: Vec<BlobName>,
-    /// Where the next page begins, if there is one. How full this one is says nothing of that.
+    /// The continuation token, or `None` on the last page. A short page is not necessarily the
+    /// last.
     pub next: Option<String>,
 }
 
-/// What a client put past us.
+/// An object that a client uploaded directly to the backend.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Arrival {
+    /// The file whose slot received the upload.
     pub file: BlobName,
+    /// The size in bytes.
     pub size: u64,
+    /// The `Content-Type` of the upload, if it has one.
     pub media_type: Option<String>,
-    /// Another content has another one.
+    /// An opaque value that changes whenever the content changes.
     pub version: String,
 }
 
@@ -265,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_digits_and_nothing_else() {
+    fn blob_name_accepts_only_hex_digits() {
         let name = BlobName::new([0xa5; 20]);
         let attempt = name.attempt(1);
         assert_eq!(attempt.as_str(), format!("{name}.0000000000000001"));
@@ -298,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn a_place_is_a_kind_and_a_name() {
+    fn blob_location_parses_as_kind_and_name() {
         let place = BlobPlace {
             kind: BlobKind::S3,
             name: BlobName::new([7; 20]).attempt(9),

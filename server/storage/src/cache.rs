@@ -1,6 +1,8 @@
-//! A cache that nodes share. It may be away, slow, emptied, replaced or restored from an old copy at any moment;
-//! what must follow from that for what is kept in it is the affair of those who use it (`router/account_cache/shared/mod.rs`,
-//! `transport/admission/shared.rs`). Nothing is lost with it.
+//! A cache shared by all nodes.
+//!
+//! At any moment the cache may be unavailable, slow, flushed, replaced or restored from an old
+//! copy. Its users must keep their entries consistent despite that (`account_cache/shared/mod.rs`
+//! in the router, `admission/shared.rs` in the transport). Losing the cache loses no data.
 
 use std::time::Duration;
 
@@ -8,75 +10,91 @@ use bytes::Bytes;
 use meerkat_base::future::Fut;
 use meerkat_base::string_enum;
 
+/// The future of a cache operation.
 pub type CacheFut<'a, T> = Fut<'a, Result<T, CacheError>>;
 
-/// Why the cache did not do what it was asked; or did it, and did not say so in time.
+/// The reason why a cache operation failed or was not confirmed in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CacheError {
-    /// There is no connection to it, or it was slow just now and is left alone for a moment.
+    /// There is no connection, or requests are briefly suspended after a timeout.
     Away,
-    /// No answer within the time limit. It may still be carried out, at any later moment.
+    /// The request timed out. It may still be executed at any later time.
     Slow,
-    /// It answered with an error, or the connection broke.
+    /// The cache returned an error, or the connection broke.
     Broken(String),
 }
 
-/// Which cache it is: another one whenever what it holds may have changed by itself, as by a restart or by another
-/// server that took over.
+/// The identity of a cache instance. It changes whenever the contents may have changed without a
+/// request, for example after a restart or a failover.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Identity(pub u64);
 
-/// Random numbers by which versions of a value, changes under way and times of agreement are told apart. None is
-/// ever used twice.
+/// A random number that identifies a version of a value, a change in progress, or an epoch. Tokens
+/// are never reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Token(pub u64);
 
-/// What stands under a key.
+/// The result of a cache lookup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Look {
-    /// The version that the reader knows already.
+    /// The cached version is the one that the caller already has.
     Same,
+    /// The cached value and its version.
     Value(Token, Bytes),
-    /// Nothing. Who reads it elsewhere from now on may put it, with this token.
+    /// A cache miss. The caller may now read the value from its source and store it with this
+    /// token.
     Absent(Token),
-    /// Somebody is changing it: it is to be read elsewhere, and not to be put.
+    /// A change is in progress. The caller must read the value from its source and must not store
+    /// it.
     Changing,
 }
 
-/// What is done with the failures of one within a group: a source's with an account, or an account's from a source.
+/// An operation on the failed-login counter of one member of a group. The group is a source address
+/// whose members are accounts, or an account whose members are source addresses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Attempt {
-    /// Only looks.
+    /// Reads the counts without changing them.
     Check,
+    /// Records a failure of the member.
     Failed,
-    /// Forgets what this one failed.
+    /// Clears the failures of the member.
     Succeeded,
 }
 
+/// The key and the parameters of a failed-login counter.
 #[derive(Debug, Clone)]
 pub struct Failures {
+    /// The key of the group.
     pub group: String,
+    /// The key of the member within the group.
     pub one: String,
+    /// The time window in which failures count.
     pub within: Duration,
-    /// How many of one's failures count for the group.
+    /// The maximum number of one member's failures that count towards the group.
     pub share: u64,
 }
 
-/// What failed within the time.
+/// The numbers of failures within the time window.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct FailureCounts {
+    /// The failures of the member.
     pub one: u64,
-    /// What of these counts for the group.
+    /// The part of the member's failures that counts towards the group.
     pub share: u64,
+    /// The failures that count towards the group, summed over all members.
     pub group: u64,
 }
 
-/// Each is answered within the cache's time limit. Where an `Identity` is asked for, another cache answers `Away`.
+/// A shared cache. Operations complete within the cache's timeout.
+///
+/// An operation that takes an [`Identity`] fails with [`CacheError::Away`] if the connected cache
+/// has a different one.
 pub trait Cache: Send + Sync {
-    /// The cache that there is a connection to, if it answers.
+    /// Returns the identity of the connected cache, or `None` if it is not responding.
     fn identity(&self) -> Option<Identity>;
 
-    /// `epoch`: what was put in another one is as if it were not there.
+    /// Looks up a key. A value stored in a different `epoch` counts as absent. `known` is the
+    /// version that the caller already has.
     fn look<'a>(
         &'a self,
         of: Identity,
@@ -84,8 +102,8 @@ pub trait Cache: Send + Sync {
         key: &'a str,
         known: Option<Token>,
     ) -> CacheFut<'a, Look>;
-    /// Keeps a value, unless anything happened to the key since `Look::Absent` gave the token. `None`: a value that
-    /// is too large, of which only the version is kept.
+    /// Stores a value, unless the key has changed since `Look::Absent` returned `token`. If `value`
+    /// is `None`, the value is too large and only its version is stored.
     fn put<'a>(
         &'a self,
         of: Identity,
@@ -95,7 +113,8 @@ pub trait Cache: Send + Sync {
         value: Option<Bytes>,
         lifetime: Duration,
     ) -> CacheFut<'a, ()>;
-    /// A change begins: forgets the value, and keeps nothing there until `end`, or until the lifetime is over.
+    /// Starts a change: deletes the value, and stores none under the key until `end` is called or
+    /// `lifetime` has passed.
     fn begin<'a>(
         &'a self,
         of: Identity,
@@ -103,16 +122,18 @@ pub trait Cache: Send + Sync {
         change: Token,
         lifetime: Duration,
     ) -> CacheFut<'a, ()>;
-    /// The change is made: forgets the value, and whatever was read before is put no more.
+    /// Finishes a change: deletes the value, and rejects later puts of values that were read
+    /// before.
     fn end<'a>(&'a self, of: Identity, key: &'a str, change: Token) -> CacheFut<'a, ()>;
-    /// Forgets all values. Takes as long as it takes.
+    /// Deletes all values. The timeout does not apply.
     fn clear<'a>(&'a self, of: Identity) -> CacheFut<'a, ()>;
 
+    /// Applies `attempt` to a failed-login counter and returns the counts.
     fn failures<'a>(&'a self, of: &'a Failures, attempt: Attempt) -> CacheFut<'a, FailureCounts>;
 }
 
 string_enum! {
-    /// What is done with a cache.
+    /// The type of a cache operation, as a metric label.
     pub enum CacheAction {
         Look = "look",
         Put = "put",
@@ -124,9 +145,9 @@ string_enum! {
 }
 
 string_enum! {
-    /// What came of it.
+    /// The outcome of a cache operation, as a metric label.
     pub enum CacheOutcome {
-        /// It was there, as the reader knew it or as it was given.
+        /// The value was cached: either it was returned, or the caller's version is current.
         Hit = "hit",
         Miss = "miss",
         Done = "done",
@@ -136,8 +157,9 @@ string_enum! {
     }
 }
 
-/// Whom a cache tells how it fares.
+/// An observer of cache operations, for metrics.
 pub trait CacheWatch: crate::StoreObserver {
+    /// Records one operation and its outcome.
     fn asked(&self, action: CacheAction, outcome: CacheOutcome);
 }
 
@@ -146,6 +168,7 @@ impl CacheWatch for crate::Unwatched {
 }
 
 impl CacheOutcome {
+    /// Classifies a result. Every success maps to `Done`.
     pub fn of<T>(result: &Result<T, CacheError>) -> CacheOutcome {
         match result {
             Ok(_) => CacheOutcome::Done,
@@ -159,7 +182,7 @@ impl CacheOutcome {
 impl std::fmt::Display for CacheError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            CacheError::Away => f.write_str("the cache is away"),
+            CacheError::Away => f.write_str("the cache is unavailable"),
             CacheError::Slow => f.write_str("the cache did not answer in time"),
             CacheError::Broken(why) => write!(f, "the cache failed: {why}"),
         }

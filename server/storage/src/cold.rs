@@ -1,9 +1,12 @@
-//! The cold archive: old messages of archives that were moved out of the store into files elsewhere, and the
-//! catalogue by which they are found again. The store keeps the catalogue; what a file is and who reads it is told in
-//! `crate::cold_archive`.
+//! The catalogue of the cold archive.
 //!
-//! A file has everything that archives have of a range of ids, behind that of the file before. So up to some id (the
-//! *reach*) everything archived is in files. The store may still have it for a while, and then both say the same.
+//! The cold archive holds old MAM messages that were moved from the store into files. The store
+//! keeps the catalogue that locates them. `crate::cold_archive` defines the file format and reads
+//! the files.
+//!
+//! Each file contains all archived messages of one id range, which follows the range of the
+//! previous file. All archived messages up to some id (the *reach*) are therefore in files. The
+//! store may keep identical copies of them for a while.
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
@@ -12,102 +15,144 @@ use serde::{Deserialize, Serialize};
 use crate::archive::End;
 use crate::{AccountNumber, Lease, MessageId, Owner, StoreFut};
 
-/// What the catalogue knows of a file.
+/// The catalogue entry of a cold file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ColdFile {
-    /// Its name in the catalogue; 0 for one that is not in it yet.
+    /// The file's number in the catalogue, or 0 if it has not been added yet.
     pub number: u64,
-    /// Where it is, a [`BlobPlace`](crate::BlobPlace). Rewritten, a file is elsewhere.
+    /// The file's location, a [`BlobPlace`](crate::BlobPlace). Rewriting a file changes its
+    /// location.
     pub place: String,
-    /// The range of ids, both included.
+    /// The first id of the file's range, inclusive.
     pub first: MessageId,
+    /// The last id of the file's range, inclusive.
     pub last: MessageId,
-    /// When the messages came, the first and the last of them.
+    /// The earliest message timestamp in the file.
     pub oldest: Millis,
+    /// The latest message timestamp in the file.
     pub newest: Millis,
+    /// The number of distinct messages.
     pub messages: u64,
+    /// The number of entries: one per message and owner.
     pub entries: u64,
+    /// The size of the file in bytes.
     pub bytes: u64,
-    /// Where in the file its index begins.
+    /// The byte offset of the index in the file.
     pub index_at: u64,
     /// SHA-256 of the file, in hexadecimal.
     pub sum: String,
-    /// How often something of it was given up that the file still has. Rewritten, it is 0 again.
+    /// The number of deletions that have not been applied to the file yet. Rewriting the file
+    /// resets it to 0.
     pub stale: u64,
 }
 
-/// What an owner has of a file.
+/// One owner's entries in a cold file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ColdPart {
+    /// The account whose archive the entries belong to.
     pub owner: AccountNumber,
-    /// The owner's first and last entry that count. Others of the file are given up.
+    /// The owner's first live entry. Entries in the file outside `first..=last` are logically
+    /// deleted.
     pub first: MessageId,
+    /// The owner's last live entry.
     pub last: MessageId,
+    /// The number of live entries.
     pub entries: u64,
 }
 
-/// A message that may be moved, with those who have it in their archives: perhaps nobody.
+/// A message that is old enough to be moved to the cold archive.
 #[derive(Debug, Clone)]
 pub struct Candidate {
+    /// The message id.
     pub id: MessageId,
+    /// The time at which the message was received.
     pub time: Millis,
+    /// The accounts that have the message in their archives. May be empty.
     pub owners: Vec<Owner>,
+    /// The serialized stanza.
     pub stanza: Bytes,
 }
 
-/// What there is in all.
+/// The total size of the cold archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ColdUsage {
+    /// The number of files.
     pub files: u64,
+    /// The total size of the files in bytes.
     pub bytes: u64,
+    /// The number of messages in the files.
     pub messages: u64,
 }
 
-/// A change of the catalogue. But for [`ColdChange::Trim`] each is a part of the job
-/// [`Cold`](crate::Job::Cold), under its lease.
+/// A change to the catalogue. Every change except [`ColdChange::Trim`] requires the lease of
+/// [`Job::Cold`](crate::Job::Cold).
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum ColdChange {
-    /// Something will be put there, or is not needed there any more: from `due` on it is to be removed, unless a
-    /// file says that it is there.
-    Note { place: String, due: Millis },
-    /// It is gone.
-    Forget { place: String },
-    /// From now on the file counts, and what the store still has of it does not. `Conflict` when it does not begin
-    /// behind the reach, or when one of the parts does not begin in the store as it does here: then something of it
-    /// was dropped meanwhile.
+    /// Schedules a blob for deletion, because it is about to be written or is obsolete. It is not
+    /// deleted if a file in the catalogue refers to it.
+    Note {
+    /// The location of the blob.
+        place: String,
+    /// The time from which the blob may be deleted.
+        due: Millis,
+    },
+    /// Removes the note of a blob that has been deleted.
+    Forget {
+    /// The location of the blob.
+        place: String,
+    },
+    /// Adds a file, which from then on supersedes the store's copies of its messages.
+    ///
+    /// Fails with `Conflict` if the file does not start after the reach, or if a part does not
+    /// start at the same entry in the store, which means that entries were deleted in the meantime.
     Add {
+        /// The new file.
         file: ColdFile,
+        /// The entries of each owner in the file.
         parts: Vec<ColdPart>,
     },
-    /// The file is written anew, without what was given up. `Conflict` when more was given up meanwhile.
-    Swap { file: ColdFile },
-    /// Nothing of it counts any more.
-    Remove { number: u64 },
-    /// The owner's part of the file begins here now, with so many entries; or nothing of it is left.
-    Trim {
+    /// Replaces a file with a rewritten copy that omits the deleted entries. Fails with `Conflict`
+    /// if more entries were deleted in the meantime.
+    Swap {
+    /// The rewritten file, with the number of the original.
+        file: ColdFile,
+    },
+    /// Removes a file and all of its parts from the catalogue.
+    Remove {
+    /// The number of the file.
         number: u64,
+    },
+    /// Logically deletes the oldest entries of one owner in a file.
+    Trim {
+        /// The number of the file.
+        number: u64,
+        /// The account whose entries are deleted.
         owner: AccountNumber,
+        /// The first remaining entry and the number of remaining entries, or `None` if none remain.
         left: Option<(MessageId, u64)>,
     },
 }
 
+/// Access to the catalogue of the cold archive.
 pub trait Catalogue: Send + Sync {
-    /// Up to which id everything archived is in files.
+    /// Returns the id up to which all archived messages are in files.
     fn cold_reach<'a>(&'a self) -> StoreFut<'a, MessageId>;
-    /// The id below which messages may be moved, where those may that came before a time.
+    /// Returns the exclusive upper bound on the ids to move, given that only messages older than
+    /// `before` are moved.
     fn cold_border<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId>;
-    /// Messages between two ids, neither included, in order.
+    /// Returns the messages strictly between two ids, ordered by id.
     fn cold_candidates<'a>(
         &'a self,
         after: MessageId,
         below: MessageId,
         limit: usize,
     ) -> StoreFut<'a, Vec<Candidate>>;
-    /// Deletes what the store still has of archives up to this id, which is all in files; what waits for somebody
-    /// waits on. A part of the job. Gives how many entries or months it was.
+    /// Deletes the store's archive entries up to `up_to`, all of which must be in files. Offline
+    /// queue entries are kept. Returns the number of entries or monthly partitions deleted.
     fn clear_cold<'a>(&'a self, lease: &'a Lease, up_to: MessageId) -> StoreFut<'a, u64>;
 
-    /// The owner's parts that have ids between the two, neither included, from one end of them on.
+    /// Returns the owner's parts that have ids strictly between `after` and `before`, starting from
+    /// `end`.
     fn cold_parts<'a>(
         &'a self,
         owner: AccountNumber,
@@ -116,23 +161,25 @@ pub trait Catalogue: Send + Sync {
         end: End,
         limit: usize,
     ) -> StoreFut<'a, Vec<(ColdFile, ColdPart)>>;
-    /// The parts of a file, by owner, those behind one.
+    /// Returns the parts of a file, ordered by owner, starting after the owner `after`.
     fn cold_parts_of<'a>(
         &'a self,
         number: u64,
         after: AccountNumber,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdPart>>;
-    /// Files in their order, those behind a number; all, or those that are to be written anew.
+    /// Returns files in order, starting after the number `after`. If `stale` is true, returns only
+    /// files that need rewriting.
     fn cold_files<'a>(
         &'a self,
         after: u64,
         stale: bool,
         limit: usize,
     ) -> StoreFut<'a, Vec<ColdFile>>;
+    /// Returns the total size of the cold archive.
     fn cold_usage<'a>(&'a self) -> StoreFut<'a, ColdUsage>;
-    /// Notes that are due at that time.
+    /// Returns the locations of the blobs that are due for deletion at the time `due`.
     fn cold_notes<'a>(&'a self, due: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
-    /// Has anybody an account of another domain?
+    /// Returns true if an account exists in a domain that is not in `domains`.
     fn has_other_domains<'a>(&'a self, domains: &'a [String]) -> StoreFut<'a, bool>;
 }

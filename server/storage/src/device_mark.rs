@@ -1,8 +1,10 @@
 //! The mark of a device: the hexadecimal suffix that identifies it in a resource.
 
+/// The length of a device mark in hexadecimal digits.
 pub const MARK_CHARACTERS: usize = 12;
 
-/// A resource is `TAG/MARK` or `MARK`; a page's further tabs have a character more.
+/// Extracts the device mark from a resource of the form `TAG/MARK` or `MARK`. Additional tabs of a
+/// web client append one character.
 pub fn mark_in(resource: &str) -> Option<&str> {
     let last = resource
         .rsplit('/')

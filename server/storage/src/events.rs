@@ -1,7 +1,8 @@
-//! The event stream: what others are told of what happens here.
+//! The interface to the event stream, which publishes server events to external consumers.
 //!
-//! Two doors. What must not be lost comes out of the outbox and through [`EventStream::publish`], which says what
-//! arrived; the rest goes through [`EventStream::offer`], which waits for nobody.
+//! Durable events are read from the outbox and sent with [`EventStream::publish`], which reports
+//! the ones that were delivered. Best-effort events are sent with [`EventStream::offer`], which
+//! never blocks.
 
 use meerkat_base::future::Fut;
 use meerkat_base::topic::Topic;
@@ -9,37 +10,41 @@ use meerkat_base::topic::Topic;
 /// One event, ready to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
+    /// The topic to publish to.
     pub topic: Topic,
-    /// Events of one topic and key arrive in their order.
+    /// The ordering key. Events with the same topic and key are delivered in order.
     pub key: String,
-    /// JSON.
+    /// The event as JSON.
     pub payload: Vec<u8>,
 }
 
-/// Events on their way, in their order, and what is known of each.
+/// An ordered batch of events with the delivery state of each.
 #[derive(Debug, Default)]
 pub struct EventBatch {
     events: Vec<Event>,
-    /// Or never will.
+    /// True for each event that was confirmed or skipped.
     arrived: Vec<bool>,
     left_out: u64,
 }
 
 impl EventBatch {
+    /// Appends an unconfirmed event.
     pub fn push(&mut self, event: Event) {
         self.events.push(event);
         self.arrived.push(false);
     }
 
+    /// Returns the number of events, including confirmed ones.
     pub fn len(&self) -> usize {
         self.events.len()
     }
 
+    /// Returns true if the batch has no events.
     pub fn is_empty(&self) -> bool {
         self.events.is_empty()
     }
 
-    /// Those that the stream has not confirmed, with their places.
+    /// Returns the events that the stream has not confirmed, with their indices.
     pub fn pending(&self) -> impl Iterator<Item = (usize, &Event)> {
         self.events
             .iter()
@@ -47,49 +52,55 @@ impl EventBatch {
             .filter(|(place, _)| !self.arrived[*place])
     }
 
+    /// Marks the event at index `place` as delivered.
     pub fn confirm(&mut self, place: usize) {
         if let Some(arrived) = self.arrived.get_mut(place) {
             *arrived = true;
         }
     }
 
-    /// The stream takes no event of that size, and the others are not to wait behind it for ever.
+    /// Skips an event that is too large for the stream, so that it does not block later events.
     pub fn leave_out(&mut self, place: usize) {
         self.confirm(place);
         self.left_out += 1;
     }
 
-    /// How many were left out since this was asked.
+    /// Returns the number of events skipped since the last call.
     pub fn take_left_out(&mut self) -> u64 {
         std::mem::take(&mut self.left_out)
     }
 }
 
-/// How the stream fares, for the operator.
+/// The status of the event stream, for the operator.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StreamStatus {
-    /// Where it is.
+    /// The address of the stream.
     pub place: String,
-    /// Why it is not reached, or what it refused last; `None`: all is well.
+    /// The reason why the stream is unreachable, or its last rejection. `None` if it is healthy.
     pub trouble: Option<String>,
-    /// Events that were offered and that it did not get.
+    /// The number of best-effort events that were lost.
     pub lost: u64,
-    /// Events that were offered and that it has.
+    /// The number of best-effort events that were delivered.
     pub delivered: u64,
 }
 
+/// A destination for events, such as Kafka.
 pub trait EventStream: Send + Sync {
-    /// Is this topic sent at all?
+    /// Returns true if events of this topic are published.
     fn takes(&self, topic: Topic) -> bool;
-    /// An event has at most so many bytes, its key included.
+    /// Returns the maximum size of an event in bytes, including its key.
     fn max_event_bytes(&self) -> usize;
-    /// Sends what of the batch has not arrived, in its order, and returns when the outcome of each event is
-    /// known; those that arrived are confirmed in it, and those that are too large left out. `Err`: not all arrived, and
-    /// a sentence why. It waits for a stream that is away; who drops the future gives up.
+    /// Sends the pending events of the batch in order, and returns when the outcome of each is
+    /// known.
+    ///
+    /// Delivered events are confirmed in the batch, and oversized ones are skipped. If any other
+    /// event was not delivered, the error describes why. The call waits while the stream is
+    /// unavailable; drop the future to cancel it.
     fn publish<'a>(&'a self, batch: &'a mut EventBatch) -> Fut<'a, Result<(), String>>;
-    /// Sends it if there is room, and forgets it.
+    /// Queues a best-effort event, or drops it if the queue is full.
     fn offer(&self, event: Event);
+    /// Returns the current status of the stream.
     fn status(&self) -> StreamStatus;
-    /// Gets rid of what was offered, if it can in a second.
+    /// Flushes the queued best-effort events, waiting at most one second.
     fn close<'a>(&'a self) -> Fut<'a, ()>;
 }

@@ -7,14 +7,15 @@ use meerkat_base::future::Fut;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
-/// Identifies one history of a database, and orders it among the others (delivery: one-database).
+/// The identity of one database history, and its order relative to other histories
+/// (delivery: one-database).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lineage {
     /// The generation that the last `meerkatctl db accept` created, or 0.
     pub accepted: u64,
     /// PostgreSQL's system identifier, which a primary shares with its physical replicas. 0 if it is not available.
     pub system: u64,
-    /// The object id of the database, which tells it from a copy on the same server.
+    /// The object id of the database, which distinguishes it from a copy on the same server.
     pub database: u32,
     /// PostgreSQL's timeline, which every promotion increments. 0 if it is not available.
     pub timeline: u32,
@@ -22,34 +23,45 @@ pub struct Lineage {
     pub generation: u64,
 }
 
-/// Why a database is not the one that this node's cluster writes to.
+/// The reason why a database is not the one that this node's cluster writes to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mismatch {
     /// It predates the last `meerkatctl db accept`.
     Superseded,
+    /// It has a different PostgreSQL system identifier.
     OtherSystem {
+        /// The system identifier of the database.
         found: u64,
+        /// The system identifier that the cluster uses.
         expected: u64,
     },
+    /// It is a different database on the same server.
     OtherDatabase,
+    /// It is a former primary, on an earlier timeline.
     OldTimeline {
+        /// The timeline of the database.
         found: u32,
+        /// The minimum acceptable timeline.
         expected: u32,
     },
+    /// It is an outdated copy: same timeline, but an earlier generation.
     OldGeneration,
 }
 
 /// The part of a store that follows its database through failovers.
 pub trait Failover: Send + Sync {
-    /// The newest lineage that this node knows of. The store refuses any database that does not continue it.
+    /// Returns the newest lineage known to this node. The store refuses any database that does not
+    /// continue it.
     fn lineage(&self) -> watch::Receiver<Lineage>;
     /// Adopts the lineage that the cluster uses, unless this node's own continues it.
     fn require(&self, lineage: Lineage);
-    /// Whether a database of that lineage is reachable.
+    /// Returns true if a database of that lineage is reachable.
     fn is_connected(&self) -> bool;
-    /// While this is set the store refuses writes: the other nodes use a database of which this one is a copy.
+    /// Makes the store refuse writes while `is_contested` is true, which means that this database
+    /// is a copy of the one that the other nodes use.
     fn set_contested(&self, is_contested: bool);
-    /// The generation in use. When it changes, anything cached from the database may be wrong.
+    /// Returns the generation in use. When it changes, anything cached from the database may be
+    /// wrong.
     fn generation(&self) -> watch::Receiver<u64>;
     /// Resolves when [`Store::health`](crate::Store::health) may give another result than before this call.
     fn health_changed(&self) -> Fut<'static, ()>;
@@ -86,8 +98,8 @@ impl Lineage {
         Ok(())
     }
 
-    /// Whether this follows `earlier` without a promotion or a `db accept`: the same server was restarted, or a physical copy
-    /// of it was started.
+    /// Returns true if this follows `earlier` without a promotion or a `db accept`: the same server
+    /// was restarted, or a physical copy of it was started.
     pub fn is_restart_of(&self, earlier: &Lineage) -> bool {
         self.generation > earlier.generation
             && Lineage {
@@ -96,8 +108,9 @@ impl Lineage {
             } == *earlier
     }
 
-    /// The newest of the lineages that nodes have announced, in the order of their announcements. Of two unrelated
-    /// lineages the first one stands, so that a misconfigured node cannot take the cluster to its database.
+    /// Returns the newest of the lineages that nodes have announced, given in the order of their
+    /// announcements. Of two unrelated lineages the first wins, so that a misconfigured node cannot
+    /// switch the cluster to its database.
     pub fn newest(announced: impl Iterator<Item = Lineage>) -> Option<Lineage> {
         announced.reduce(|newest, next| {
             if next.continues(&newest).is_ok() {

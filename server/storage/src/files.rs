@@ -1,4 +1,4 @@
-//! Uploaded files (XEP-0363): whose they are, what they are, and until when. Their bytes are blobs.
+//! Metadata of uploaded files (XEP-0363): owner, type and expiry. The contents are stored as blobs.
 
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
@@ -6,64 +6,73 @@ use serde::{Deserialize, Serialize};
 use crate::blobs::{BlobKind, BlobName, BlobPlace, Usage};
 use crate::{AccountNumber, StoreFut};
 
-/// A file from the grant of its slot on.
+/// The record of an upload. It is created when the slot is granted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct File {
-    /// Of its blob.
+    /// The file part of the blob's name.
     pub name: String,
-    /// Nobody once the account is gone: then the file is to go too.
+    /// The uploading account. `None` after the account is deleted, which makes the file due for
+    /// deletion.
     pub owner: Option<AccountNumber>,
-    /// What its owner calls it.
+    /// The file name chosen by the owner.
     pub title: String,
-    /// Its media type, if it was said by the slot's request or, later, with the upload.
+    /// The media type, if the slot request or the upload declared one.
     pub media_type: Option<String>,
+    /// The size in bytes, as declared in the slot request.
     pub size: u64,
     /// When the slot was granted.
     pub created: Millis,
-    /// Until when its upload is waited for; what is not stored then is to go.
+    /// The upload deadline. A file that is not stored by then is deleted.
     pub awaited_until: Millis,
-    /// When it goes; `None`: it stays.
+    /// The expiry time, or `None` if the file never expires.
     pub expires: Option<Millis>,
-    /// It has been uploaded, whole.
+    /// True once the upload is complete.
     pub stored: bool,
-    /// Where its bytes are, once it is stored: a [`BlobPlace`]. Nothing for what an older server stored: under its
-    /// own name, on disk.
+    /// The [`BlobPlace`] of the contents, once stored. `None` for a file stored by an older
+    /// release, which is on disk under `name`.
     pub blob: Option<String>,
 }
 
-/// What an account may upload within a time.
+/// The upload quota of an account for a time window.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileQuota {
-    /// Slots granted since then count.
+    /// The start of the window. Slots granted since then count towards the quota.
     pub since: Millis,
+    /// The maximum number of slots.
     pub files: u64,
+    /// The maximum total size of the slots in bytes.
     pub bytes: u64,
 }
 
+/// Read access to the records of uploaded files.
 pub trait Files: Send + Sync {
+    /// Returns the file with this name, or `None` if it does not exist.
     fn file<'a>(&'a self, name: &'a str) -> StoreFut<'a, Option<File>>;
-    /// Files in the order of their names, those behind `after`; of one account, or all.
+    /// Returns files ordered by name, starting after `after`. If `owner` is `None`, returns the
+    /// files of all accounts.
     fn files<'a>(
         &'a self,
         owner: Option<AccountNumber>,
         after: &'a str,
         limit: usize,
     ) -> StoreFut<'a, Vec<File>>;
-    /// When slots were granted to the account since a time, and for how many bytes, the oldest first.
+    /// Returns the time and size of each slot granted to the account since `since`, oldest first.
     fn files_granted<'a>(
         &'a self,
         owner: AccountNumber,
         since: Millis,
         limit: usize,
     ) -> StoreFut<'a, Vec<(Millis, u64)>>;
-    /// Names of files that are to go: expired, not uploaded in time, or nobody's.
+    /// Returns the names of the files that are due for deletion: expired, not uploaded in time, or
+    /// without an owner.
     fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>>;
-    /// What is stored of one account, or of all.
+    /// Returns the totals of the stored files of one account, or of all accounts if `owner` is
+    /// `None`.
     fn file_usage<'a>(&'a self, owner: Option<AccountNumber>) -> StoreFut<'a, Usage>;
 }
 
 impl File {
-    /// Where its bytes are; nothing where that cannot be read.
+    /// Returns the location of the contents, or `None` if the recorded location is invalid.
     pub fn place(&self) -> Option<BlobPlace> {
         match &self.blob {
             Some(text) => BlobPlace::parse(text),
@@ -74,7 +83,7 @@ impl File {
         }
     }
 
-    /// Is it to go?
+    /// Returns true if the file is due for deletion.
     pub fn is_due(&self, now: Millis) -> bool {
         self.owner.is_none()
             || self.expires.is_some_and(|expires| expires <= now)

@@ -17,14 +17,14 @@ struct Shared {
     outcome: watch::Receiver<Option<Outcome>>,
 }
 
-/// How an in-doubt commit ended.
+/// The outcome of an in-doubt commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
-    /// One id for each draft of a save.
+    /// The commit succeeded. For a save, this has one id per draft.
     Committed(Vec<MessageId>),
-    /// It was not committed, and can no longer be.
+    /// The transaction was not committed and can never be.
     Aborted,
-    /// The store stopped trying to find out.
+    /// The store stopped trying to determine the outcome.
     Unknown,
 }
 
@@ -32,7 +32,8 @@ pub enum Outcome {
 pub struct Resolver(watch::Sender<Option<Outcome>>);
 
 impl Doubt {
-    /// `written`: the result of a write other than a save, should it have been committed.
+    /// Creates a doubt and its resolver. For a write other than a save, `written` is the result if
+    /// it was committed.
     pub fn new(reason: String, written: Option<Written>) -> (Doubt, Resolver) {
         let (resolver, outcome) = watch::channel(None);
         (
@@ -45,7 +46,7 @@ impl Doubt {
         )
     }
 
-    /// Why the outcome is unknown.
+    /// Returns the reason why the outcome is unknown.
     pub fn reason(&self) -> &str {
         &self.0.reason
     }
@@ -67,6 +68,7 @@ impl Doubt {
 }
 
 impl Resolver {
+    /// Publishes the outcome to all tasks that wait for it.
     pub fn resolve(self, outcome: Outcome) {
         self.0.send_replace(Some(outcome));
     }

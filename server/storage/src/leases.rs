@@ -1,8 +1,9 @@
-//! Leases: jobs that one process at a time does, of all that share a store.
+//! Leases, which ensure that only one of the processes that share a store runs a job.
 //!
-//! Time alone would not do: the holder of a lease may stand still in the middle of the job and go on when it is
-//! another's. So a lease has an epoch, and each transaction of the job checks it first
-//! ([`Write::Under`](crate::Write)): what comes too late is refused, whatever the former holder believes.
+//! A timeout alone is not enough: the holder may stall in the middle of the job and resume after
+//! another process has taken over. Each lease therefore has an epoch, which serves as a fencing
+//! token. Every transaction of the job checks it first ([`Write::Under`](crate::Write)), so late
+//! writes of a former holder are rejected.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,25 +14,26 @@ use tokio::time::Instant;
 
 use crate::{StoreError, StoreFut};
 
-/// What one process at a time does.
+/// A background job that only one process runs at a time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Job {
-    /// Makes the tables of the months to come, and drops those that nobody keeps.
+    /// Creates future monthly partitions and drops expired ones.
     Partitions,
-    /// Deletes from archives what is older than its domain keeps.
+    /// Deletes archived messages that are older than their domain's retention period.
     Retention,
-    /// Tells the event stream what was saved.
+    /// Relays the outbox to the event stream.
     Outbox,
-    /// Removes uploads that are due.
+    /// Deletes expired uploads.
     Expiry,
-    /// Moves old months of the archive elsewhere.
+    /// Moves old messages to the cold archive.
     Cold,
     /// Orders and renews certificates by ACME.
     Certificates,
 }
 
 impl Job {
+    /// All jobs.
     pub const ALL: [Job; 6] = [
         Job::Partitions,
         Job::Retention,
@@ -41,7 +43,7 @@ impl Job {
         Job::Certificates,
     ];
 
-    /// As stores and operators know it.
+    /// Returns the name that is stored in the database and shown to operators.
     pub fn name(self) -> &'static str {
         match self {
             Job::Partitions => "partitions",
@@ -54,41 +56,50 @@ impl Job {
     }
 }
 
-/// The right to do a job, for as long as no other has it.
+/// The right to run a job, until another process acquires it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lease {
+    /// The job that the lease covers.
     pub job: Job,
-    /// Rises whenever the lease is taken, and not when it is renewed.
+    /// The fencing token. It increases when the lease is acquired, but not when it is renewed.
     pub epoch: u64,
 }
 
-/// A lease as an operator sees it.
+/// The status of a lease, for display to the operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Held {
+    /// The name of the job.
     pub job: String,
+    /// The process that holds the lease.
     pub holder: String,
+    /// The fencing token.
     pub epoch: u64,
-    /// Milliseconds since 1970: when it was taken, and until when it is held if it is not renewed.
+    /// The time of acquisition, in milliseconds since the Unix epoch.
     pub since: u64,
+    /// The time at which the lease expires unless renewed, in milliseconds since the Unix epoch.
     pub until: u64,
 }
 
+/// Acquisition and release of leases.
 pub trait Leases: Send + Sync {
-    /// Takes the lease for so long, or renews it; `None`: another holds it. One that ran out, or was released,
-    /// goes to whoever asks first, with a higher epoch. `holder` is of one process and one start of it. The time
-    /// is that of the store.
+    /// Acquires or renews a lease for `time`, measured by the store's clock. Returns `None` if
+    /// another process holds it.
+    ///
+    /// An expired or released lease is granted to the first requester, with a higher epoch.
+    /// `holder` must be unique to one run of one process.
     fn lease<'a>(
         &'a self,
         job: Job,
         holder: &'a str,
         time: Duration,
     ) -> StoreFut<'a, Option<Lease>>;
-    /// Gives it back before its time. One that is another's by now is left alone.
+    /// Releases a lease before it expires. Does nothing if another process has acquired it since.
     fn release<'a>(&'a self, lease: &'a Lease) -> StoreFut<'a, ()>;
 }
 
-/// The leases of a store that one process has for itself: there is nobody outside whom they would have to
-/// outlive. A plain lock: no section of it waits for anything.
+/// In-memory leases for a store that only one process uses, so they need not outlive the process.
+///
+/// The mutex is synchronous because no critical section blocks or awaits.
 #[derive(Debug, Default)]
 pub struct OwnLeases(Mutex<BTreeMap<Job, Own>>);
 
@@ -100,6 +111,7 @@ struct Own {
 }
 
 impl OwnLeases {
+    /// Implements [`Leases::lease`].
     pub fn lease(&self, job: Job, holder: &str, time: Duration) -> Option<Lease> {
         let now = Instant::now();
         let mut leases = self.0.lock();
@@ -121,6 +133,7 @@ impl OwnLeases {
         })
     }
 
+    /// Implements [`Leases::release`].
     pub fn release(&self, lease: &Lease) {
         if let Some(own) = self
             .0
@@ -132,7 +145,7 @@ impl OwnLeases {
         }
     }
 
-    /// Refuses what is done under a lease that is held no more.
+    /// Fails with `Conflict` if the lease has expired or has a newer epoch.
     pub fn check(&self, lease: &Lease) -> Result<(), StoreError> {
         let leases = self.0.lock();
         let own = leases.get(&lease.job);

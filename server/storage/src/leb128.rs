@@ -1,5 +1,6 @@
 //! Unsigned numbers in LEB128, for small binary columns.
 
+/// Appends the encoding of `number` to `out`.
 pub fn write_number(mut number: u64, out: &mut Vec<u8>) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
@@ -8,7 +9,7 @@ pub fn write_number(mut number: u64, out: &mut Vec<u8>) {
     out.push(number as u8);
 }
 
-/// `None` where no whole number is left.
+/// Decodes a number and advances `bytes`. Returns `None` if the encoding is truncated or too long.
 pub fn read_number(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0u64;
     for shift in (0..64).step_by(7) {

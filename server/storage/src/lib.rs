@@ -1,9 +1,9 @@
-//! What the server asks of a store: small traits for reading, one enum for writing.
+//! The storage interface: one trait per area for reading, and one enum for writing.
 //!
-//! Every write is a value ([`Write`]) that one function per store applies, with its times and random
-//! parts inside it; ids are given when it is applied. That makes group commit a `Vec` of them, and
-//! lets an embedded store be replicated later. Plugins depend on this module and on nothing else of
-//! the server; modules see the traits and never a plugin.
+//! Every write is a value ([`Write`]) that contains its timestamps and random parts, and each store
+//! applies it in one function. Ids are assigned when it is applied. A group commit is thus a `Vec`
+//! of writes, and an embedded store can be replicated. Backends implement these traits. Modules use
+//! the traits and never a backend.
 
 mod account_pager;
 pub mod archive;
@@ -71,67 +71,78 @@ pub use roster::{Roster, RosterChange, RosterItem, RosterLimits, RosterVersion, 
 pub use schema::{Finish, SchemaStatus, Upgrade};
 pub use write::{Write, Written};
 
+/// The future of a store operation.
 pub type StoreFut<'a, T> = Fut<'a, Result<T, StoreError>>;
 
-/// An owner of messages. Never given to another account, not even after the first is removed
-/// (a new account of the same name must not inherit what waited for the old one).
+/// The internal id of an account. It is never reused, so that a new account with the same name does
+/// not inherit the offline messages of a deleted one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct AccountNumber(pub u64);
 
-/// Increases in commit order within one store. Never on the wire (see `router::stanza_id`).
+/// The internal id of a message. Ids increase in commit order within one store. They are never sent
+/// to clients (see `router/src/stanza_id.rs`).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default,
 )]
 pub struct MessageId(pub u64);
 
-/// Why a store operation failed. Except for `InDoubt`, nothing was written, and the sender gets `wait`.
+/// The reason why a store operation failed. Except for `InDoubt`, nothing was written, and the
+/// sender gets a temporary error (type `wait`).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum StoreError {
-    /// The store cannot be reached or written now (locked, read-only, away, shutting down).
+    /// The store is temporarily unavailable: locked, read-only, unreachable or shutting down.
     Unavailable(String),
-    /// The write contradicts what is stored (an account that exists already, or does not exist).
+    /// The write conflicts with the stored state, for example because an account already exists or
+    /// does not exist.
     Conflict(String),
-    /// A bound of the store or of the account is reached, or the disk is full.
+    /// A limit of the store or of the account is reached, or the disk is full.
     Full(String),
-    /// What was read is not what was written.
+    /// The stored data is corrupt.
     Damaged(String),
     /// The write may have been committed: the sender gets neither an acknowledgement nor an error.
     InDoubt(Doubt),
 }
 
-/// One account as the store knows it.
+/// A stored account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
+    /// The internal id.
     pub number: AccountNumber,
+    /// The account's JID.
     pub jid: BareJid,
+    /// The creation time.
     pub created: Millis,
-    /// The reason, when an operator has banned it.
+    /// The reason for the ban, if an operator has banned the account.
     pub banned: Option<String>,
 }
 
-/// What a login needs of an account.
+/// The data needed to authenticate a password login.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Secrets {
-    /// One per hash.
+    /// The SCRAM credentials, one per hash function.
     pub by_hash: Vec<ScramSecret>,
-    /// An operator has banned it.
+    /// True if an operator has banned the account.
     pub banned: bool,
 }
 
-/// An item of an account, with all else that a login by token needs.
+/// An item of an account, together with the other data needed for a token login.
 #[derive(Debug, PartialEq, Eq)]
 pub struct LoginItem {
+    /// The internal id of the account.
     pub owner: AccountNumber,
+    /// True if an operator has banned the account.
     pub banned: bool,
-    /// Of its secrets. A new password has new ones.
+    /// The salts of the account's SCRAM credentials. They change with the password.
     pub salts: Vec<Vec<u8>>,
+    /// The value of the item.
     pub value: Bytes,
 }
 
-/// Number, ban, value and one salt, as SQL gives them.
+/// An SQL result row for a [`LoginItem`]: account number, ban flag, value and one salt.
 pub type LoginRow = (i64, bool, Vec<u8>, Option<Vec<u8>>);
 
 impl LoginItem {
+    /// Combines the rows of a query, one per salt. Returns `None` if there are no rows.
     pub fn of_rows(mut rows: Vec<LoginRow>) -> Option<LoginItem> {
         let salts = rows.iter_mut().filter_map(|row| row.3.take()).collect();
         let (owner, banned, value, _) = rows.pop()?;
@@ -144,98 +155,111 @@ impl LoginItem {
     }
 }
 
+/// Read access to accounts and their credentials.
 pub trait Users: Send + Sync {
-    /// The account, or `None` where it does not exist.
+    /// Returns the account, or `None` if it does not exist.
     fn account<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Account>>;
-    /// `None` where the account does not exist, which takes as long to say as that it does: who tries to log in
-    /// waits for it, and must not learn which accounts there are (RFC 5802 section 9).
+    /// Returns the account's credentials, or `None` if it does not exist. Both cases take equally
+    /// long, so that login timing does not reveal which accounts exist (RFC 5802 section 9).
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>>;
-    /// Accounts of a domain in the order of their addresses, those behind `after`.
+    /// Returns the accounts of a domain ordered by JID, starting after `after`.
     fn accounts<'a>(
         &'a self,
         domain: &'a str,
         after: Option<&'a BareJid>,
         limit: usize,
     ) -> StoreFut<'a, Vec<Account>>;
+    /// Returns the number of accounts in a domain.
     fn count_accounts<'a>(&'a self, domain: &'a str) -> StoreFut<'a, u64>;
-    /// When the account's last session ended, and the status it said then (XEP-0012).
+    /// Returns the time at which the account's last session ended, and its last status text
+    /// (XEP-0012).
     fn last_logout<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Option<(Millis, String)>>;
-    /// A value that all nodes share (the key of fake salts, of stanza ids, of TLS tickets): the one
-    /// that stands, which is `proposed` if there was none.
+    /// Returns a secret shared by all nodes, such as the key for fake salts, stanza ids or TLS
+    /// tickets. If none exists yet, stores and returns `proposed`.
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>>;
 }
 
+/// Read access to rosters, subscription requests and block lists.
 pub trait Rosters: Send + Sync {
-    /// All items with a subscription or an entry of the owner's; those only pending in are not items
-    /// for a client, but stand here with `listed == false`.
+    /// Returns the owner's roster. Contacts that only have an inbound pending request are included
+    /// with `listed == false`; clients do not see them.
     fn roster<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Roster>;
-    /// What changed behind a version, oldest first; `None` when that cannot be said (another epoch,
-    /// or a removal that is no longer remembered).
+    /// Returns the changes after `version`, oldest first. Returns `None` if they cannot be
+    /// determined, because the epoch differs or the record of a removal has been discarded.
     fn roster_since<'a>(
         &'a self,
         owner: AccountNumber,
         version: RosterVersion,
     ) -> StoreFut<'a, Option<Vec<RosterChange>>>;
-    /// The subscription requests that wait for an answer, as they came (RFC 6121 section 3.1.3).
+    /// Returns the pending inbound subscription requests with their original stanzas (RFC 6121
+    /// section 3.1.3).
     fn subscription_requests<'a>(
         &'a self,
         owner: AccountNumber,
     ) -> StoreFut<'a, Vec<(BareJid, Bytes)>>;
-    /// The block list of XEP-0191.
+    /// Returns the block list (XEP-0191).
     fn blocked<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<Jid>>;
 }
 
-/// A saved message, as one of its owners gets it back.
+/// A stored message, as returned to one of its owners.
 #[derive(Debug, Clone)]
 pub struct Saved {
+    /// The message id.
     pub id: MessageId,
-    /// When it came.
+    /// The time at which the message was received.
     pub time: Millis,
-    /// Is it in the owner's archive? Else it only waits.
+    /// True if the message is in the owner's archive, false if it is only in the offline queue.
     pub archived: bool,
-    /// The stanza as [`xmpp_core::Stanza::read`] takes it.
+    /// The serialized stanza, in the format of [`xmpp_core::Stanza::read`].
     pub stanza: Bytes,
 }
 
+/// The per-account queues of stored messages that no session has acknowledged yet.
 pub trait OfflineQueue: Send + Sync {
-    /// Up to `limit` messages behind `after` that wait for the owner and that nobody took, in order
-    /// of id. What is held by a session is here too: who holds what only the node knows.
+    /// Returns up to `limit` unacknowledged messages of the owner after `after`, ordered by id.
+    /// This includes messages already handed to a session, because only the node tracks those.
     fn waiting<'a>(
         &'a self,
         owner: AccountNumber,
         after: MessageId,
         limit: usize,
     ) -> StoreFut<'a, Vec<Saved>>;
-    /// How many wait. Cheap enough to be asked for each message to an absent account: from memory
-    /// once the owner is known.
+    /// Returns the length of the owner's queue. After the first call for an owner, the count comes
+    /// from memory, so it is cheap enough to call for every message to an offline account.
     fn count_waiting<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, u64>;
-    /// Says that a session of the owner took the message: it waits no more. Returns at once; the
-    /// store's reads obey at once and its disk a little later, so that a crash may repeat a message
-    /// and never lose one (delivery: waits-until-acknowledged). A pair that is not known is ignored.
+    /// Removes a message from the owner's queue, because a session has acknowledged it. Unknown
+    /// messages are ignored.
+    ///
+    /// The call does not block. Reads reflect it immediately, but it is written to disk slightly
+    /// later, so a crash may duplicate a message but never loses one
+    /// (delivery: waits-until-acknowledged).
     fn acknowledged(&self, owner: AccountNumber, id: MessageId);
-    /// What was said to be taken here and still waits to whoever reads on another server. Nothing where no other
-    /// server reads.
+    /// Returns the messages that were acknowledged on this node but that other nodes still see as
+    /// queued. Empty if the store is not shared.
     fn unwritten_acks(&self, _owner: AccountNumber) -> Vec<MessageId> {
         Vec::new()
     }
 }
 
+/// Read access to key-value items, which are grouped into named collections.
 pub trait Items: Send + Sync {
-    /// One value of an account's collection (`private`, `vcard`).
+    /// Returns one value from a collection of an account, such as `private` or `vcard`.
     fn item<'a>(
         &'a self,
         owner: AccountNumber,
         collection: &'a str,
         key: &'a str,
     ) -> StoreFut<'a, Option<Bytes>>;
+    /// Returns all keys and values in a collection of an account.
     fn items<'a>(
         &'a self,
         owner: AccountNumber,
         collection: &'a str,
     ) -> StoreFut<'a, Vec<(String, Bytes)>>;
-    /// The names of the account's collections that have anything in them.
+    /// Returns the names of the account's non-empty collections.
     fn collections<'a>(&'a self, owner: AccountNumber) -> StoreFut<'a, Vec<String>>;
-    /// In one read. `None` where the account or the item is not there.
+    /// Returns an item and the account's login data in a single read, or `None` if the account or
+    /// the item does not exist.
     fn login_item<'a>(
         &'a self,
         jid: &'a BareJid,
@@ -243,7 +267,7 @@ pub trait Items: Send + Sync {
         key: &'a str,
     ) -> StoreFut<'a, Option<LoginItem>>;
 
-    /// The accounts that have anything in a collection, in the order of their numbers.
+    /// Returns the accounts that have an item in `collection`, ordered by account number.
     fn owners<'a>(
         &'a self,
         collection: &'a str,
@@ -251,21 +275,24 @@ pub trait Items: Send + Sync {
         limit: usize,
     ) -> StoreFut<'a, Vec<(AccountNumber, BareJid)>>;
 
-    /// Values that belong to no account: verified entity capabilities, by hash and `ver`.
+    /// Returns a value that belongs to no account, such as verified entity capabilities, keyed by
+    /// hash and `ver`.
     fn shared_item<'a>(&'a self, collection: &'a str, key: &'a str) -> StoreFut<'a, Option<Bytes>>;
 }
 
-/// What a message is to one of its owners.
+/// An account that stores a message, and its relation to the message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Owner {
+    /// The account.
     pub account: AccountNumber,
+    /// Where the account stores the message, and whether it is the sender.
     pub role: Role,
-    /// The other party, by which an archive is searched.
+    /// The other party, by which the archive is indexed.
     pub peer: RemoteJidHash,
 }
 
 impl Owner {
-    /// The message waits for the account, and is in no archive of it.
+    /// Creates an owner that has the message in its offline queue but not in its archive.
     pub fn queued(account: AccountNumber) -> Owner {
         Owner {
             account,
@@ -275,16 +302,20 @@ impl Owner {
     }
 }
 
-/// A message waits for an inbound owner; an archive keeps it. `Sent` entries never wait.
+/// The role of a message for one owner. Sent messages are never in the offline queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Role {
+    /// The message is in the owner's offline queue until it is acknowledged.
     pub waits: bool,
+    /// The message is in the owner's archive.
     pub archived: bool,
+    /// The owner is the sender.
     pub sent: bool,
 }
 
 impl Role {
-    /// Waits until taken, then goes: an account without an archive.
+    /// The message is queued until acknowledged and then deleted, as for an account without an
+    /// archive.
     pub const QUEUED: Role = Role {
         waits: true,
         archived: false,
@@ -292,16 +323,18 @@ impl Role {
     };
 }
 
-/// A message about to be saved: one row, and an entry for each owner.
+/// A message to be saved. It becomes one row plus one entry per owner.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Draft {
+    /// The time at which the message was received.
     pub time: Millis,
+    /// The accounts that store the message.
     pub owners: SmallVec<[Owner; 2]>,
-    /// As [`Saved::stanza`].
+    /// The serialized stanza, as in [`Saved::stanza`].
     pub stanza: Bytes,
 }
 
-/// Everything durable. The reading traits above, and two ways to write.
+/// All persistent state: the read traits above, plus [`Store::write`] and [`Store::save`].
 pub trait Store:
     Users
     + Rosters
@@ -315,13 +348,13 @@ pub trait Store:
     + RoomStore
     + Upgrade
 {
-    /// Applies one write, durable when this returns. Concurrent writes share a commit.
+    /// Applies one write, which is durable when this returns. Concurrent writes share a commit.
     fn write<'a>(&'a self, write: Write) -> StoreFut<'a, Written>;
-    /// Saves messages in one commit, all or none, durable when this returns. The ids increase in
-    /// the order given and are larger than every id given before.
+    /// Saves messages atomically in one commit, which is durable when this returns. The ids
+    /// increase in the order of `drafts` and exceed all ids assigned before.
     fn save<'a>(&'a self, drafts: Vec<Draft>) -> StoreFut<'a, Vec<MessageId>>;
-    /// As [`Store::save`], for a caller whose messages can go out of date. `None`: nothing was saved, because the commit
-    /// could not start by the deadline.
+    /// Saves messages like [`Store::save`], for a caller whose messages can become stale. Returns
+    /// `None`, and saves nothing, if the commit cannot start by the deadline.
     fn save_before<'a>(
         &'a self,
         drafts: Vec<Draft>,
@@ -330,40 +363,44 @@ pub trait Store:
         let saving = self.save(drafts);
         Box::pin(async move { saving.await.map(Some) })
     }
-    /// Returns when the saves that other nodes have under way are visible and durable, or have failed.
+    /// Waits until the saves in progress on other nodes are visible and durable, or have failed.
     fn barrier<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
-    /// Commits of messages should begin so far apart where many come: what each costs is shared then.
+    /// Returns the recommended interval between message commits under load, which amortizes the
+    /// cost of each commit.
     fn commit_interval(&self) -> Duration {
         Duration::ZERO
     }
-    /// Can it be written now? For `/readyz` and the operator; the reason when not.
+    /// Checks whether the store is writable, for `/readyz` and the operator. The error gives the
+    /// reason if it is not.
     fn health<'a>(&'a self) -> StoreFut<'a, ()>;
+    /// Returns the PubSub part of the store.
     fn pubsub(&self) -> &dyn PubsubStore;
-    /// The catalogue of the cold archive, where the store has one.
+    /// Returns the catalogue of the cold archive, if the store has one.
     fn catalogue(&self) -> Option<&dyn Catalogue> {
         None
     }
-    /// `None` if the database cannot be replaced under a running server.
+    /// Returns the failover interface, or `None` if the database cannot be replaced under a running
+    /// server.
     fn failover(&self) -> Option<&dyn Failover> {
         None
     }
-    /// Writes that wait for their transaction.
+    /// Returns the number of writes that are queued for a transaction.
     fn queued_writes(&self) -> usize {
         0
     }
-    /// Writes down acknowledgements that are only noted, for a copy of the store that is about to be made. A store that has
-    /// other ways to be copied need not.
+    /// Writes buffered acknowledgements to disk before the store is copied. A store that is copied
+    /// by other means need not implement this.
     fn flush<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
-    /// Writes out what is due (noted acknowledgements too) and stops.
+    /// Flushes pending writes, including buffered acknowledgements, and closes the store.
     fn close<'a>(&'a self) -> Fut<'a, ()>;
 }
 
 impl StoreError {
-    /// The description without the prefix that names the kind of error.
+    /// Returns the description without the prefix that names the kind of error.
     pub fn reason(&self) -> &str {
         match self {
             StoreError::Unavailable(why)

@@ -1,49 +1,56 @@
-//! The cluster as the store knows it: its identity, and which nodes there are or were.
+//! The cluster's identity and its current and former nodes, as recorded in the store.
 //!
-//! All nodes share the store, so it decides what must be decided once: who begins the cluster, and which id a node has.
+//! All nodes share the store, so it arbitrates the decisions that must be made exactly once: which
+//! node bootstraps the cluster, and which id each node gets.
 
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
 
 use crate::{StoreError, StoreFut};
 
-/// The one cluster of all who share the store.
+/// The record of the single cluster that uses this store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterRow {
-    /// Random, in hexadecimal. Nodes of another cluster are not spoken to.
+    /// A random hexadecimal id. Nodes do not communicate with nodes of a different cluster.
     pub identity: String,
-    /// The node that began it, and when.
+    /// The id of the node that bootstrapped the cluster.
     pub begun_by: u32,
+    /// The time at which the cluster was bootstrapped.
     pub begun: Millis,
 }
 
-/// One node, in the cluster or no more.
+/// The record of a current or former node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRow {
-    /// Given once, and never to another node.
+    /// The node id, which is never reused.
     pub id: u32,
+    /// The node's name. A new node with the same name replaces this one.
     pub name: String,
-    /// Where others reach it.
+    /// The address at which other nodes reach this node.
     pub address: String,
+    /// The membership state.
     pub state: NodeState,
-    /// When that was noted.
+    /// The time at which the record was last updated.
     pub changed: Millis,
 }
 
+/// The membership state of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NodeState {
-    /// It has its id, and may have asked to be taken in.
+    /// The node has an id and may have requested to join.
     Joining,
-    /// It was taken in.
+    /// The node has joined the cluster.
     Member,
-    /// It was taken out, or another has its name.
+    /// The node was removed, or replaced by another node with the same name.
     Removed,
 }
 
 impl NodeState {
+    /// All states.
     pub const ALL: [NodeState; 3] = [NodeState::Joining, NodeState::Member, NodeState::Removed];
 
+    /// Returns the name under which the state is stored.
     pub fn name(self) -> &'static str {
         match self {
             NodeState::Joining => "joining",
@@ -52,8 +59,9 @@ impl NodeState {
         }
     }
 
+    /// Parses a stored name. Fails with `Damaged` if it is unknown.
     pub fn of_name(name: &str) -> Result<NodeState, StoreError> {
-        let unknown = || StoreError::Damaged(format!("a node cannot be {name:?}"));
+        let unknown = || StoreError::Damaged(format!("unknown node state {name:?}"));
         NodeState::ALL
             .into_iter()
             .find(|state| state.name() == name)
@@ -61,30 +69,36 @@ impl NodeState {
     }
 }
 
+/// The registry of the cluster and its nodes.
 pub trait Nodes: Send + Sync {
-    /// Whether more than one server can have the store.
+    /// Returns true if several nodes can use the store.
     fn is_shared(&self) -> bool;
-    /// The cluster, once somebody has begun it.
+    /// Returns the cluster, or `None` if it has not been bootstrapped.
     fn cluster<'a>(&'a self) -> StoreFut<'a, Option<ClusterRow>>;
-    /// Begins it, unless somebody has. Gives the one that stands.
+    /// Records a new cluster unless one exists. Returns the recorded cluster in either case.
     fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow>;
-    /// Begins it anew, as another cluster of this node alone: every other node that was in it is removed. Only where the
-    /// one with the identity `was` stands, or this has been done already; `false`: it does not.
+    /// Replaces the cluster with a new one that consists only of the node `by`, and marks all other
+    /// members as removed.
+    ///
+    /// Returns false, and changes nothing, unless the recorded identity is `was` or already
+    /// `identity`.
     fn force_new_cluster<'a>(
         &'a self,
         was: &'a str,
         identity: &'a str,
         by: u32,
     ) -> StoreFut<'a, bool>;
-    /// A new id for a node of this name. Whatever had the name before has it no more, and is removed.
+    /// Allocates an id for a new node. Any earlier node with the same name is marked as removed.
     fn draw_node<'a>(&'a self, name: &'a str, address: &'a str) -> StoreFut<'a, u32>;
-    /// Notes what became of a node, and where it is now. `false`: there is none of this id.
+    /// Updates the state and address of a node. Returns false if the id is unknown.
     fn note_node<'a>(&'a self, id: u32, address: &'a str, state: NodeState) -> StoreFut<'a, bool>;
-    /// Those that are there or were, in the order of ids. Who was removed is forgotten after a while.
+    /// Returns the current and former nodes, ordered by id. Records of removed nodes are deleted
+    /// after a while.
     fn nodes<'a>(&'a self) -> StoreFut<'a, Vec<NodeRow>>;
 }
 
-/// The cluster of a store that one process has for itself, for as long as that runs: of one node, if any.
+/// An in-memory registry for a store that only one process uses. Its cluster has at most one node
+/// and lasts as long as the process.
 #[derive(Debug, Default)]
 pub struct OwnNodes(parking_lot::Mutex<Own>);
 
@@ -96,10 +110,12 @@ struct Own {
 }
 
 impl OwnNodes {
+    /// Implements [`Nodes::cluster`].
     pub fn cluster(&self) -> Option<ClusterRow> {
         self.0.lock().cluster.clone()
     }
 
+    /// Implements [`Nodes::begin_cluster`].
     pub fn begin(&self, identity: &str, begun_by: u32) -> ClusterRow {
         let begun = now();
         let row = || ClusterRow {
@@ -110,6 +126,7 @@ impl OwnNodes {
         self.0.lock().cluster.get_or_insert_with(row).clone()
     }
 
+    /// Implements [`Nodes::force_new_cluster`].
     pub fn begin_anew(&self, was: &str, identity: &str, by: u32) -> bool {
         let changed = now();
         let mut own = self.0.lock();
@@ -133,6 +150,7 @@ impl OwnNodes {
         true
     }
 
+    /// Implements [`Nodes::draw_node`].
     pub fn draw(&self, name: &str, address: &str) -> u32 {
         let changed = now();
         let mut own = self.0.lock();
@@ -151,6 +169,7 @@ impl OwnNodes {
         id
     }
 
+    /// Implements [`Nodes::note_node`].
     pub fn note(&self, id: u32, address: &str, state: NodeState) -> bool {
         let changed = now();
         let mut own = self.0.lock();
@@ -162,6 +181,7 @@ impl OwnNodes {
         is_there
     }
 
+    /// Implements [`Nodes::nodes`].
     pub fn nodes(&self) -> Vec<NodeRow> {
         self.0.lock().nodes.clone()
     }
@@ -172,7 +192,7 @@ fn now() -> Millis {
     since.map_or(0, |since| since.as_millis() as u64)
 }
 
-/// A store that one process has for itself, with its [`OwnNodes`] in the field `nodes`.
+/// Implements [`Nodes`] for a single-process store that has an [`OwnNodes`] in its field `nodes`.
 #[macro_export]
 macro_rules! has_own_nodes {
     ($Store:ty) => {

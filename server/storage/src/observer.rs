@@ -1,7 +1,7 @@
-//! The observer of a store, or of a service beside it; the server's metrics count it.
+//! The observer through which stores and other backends report to the server's metrics.
 //!
-//! Reports are a closed set of words, so that counting is an index into an array: a plugin that comes adds its line
-//! to [`operations!`]'s table below, and tells with each operation how long it took and whether it went well.
+//! Operations form a closed set, so that counting one is an array access. A new backend adds its
+//! operations to the `operations!` table below, and reports the duration and success of each.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,49 +10,58 @@ use tokio::time::Instant;
 
 use crate::{ColdUsage, StoreError};
 
-/// Told by a store of each transaction, failure and bound; by every plugin of its operations and connections. Nothing
-/// here may wait or allocate: it stands on the way of messages.
+/// A receiver of measurements. Stores report transactions, failures and exceeded limits. All
+/// backends report operations and connections.
+///
+/// The methods are on the hot path of messages, so they must not block or allocate.
 pub trait StoreObserver: Send + Sync + std::fmt::Debug {
-    /// One transaction with so many writes and messages is durable.
+    /// Records a durable transaction with the given number of writes and messages.
     fn committed(&self, writes: usize, took: Duration);
-    /// Something was not read or not written, for a reason of the store's own.
+    /// Records a read or write that failed because of the store itself.
     fn failed(&self, error: &StoreError);
-    /// A write was refused, because as many wait as may.
+    /// Records a write that was rejected because a queue is full.
     fn crowded(&self, queue: Crowded);
-    /// An operation came to its end, well or not.
+    /// Records the duration and success of a completed operation.
     fn operated(&self, _operation: Operation, _took: Duration, _well: bool) {}
-    /// So many items went together, in one transaction or request.
+    /// Records the number of items in one transaction or request.
     fn batched(&self, _plugin: Plugin, _items: usize) {}
-    /// A commit was reported as in doubt.
+    /// Records a commit that was reported as in doubt.
     fn in_doubt(&self) {}
-    /// The database has lost commits that this node acknowledged.
+    /// Records that the database has lost commits that this node acknowledged.
     fn rolled_back(&self) {}
-    /// So much is in the cold archive.
+    /// Records the current size of the cold archive.
     fn cold(&self, _usage: ColdUsage) {}
-    /// So many connections more, or fewer, are in that state; or callers that wait for one.
+    /// Adjusts the number of connections in a state, or of callers waiting for a connection.
     fn pooled(&self, _plugin: Plugin, _state: Pooled, _change: i64) {}
 }
 
-/// The bound of a store's queue.
+/// The queue limit that caused a write to be rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Crowded {
+    /// The number of queued writes.
     Writes,
+    /// The total size of the queued writes.
     Bytes,
-    /// Events that wait for the event stream.
+    /// The size of the outbox.
     Outbox,
 }
 
-/// Where a pool's connections, and those who want one, are.
+/// The state of a pooled connection, or of a caller that needs one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pooled {
+    /// The connection is checked out.
     InUse,
+    /// The connection is available in the pool.
     Idle,
+    /// The caller is waiting for a connection.
     Waiting,
 }
 
 impl Pooled {
+    /// All states.
     pub const ALL: [Pooled; 3] = [Pooled::InUse, Pooled::Idle, Pooled::Waiting];
 
+    /// Returns the value of the metric label.
     pub fn as_str(self) -> &'static str {
         match self {
             Pooled::InUse => "in_use",
@@ -62,32 +71,37 @@ impl Pooled {
     }
 }
 
-/// Declares the plugins with their operations, each with its word.
+/// Declares the backends and their operations, each with its metric label.
 macro_rules! operations {
     ($( $Plugin:ident = $plugin:literal { $( $Operation:ident = $operation:literal, )* } )*) => {
-        /// A plugin that is watched.
+        /// A backend that reports metrics.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Plugin { $( $Plugin, )* }
 
-        /// A plugin's operations, which are counted and timed.
+        /// A backend operation that is counted and timed.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Operation { $( $( $Operation, )* )* }
 
         impl Plugin {
+            /// All backends.
             pub const ALL: &'static [Plugin] = &[$( Plugin::$Plugin, )*];
 
+            /// Returns the value of the metric label.
             pub fn as_str(self) -> &'static str {
                 match self { $( Plugin::$Plugin => $plugin, )* }
             }
         }
 
         impl Operation {
+            /// The operations of all backends.
             pub const ALL: &'static [Operation] = &[$( $( Operation::$Operation, )* )*];
 
+            /// Returns the backend that this operation belongs to.
             pub fn plugin(self) -> Plugin {
                 match self { $( $( Operation::$Operation => Plugin::$Plugin, )* )* }
             }
 
+            /// Returns the value of the metric label.
             pub fn as_str(self) -> &'static str {
                 match self { $( $( Operation::$Operation => $operation, )* )* }
             }
@@ -116,7 +130,7 @@ operations! {
         RedisFailures = "failures",
     }
     Kafka = "kafka" {
-        // Events that must not be lost, a batch of them; and one that may be.
+        // `publish` sends a batch of durable events; `offer` sends one best-effort event.
         KafkaPublish = "publish",
         KafkaOffer = "offer",
     }
@@ -143,7 +157,7 @@ operations! {
     }
 }
 
-/// Nobody is told.
+/// An observer that discards all reports.
 #[derive(Debug)]
 pub struct Unwatched;
 
@@ -153,7 +167,7 @@ impl StoreObserver for Unwatched {
     fn crowded(&self, _: Crowded) {}
 }
 
-/// Does it, and tells how long it took and whether it went well.
+/// Awaits an operation, and reports its duration and success.
 pub async fn watched<T, E>(
     watch: &Arc<dyn StoreObserver>,
     operation: Operation,
@@ -165,7 +179,7 @@ pub async fn watched<T, E>(
     outcome
 }
 
-/// One connection, or one who waits, is in that state until this is dropped.
+/// A guard that counts one connection or waiting caller in a pool state until it is dropped.
 pub struct InState {
     watch: Arc<dyn StoreObserver>,
     plugin: Plugin,
@@ -173,6 +187,7 @@ pub struct InState {
 }
 
 impl InState {
+    /// Increments the gauge of `state`.
     pub fn new(watch: &Arc<dyn StoreObserver>, plugin: Plugin, state: Pooled) -> InState {
         watch.pooled(plugin, state, 1);
         InState {

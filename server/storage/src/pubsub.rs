@@ -1,4 +1,5 @@
-//! PubSub nodes in a store (XEP-0060). A store counts, orders and compares versions; it knows no access model.
+//! Storage of PubSub nodes (XEP-0060). The store counts, orders and compares versions. It does not
+//! enforce access models.
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
@@ -7,180 +8,241 @@ use xmpp_core::{BareJid, Jid};
 
 use crate::{AccountNumber, StoreError, StoreFut};
 
-/// The weight of a row in the quota, besides its texts.
+/// The fixed cost of a row in the quota, in addition to the length of its strings.
 const ROW_BYTES: usize = 64;
-/// [`PubsubStore::last_items`] leaves out the payload of a larger item.
+/// The largest item whose payload [`PubsubStore::last_items`] includes.
 pub const SMALL_ITEM_BYTES: u64 = 4_096;
 
-/// One state of a node's configuration and affiliations.
+/// A reference to a node at one version of its configuration and affiliations.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct NodeRef {
-    /// An account's address, or a service's.
+    /// The JID of the account (for PEP) or of the PubSub service.
     pub service: BareJid,
+    /// The node's name within the service.
     pub name: String,
-    /// Never given twice. 0: the node is still to be made.
+    /// The node's internal id, which is never reused. 0 if the node has not been created yet.
     pub number: u64,
+    /// The version of the configuration and affiliations.
     pub version: u64,
-    /// The account in whose quota it counts, and with which it is removed.
+    /// The account whose quota the node counts towards. The node is deleted with this account.
     pub account: Option<AccountNumber>,
 }
 
+/// The sequence numbers and sizes of a node.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct NodeCounters {
-    /// Rises by one with each change, and then by one with each item of that.
+    /// Increases by one for each change, and by one more for each item that the change publishes.
     pub sequence: u64,
-    /// The `sequence` of the last change of subscriptions.
+    /// The `sequence` of the last change to the subscriptions.
     pub audience: u64,
+    /// The number of items.
     pub items: u64,
+    /// The number of subscriptions.
     pub subscribers: u64,
+    /// The size of the items, affiliations and subscriptions, as counted in the quota.
     pub bytes: u64,
 }
 
+/// A node as read from the store, without its items and subscriptions.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StoredNode {
+    /// The node's identity and version.
     pub at: NodeRef,
+    /// The node's sequence numbers and sizes.
     pub counters: NodeCounters,
+    /// The configuration as JSON.
     pub config: String,
+    /// Each affiliated JID with its affiliation.
     pub affiliations: Vec<(BareJid, String)>,
 }
 
+/// A node's configuration, with the flags that the store needs for queries.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct StoredConfig {
+    /// The configuration as JSON, opaque to the store.
     pub json: String,
-    /// [`PubsubStore::last_items`] is to find the node.
+    /// True if [`PubsubStore::last_items`] should include the node.
     pub sends_last: bool,
-    /// [`NodeFilter::Expiring`] is to find it.
+    /// True if [`NodeFilter::Expiring`] should match the node.
     pub expires: bool,
 }
 
+/// A published item.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct PubsubItem {
+    /// The item id, unique within its node.
     pub id: String,
-    /// The store gives it.
+    /// The position in the node's history, assigned by the store.
     pub sequence: u64,
+    /// The time of publication.
     pub published: Millis,
+    /// The JID of the publisher.
     pub publisher: String,
-    /// Its weight in the quota.
+    /// The size that counts towards the quota.
     pub bytes: u64,
-    /// One element, or nothing.
+    /// One serialized element, or empty.
     pub payload: Bytes,
 }
 
+/// The type of an [`Entity`] record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Relation {
+    /// An affiliation, such as owner or publisher.
     Affiliation,
+    /// A subscription to notifications.
     Subscription,
 }
 
-/// An affiliation or a subscription. A change without a state removes it.
+/// An affiliation or a subscription of one JID.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Entity {
+    /// The type of the record.
     pub relation: Relation,
+    /// The affiliated or subscribed JID.
     pub jid: Jid,
+    /// The affiliation or subscription state. In a change, `None` removes the record.
     pub state: Option<String>,
 }
 
+/// The extent of the deletion in a [`NodeChange`]. Each variant includes the previous ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Serialize, Deserialize)]
 pub enum Removal {
+    /// No bulk deletion.
     Nothing,
+    /// All items.
     Items,
-    /// Affiliations and subscriptions too.
+    /// All items, affiliations and subscriptions.
     Contents,
+    /// The node itself.
     Node,
 }
 
-/// No id and no entity is named twice, and none beside a removal.
+/// A change to one node. It must not list an item id or entity twice, or list any together with a
+/// `removal`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct NodeChange {
+    /// The node, at the version from which the change was computed.
     pub at: NodeRef,
-    /// For a change that was computed from the items as they were then.
+    /// The sequence that the node must still have, if the change was computed from its items.
     pub expected_sequence: Option<u64>,
+    /// The new configuration, if it changes.
     pub config: Option<StoredConfig>,
-    /// The node is to outlive its account, which is about to be removed.
+    /// Detaches the node from its account, so that it survives the account's deletion.
     pub leaves_account: bool,
+    /// The bulk deletion to perform.
     pub removal: Removal,
+    /// The affiliations and subscriptions to set or remove.
     pub entities: Vec<Entity>,
+    /// The ids of the items to delete.
     pub retract: Vec<String>,
+    /// The items to publish. Each replaces any item with the same id.
     pub publish: Vec<PubsubItem>,
-    /// The oldest beyond so many are evicted. It is not less than are published.
+    /// The number of items to keep; older ones are evicted. Must be at least the length of
+    /// `publish`.
     pub max_items: u64,
 }
 
-/// Changes of different nodes of one account, all or none. `Conflict`: a node is not as the change names it. `Full`: the
-/// account would grow beyond its quota.
+/// An atomic change to distinct nodes of one account.
+///
+/// Fails with `Conflict` if a node is not in the state that its change expects, and with `Full` if
+/// the account would exceed its quota.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct PubsubWrite {
+    /// One change per node.
     pub changes: Vec<NodeChange>,
+    /// The account's quota.
     pub quota: PubsubUsage,
 }
 
+/// The PubSub usage of an account, or its quota.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct PubsubUsage {
+    /// The number of nodes.
     pub nodes: u64,
+    /// The total size of the nodes in bytes.
     pub bytes: u64,
 }
 
+/// The state of a node after a change.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ChangedNode {
+    /// The node's identity and new version.
     pub at: NodeRef,
+    /// The new sequence numbers and sizes.
     pub counters: NodeCounters,
+    /// The ids of the items evicted because of `max_items`.
     pub evicted: Vec<String>,
 }
 
+/// The condition of a node query.
 #[derive(Clone, Copy)]
 pub enum NodeFilter<'a> {
+    /// The node with this service and name.
     Named(&'a BareJid, &'a str),
-    /// In the order of names. All others come in the order of numbers.
+    /// The nodes of a service, ordered by name. All other filters order by node number.
     OfService(&'a BareJid),
+    /// The nodes that count towards this account's quota.
     OfAccount(AccountNumber),
-    /// With an affiliation or a subscription of this address or one of its resources.
+    /// Nodes with an affiliation or subscription of this JID or one of its resources.
     RelatedTo(&'a BareJid),
+    /// Nodes that have [`StoredConfig::expires`] set.
     Expiring,
-    /// With an item of this time or later.
+    /// Nodes with an item published at or after this time.
     PublishedSince(Millis),
-    /// The same among those of these services, and those that are related to the address.
+    /// Like `PublishedSince`, but only nodes that belong to one of these services or are related to
+    /// this JID.
     PublishedFor(Millis, &'a [BareJid], &'a BareJid),
 }
 
+/// The conditions of an item query. An item must meet all of them.
 #[derive(Clone, Copy)]
 pub struct ItemFilter<'a> {
+    /// The number of the node.
     pub node: u64,
+    /// If set, matches only these item ids.
     pub ids: Option<&'a [String]>,
-    /// Sequences.
+    /// Matches items with a greater sequence.
     pub after: u64,
+    /// Matches items with a smaller sequence.
     pub before: u64,
+    /// Matches items published at or after this time.
     pub since: Millis,
-    /// The limit takes the newest.
+    /// If true, `limit` selects the newest matches instead of the oldest.
     pub newest: bool,
+    /// The maximum number of items.
     pub limit: u64,
+    /// If false, the items are returned with empty payloads.
     pub with_payloads: bool,
 }
 
+/// Read access to PubSub nodes, items and subscriptions.
 pub trait PubsubStore: Send + Sync {
-    /// `after` is the last one of the page before.
+    /// Returns up to `limit` matching nodes. `after` is the last node of the previous page.
     fn find_nodes<'a>(
         &'a self,
         filter: NodeFilter<'a>,
         after: Option<&'a NodeRef>,
         limit: usize,
     ) -> StoreFut<'a, Vec<StoredNode>>;
-    /// Oldest first.
+    /// Returns the matching items, oldest first.
     fn find_items<'a>(&'a self, filter: ItemFilter<'a>) -> StoreFut<'a, Vec<PubsubItem>>;
-    /// Of this time or later, and before this sequence.
+    /// Counts the items published at or after `since` whose sequence is less than `before`.
     fn count_items(&self, node: u64, since: Millis, before: u64) -> StoreFut<'_, u64>;
-    /// The newest item of each node of these services that sends it.
+    /// Returns the newest item of each node of these services that has [`StoredConfig::sends_last`]
+    /// set.
     fn last_items<'a>(
         &'a self,
         services: &'a [BareJid],
         limit: usize,
     ) -> StoreFut<'a, Vec<(StoredNode, PubsubItem)>>;
-    /// All, or those of an address and its resources, each with its state. In the order of addresses.
+    /// Returns a node's subscriptions with their states, ordered by JID. If `of` is set, returns
+    /// only those of that JID and its resources.
     fn subscriptions<'a>(
         &'a self,
         node: u64,
         of: Option<&'a BareJid>,
     ) -> StoreFut<'a, Vec<(Jid, String)>>;
-    /// Those of these accounts that do not show the viewer their presence, or block it.
+    /// Returns those of `accounts` that block `viewer` or do not share their presence with it.
     fn hidden_from<'a>(
         &'a self,
         accounts: &'a [BareJid],
@@ -189,6 +251,7 @@ pub trait PubsubStore: Send + Sync {
 }
 
 impl NodeRef {
+    /// Creates a reference to a node that has not been created yet.
     pub fn new(service: &BareJid, name: &str, account: Option<AccountNumber>) -> NodeRef {
         NodeRef {
             service: service.clone(),
@@ -201,6 +264,7 @@ impl NodeRef {
 }
 
 impl PubsubItem {
+    /// Creates an item and computes its size. The store assigns the sequence.
     pub fn new(id: String, publisher: &str, payload: Bytes, published: Millis) -> PubsubItem {
         let bytes = (ROW_BYTES + id.len() + publisher.len() + payload.len()) as u64;
         PubsubItem {
@@ -215,13 +279,14 @@ impl PubsubItem {
 }
 
 impl Entity {
+    /// Returns the size that counts towards the quota.
     pub fn bytes(&self) -> u64 {
         (ROW_BYTES + self.jid.as_str().len()) as u64
     }
 }
 
 impl NodeChange {
-    /// It changes nothing yet.
+    /// Creates an empty change for a node.
     pub fn of(at: NodeRef, max_items: u64) -> NodeChange {
         let (expected_sequence, config, leaves_account, entities, retract, publish) =
             Default::default();
@@ -238,6 +303,7 @@ impl NodeChange {
         }
     }
 
+    /// Returns true if the change affects any record of this type.
     pub fn changes(&self, relation: Relation) -> bool {
         self.removal >= Removal::Contents
             || self
@@ -246,6 +312,7 @@ impl NodeChange {
                 .any(|entity| entity.relation == relation)
     }
 
+    /// Returns the `Conflict` error for a node that was modified concurrently.
     pub fn stale(&self) -> StoreError {
         StoreError::Conflict(format!(
             "the node {} of {} has changed",
@@ -253,8 +320,8 @@ impl NodeChange {
         ))
     }
 
-    /// The node behind this change, but for the counts of its rows. Sequence and version continue above the database's
-    /// generation (delivery: unique-identifiers).
+    /// Computes the node's state after this change, except for its row counts. The sequence and
+    /// version continue above the database's generation (delivery: unique-identifiers).
     pub fn advance(
         &self,
         before: NodeCounters,
@@ -294,7 +361,7 @@ impl NodeChange {
         })
     }
 
-    /// The published items with their sequences.
+    /// Returns the items to publish, with their sequences assigned.
     pub fn numbered(&self, after: NodeCounters) -> impl Iterator<Item = PubsubItem> {
         let first = after.sequence + 1 - self.publish.len() as u64;
         self.publish
@@ -308,7 +375,8 @@ impl NodeChange {
 }
 
 impl PubsubUsage {
-    /// An account above a quota that was lowered may still replace and remove.
+    /// Checks a change in usage against this quota. An account that is over a lowered quota may
+    /// still replace and delete data.
     pub fn check(self, before: PubsubUsage, after: PubsubUsage) -> Result<(), StoreError> {
         match (
             after.nodes > before.nodes.max(self.nodes),
@@ -320,10 +388,12 @@ impl PubsubUsage {
         }
     }
 
+    /// Returns the error for exceeding this quota's node limit.
     pub fn too_many_nodes(self) -> StoreError {
         StoreError::Full(format!("an account has at most {} nodes", self.nodes))
     }
 
+    /// Returns the error for exceeding this quota's size limit.
     pub fn too_many_bytes(self) -> StoreError {
         StoreError::Full(format!(
             "the nodes of an account hold at most {} bytes",
@@ -333,8 +403,10 @@ impl PubsubUsage {
 }
 
 impl ItemFilter<'_> {
+    /// The value of `before` or `limit` that means "unlimited". It fits in a signed SQL integer.
     pub const END: u64 = i64::MAX as u64;
 
+    /// Returns a filter that matches all items of a node, with payloads.
     pub fn all(node: u64) -> Self {
         ItemFilter {
             node,

@@ -1,4 +1,5 @@
-//! An account's push registrations, which are one item, and their extensions, which are one item each.
+//! Storage of an account's push registrations. All registrations share one item, and the extensions
+//! of each have their own.
 
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
@@ -8,26 +9,34 @@ use crate::device_mark::mark_in;
 use crate::records::Collection;
 use crate::{AccountNumber, MessageId, Store, StoreError};
 
+/// The collection that stores the [`PushRecord`].
 pub const COLLECTION: &str = "push";
 const KEY: &str = "registrations";
-/// Separate from the registrations, which a node of an earlier release rewrites without the fields that it does not know.
+/// The collection of extensions. It is separate because a node of an earlier release drops unknown
+/// fields when it rewrites the registrations.
 const EXTENSIONS: &str = "push-extensions";
 
-/// Each list has its oldest first.
+/// The push notification state of an account.
 #[derive(Default, Serialize, Deserialize)]
 pub struct PushRecord {
+    /// The enabled push services, oldest first.
     pub registrations: Vec<Registration>,
+    /// The devices registered with the built-in gateway, oldest first.
     pub endpoints: Vec<GatewayNode>,
 }
 
-/// A device has enabled a push service (XEP-0357 section 5).
+/// A push service that a device has enabled (XEP-0357 section 5).
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Registration {
+    /// The device that enabled the service.
     pub device: PushDevice,
+    /// The JID of the push service.
     pub service: Jid,
+    /// The PubSub node at the push service.
     pub node: Option<String>,
+    /// The publish options to include in each notification.
     pub options: Option<Element>,
-    /// The newest message that it was woken for.
+    /// The newest message for which a push notification was sent.
     pub woken: MessageId,
     /// The push service has rejected every notification since then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -38,30 +47,42 @@ pub struct Registration {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Extensions {
+    /// The key with which notifications are encrypted, if any.
     pub encryption: Option<Encryption>,
+    /// True if notifications describe incoming Jingle calls.
     pub has_calls: bool,
+    /// True if notifications are marked as high priority.
     pub has_priority: bool,
+    /// True if messages from unknown senders cause no notification.
     pub ignores_unknown: bool,
+    /// The JIDs whose messages cause no notification.
     pub muted: Vec<BareJid>,
-    /// If there is a list, rooms that are not in it are muted, except local ones that the account has joined as a member since.
+    /// The per-room rules. If set, unlisted rooms are muted, except local rooms that the account
+    /// has since joined as a member.
     pub rooms: Option<Vec<RoomRule>>,
 }
 
+/// The parameters for encrypted push notifications.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Encryption {
-    /// For AES-128-GCM, in base64.
+    /// The AES-128-GCM key, in base64.
     pub key: String,
-    /// The limit of the encrypted payload in base64.
+    /// The maximum size of the encrypted payload after base64 encoding.
     pub max_bytes: Option<usize>,
 }
 
+/// The notification rule for one MUC room.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct RoomRule {
+    /// The JID of the room.
     pub room: BareJid,
+    /// The messages that cause a notification.
     pub notify: Notify,
+    /// The nickname that counts as a mention.
     pub nick: Option<String>,
-    /// The server has added the rule for an unlisted room. It lapses when the user turns the room's switch on.
+    /// True if the server added the rule for an unlisted room. The rule lapses when the user
+    /// enables notifications for the room.
     #[serde(
         default,
         rename = "untilSwitchedOn",
@@ -74,45 +95,59 @@ pub struct RoomRule {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Notify {
+    /// No messages.
     Never,
+    /// Messages that mention the user.
     OnMention,
+    /// All messages.
     Always,
 }
 
-/// The part of a registration that a message's way needs. It has no secret, since it is cached.
+/// The part of a registration that message routing needs. It is cached, so it contains no secrets.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct PushDevice {
+    /// The id of the registration.
     pub registration: u64,
-    /// Of the session that enabled it last.
+    /// The resource of the session that most recently enabled the registration.
     pub resource: String,
 }
 
-/// A device that this server's own gateway reaches.
+/// A device registered with this server's built-in push gateway.
 #[derive(Serialize, Deserialize)]
 pub struct GatewayNode {
+    /// The PubSub node by which a registration refers to the device.
     pub node: String,
+    /// The address of the device at its push provider.
     pub endpoint: Endpoint,
 }
 
+/// The address of a device at a push provider.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Endpoint {
-    /// The keys are in base64url.
+    /// A Web Push subscription.
     Web {
+        /// The URL of the push endpoint.
         url: String,
+        /// The client's P-256 public key, in base64url.
         p256dh: String,
+        /// The authentication secret, in base64url.
         auth: String,
     },
+    /// A device of the Apple Push Notification service.
     Apns {
+        /// The device token.
         token: String,
     },
+    /// A device of Firebase Cloud Messaging.
     Fcm {
+        /// The registration token.
         token: String,
     },
 }
 
 impl PushDevice {
-    /// True if this full JID of the account belongs to the device.
+    /// Returns true if this full JID of the account belongs to the device.
     pub fn has_session(&self, session: &Jid) -> bool {
         session.resource().is_some_and(|resource| {
             resource == self.resource
@@ -122,6 +157,7 @@ impl PushDevice {
 }
 
 impl Extensions {
+    /// Reads the extensions of a registration, or the default if none are stored.
     pub async fn read(
         store: &dyn Store,
         owner: AccountNumber,
@@ -137,7 +173,7 @@ impl Extensions {
         .unwrap_or_default())
     }
 
-    /// Writing the default removes the item.
+    /// Stores the extensions of a registration. Writing the default removes the item.
     pub async fn write(
         &self,
         store: &dyn Store,
@@ -158,6 +194,7 @@ impl Extensions {
 }
 
 impl PushRecord {
+    /// Reads the account's record, or an empty one if none is stored.
     pub async fn read(store: &dyn Store, owner: AccountNumber) -> Result<PushRecord, StoreError> {
         Ok(Collection {
             store,
@@ -169,6 +206,8 @@ impl PushRecord {
         .unwrap_or_default())
     }
 
+    /// Updates the record atomically, and deletes it if it becomes empty. `change` may be called
+    /// more than once.
     pub async fn update(
         store: &dyn Store,
         owner: AccountNumber,
@@ -187,6 +226,7 @@ impl PushRecord {
         .await
     }
 
+    /// Returns the devices of all registrations.
     pub fn devices(self) -> Box<[PushDevice]> {
         self.registrations
             .into_iter()
@@ -194,7 +234,7 @@ impl PushRecord {
             .collect()
     }
 
-    /// The gateway forgets their endpoints with them.
+    /// Removes the selected registrations and their gateway endpoints.
     pub fn remove(&mut self, goes: impl Fn(&Registration) -> bool) {
         for gone in self
             .registrations

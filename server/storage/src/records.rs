@@ -1,4 +1,4 @@
-//! Items that are JSON, and that several nodes may change at the same time.
+//! JSON items that several nodes can update concurrently, using compare-and-swap.
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -6,19 +6,23 @@ use serde::de::DeserializeOwned;
 
 use crate::{AccountNumber, Store, StoreError, Write};
 
-/// Of one change, while others come in between.
+/// The maximum number of attempts for an update that conflicts with other writers.
 const ATTEMPTS: usize = 16;
 const COLLECTION_BYTES: u64 = 16 << 20;
 
 /// One collection of one account.
 #[derive(Clone, Copy)]
 pub struct Collection<'a> {
+    /// The store that holds the items.
     pub store: &'a dyn Store,
+    /// The account that owns the collection.
     pub owner: AccountNumber,
+    /// The name of the collection.
     pub name: &'static str,
 }
 
 impl Collection<'_> {
+    /// Reads and decodes one item. Returns `None` if it does not exist.
     pub async fn read<T: DeserializeOwned>(self, key: &str) -> Result<Option<T>, StoreError> {
         self.store
             .item(self.owner, self.name, key)
@@ -27,6 +31,7 @@ impl Collection<'_> {
             .transpose()
     }
 
+    /// Reads and decodes all items, with their keys.
     pub async fn read_all<T: DeserializeOwned>(self) -> Result<Vec<(String, T)>, StoreError> {
         let items = self.store.items(self.owner, self.name).await?;
         items
@@ -35,6 +40,7 @@ impl Collection<'_> {
             .collect()
     }
 
+    /// Deletes an item. A missing item is not an error.
     pub async fn remove(self, key: &str) -> Result<(), StoreError> {
         self.store
             .write(Write::RemoveItem {
@@ -46,7 +52,10 @@ impl Collection<'_> {
             .map(drop)
     }
 
-    /// `change` is called again where somebody else was quicker. An item that stays as it is costs no write.
+    /// Updates an item atomically, and returns the result of `change`. `None` stands for a missing
+    /// item.
+    ///
+    /// `change` is called again after a concurrent update. An unchanged item is not written.
     pub async fn update<T: Serialize + DeserializeOwned, R>(
         self,
         key: &str,
@@ -83,13 +92,15 @@ impl Collection<'_> {
     }
 }
 
+/// Serializes a value as JSON. Panics if it contains a map with non-string keys.
 pub fn encode<T: Serialize>(value: &T) -> Bytes {
     serde_json::to_vec(value)
-        .expect("all keys are texts")
+        .expect("all map keys are strings")
         .into()
 }
 
+/// Deserializes a JSON item. Fails with `Damaged` if it is invalid.
 pub fn decode<T: DeserializeOwned>(value: &[u8]) -> Result<T, StoreError> {
     serde_json::from_slice(value)
-        .map_err(|error| StoreError::Damaged(format!("an item cannot be read: {error}")))
+        .map_err(|error| StoreError::Damaged(format!("failed to parse an item: {error}")))
 }

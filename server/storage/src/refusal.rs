@@ -1,18 +1,21 @@
-//! What every store says in the same words.
+//! Limits and error messages that are common to all stores.
 
 use xmpp_core::BareJid;
 
 use crate::{AccountNumber, Draft, StoreError};
 
-/// The longest stanza that a message may have, and the most owners.
+/// The maximum size of a message's stanza in bytes.
 pub const MESSAGE_BYTES: usize = (4 << 20) - 1;
+/// The maximum number of owners of a message.
 pub const MESSAGE_OWNERS: usize = 50;
 
-/// The longest key of a new item, and the longest address on a block list. Every store has an index of them, and that of
-/// PostgreSQL takes 2,704 bytes, with the owner and the collection; a bare address has 2,047 at most (RFC 7622 section 3.1).
+/// The maximum length of a new item's key, and of a JID on a block list.
+///
+/// Every store indexes these. A PostgreSQL index entry holds 2,704 bytes, including the owner and
+/// the collection. A bare JID has at most 2,047 bytes (RFC 7622 section 3.1).
 pub const KEY_BYTES: usize = 2_500;
 
-/// `Conflict` for a key that no store takes.
+/// Fails with `Conflict` if `key` is longer than [`KEY_BYTES`].
 pub fn check_key(key: &str) -> Result<(), StoreError> {
     match key.len() > KEY_BYTES {
         true => Err(StoreError::Conflict(format!(
@@ -23,7 +26,7 @@ pub fn check_key(key: &str) -> Result<(), StoreError> {
 }
 
 impl Draft {
-    /// `Full` for a draft that no store takes.
+    /// Fails with `Full` if the message exceeds [`MESSAGE_BYTES`] or [`MESSAGE_OWNERS`].
     pub fn check(&self) -> Result<(), StoreError> {
         if self.stanza.len() > MESSAGE_BYTES {
             return Err(StoreError::Full(format!(
@@ -40,73 +43,90 @@ impl Draft {
 }
 
 impl StoreError {
+    /// Returns `Unavailable` for an operation after the server has shut down.
     pub fn server_stopped() -> StoreError {
         StoreError::Unavailable("the server has stopped".to_owned())
     }
 
+    /// Returns `Conflict` for a JID that has no account.
     pub fn no_account(jid: &BareJid) -> StoreError {
         StoreError::Conflict(format!("there is no account {jid}"))
     }
 
+    /// Returns `Conflict` for an unknown account number.
     pub fn no_owner(owner: AccountNumber) -> StoreError {
         StoreError::Conflict(format!("there is no account with number {}", owner.0))
     }
 
+    /// Returns `Conflict` for an attempt to create an existing account.
     pub fn account_exists(jid: &BareJid) -> StoreError {
         StoreError::Conflict(format!("the account {jid} exists already"))
     }
 
+    /// Returns `Conflict` for a password that was changed concurrently.
     pub fn another_password(jid: &BareJid) -> StoreError {
-        StoreError::Conflict(format!("the account {jid} has another password"))
+        StoreError::Conflict(format!("the password of the account {jid} has changed"))
     }
 
+    /// Returns `Conflict` for a contact that is not in the roster.
     pub fn no_item(contact: &BareJid) -> StoreError {
         StoreError::Conflict(format!("there is no item {contact} in the roster"))
     }
 
+    /// Returns `Conflict` for a failed compare-and-swap of an item.
     pub fn another_value(collection: &str, key: &str) -> StoreError {
-        StoreError::Conflict(format!("{key} of {collection} has another value"))
+        StoreError::Conflict(format!("{key} of {collection} was changed concurrently"))
     }
 
+    /// Returns `Full` for a roster that has reached its limit.
     pub fn roster_full(limit: u32) -> StoreError {
         StoreError::Full(format!("a roster has at most {limit} items"))
     }
 
+    /// Returns `Full` for a block list that has reached its limit.
     pub fn block_list_full(limit: u32) -> StoreError {
         StoreError::Full(format!("a block list has at most {limit} entries"))
     }
 
+    /// Returns `Full` for a collection that has reached its size limit.
     pub fn collection_full(limit_bytes: u64) -> StoreError {
         StoreError::Full(format!("the collection has at most {limit_bytes} bytes"))
     }
 
+    /// Returns `Full` for an exhausted upload quota.
     pub fn quota_reached() -> StoreError {
-        StoreError::Full("the account has uploaded as much as it may for now".to_owned())
+        StoreError::Full("the account has reached its upload quota".to_owned())
     }
 
+    /// Returns `Conflict` for an upload without a usable slot.
     pub fn no_slot(name: &str) -> StoreError {
         StoreError::Conflict(format!("there is no slot for {name}"))
     }
 
+    /// Returns `Conflict` for a write under an expired or superseded lease. The text matches the
+    /// exception raised by the PostgreSQL schema.
     pub fn lease_lost(job: &str) -> StoreError {
         StoreError::Conflict(format!(
             "the lease of {job} is not held any more: another does this now"
         ))
     }
 
+    /// Returns `Conflict` for a room write with an outdated fencing epoch.
     pub fn fence_passed() -> StoreError {
         StoreError::Conflict("another node has claimed the room".to_owned())
     }
 
-    /// What is in the catalogue of the cold archive is not what the change came from.
+    /// Returns `Conflict` for a cold archive change that was computed from outdated data.
     pub fn cold_changed() -> StoreError {
-        StoreError::Conflict("the archives changed while a file of them was written".to_owned())
+        StoreError::Conflict("the archives changed while a cold file was being written".to_owned())
     }
 
+    /// Returns `Unavailable` for a store that does not support a cold archive.
     pub fn no_catalogue() -> StoreError {
-        StoreError::Unavailable("this store has no catalogue of a cold archive".to_owned())
+        StoreError::Unavailable("this store has no cold archive catalogue".to_owned())
     }
 
+    /// Returns `Unavailable` for an operation on a closed store.
     pub fn closed() -> StoreError {
         StoreError::Unavailable("the store is closed".to_owned())
     }

@@ -1,5 +1,5 @@
-//! Rooms in a store. A room is an account without a password, so that its archive, retention and backup are those of
-//! everybody. All else that it has are its items.
+//! Storage of MUC rooms. A room is an account without a password, so archiving, retention and
+//! backup work as for any account. All other room state is stored as items.
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
@@ -9,80 +9,108 @@ use xmpp_core::BareJid;
 use crate::archive::{End, Filter};
 use crate::{AccountNumber, Draft, MessageId, Store, StoreError, StoreFut};
 
-/// The collection whose one item makes an account a room.
+/// The collection whose single item marks an account as a room.
 pub const ROOM: &str = "room";
-/// One item, which only public rooms have.
+/// The collection whose single item exists only for public rooms.
 pub const LISTING: &str = "listing";
-/// By bare address.
+/// The collection of affiliations, keyed by bare JID.
 pub const AFFILIATION: &str = "affiliation";
-/// Occupants from other servers, by full address.
+/// The collection of remote occupants, keyed by full JID.
 pub const GUEST: &str = "guest";
-/// Tombstones of messages that may be in cold files, by id.
+/// The collection of tombstones for messages that may be in cold files, keyed by message id.
 pub const RETRACTED: &str = "retracted";
 /// The collections that a claim reads.
 pub const CLAIMED: [&str; 3] = [ROOM, AFFILIATION, GUEST];
 
-/// The right to write for a room, until its next claim (delivery: room-order).
+/// A fencing token: the right to write for a room until the room is claimed again
+/// (delivery: room-order).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fence {
+    /// The account number of the room.
     pub room: AccountNumber,
+    /// The epoch of the claim. Each claim increments it.
     pub epoch: u64,
 }
 
+/// The stored state of a room that this node has just claimed.
 #[derive(Debug, Clone)]
 pub struct ClaimedRoom {
+    /// The JID of the room.
     pub jid: BareJid,
+    /// The fencing token for subsequent writes.
     pub fence: Fence,
-    /// The last message of its archive, or 0.
+    /// The id of the last archived message, or 0.
     pub newest: MessageId,
-    /// Collection, key and value.
+    /// The items of the [`CLAIMED`] collections, as collection, key and value.
     pub items: Vec<(String, String, Bytes)>,
 }
 
-/// Sets an item, or removes it.
+/// A change that sets or removes one item.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ItemChange {
+    /// The collection of the item.
     pub collection: String,
+    /// The key of the item.
     pub key: String,
+    /// The new value, or `None` to remove the item.
     pub value: Option<Bytes>,
 }
 
-/// One transaction. `Conflict`: the room exists already, or the fence was passed. The event stream is told of no account.
+/// One transaction on a room. It produces no account event.
+///
+/// Fails with `Conflict` if the room to create already exists, or if the fence is outdated.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum RoomWrite {
-    /// Gives `Written::Account`. The epoch is 0.
+    /// Creates a room with epoch 0. Returns `Written::Account`.
     Create {
+        /// The JID of the room.
         jid: BareJid,
+        /// The creation time.
         time: Millis,
+        /// The initial items.
         items: Vec<ItemChange>,
     },
+    /// Sets or removes items of a room.
     Change {
+        /// The room and the epoch of the caller's claim.
         fence: Fence,
+        /// The changes to apply.
         items: Vec<ItemChange>,
     },
-    /// Puts a tombstone in the place of a message, and forgets its words. The caller has found it in the room's archive.
+    /// Replaces a message with a tombstone and removes it from the search index. The caller must
+    /// have found the message in the room's archive.
     Retract {
+        /// The room and the epoch of the caller's claim.
         fence: Fence,
+        /// The message to retract.
         id: MessageId,
+        /// The serialized stanza that replaces it.
         tombstone: Bytes,
     },
+    /// Deletes a room and all of its data.
     Remove {
+        /// The room and the epoch of the caller's claim.
         fence: Fence,
+        /// The JID of the room.
         jid: BareJid,
     },
 }
 
+/// Claims, fenced saves and queries for MUC rooms.
 pub trait RoomStore: Send + Sync {
-    /// Raises the epochs of those of these accounts that exist, and then reads them. A save under an earlier epoch is
-    /// committed before that, or refused. A store that one server has to itself needs no epochs.
+    /// Increments the epoch of each of these rooms that exists, and then reads its state.
+    ///
+    /// A save under an earlier epoch either commits before the claim or is rejected. A store that
+    /// only one node uses needs no epochs.
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>>;
-    /// As [`Store::save`]. `Conflict`: the fence was passed.
+    /// Saves messages like [`Store::save`]. Fails with `Conflict` if the fence is outdated.
     fn save_for_room<'a>(
         &'a self,
         fence: Fence,
         drafts: Vec<Draft>,
     ) -> StoreFut<'a, Vec<MessageId>>;
-    /// The rooms of a domain that have an item in [`ROOM`] or [`LISTING`], with its value, in the order of addresses.
+    /// Returns the rooms of a domain that have an item in `collection` ([`ROOM`] or [`LISTING`]),
+    /// with its value, ordered by JID.
     fn rooms<'a>(
         &'a self,
         domain: &'a str,
@@ -90,7 +118,7 @@ pub trait RoomStore: Send + Sync {
         after: &'a str,
         limit: usize,
     ) -> StoreFut<'a, Vec<RoomItem>>;
-    /// The items of [`AFFILIATION`] for an address, in the order of the rooms' numbers.
+    /// Returns the [`AFFILIATION`] items of a JID, ordered by room number.
     fn affiliations_of<'a>(
         &'a self,
         jid: &'a BareJid,
@@ -99,10 +127,11 @@ pub trait RoomStore: Send + Sync {
     ) -> StoreFut<'a, Vec<RoomItem>>;
 }
 
-/// A room's number and address, and the value of an item.
+/// A room's number and JID, and the value of one of its items.
 pub type RoomItem = (AccountNumber, BareJid, Bytes);
 
 impl ItemChange {
+    /// Creates a change that sets an item, or removes it if `value` is `None`.
     pub fn new(collection: &str, key: &str, value: Option<Bytes>) -> ItemChange {
         ItemChange {
             collection: collection.to_owned(),
@@ -112,7 +141,7 @@ impl ItemChange {
     }
 }
 
-/// The reading half of a claim, for stores in this process.
+/// Reads the state of a claimed room. This is the second half of a claim in an in-process store.
 pub async fn read_claimed(
     store: &dyn Store,
     jid: &BareJid,
@@ -134,6 +163,7 @@ pub async fn read_claimed(
     })
 }
 
+/// Returns the id of the last message in the owner's archive, or 0 if it is empty.
 pub async fn newest_of(store: &dyn Store, owner: AccountNumber) -> Result<MessageId, StoreError> {
     let last = store
         .archived(owner, &Filter::default(), End::Newest, 1)

@@ -4,73 +4,91 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-/// How many removals of an account are remembered for [`crate::Rosters::roster_since`].
+/// The number of removals recorded per account for [`crate::Rosters::roster_since`].
 pub const REMEMBERED_REMOVALS: usize = 256;
 
+/// The presence subscription state of a roster item (RFC 6121 section 2.1.2.5).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
 pub enum Subscription {
+    /// Neither party is subscribed to the other.
     #[default]
     None,
+    /// The owner is subscribed to the contact's presence.
     To,
+    /// The contact is subscribed to the owner's presence.
     From,
+    /// Both parties are subscribed to each other.
     Both,
 }
 
-/// One contact of an account: an item of its roster, or only a request that waits for an answer.
+/// A contact of an account: a roster item, or only a pending inbound subscription request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterItem {
+    /// The JID of the contact.
     pub contact: BareJid,
+    /// The display name, or empty.
     pub name: String,
+    /// The groups that the contact belongs to.
     pub groups: Vec<String>,
+    /// The subscription state.
     pub subscription: Subscription,
     /// Pending out: `ask='subscribe'`.
     pub ask: bool,
     /// Pre-approved (section 3.4): `approved='true'`.
     pub approved: bool,
-    /// Pending in: the request as it came, kept until it is answered.
+    /// Pending in: the original request stanza, kept until it is answered.
     pub request: Option<Bytes>,
-    /// False when there is nothing here but a pending request: then no client sees it
+    /// False if the entry holds only a pending request, which clients do not see in the roster
     /// (RFC 6121 section A.1).
     pub listed: bool,
 }
 
-/// How much an account's roster holds. With `u32::MAX` a store does not count what there is.
+/// The size limits of a roster. `u32::MAX` disables a limit, and the store then skips counting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterLimits {
-    /// Items that it lists.
+    /// The maximum number of listed items.
     pub items: u32,
-    /// Requests beside them that wait for an answer.
+    /// The maximum number of pending requests from unlisted contacts.
     pub requests: u32,
 }
 
 impl RosterLimits {
-    /// For what only takes away.
+    /// No limits, for operations that only remove.
     pub const NONE: RosterLimits = RosterLimits {
         items: u32::MAX,
         requests: u32::MAX,
     };
 }
 
+/// An account's roster.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
+    /// The current version (RFC 6121 section 2.6).
     pub version: RosterVersion,
+    /// The contacts, including unlisted ones.
     pub items: Vec<RosterItem>,
 }
 
-/// A random epoch per creation of an account, and a counter that each pushed change moves.
+/// The version of a roster (RFC 6121 section 2.6).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
 pub struct RosterVersion {
+    /// A random number chosen when the account is created.
     pub epoch: u64,
+    /// Increases with each change that causes a roster push.
     pub counter: u64,
 }
 
+/// A roster change, with the version that it produced.
 #[derive(Debug, Clone)]
 pub enum RosterChange {
+    /// An item was added or modified.
     Put(RosterItem, RosterVersion),
+    /// A contact was removed.
     Removed(BareJid, RosterVersion),
 }
 
 impl RosterItem {
+    /// Creates a listed item without a name, groups or subscription.
     pub fn new(contact: BareJid) -> RosterItem {
         RosterItem {
             contact,
@@ -84,7 +102,8 @@ impl RosterItem {
         }
     }
 
-    /// A contact that only asks, or of whom nothing is known yet.
+    /// Creates an entry for a contact that is not in the roster, such as the sender of a
+    /// subscription request.
     pub fn unlisted(contact: BareJid) -> RosterItem {
         RosterItem {
             listed: false,
@@ -92,8 +111,8 @@ impl RosterItem {
         }
     }
 
-    /// What stands once an operator has put this item over one with `request`: a state that the
-    /// tables of RFC 6121 know. Nothing is pending where it is granted.
+    /// Normalizes an item set by an operator to a valid RFC 6121 state. `request` is the pending
+    /// request of the item that it replaces. A granted subscription is never left pending.
     pub fn put_by_hand(self, request: Option<Bytes>) -> RosterItem {
         let request = request.filter(|_| !self.subscription.from());
         RosterItem {
@@ -104,7 +123,8 @@ impl RosterItem {
         }
     }
 
-    /// Does a client see no difference? It sees no request, and nothing of what is not listed.
+    /// Returns true if both items look the same to a client, which sees neither requests nor
+    /// unlisted items.
     pub fn look_the_same(one: Option<&RosterItem>, other: Option<&RosterItem>) -> bool {
         fn looks(item: &RosterItem) -> Option<(&str, &[String], Subscription, bool, bool)> {
             let looks = (
@@ -121,6 +141,7 @@ impl RosterItem {
 }
 
 impl Subscription {
+    /// Returns the state with the given directions.
     pub fn new(to: bool, from: bool) -> Subscription {
         match (to, from) {
             (false, false) => Subscription::None,
@@ -130,16 +151,17 @@ impl Subscription {
         }
     }
 
-    /// Does the owner see the contact's presence?
+    /// Returns true if the owner receives the contact's presence.
     pub fn to(self) -> bool {
         matches!(self, Subscription::To | Subscription::Both)
     }
 
-    /// Does the contact see the owner's presence?
+    /// Returns true if the contact receives the owner's presence.
     pub fn from(self) -> bool {
         matches!(self, Subscription::From | Subscription::Both)
     }
 
+    /// Returns the value of the `subscription` attribute.
     pub fn as_str(self) -> &'static str {
         match self {
             Subscription::None => "none",

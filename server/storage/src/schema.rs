@@ -1,8 +1,9 @@
-//! How far the schema of a database is, and its finish.
+//! The migration status of a database's schema.
 //!
-//! Servers of two releases may have one database for hours (docs/operate/upgrade.md). So each step of the schema has an
-//! additive part, which a starting server makes at once, and what a server of the release before could not live with,
-//! which waits until the step is finished.
+//! Nodes of two releases may share a database for hours (docs/operate/upgrade.md), so each
+//! migration has two phases. A starting node immediately applies the additive part, which
+//! *prepares* the migration. Changes that would break the previous release are deferred until the
+//! migration is *finished*.
 
 use std::time::Duration;
 
@@ -11,45 +12,49 @@ use serde::{Deserialize, Serialize};
 
 use crate::StoreFut;
 
-/// The steps of a database's schema, as one binary finds them. With a binary that knows step 10:
+/// The migration status of a database, as seen by this binary. For a binary whose newest migration
+/// is 10:
 ///
 /// ```text
 /// version  prepared
-///       0         0   there are no tables yet: the next start makes them, finished
-///       9         9   of the release before: the next start prepares 10
-///       9        10   prepared: servers that know only 9 may use it as well
-///      10        10   finished: they are refused
-///      10        11   a newer Meerkat has prepared its own step, and this binary may go on
-///      11        11   that is finished: this binary is refused
+///       0         0   no tables yet: the next start creates them, finished
+///       9         9   previous release: the next start prepares 10
+///       9        10   prepared: nodes that support only 9 can still use the database
+///      10        10   finished: those nodes are refused
+///      10        11   a newer Meerkat has prepared its migration; this binary can continue
+///      11        11   that migration is finished: this binary is refused
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchemaStatus {
-    /// The newest step that is finished. Who knows less is refused.
+    /// The newest finished migration. A binary that does not support it is refused.
     pub version: u32,
-    /// The newest step of which the additive part is made.
+    /// The newest migration whose additive part has been applied.
     pub prepared: u32,
-    /// The newest step that this binary knows.
+    /// The newest migration that this binary supports.
     pub newest: u32,
 }
 
 impl SchemaStatus {
-    /// Whether everything that this binary knows is finished, so that no server of an earlier release can come back.
+    /// Returns true if all migrations of this binary are finished, so that a rollback to an earlier
+    /// release is impossible.
     pub fn is_finished(&self) -> bool {
         self.version >= self.newest
     }
 
-    /// Whether it is prepared for this binary, and an earlier release can still use it.
+    /// Returns true if the schema is prepared for this binary but still usable by an earlier
+    /// release.
     pub fn can_be_finished(&self) -> bool {
         !self.is_finished() && self.prepared >= self.newest
     }
 
-    /// Whether it was finished by a newer Meerkat, so that this binary must leave it alone.
+    /// Returns true if a newer Meerkat has finished a migration, so that this binary must not use
+    /// the database.
     pub fn is_of_newer(&self) -> bool {
         self.version > self.newest
     }
 }
 
-/// For an operator, behind the word "schema".
+/// Formats the status for an operator, to follow the word "schema".
 impl std::fmt::Display for SchemaStatus {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let SchemaStatus {
@@ -76,32 +81,35 @@ impl std::fmt::Display for SchemaStatus {
     }
 }
 
-/// When prepared steps are to be finished.
+/// The condition for finishing prepared migrations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Finish {
-    /// At an operator's word.
+    /// Immediately, at an operator's request.
     Now,
-    /// Only where, for so long, nobody has used the database who does not know all of them.
+    /// Only if no node that lacks one of the migrations has used the database for this long.
     After(Duration),
 }
 
-/// A server that uses the database, as an operator sees it.
+/// A node that uses the database, for display to the operator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct SeenServer {
-    /// Its host.
+    /// The node's host name.
     pub name: String,
-    /// The newest step that it knows.
+    /// The newest migration that the node supports.
     pub knows: u32,
-    /// When it was there last.
+    /// The time at which the node was last seen.
     pub seen: Millis,
 }
 
-/// Upgrades that can be taken back.
+/// Schema upgrades that can be rolled back until they are finished.
 pub trait Upgrade: Send + Sync {
-    /// How far the schema is now. Another server may finish it at any time.
+    /// Returns the current migration status. Another node may finish a migration at any time.
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus>;
-    /// Finishes what is prepared and known here, and gives how far the schema is then. `Conflict`: an operator asked,
-    /// and an older server uses the database. Running servers that know the steps go on working meanwhile.
+    /// Finishes the prepared migrations that this binary supports, and returns the resulting
+    /// status. Running nodes that support them are not interrupted.
+    ///
+    /// With [`Finish::Now`], fails with `Conflict` if a node of an older release is using the
+    /// database.
     fn finish_schema<'a>(&'a self, when: Finish) -> StoreFut<'a, SchemaStatus>;
 }
 
@@ -110,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_operator_reads_whether_older_servers_may_come_back() {
+    fn status_shows_whether_older_releases_can_use_the_database() {
         let of = |version, prepared| SchemaStatus {
             version,
             prepared,

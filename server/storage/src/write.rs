@@ -1,4 +1,4 @@
-//! The writes that a store applies, and what each of them gives back.
+//! The writes that a store applies, and their results.
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
@@ -13,216 +13,314 @@ use crate::{
     RoomWrite, RosterItem, RosterLimits, RosterVersion,
 };
 
+/// One atomic change to a store.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum Write {
-    /// `Conflict` when the account exists. `roster_epoch` is random: a roster version of an earlier
-    /// account of this name means nothing to this one.
+    /// Creates an account. Fails with `Conflict` if it exists.
     CreateAccount {
+        /// The JID of the new account.
         jid: BareJid,
+        /// The SCRAM credentials. Empty for an account without a local password.
         secrets: Vec<ScramSecret>,
+        /// The creation time.
         time: Millis,
+        /// A random number, so that roster versions of an earlier account with this name never
+        /// match.
         roster_epoch: u64,
     },
-    /// `Conflict` when the account does not exist.
+    /// Replaces the credentials after a password change. Fails with `Conflict` if the account does
+    /// not exist.
     SetSecrets {
+        /// The account.
         jid: BareJid,
+        /// The new SCRAM credentials.
         secrets: Vec<ScramSecret>,
     },
-    /// As `SetSecrets`, with more keys of the password that the account has already. `Conflict` when none of its secrets
-    /// has this StoredKey any more: another password was set meanwhile.
+    /// Replaces the credentials with a larger set for the same password. Fails with `Conflict` if
+    /// the password was changed in the meantime.
     SwapSecrets {
+        /// The account.
         jid: BareJid,
+        /// A StoredKey that one of the current credentials must have.
         expected: Vec<u8>,
+        /// The complete new set of SCRAM credentials.
         secrets: Vec<ScramSecret>,
     },
-    /// Bans with a reason, or lifts the ban. `Conflict` when the account does not exist.
+    /// Bans or unbans an account. Fails with `Conflict` if the account does not exist.
     SetBan {
+        /// The account.
         jid: BareJid,
+        /// The reason for the ban, or `None` to lift it.
         reason: Option<String>,
     },
-    /// Removes the account and everything it owns, its entries on local contacts' rosters too
-    /// (as `unsubscribe` and `unsubscribed` would). `Written::Effects` says who is to learn of it.
+    /// Deletes an account and everything it owns, and cancels its subscriptions with local contacts
+    /// as `unsubscribe` and `unsubscribed` would. `Written::Effects` lists the resulting
+    /// notifications.
     RemoveAccount {
+        /// The account.
         jid: BareJid,
     },
+    /// Records the end of the account's last session (XEP-0012).
     SetLastLogout {
+        /// The account.
         owner: AccountNumber,
+        /// The time at which the session ended.
         time: Millis,
+        /// The status text of its last presence.
         status: String,
     },
 
-    /// A client's roster set: name and groups (RFC 6121 section 2.3). `Full` above `limit` items.
+    /// Applies a client's roster set (RFC 6121 section 2.3).
     SetRosterItem {
+        /// The account that owns the roster.
         owner: AccountNumber,
+        /// The contact to add or update.
         contact: BareJid,
+        /// The display name, or empty.
         name: String,
+        /// The groups of the contact.
         groups: Vec<String>,
+        /// The maximum number of roster items. Exceeding it fails with `Full`.
         limit: u32,
     },
-    /// A client's removal (section 2.5), with what it does to a local contact's side in the same
-    /// transaction. `Conflict` when there is no such item.
+    /// Applies a client's roster removal (section 2.5), and updates a local contact's side in the
+    /// same transaction. Fails with `Conflict` if there is no such item.
     RemoveRosterItem {
+        /// The account that owns the roster.
         owner: BareJid,
+        /// The contact to remove.
         contact: BareJid,
+        /// True if this server serves the contact's domain.
         contact_is_local: bool,
     },
-    /// Presence of a subscription type, applied to the sides that are local, by the tables of
-    /// RFC 6121 appendix A, in one transaction. `stanza` is kept while a request waits.
-    /// An account that does not exist on a local side is passed over in silence.
+    /// Applies a subscription stanza to the local sides in one transaction, following RFC 6121
+    /// appendix A. A local account that does not exist is silently skipped.
     Subscribe {
+        /// The sender.
         from: BareJid,
+        /// The recipient.
         to: BareJid,
+        /// The type of the stanza.
         verb: Verb,
+        /// True if this server serves the sender's domain.
         from_is_local: bool,
+        /// True if this server serves the recipient's domain.
         to_is_local: bool,
+        /// The serialized stanza. A request is stored while it is pending.
         stanza: Bytes,
-        /// `Full` where `from` would need an item more, silence and no change where `to` would need a
-        /// request more.
+        /// The roster limits. Exceeding the item limit of `from` fails with `Full`. A request that
+        /// exceeds the request limit of `to` is silently dropped.
         limits: RosterLimits,
     },
-    /// The operator's hand: sets name, groups and subscription of one side as given.
+    /// Sets the name, groups and subscription of one side, on behalf of an operator.
     PutRosterItem {
+        /// The account that owns the roster.
         owner: AccountNumber,
+        /// The item to store.
         item: RosterItem,
+        /// The maximum number of roster items. Exceeding it fails with `Full`.
         limit: u32,
     },
 
-    /// Adds to the block list; `Full` above `limit` entries, `Conflict` where a new one is longer than
-    /// `refusal::KEY_BYTES`, and then none is added. `Written::Jids` says which are new.
+    /// Adds JIDs to the block list, all or none. `Written::Jids` lists those that are new. Fails
+    /// with `Conflict` if a new JID is longer than `refusal::KEY_BYTES`.
     Block {
+        /// The account that owns the block list.
         owner: AccountNumber,
+        /// The JIDs to block.
         jids: Vec<Jid>,
+        /// The maximum number of entries. Exceeding it fails with `Full`.
         limit: u32,
     },
-    /// Removes from it; all entries when `jids` is empty. `Written::Jids` says which were there.
+    /// Removes JIDs from the block list. `Written::Jids` lists those that were on it.
     Unblock {
+        /// The account that owns the block list.
         owner: AccountNumber,
+        /// The JIDs to unblock. If empty, the whole list is cleared.
         jids: Vec<Jid>,
     },
 
-    /// `Full` when the collection would have more than `limit_bytes` in all, keys and values. `Conflict` for a new key
-    /// that is longer than `refusal::KEY_BYTES`.
+    /// Sets an item of an account. Fails with `Conflict` if a new key is longer than
+    /// `refusal::KEY_BYTES`.
     SetItem {
+        /// The account that owns the item.
         owner: AccountNumber,
+        /// The collection of the item.
         collection: String,
+        /// The key within the collection.
         key: String,
+        /// The new value.
         value: Bytes,
+        /// The maximum total size of the collection's keys and values. Exceeding it fails with
+        /// `Full`.
         limit_bytes: u64,
     },
-    /// Sets or removes a value only if it is now what was expected; else `Conflict`. `None` is no value.
+    /// Sets or removes an item by compare-and-swap. Fails with `Conflict` if the current value is
+    /// not `expected`.
     SwapItem {
+        /// The account that owns the item.
         owner: AccountNumber,
+        /// The collection of the item.
         collection: String,
+        /// The key within the collection.
         key: String,
+        /// The expected value, or `None` if the item must not exist.
         expected: Option<Bytes>,
+        /// The new value, or `None` to remove the item.
         value: Option<Bytes>,
+        /// The maximum total size of the collection's keys and values. Exceeding it fails with
+        /// `Full`.
         limit_bytes: u64,
     },
+    /// Removes an item of an account. A missing item is ignored.
     RemoveItem {
+        /// The account that owns the item.
         owner: AccountNumber,
+        /// The collection of the item.
         collection: String,
+        /// The key within the collection.
         key: String,
     },
-    /// Keeps at most `limit` of the collection, the oldest go. `Conflict` for a key that is longer than
+    /// Sets an item that belongs to no account. Fails with `Conflict` if the key is longer than
     /// `refusal::KEY_BYTES`.
     SetSharedItem {
+        /// The collection of the item.
         collection: String,
+        /// The key within the collection.
         key: String,
+        /// The new value.
         value: Bytes,
+        /// The maximum number of items in the collection. The oldest are evicted.
         limit: u32,
     },
-    /// Sets such a value only if it is now what was expected, `None` where there is to be none; else `Conflict`. It
-    /// is never the one that goes where a collection is full.
+    /// Sets a shared item by compare-and-swap. Fails with `Conflict` if the current value is not
+    /// `expected`. The item is never evicted from a full collection.
     SwapSharedItem {
+        /// The collection of the item.
         collection: String,
+        /// The key within the collection.
         key: String,
+        /// The expected value, or `None` if the item must not exist.
         expected: Option<Bytes>,
+        /// The new value.
         value: Bytes,
     },
 
-    /// Drops the oldest entries of the owner's archive, at most `limit`, up to the first that came at
-    /// `before` or later: an archive never gets a hole. What waits for the owner waits on, and a message goes
-    /// with its last entry. `Written::Dropped` says how many went; fewer than `limit`: there is no more.
+    /// Deletes the oldest entries of an archive. Offline queue entries are kept, and a message is
+    /// deleted with its last entry.
+    ///
+    /// `Written::Dropped` has the number of deleted entries. A number below `limit` means that the
+    /// purge is complete.
     PurgeArchive {
+        /// The account that owns the archive.
         owner: AccountNumber,
+        /// Deletion stops at the first entry with this or a later timestamp, so an archive never
+        /// has a gap.
         before: Millis,
+        /// The maximum number of entries to delete.
         limit: u32,
     },
 
-    /// Grants a slot. `Full` when the owner's slots would come to more than the quota, which this one counts for.
+    /// Grants an upload slot.
     GrantFile {
+        /// The record of the file to be uploaded.
         file: File,
+        /// The owner's quota. The write fails with `Full` if the slots, including this one, would
+        /// exceed it.
         quota: FileQuota,
     },
-    /// The file has been uploaded. `Conflict` when it is not to be (any more): no slot, or one that was used, or
-    /// nobody's.
+    /// Marks a file as uploaded. Fails with `Conflict` if its slot does not exist, is already used,
+    /// or has no owner.
     StoreFile {
+        /// The name of the file.
         name: String,
-        /// The blob that it is now (`BlobPlace`), of the attempt that came first.
+        /// The `BlobPlace` of the uploaded contents. The first attempt to finish wins.
         blob: String,
-        /// What the upload said, where the slot did not.
+        /// The media type of the upload, used if the slot request declared none.
         media_type: Option<String>,
     },
-    /// Forgets a file whose blob is gone. One that is not known is ignored.
+    /// Deletes the record of a file whose blobs have been deleted. An unknown file is ignored.
     RemoveFile {
+        /// The name of the file.
         name: String,
     },
 
-    /// The event stream has these rows of the outbox: exactly they are deleted. `Written::Deleted` says how many
-    /// were still there.
+    /// Deletes exactly the outbox rows that the event stream has confirmed. `Written::Deleted`
+    /// counts those that still existed.
     ConfirmEvents {
+        /// The positions of the confirmed rows.
         places: Vec<OutboxPosition>,
     },
-    /// Throws away some of the oldest `limit` rows of the outbox: so many that they come to `bytes`, and those
-    /// written earlier than `before`. `Written::Deleted` says what went.
+    /// Discards the oldest outbox rows without publishing them. `Written::Deleted` counts them.
     DiscardEvents {
+        /// Rows are discarded until their total size reaches this number of bytes.
         bytes: u64,
+        /// Rows written before this time are discarded regardless of `bytes`.
         before: Millis,
+        /// The maximum number of rows to consider.
         limit: u32,
     },
 
+    /// Creates, changes or deletes a MUC room.
     Room(RoomWrite),
-    /// Gives `Written::Nodes`.
+    /// Changes PubSub nodes. Returns `Written::Nodes`.
     Pubsub(PubsubWrite),
 
-    /// Changes the catalogue of the cold archive. A store without one refuses.
+    /// Changes the catalogue of the cold archive. Fails if the store has no catalogue.
     Cold(ColdChange),
 
-    /// A part of a job: `Conflict`, and nothing is done, unless the lease is still held.
+    /// Applies a write only if a lease is still held. Otherwise fails with `Conflict` and changes
+    /// nothing.
     Under {
+        /// The lease of the job that the write belongs to.
         lease: Lease,
+        /// The write to apply.
         write: Box<Write>,
     },
 
-    /// Replaces a one-to-one message with a tombstone (XEP-0424) for all of its owners, and drops its words from the
-    /// search index. A message that no longer exists is ignored. The caller has found it among those of `owners`.
+    /// Replaces a one-to-one message with a tombstone (XEP-0424) for all of its owners, and removes
+    /// it from the search index. A deleted message is ignored.
     Retract {
+        /// The message to retract. The caller must have found it among the messages of `owners`.
         id: MessageId,
+        /// The serialized stanza that replaces it.
         tombstone: Bytes,
+        /// The accounts that store the message.
         owners: Vec<AccountNumber>,
     },
 }
 
+/// The result of a successful [`Write`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum Written {
+    /// The write has no result value.
     Done,
+    /// The number of the created account or room.
     Account(AccountNumber),
-    /// The item as it stands now, and the version that this change made.
+    /// The new state of a roster item, and the roster version that the change produced.
     Item(RosterItem, RosterVersion),
-    /// And what the two sides are now, as far as they are accounts of ours; of an account that was removed nothing.
+    /// The actions to perform after a subscription change, and the new state of each local side. A
+    /// deleted account has no state.
     Effects(Vec<Effect>, Vec<Standing>),
+    /// The JIDs that were added to or removed from a block list.
     Jids(Vec<Jid>),
+    /// The new state of each changed PubSub node.
     Nodes(Vec<ChangedNode>),
+    /// The number of archive entries deleted.
     Dropped(u64),
+    /// The totals of a deletion from the outbox.
     Deleted(Deleted),
-    /// So many entries that are in files went; the last message that was looked at, if there was one.
+    /// The progress of deleting archive entries that have been moved to cold files.
     Cleared {
+        /// The last message examined, if any.
         last: Option<MessageId>,
+        /// The number of entries deleted.
         entries: u64,
     },
 }
 
 impl Write {
+    /// Returns true if the write deletes an account or a room.
     pub fn removes_account(&self) -> bool {
         matches!(
             self,

@@ -1,13 +1,14 @@
-//! Old messages go into files.
+//! Moves old messages into cold files.
 //!
 //! ```text
-//!   note the place -> put the file -> read it back, compare -> put it into the catalogue -> delete the store's own
-//!        |                 |                                        |  the commit by which it counts
-//!        '-- a crash up to here leaves a file that nobody knows:    '-- a crash from here on leaves rows that the
-//!            the note says so, and it is removed                        next round deletes
+//! 1. note the location in the catalogue
+//! 2. write the file                       a crash before step 4 leaves an orphaned file,
+//! 3. read it back and compare             which is deleted when its note is due
+//! 4. add the file to the catalogue        the commit point
+//! 5. delete the rows from the store       after a crash, the next run deletes them
 //! ```
 //!
-//! All of it is done under the lease of [`Job::Cold`](crate::Job::Cold), from the oldest message on.
+//! All steps run under the lease of [`Job::Cold`](crate::Job::Cold), oldest messages first.
 
 use meerkat_base::time::Millis;
 use rand::random;
@@ -18,35 +19,38 @@ use super::format::{self, Entry};
 use crate::jobs::lease::JobLease;
 use crate::*;
 
-/// Messages that are read from the store at a time.
+/// The number of messages read from the store per query.
 const PAGE: usize = 500;
-/// When a file that was about to be put, and that nobody knows of, is removed: nobody puts one for so long.
+/// The delay after which an orphaned file is deleted. Writing a file never takes this long.
 pub const WHEN_DUE: Millis = 60 * 60 * 1000;
 
-/// What was moved, or would be.
+/// The totals of a move, or of a dry run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Moved {
+    /// The number of files.
     pub files: u64,
+    /// The number of messages.
     pub messages: u64,
-    /// Of messages in archives: a message is in one or two.
+    /// The number of archive entries. A message is in one or two archives.
     pub entries: u64,
-    /// Of the files; nothing where nothing was moved.
+    /// The total size of the files in bytes. 0 in a dry run.
     pub bytes: u64,
 }
 
-/// What one file is to have: everything archived of a range of ids.
+/// The contents of one file: all archived messages of an id range.
 struct Slice {
     first: MessageId,
     last: MessageId,
     messages: u64,
     entries: Vec<Entry>,
-    /// There is no more that may be moved.
+    /// True if no further messages can be moved.
     is_last: bool,
 }
 
 impl Cold {
-    /// Moves what came before then, as long as it is this server's turn; `None` where it is not.
+    /// Moves all messages older than `before`. Returns `None` if this node does not hold the lease,
+    /// or loses it.
     pub async fn move_before(
         &self,
         turn: &mut JobLease,
@@ -85,7 +89,7 @@ impl Cold {
         }
     }
 
-    /// What would be moved.
+    /// Returns what [`Cold::move_before`] would move, without moving anything.
     pub async fn movable(&self, before: Millis) -> Result<Moved, StoreError> {
         let mut movable = Moved::default();
         let border = self.files()?.cold_border(before).await?;
@@ -149,7 +153,7 @@ impl Cold {
                 }));
             }
             if is_last {
-                // No id below the border is given any more.
+                // No id below the border will be assigned any more.
                 slice.last = slice.last.max(MessageId(border.0.saturating_sub(1)));
                 slice.is_last = true;
                 break;
@@ -189,7 +193,8 @@ impl Cold {
         Ok(self.under(turn, change).await?.then_some(file))
     }
 
-    /// Puts a file somewhere new, and looks whether it can be read there. It does not count yet.
+    /// Writes a file to a new location and verifies it by reading it back. The file is not added to
+    /// the catalogue.
     pub(super) async fn put_new(
         &self,
         turn: &mut JobLease,
@@ -217,12 +222,12 @@ impl Cold {
         match is_same {
             true => Ok(Some(place)),
             false => Err(StoreError::Damaged(format!(
-                "{place}: what was read is not what was written"
+                "{place}: the data read back differs from the data written"
             ))),
         }
     }
 
-    /// A part of the job; false where it is another's by now.
+    /// Applies a change under the lease. Returns false if another node holds the lease.
     pub(super) async fn under(
         &self,
         turn: &mut JobLease,
@@ -241,12 +246,13 @@ impl Cold {
     }
 }
 
-/// Entries as a file. Packing takes a second of a processor's time, which the reactor has not.
+/// Encodes entries as a file. Compression takes about a second of CPU time, so it runs on a
+/// blocking thread.
 pub(super) async fn packed(entries: Vec<Entry>) -> Result<format::Written, StoreError> {
     let packed = tokio::task::spawn_blocking(move || format::write(entries)).await;
     let packed = packed.map_err(|_| StoreError::closed())?;
     packed
-        .map_err(|error| StoreError::Unavailable(format!("a cold file cannot be packed: {error}")))
+        .map_err(|error| StoreError::Unavailable(format!("failed to compress a cold file: {error}")))
 }
 
 fn new_file(place: String) -> ColdFile {
@@ -267,7 +273,7 @@ fn new_file(place: String) -> ColdFile {
     }
 }
 
-/// What is known of the file now that it is written.
+/// Completes a catalogue entry with the statistics of the encoded file.
 pub(super) fn catalogued(written: &format::Written, file: ColdFile) -> ColdFile {
     ColdFile {
         oldest: written.oldest,

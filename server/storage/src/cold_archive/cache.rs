@@ -1,4 +1,4 @@
-//! Blocks of cold files as they were read last, so that the next page of a client costs no request.
+//! An LRU cache of cold file blocks, so that a client's next page needs no request to the backend.
 
 use std::sync::Arc;
 
@@ -14,10 +14,10 @@ pub enum Part {
     Block(Arc<Vec<Entry>>),
 }
 
-/// `None` is the index.
+/// A file's location and a block number. `None` stands for the index.
 type Key = (Arc<str>, Option<usize>);
 
-/// A plain lock: no section of it waits for anything.
+/// The block cache. It uses a synchronous mutex because no critical section blocks or awaits.
 pub struct Blocks {
     parts: Mutex<Parts>,
     most_bytes: usize,
@@ -47,7 +47,7 @@ impl Blocks {
             .map(|(part, _)| part.clone())
     }
 
-    /// `bytes`: about what it takes.
+    /// Inserts a part whose approximate size in memory is `bytes`.
     pub fn put(&self, place: &str, number: Option<usize>, part: Part, bytes: usize) {
         let mut parts = self.parts.lock();
         if let Some((_, old)) = parts.by_key.put((place.into(), number), (part, bytes)) {
@@ -62,7 +62,7 @@ impl Blocks {
         }
     }
 
-    /// The file is gone.
+    /// Evicts all parts of a deleted file.
     pub fn forget(&self, place: &str) {
         let mut parts = self.parts.lock();
         let keys: Vec<Key> = parts

@@ -1,15 +1,17 @@
-//! What a cold file is: entries of archives in the order of owner and id, in blocks that are read one by one.
+//! The cold file format: archive entries ordered by owner and id, in independently readable blocks.
 //!
 //! ```text
-//! file     "MKCOLD01", blocks, index, where the index begins (8 bytes)
-//! block    zstd, with its checksum; of entries: owner, id, time, sent (0 or 1), peer (8 bytes), length, stanza
-//! index    zstd, with its checksum: messages, entries, number of blocks; for each block its length, its length
-//!          unpacked, owner and id of its first entry, entries, oldest time, time from there to the newest,
-//!          number of peers, the lowest 16 bits of each
+//! file     "MKCOLD01", blocks, index, offset of the index (8 bytes)
+//! block    zstd with checksum; for each entry: owner, id, time, sent (0 or 1), peer (8 bytes),
+//!          length, stanza
+//! index    zstd with checksum: messages, entries, number of blocks; for each block: length,
+//!          uncompressed length, owner and id of the first entry, entries, oldest time,
+//!          newest time minus oldest time, number of peers, the low 16 bits of each peer
 //! ```
 //!
-//! Numbers without a size are in LEB128. A message of two owners stands in the file twice: each finds his own page in
-//! a block or two, and what he gives up goes without a look at the other's.
+//! Numbers without a size are LEB128. A message with two owners is stored twice. Each owner's page
+//! then lies in one or two blocks, and one owner's entries can be deleted independently of the
+//! other's.
 
 use std::collections::BTreeSet;
 
@@ -22,11 +24,12 @@ use crate::refusal::MESSAGE_BYTES;
 use crate::{AccountNumber, ColdPart, MessageId, RemoteJidHash};
 
 const MAGIC: &[u8] = b"MKCOLD01";
-/// A block is full with so many bytes, unpacked: a page of 50 messages is in one or two.
+/// The uncompressed size at which a block is closed. A page of 50 messages spans one or two blocks.
 const BLOCK_BYTES: usize = 64 << 10;
-/// The longest block: one that was almost full, and the longest message.
+/// The maximum uncompressed block size: an almost full block plus the largest message.
 const BLOCK_MOST: usize = BLOCK_BYTES + MESSAGE_BYTES + 64;
-/// The longest index, and the most blocks: of files far larger than any that is written.
+/// The maximum uncompressed index size, which also limits the number of blocks. It far exceeds that
+/// of any file that is written.
 const INDEX_MOST: usize = 64 << 20;
 const LEVEL: i32 = 6;
 const TAIL: usize = 8;
@@ -34,66 +37,92 @@ const TAIL: usize = 8;
 /// A message in its owner's archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
+    /// The account whose archive contains the message.
     pub owner: AccountNumber,
+    /// The message id.
     pub id: MessageId,
+    /// The time at which the message was received.
     pub time: Millis,
+    /// True if the owner sent the message.
     pub sent: bool,
+    /// The other party of the conversation.
     pub peer: RemoteJidHash,
+    /// The serialized stanza.
     pub stanza: Bytes,
 }
 
 impl Entry {
+    /// Returns the key by which entries are sorted in a file.
     pub fn key(&self) -> (AccountNumber, MessageId) {
         (self.owner, self.id)
     }
 }
 
-/// A file as it is to be, and what the catalogue is to know of it.
+/// An encoded file and its metadata for the catalogue.
 #[derive(Debug, Clone)]
 pub struct Written {
+    /// The contents of the file.
     pub bytes: Bytes,
+    /// The byte offset of the index.
     pub index_at: u64,
+    /// SHA-256 of the file, in hexadecimal.
     pub sum: String,
+    /// The entries of each owner.
     pub parts: Vec<ColdPart>,
+    /// The earliest message timestamp.
     pub oldest: Millis,
+    /// The latest message timestamp.
     pub newest: Millis,
+    /// The number of distinct messages.
     pub messages: u64,
+    /// The number of entries: one per message and owner.
     pub entries: u64,
 }
 
+/// The decoded index of a cold file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Index {
+    /// The number of distinct messages in the file.
     pub messages: u64,
+    /// The number of entries in the file.
     pub entries: u64,
+    /// The blocks, in file order.
     pub blocks: Vec<Block>,
 }
 
-/// Where a block is, and what is in it.
+/// The position of a block and a summary of its contents.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Block {
+    /// The byte offset in the file.
     pub at: u64,
+    /// The compressed size in bytes.
     pub length: u64,
     unpacked: usize,
+    /// The key of the first entry.
     pub first: (AccountNumber, MessageId),
+    /// The number of entries.
     pub entries: u64,
+    /// The earliest message timestamp.
     pub oldest: Millis,
+    /// The latest message timestamp.
     pub newest: Millis,
     peers: Vec<u16>,
 }
 
-/// Why a file is none, or not the one that it should be.
+/// The reason why a file is corrupt or does not match its catalogue entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Garbled(pub &'static str);
 
 impl Index {
-    /// The blocks that may have entries of the owner between two ids, both included.
+    /// Returns the blocks that may contain entries of `owner` with ids in `first..=last`, with
+    /// their numbers.
     pub fn blocks_of(
         &self,
         owner: AccountNumber,
         first: MessageId,
         last: MessageId,
     ) -> impl DoubleEndedIterator<Item = (usize, &Block)> {
-        // The one before the first that begins behind may end with what is looked for.
+        // The block before the first one that starts after the key may end with matching entries.
         let from = self
             .blocks
             .partition_point(|block| block.first <= (owner, first))
@@ -104,21 +133,21 @@ impl Index {
         self.blocks.iter().enumerate().take(to).skip(from)
     }
 
-    /// Reads what is behind `index_at` in the file.
+    /// Decodes the index from the bytes between `index_at` and the end of the file.
     pub fn read(bytes: &[u8], index_at: u64) -> Result<Index, Garbled> {
         let packed = bytes
             .len()
             .checked_sub(TAIL)
             .and_then(|end| bytes.split_at_checked(end));
-        let (packed, tail) = packed.ok_or(Garbled("its index is cut off"))?;
+        let (packed, tail) = packed.ok_or(Garbled("truncated index"))?;
         if tail != index_at.to_be_bytes() {
-            return Err(Garbled("its index begins elsewhere"));
+            return Err(Garbled("index offset mismatch"));
         }
         let index = zstd::bulk::decompress(packed, INDEX_MOST)
-            .map_err(|_| Garbled("its index is garbled"))?;
+            .map_err(|_| Garbled("corrupt index"))?;
         read_index(&index)
             .filter(|index| index.end() == index_at)
-            .ok_or(Garbled("its index is wrong"))
+            .ok_or(Garbled("invalid index"))
     }
 
     fn end(&self) -> u64 {
@@ -129,14 +158,14 @@ impl Index {
 }
 
 impl Block {
-    /// May it have a message with this one?
+    /// Returns true if the block may contain a message with `peer`. False positives are possible.
     pub fn has_peer(&self, peer: RemoteJidHash) -> bool {
         self.peers.binary_search(&short(peer)).is_ok()
     }
 
-    /// The block's bytes as entries.
+    /// Decompresses and decodes the entries of this block.
     pub fn read(&self, bytes: &[u8]) -> Result<Vec<Entry>, Garbled> {
-        let garbled = Garbled("a block of it is garbled");
+        let garbled = Garbled("corrupt block");
         if self.unpacked > BLOCK_MOST {
             return Err(garbled);
         }
@@ -152,7 +181,8 @@ impl Block {
     }
 }
 
-/// Makes a file of entries, which are at least one. The work of a second: not for the reactor.
+/// Encodes one or more entries as a file. This takes about a second, so do not call it on a runtime
+/// worker thread.
 pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
     entries.sort_unstable_by_key(Entry::key);
     let mut packer = zstd::bulk::Compressor::new(LEVEL)?;
@@ -193,13 +223,13 @@ pub fn write(mut entries: Vec<Entry>) -> Result<Written, std::io::Error> {
     })
 }
 
-/// All of a file, as the catalogue knows it by its sum.
+/// Decodes a whole file, after verifying it against the `expected` checksum from the catalogue.
 pub fn read(bytes: &[u8], expected: &str, index_at: u64) -> Result<(Index, Vec<Entry>), Garbled> {
     if sum(bytes) != expected {
-        return Err(Garbled("its checksum is another"));
+        return Err(Garbled("checksum mismatch"));
     }
     if !bytes.starts_with(MAGIC) {
-        return Err(Garbled("it is no cold file, or of a newer Meerkat"));
+        return Err(Garbled("not a cold file, or written by a newer Meerkat"));
     }
     let at = usize::try_from(index_at).unwrap_or(usize::MAX);
     let index = Index::read(bytes.get(at..).unwrap_or_default(), index_at)?;
@@ -216,11 +246,11 @@ pub fn read(bytes: &[u8], expected: &str, index_at: u64) -> Result<(Index, Vec<E
     let is_ordered = entries.is_sorted_by(|one, next| one.key() < next.key());
     match is_ordered && index.entries == entries.len() as u64 && index.messages == messages {
         true => Ok((index, entries)),
-        false => Err(Garbled("its index is of other entries")),
+        false => Err(Garbled("the index does not match the entries")),
     }
 }
 
-/// What each owner has of entries in their order.
+/// Returns one part per owner. `entries` must be sorted by key.
 pub fn parts(entries: &[Entry]) -> Vec<ColdPart> {
     let of_owner = entries.chunk_by(|one, next| one.owner == next.owner);
     let parts = of_owner.filter_map(|entries| {
@@ -235,11 +265,12 @@ pub fn parts(entries: &[Entry]) -> Vec<ColdPart> {
     parts.collect()
 }
 
+/// Returns the checksum of a file: its SHA-256 digest in hexadecimal.
 pub fn sum(bytes: &[u8]) -> String {
     hex::encode(Sha256::digest(bytes))
 }
 
-/// A block that entries come to.
+/// A block under construction.
 #[derive(Default)]
 struct Open {
     bytes: Vec<u8>,
@@ -290,7 +321,7 @@ impl Open {
     }
 }
 
-/// Enough of it to pass over most blocks without the peer.
+/// Truncates a peer hash to 16 bits, which is enough to skip most blocks that lack the peer.
 fn short(peer: RemoteJidHash) -> u16 {
     peer.0 as u16
 }
@@ -416,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read() {
+    fn file_round_trips() {
         for count in [1, 2, 3_000] {
             let entries = entries(count);
             let written = write(entries.clone()).expect("writes");
@@ -472,9 +503,10 @@ mod tests {
         );
     }
 
-    /// A file of another sum is refused as a whole; and so is each block that differs in a byte.
+    /// A file with a wrong checksum is rejected as a whole, and so is any block with a modified
+    /// byte.
     #[test]
-    fn a_flipped_byte_is_noticed() {
+    fn flipped_byte_is_detected() {
         let written = write(entries(300)).expect("writes");
         let at = written.index_at as usize;
         let index = Index::read(&written.bytes[at..], written.index_at).expect("reads");

@@ -1,5 +1,5 @@
-//! The job of one server, of all that share a store: what is old is moved once a day, and what was given up leaves its
-//! files within a minute.
+//! The background job of the cold archive, run by one node for all nodes that share a store. It
+//! moves old messages once a day, and removes deleted entries from their files within a minute.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,12 +13,14 @@ use crate::StoreError;
 use crate::jobs::lease::{self, JobLease};
 use crate::jobs::{AFTER_ERROR, AFTER_START, EVERY};
 
-/// How long the removal of an account waits for that of another.
+/// The delay after an account removal, so that several removals are handled together.
 const TOGETHER: Duration = Duration::from_secs(1);
 
 impl Cold {
-    /// Does it whenever it is this server's turn, until it is told to stop. `now` gives the time, and `before` the time
-    /// before which messages are moved, if they are.
+    /// Runs the job whenever this node holds the lease, until `stopping` becomes true.
+    ///
+    /// `now` returns the current time. `before` returns the cutoff time for moving messages, or
+    /// `None` if moving is disabled.
     pub async fn work(
         self: Arc<Cold>,
         mut turn: JobLease,
@@ -31,21 +33,22 @@ impl Cold {
         loop {
             tokio::select! {
                 () = until_told(&mut stopping) => break,
-                // Others may be removed with it.
+                // Further accounts may be removed shortly after this one.
                 () = self.removed.notified() => tokio::time::sleep(TOGETHER).await,
                 () = tokio::time::sleep(pause) => {}
             }
             pause = lease::ASK_EVERY;
             if turn.take().await.is_ok_and(|lease| lease.is_some()) {
                 let done = self.tend(&mut turn, now(), &before, &mut next_move);
-                // Dropped where the server stops: every step of it can be the last one.
+                // The future is dropped at shutdown. The job can be interrupted safely after any
+                // step.
                 let done = tokio::select! {
                     done = done => done,
                     () = until_told(&mut stopping) => break,
                 };
                 if let Err(error) = done {
                     turn.forget();
-                    tracing::warn!(%error, "the cold archive has to wait");
+                    tracing::warn!(%error, "failed to run the cold archive job; will retry");
                     pause = AFTER_ERROR.min(lease::ASK_EVERY * 4);
                 }
             }
@@ -69,7 +72,7 @@ impl Cold {
             tracing::info!(
                 rewritten,
                 removed,
-                "what was given up left the cold archive"
+                "removed deleted messages from the cold archive"
             );
         }
         let Some(before) = before(now).filter(|_| *next_move <= Instant::now()) else {
@@ -84,7 +87,7 @@ impl Cold {
                     files,
                     messages,
                     bytes,
-                    "old messages were moved into the cold archive"
+                    "moved old messages to the cold archive"
                 );
             }
         }

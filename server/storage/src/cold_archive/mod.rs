@@ -1,18 +1,21 @@
-//! The cold archive: old messages of archives in compressed files, on a disk or in S3, and still found.
+//! The cold archive: old MAM messages in compressed files, on disk or in S3, where queries still
+//! find them.
 //!
-//! [`Cold`] is a store over another one. Whoever asks it for an archive gets what the store has and what is in files,
-//! as one; everything else is the store's own. The store keeps the catalogue (`storage/cold.rs`).
+//! [`Cold`] wraps another store. Archive queries return the merged contents of the inner store and
+//! the files. All other calls are delegated to the inner store, which also keeps the catalogue
+//! (`storage/src/cold.rs`).
 //!
 //! ```text
 //!            reach                                ids ->
-//!   [ file | file ][ what is not moved yet ]
-//!         [ store's own                    ]      a page reads the store first, then the catalogue
-//!          ^ what of the files is not deleted yet: the same in both, given once
+//!   [ file | file ][ not moved yet         ]
+//!         [ inner store                    ]
+//!          ^ moved but not deleted yet: identical in both, returned once
 //! ```
 //!
-//! A file counts from the commit that puts it into the catalogue (`moving.rs`), and only afterwards is the store's own
-//! deleted, from the oldest on. So what a page does not find in the store was in the catalogue before: it reads the
-//! store first, and then the catalogue, and needs no transaction over both.
+//! A file takes effect with the commit that adds it to the catalogue (`archiving.rs`). Only then
+//! are the inner store's copies deleted, oldest first. Any message that a query misses in the inner
+//! store is therefore already in the catalogue. A query reads the inner store first and the
+//! catalogue second, and needs no transaction across both.
 
 mod archiving;
 mod cache;
@@ -36,27 +39,31 @@ use cache::Blocks;
 pub use rewriting::Tidied;
 pub use verify::Looked;
 
-/// Unpacked blocks and indexes that are remembered.
+/// The capacity of the cache of decompressed blocks and indexes.
 const REMEMBERED_BYTES: usize = 16 << 20;
 
+/// A store that extends the archives of another store with cold files.
 pub struct Cold {
-    /// With a catalogue.
+    /// The inner store, which has a catalogue.
     store: Arc<dyn Store>,
-    /// The first takes what is written from now on.
+    /// The blob backends. New files are written to the first.
     places: Vec<Arc<dyn Blobs>>,
     blocks: Blocks,
-    /// One moves or tidies at a time: a lease is a server's, and not a task's.
+    /// Serializes moving and rewriting, because a lease excludes other nodes but not other tasks.
     working: tokio::sync::Mutex<()>,
-    /// Tells the job that an account was removed, whose entries are to leave their files soon.
+    /// Notifies the job that an account was removed, so that its entries are removed from the files
+    /// promptly.
     removed: tokio::sync::Notify,
     watch: Arc<dyn StoreObserver>,
     bounds: Bounds,
 }
 
-/// What one file has at most. Unpacked it is in memory while it is made.
+/// The size limits of one file. A file is held in memory, uncompressed, while it is built.
 #[derive(Debug, Clone, Copy)]
 pub struct Bounds {
+    /// The maximum number of messages.
     pub messages: u64,
+    /// The total stanza size in bytes at which no further batch of messages is added.
     pub bytes: usize,
 }
 
@@ -70,7 +77,7 @@ impl Default for Bounds {
 }
 
 impl Cold {
-    /// Nothing where the store has no catalogue.
+    /// Wraps `store`. Returns `None` if the store has no catalogue or `places` is empty.
     pub fn new(
         store: Arc<dyn Store>,
         places: Vec<Arc<dyn Blobs>>,
@@ -92,11 +99,12 @@ impl Cold {
         })
     }
 
+    /// Returns the total size of the cold archive.
     pub async fn usage(&self) -> Result<ColdUsage, StoreError> {
         self.files()?.cold_usage().await
     }
 
-    /// Where files are written, for the operator.
+    /// Returns the location of new files, for display to the operator.
     pub fn place(&self) -> String {
         self.places
             .first()
@@ -104,25 +112,25 @@ impl Cold {
             .unwrap_or_default()
     }
 
-    /// The catalogue. It was there when this was made.
+    /// Returns the catalogue. `new` has checked that it exists.
     fn files(&self) -> Result<&dyn Catalogue, StoreError> {
         self.store.catalogue().ok_or_else(StoreError::no_catalogue)
     }
 
     fn blobs(&self, place: &str) -> Result<(&dyn Blobs, BlobName), StoreError> {
         let place = BlobPlace::parse(place)
-            .ok_or_else(|| StoreError::Damaged(format!("{place:?} is no place of a cold file")))?;
+            .ok_or_else(|| StoreError::Damaged(format!("invalid cold file location {place:?}")))?;
         let blobs = self.places.iter().find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
             let (kind, name) = (place.kind, &place.name);
             StoreError::Unavailable(format!(
-                "the cold file {name} is kept in {kind}: set storage.{kind}"
+                "the cold file {name} is stored in {kind}: set storage.{kind}"
             ))
         })?;
         Ok((&**blobs, place.name))
     }
 
-    /// A part of a file; nothing where there is no such file.
+    /// Reads a byte range of a file. Returns `None` if the file does not exist.
     async fn fetch(&self, place: &str, from: u64, to: u64) -> Result<Option<Bytes>, StoreError> {
         let fetch = async {
             let (blobs, name) = self.blobs(place)?;
@@ -143,7 +151,7 @@ impl Cold {
             match bytes.len() == length {
                 true => Ok(Some(bytes.freeze())),
                 false => Err(StoreError::Damaged(format!(
-                    "the cold file {name} is shorter than it was"
+                    "the cold file {name} is truncated"
                 ))),
             }
         };
@@ -191,5 +199,5 @@ impl Cold {
     }
 }
 
-/// A file is handed over in parts of this size.
+/// The size of the chunks in which a file is passed to the backend.
 const PART_BYTES: usize = 256 << 10;

@@ -1,4 +1,4 @@
-//! Pages out of cold files: of each file its index, and of its blocks those that may have what is asked for.
+//! Queries on cold files. A query reads each file's index and then only the blocks that may match.
 
 use std::sync::Arc;
 
@@ -11,11 +11,12 @@ use super::format::{Entry, Index};
 use crate::archive::{End, Filter, words};
 use crate::*;
 
-/// Parts of the catalogue that are read at a time.
+/// The number of parts read from the catalogue per query.
 const PARTS: usize = 32;
-/// What one question may unpack. Whoever looks for something rare in many years is told to name a time.
+/// The maximum number of bytes that one query may decompress. Beyond it, the client gets an error
+/// that asks for a shorter time range.
 const LOOKED_AT_BYTES: usize = 64 << 20;
-/// How often a question is asked anew whose file was written anew meanwhile.
+/// The maximum number of attempts for a query whose file is rewritten concurrently.
 const ATTEMPTS: usize = 4;
 
 /// The likely reason why a file is missing, to append to the error.
@@ -28,9 +29,9 @@ pub(super) fn missing_hint(place: &str) -> &'static str {
     }
 }
 
-/// Why a question has no answer.
+/// The reason why a query failed.
 enum Stopped {
-    /// The file is not there: perhaps it is elsewhere by now.
+    /// The file is missing. It may have been rewritten to a new location.
     Gone(String),
     Failed(StoreError),
 }
@@ -42,7 +43,7 @@ impl From<StoreError> for Stopped {
 }
 
 impl Cold {
-    /// Up to `limit` entries of the owner's that match, from one end on, in the order of ids.
+    /// Returns up to `limit` matching entries of the owner, taken from `end` and ordered by id.
     pub(super) async fn page(
         &self,
         owner: AccountNumber,
@@ -78,7 +79,7 @@ impl Cold {
         }
     }
 
-    /// How many match, to `at_most`.
+    /// Counts the matching entries, up to `at_most`.
     pub(super) async fn count(
         &self,
         owner: AccountNumber,
@@ -103,7 +104,7 @@ impl Cold {
         }
     }
 
-    /// The catalogue knows it.
+    /// Counts all entries of the owner from the catalogue, without reading any file.
     async fn count_all(&self, owner: AccountNumber, at_most: u64) -> Result<u64, StoreError> {
         let (mut after, mut count) = (MessageId(0), 0);
         while count < at_most {
@@ -119,7 +120,7 @@ impl Cold {
         Ok(count.min(at_most))
     }
 
-    /// Shows what matches, until `take` has enough.
+    /// Passes each matching entry to `take`, until it returns false.
     async fn visit(
         &self,
         owner: AccountNumber,
@@ -166,7 +167,7 @@ impl Cold {
         }
     }
 
-    /// False: there is enough.
+    /// Visits the matching entries of one file. Returns false if `take` has stopped the query.
     async fn visit_part(
         &self,
         file: &ColdFile,
@@ -209,7 +210,7 @@ impl Cold {
                 return Ok(false);
             }
             if *looked_at > LOOKED_AT_BYTES {
-                let why = "too many old messages were looked through for what is asked: ask for a shorter time";
+                let why = "the query scans too many old messages: request a shorter time range";
                 return Err(StoreError::Full(why.to_owned()).into());
             }
         }
@@ -261,11 +262,12 @@ impl Cold {
     }
 }
 
-/// What an entry takes in memory beside its stanza; and a block in an index, with some peers.
+/// The estimated memory use of an entry, excluding its stanza.
 const ENTRY_BYTES: usize = 80;
+/// The estimated memory use of a block's record in an index, including some peers.
 const BLOCK_BYTES: usize = 256;
 
-/// What is asked of one file.
+/// A query restricted to one file.
 struct Of<'a> {
     owner: AccountNumber,
     first: MessageId,
@@ -301,7 +303,7 @@ impl Of<'_> {
     }
 }
 
-/// Has a body all of the words? (`storage::archive::words`)
+/// Returns true if the stanza's bodies contain all [`words`] of `text`.
 fn says(stanza: &[u8], text: &str) -> bool {
     let Ok(stanza) = Stanza::read(stanza) else {
         return false;
@@ -319,7 +321,7 @@ impl Stopped {
     fn error(self) -> StoreError {
         match self {
             Stopped::Gone(place) => StoreError::Unavailable(format!(
-                "the cold file {place} is not there{}",
+                "the cold file {place} is missing{}",
                 missing_hint(&place)
             )),
             Stopped::Failed(error) => error,

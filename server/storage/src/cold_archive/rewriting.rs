@@ -1,5 +1,5 @@
-//! What was given up leaves its files: a file of which an owner gave something up, or whose owner is gone, is written
-//! anew without it, and what nobody needs any more is removed.
+//! Compaction of cold files. A file with purged entries or a deleted owner is rewritten without
+//! those entries, and obsolete files are deleted.
 
 use std::collections::HashMap;
 
@@ -12,21 +12,23 @@ use super::reading::missing_hint;
 use crate::jobs::lease::JobLease;
 use crate::*;
 
-/// Files, notes and parts that are read from the catalogue at a time.
+/// The numbers of files, notes and parts read from the catalogue per query.
 const FILES: usize = 8;
 const NOTES: usize = 100;
 const PARTS: usize = 1_000;
 
-/// What was done.
+/// The result of a compaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Tidied {
+    /// The number of files rewritten.
     pub rewritten: u64,
-    /// Files of which nothing was left, and what nobody knows of.
+    /// The number of files removed because they were empty, obsolete or orphaned.
     pub removed: u64,
 }
 
 impl Cold {
-    /// Does it all, as long as it is this server's turn. One file that cannot be read keeps no other from it.
+    /// Rewrites all stale files and deletes obsolete ones, while this node holds the lease. An
+    /// unreadable file does not prevent the others from being processed.
     pub async fn tidy(&self, turn: &mut JobLease, now: Millis) -> Result<Tidied, StoreError> {
         let _one = self.working.lock().await;
         let _renewal = turn.take().await?.map(|_| turn.renew_in_background());
@@ -39,7 +41,7 @@ impl Cold {
             for file in files {
                 let rewriting = self.rewrite(turn, file, now, &mut tidied);
                 match watched(&self.watch, Operation::ColdRewrite, rewriting).await {
-                    // More was given up meanwhile: the next round sees it.
+                    // More entries were deleted in the meantime. The next run handles them.
                     Ok(()) | Err(StoreError::Conflict(_)) => {}
                     Err(error) => failed = Some(error),
                 }
@@ -96,7 +98,7 @@ impl Cold {
         Ok(())
     }
 
-    /// Removes what is due, wherever it is, and forgets it.
+    /// Deletes the blobs that are due, in any backend, and removes their notes.
     async fn sweep(
         &self,
         turn: &mut JobLease,
@@ -109,7 +111,8 @@ impl Cold {
                 return Ok(());
             }
             for place in places {
-                // Whoever lost the lease must not remove what another has just put.
+                // A node that has lost the lease must not delete a file that another node has just
+                // written.
                 if turn.take().await?.is_none() {
                     return Ok(());
                 }
@@ -120,13 +123,13 @@ impl Cold {
         }
     }
 
-    /// All entries of a file.
+    /// Reads all entries of a file.
     pub(super) async fn entries_of(&self, file: &ColdFile) -> Result<Vec<Entry>, StoreError> {
         let bytes = self.fetch(&file.place, 0, file.bytes).await?;
         let bytes = bytes.ok_or_else(|| {
             let (number, place, hint) = (file.number, &file.place, missing_hint(&file.place));
             StoreError::Unavailable(format!(
-                "the cold file {number} ({place}): it is not there{hint}"
+                "the cold file {number} ({place}): not found{hint}"
             ))
         })?;
         let (sum, index_at) = (file.sum.clone(), file.index_at);

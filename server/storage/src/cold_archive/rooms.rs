@@ -1,4 +1,4 @@
-//! Rooms with messages in files.
+//! MUC rooms whose archives extend into cold files.
 
 use xmpp_core::BareJid;
 
@@ -14,7 +14,7 @@ impl RoomStore for Cold {
                 .iter_mut()
                 .filter(|room| room.newest == MessageId(0))
             {
-                // The catalogue knows, also while the files cannot be read.
+                // The catalogue has the newest id, even while the files are unreadable.
                 let parts = self
                     .files()?
                     .cold_parts(

@@ -1,4 +1,4 @@
-//! The store that everybody asks: one archive of what the store has and what is in files.
+//! The store traits for [`Cold`]: one archive view over the inner store and the files.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use super::Cold;
 use crate::archive::{End, Filter, Keep, Tended};
 use crate::*;
 
-/// How often something is counted anew while messages are moved.
+/// The maximum number of attempts to count messages while they are being moved.
 const ATTEMPTS: usize = 4;
 
 impl Archive for Cold {
@@ -24,12 +24,12 @@ impl Archive for Cold {
         limit: usize,
     ) -> StoreFut<'a, Vec<Saved>> {
         Box::pin(async move {
-            // The store first: what is not there any more is in a file.
+            // Read the inner store first: any message already deleted from it is in a file.
             let own = self.store.archived(owner, filter, end, limit).await?;
             let mut of_files = filter.clone();
             let (mut missing, newest) = (limit, end == End::Newest);
             if newest {
-                // The newest are the store's own, and from the oldest on they are deleted.
+                // The inner store has the newest messages, because it deletes the oldest first.
                 missing = limit - own.len().min(limit);
                 of_files.before = own.first().map(|message| message.id).or(filter.before);
             }
@@ -79,13 +79,13 @@ impl Archive for Cold {
                     true => self.count(owner, filter, at_most - own).await?,
                     false => 0,
                 };
-                // What was moved meanwhile is counted twice, or not at all.
+                // Retry after a concurrent move, whose messages were counted twice or not at all.
                 if self.files()?.cold_reach().await? == reach {
                     return Ok(own + files);
                 }
             }
             Err(StoreError::Unavailable(
-                "messages are being moved: count them again".to_owned(),
+                "messages are being moved to the cold archive: try again".to_owned(),
             ))
         })
     }
@@ -108,7 +108,7 @@ impl Archive for Cold {
 }
 
 impl Cold {
-    /// Files of which no domain keeps anything go as a whole.
+    /// Removes whole files whose messages have expired in every domain.
     async fn expire(&self, lease: &Lease, keep: &Keep) -> Result<Vec<String>, StoreError> {
         let mut gone = Vec::new();
         let Some(before) = keep.before else {
@@ -140,7 +140,8 @@ impl Cold {
         }
     }
 
-    /// Drops the oldest of an archive, which are in files, up to the first that came then or later. Gives how many.
+    /// Deletes the owner's oldest entries from the files, stopping at the first that is not older
+    /// than `before`. Returns the number deleted.
     async fn purge(
         &self,
         lease: Option<&Lease>,
@@ -184,7 +185,8 @@ impl Cold {
         }
     }
 
-    /// The first of a part that came then or later, and how many there are from there on.
+    /// Returns the first entry of a part that is not older than `before`, and the number of entries
+    /// from there on.
     async fn left_of(
         &self,
         owner: AccountNumber,
@@ -233,7 +235,7 @@ impl Store for Cold {
                 return Ok(written);
             };
             let of_files = self.purge(lease, owner, before).await?;
-            // Of what is in files it may still have the same.
+            // The inner store may still have copies of entries that are in files.
             match self.store.write(write).await? {
                 Written::Dropped(own) => Ok(Written::Dropped(of_files + own)),
                 written => Ok(written),
@@ -286,7 +288,7 @@ impl Store for Cold {
     }
 }
 
-/// The rest is the store's own.
+/// Implements a trait by delegating to the inner store.
 macro_rules! of_the_store {
     ($Trait:ident { $( fn $name:ident<$a:lifetime>(&$b:lifetime self $(, $argument:ident: $type:ty)*)
         -> $answer:ty; )* }) => {

@@ -1,5 +1,5 @@
-//! Retracted messages in files. A file is not rewritten for one retraction: the tombstone is an item of the archive's
-//! owner, and replaces the message when that is read.
+//! Retracted messages in cold files. A file is not rewritten for a single retraction. Instead, the
+//! tombstone is stored as an item of the archive's owner and replaces the message on read.
 
 use std::collections::HashMap;
 
@@ -12,14 +12,16 @@ use crate::*;
 /// The limit for all tombstones of one account.
 const COLLECTION_BYTES: u64 = 256 << 20;
 
-/// Looks up tombstones for a run of messages. Most owners have none, which one read for each owner shows.
+/// Looks up the tombstones for a series of messages. Most owners have none, which takes one read
+/// per owner to establish.
 pub(super) struct Tombstones<'a> {
     store: &'a dyn Store,
     has_any: HashMap<AccountNumber, bool>,
 }
 
 impl Cold {
-    /// Also for a message that is still in the database: it may be on its way into a file.
+    /// Stores the tombstone if `write` is a retraction. This includes messages that are still in
+    /// the database, because they may be in the process of being moved.
     pub(super) async fn keep_tombstone(&self, write: &Write) -> Result<(), StoreError> {
         match write {
             Write::Room(RoomWrite::Retract {

@@ -1,4 +1,4 @@
-//! A look at every cold file: is it there, is it what was written, and does the catalogue say what is in it?
+//! Verifies that every cold file exists, is intact and matches the catalogue.
 
 use std::collections::BTreeMap;
 
@@ -6,23 +6,29 @@ use super::Cold;
 use super::format::parts;
 use crate::*;
 
-/// Files that are read from the catalogue at a time, and findings that are told.
+/// The number of files read from the catalogue per query.
 const FILES: usize = 50;
+/// The number of findings after which verification stops.
 const FINDINGS: usize = 1_000;
 
-/// What was seen.
+/// The result of verifying the cold archive.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Looked {
+    /// The number of files checked.
     pub files: u64,
+    /// The number of messages in the readable files.
     pub messages: u64,
+    /// The number of entries in the readable files.
     pub entries: u64,
+    /// The total size of the files in bytes.
     pub bytes: u64,
-    /// Sentences; none where all is as it should be.
+    /// A description of each problem found.
     pub findings: Vec<String>,
 }
 
 impl Cold {
-    /// Reads all files, one after the other. An error is one of the catalogue; what is wrong with a file is a finding.
+    /// Reads and checks all files in order. Problems with a file are returned as findings. An error
+    /// means that the catalogue is unreadable.
     pub async fn verify(&self) -> Result<Looked, StoreError> {
         let mut looked = Looked::default();
         let (mut after, mut reach) = (0, MessageId(0));
@@ -35,7 +41,7 @@ impl Cold {
                 if file.first <= reach || file.last < file.first {
                     looked
                         .findings
-                        .push(format!("{name}: its ids are another file's too"));
+                        .push(format!("{name}: its id range overlaps that of another file"));
                 }
                 reach = reach.max(file.last);
                 let findings = self.verify_file(&file, &mut looked).await?;
@@ -60,7 +66,7 @@ impl Cold {
         let entries = match self.entries_of(file).await {
             Ok(entries) => entries,
             Err(error) => {
-                // It may have been written anew while this was looked for.
+                // The file may have been rewritten since it was listed.
                 let now = self
                     .files()?
                     .cold_files(file.number.saturating_sub(1), false, 1)
@@ -78,7 +84,7 @@ impl Cold {
         let mut findings = Vec::new();
         if entries.len() as u64 != file.entries {
             findings.push(format!(
-                "it has {} entries, and not {}",
+                "it has {} entries, expected {}",
                 entries.len(),
                 file.entries
             ));
@@ -87,7 +93,7 @@ impl Cold {
             .iter()
             .any(|entry| !(file.first..=file.last).contains(&entry.id))
         {
-            findings.push("it has messages of other ids".to_owned());
+            findings.push("it has messages outside its id range".to_owned());
         }
         let found: BTreeMap<AccountNumber, ColdPart> = parts(&entries)
             .into_iter()
@@ -96,7 +102,7 @@ impl Cold {
         for (owner, part) in found {
             match known.remove(&owner) {
                 Some(known) if known == part => {}
-                // What was given up is still there until the file is written anew.
+                // Deleted entries remain in the file until it is rewritten.
                 Some(known)
                     if file.stale > 0 && known.last == part.last && known.first >= part.first =>
                 {
@@ -106,18 +112,18 @@ impl Cold {
                     let count = entries.iter().filter(counts).count() as u64;
                     if count != known.entries {
                         findings.push(format!(
-                            "account {} has {count} entries, and not {}",
+                            "account {} has {count} entries, expected {}",
                             owner.0, known.entries
                         ));
                     }
                 }
                 None if file.stale > 0 => {}
                 Some(_) => findings.push(format!(
-                    "the catalogue says other things of account {}",
+                    "the entries of account {} do not match the catalogue",
                     owner.0
                 )),
                 None => findings.push(format!(
-                    "the catalogue does not know account {} there",
+                    "the catalogue does not list account {} for this file",
                     owner.0
                 )),
             }
@@ -125,7 +131,7 @@ impl Cold {
         findings.extend(
             known
                 .keys()
-                .map(|owner| format!("it has nothing of account {}", owner.0)),
+                .map(|owner| format!("it has no entries of account {}", owner.0)),
         );
         Ok(findings)
     }

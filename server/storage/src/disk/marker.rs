@@ -20,6 +20,7 @@ pub fn create(directory: &Path, node: u32, nonce: u64) -> io::Result<()> {
     File::create(path(directory, node, nonce))?.sync_all()
 }
 
+/// Returns true if the marker of this node and nonce exists in `directory`.
 pub fn exists(directory: &Path, node: u32, nonce: u64) -> io::Result<bool> {
     path(directory, node, nonce).try_exists()
 }

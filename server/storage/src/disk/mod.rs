@@ -1,9 +1,10 @@
-//! Blobs as files in a folder of this machine.
+//! Blob storage in a local directory.
 //!
 //! ```text
-//! FOLDER/incoming/NAME.CHANCE    while it comes; removed when that fails
-//! FOLDER/a5/a5f0...              whole: written, synced, and only then given its name, of its attempt
-//! FOLDER/.nodes/ID.RANDOM        the marker of a cluster node
+//! DIRECTORY/incoming/NAME.RANDOM    an upload in progress; removed if it fails
+//! DIRECTORY/a5/a5f0...              a complete blob: written, synced, then renamed to the
+//!                                   name of its upload attempt
+//! DIRECTORY/.nodes/ID.RANDOM        the marker of a cluster node
 //! ```
 
 pub mod marker;
@@ -25,16 +26,17 @@ use tokio::time::Instant;
 use crate::*;
 
 const INCOMING: &str = "incoming";
-/// What is read at once.
+/// The maximum size of one read.
 const READ_BYTES: usize = 64 << 10;
 
+/// A blob backend that stores each blob as a file.
 pub struct Disk {
     folder: PathBuf,
     watch: Arc<dyn StoreObserver>,
 }
 
 impl Disk {
-    /// The folder is made when the first blob comes.
+    /// Creates a backend for `folder`. The directory is created when the first blob is written.
     pub fn new(folder: impl Into<PathBuf>) -> Disk {
         Disk {
             folder: folder.into(),
@@ -42,6 +44,7 @@ impl Disk {
         }
     }
 
+    /// Sets the observer that records the operations.
     pub fn watched(self, watch: Arc<dyn StoreObserver>) -> Disk {
         Disk { watch, ..self }
     }
@@ -56,9 +59,9 @@ impl Disk {
             io::ErrorKind::StorageFull
             | io::ErrorKind::QuotaExceeded
             | io::ErrorKind::FileTooLarge => StoreError::Full(format!(
-                "there is no room left for files in {folder}: free space on its disk ({error})"
+                "no space left for files in {folder}: free up space on its disk ({error})"
             )),
-            _ => StoreError::Unavailable(format!("files cannot be kept in {folder}: {error}")),
+            _ => StoreError::Unavailable(format!("failed to access files in {folder}: {error}")),
         }
     }
 
@@ -84,7 +87,7 @@ impl Disk {
         tokio::fs::rename(&unfinished.0, &place)
             .await
             .map_err(failed)?;
-        // The name is durable once its folder is.
+        // The rename is durable only after the directory is synced.
         let shelf = File::open(&shelf).await.map_err(failed)?;
         shelf.sync_all().await.map_err(failed)
     }
@@ -97,19 +100,19 @@ impl Disk {
             came += part.len() as u64;
             if came > size {
                 return Err(PutError::Incomplete(format!(
-                    "more than the {size} bytes that were said came"
+                    "received more than the declared {size} bytes"
                 )));
             }
             file.write_all(&part).await.map_err(failed)?;
         }
         if came < size {
-            return Err(PutError::Incomplete(format!("{came} of {size} bytes came")));
+            return Err(PutError::Incomplete(format!("received only {came} of {size} bytes")));
         }
         file.flush().await.map_err(failed)?;
         file.sync_all().await.map_err(failed)
     }
 
-    /// Folders and files are walked off the reactor's threads.
+    /// Runs a directory traversal on a blocking thread.
     async fn walk<T: Send + 'static>(
         &self,
         walk: impl FnOnce(&Path) -> io::Result<T> + Send + 'static,
@@ -122,7 +125,7 @@ impl Disk {
     }
 }
 
-/// Where a blob lies in its folder.
+/// Returns the path of a blob relative to the storage directory.
 pub fn path_of(name: &BlobName) -> PathBuf {
     let (shelf, _) = name.as_str().split_at(2);
     Path::new(shelf).join(name.as_str())
@@ -140,7 +143,7 @@ impl Blobs for Disk {
             .to_string()
     }
 
-    /// What a disk cannot take it says at once, to who puts.
+    /// Always succeeds, because a disk reports errors immediately on write.
     fn health<'a>(&'a self) -> StoreFut<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
@@ -155,7 +158,7 @@ impl Blobs for Disk {
         Box::pin(async move {
             let begun = Instant::now();
             let put = self.receive(name, size, content).await;
-            // What did not come whole is its client's doing.
+            // An incomplete upload is the client's fault, not a backend failure.
             if !matches!(put, Err(PutError::Incomplete(_))) {
                 self.watch
                     .operated(Operation::DiskPut, begun.elapsed(), put.is_ok());
@@ -231,7 +234,8 @@ impl Blobs for Disk {
     }
 }
 
-/// The next bytes; an error where the file is shorter than it should be, and nothing at the end.
+/// Reads the next chunk. Returns `None` at the end of the range, and an error if the file is too
+/// short.
 async fn read_part(file: &mut File, left: u64) -> io::Result<Option<Bytes>> {
     if left == 0 {
         return Ok(None);
@@ -246,12 +250,13 @@ async fn read_part(file: &mut File, left: u64) -> io::Result<Option<Bytes>> {
     }
 }
 
-/// A file that is not whole; it goes with this, unless it was renamed.
+/// A partial file, which is deleted on drop unless it has been renamed.
 struct Unfinished(PathBuf);
 
 impl Drop for Unfinished {
     fn drop(&mut self) {
-        // After a rename there is none. What cannot be removed now is tidied up later.
+        // The file does not exist after a rename. If the removal fails, `tidy` deletes the file
+        // later.
         let _ = std::fs::remove_file(&self.0);
     }
 }
@@ -263,7 +268,7 @@ fn make(folder: &Path) -> io::Result<()> {
         .create(folder)
 }
 
-/// Nothing where there is no such folder yet.
+/// Lists a directory. A missing directory is treated as empty.
 fn entries(folder: &Path) -> io::Result<Vec<std::fs::DirEntry>> {
     match std::fs::read_dir(folder) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),

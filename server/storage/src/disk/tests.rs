@@ -50,7 +50,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 #[tokio::test]
-async fn a_blob_is_read_as_it_was_put() {
+async fn blob_round_trips() {
     let folder = tempfile::tempdir().unwrap();
     let disk = Disk::new(folder.path());
     assert_eq!(read(&disk, &name(1), 0..1).await, None);
@@ -68,9 +68,9 @@ async fn a_blob_is_read_as_it_was_put() {
     assert_eq!(files(folder.path()).len(), 1);
 }
 
-/// Nothing is left of what did not come whole, under no name.
+/// An incomplete upload leaves no file under any name.
 #[tokio::test]
-async fn half_a_blob_is_none() {
+async fn incomplete_upload_leaves_no_file() {
     let folder = tempfile::tempdir().unwrap();
     let disk = Disk::new(folder.path());
     let broken = [
@@ -83,7 +83,7 @@ async fn half_a_blob_is_none() {
         assert!(matches!(put, Err(PutError::Incomplete(_))), "{put:?}");
         assert_eq!(read(&disk, &name(1), 0..5).await, None);
     }
-    // And of one that is given up in the middle.
+    // The same holds for an upload that is cancelled midway.
     let silent = Box::pin(parts(&["hel"], None).chain(stream::pending()));
     let put =
         tokio::time::timeout(Duration::from_millis(50), put(&disk, &name(1), 5, silent)).await;
@@ -92,7 +92,7 @@ async fn half_a_blob_is_none() {
 }
 
 #[tokio::test]
-async fn what_a_crash_left_is_tidied_up_in_time() {
+async fn partial_files_are_removed_once_old_enough() {
     let folder = tempfile::tempdir().unwrap();
     let disk = Disk::new(folder.path());
     assert_eq!(disk.tidy(Duration::ZERO).await, Ok(0));
@@ -104,7 +104,7 @@ async fn what_a_crash_left_is_tidied_up_in_time() {
 }
 
 #[tokio::test]
-async fn a_folder_that_cannot_be_made_is_said() {
+async fn failure_to_create_directory_is_reported() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("file");
     std::fs::write(&file, "").unwrap();
@@ -122,7 +122,7 @@ async fn a_folder_that_cannot_be_made_is_said() {
 }
 
 #[tokio::test]
-async fn a_file_goes_with_all_its_attempts() {
+async fn clear_removes_all_attempts_of_a_file() {
     let folder = tempfile::tempdir().unwrap();
     let disk = Disk::new(folder.path());
     let mut near = [1; BlobName::BYTES];

@@ -1,9 +1,10 @@
-//! The time by which old things are deleted.
+//! The clock that decides when old data is deleted.
 //!
-//! A machine's clock may be wrong for a moment: a virtual machine goes on, a battery is flat, somebody mistypes. What
-//! is deleted by it is gone for good. So this time moves on by what has passed, as the monotonic clock has it, and
-//! follows a leap ahead only when the clock has held there for a day. The store keeps it, so that a server that
-//! starts with a wrong clock, or joins others with one, knows better.
+//! The system clock can be wrong temporarily: a virtual machine resumes, a battery is flat, or an
+//! operator mistypes the date. Data deleted because of that is lost permanently. This clock
+//! therefore advances with the monotonic clock, and accepts a forward jump of the system clock only
+//! after the jump has persisted for a day. Its time is saved in the store, which also protects a
+//! node that starts or joins a cluster with a wrong clock.
 
 use std::time::Duration;
 
@@ -13,15 +14,18 @@ use tokio::time::Instant;
 
 use crate::{Store, StoreError, Write};
 
-/// A restart, or a clock that is set right, is no leap: nothing expires by the hour that is missed afterwards.
+/// The largest forward step that is accepted immediately, such as a restart or a clock correction.
+/// An error of one hour has no significant effect on expiry.
 const LEAP: Millis = 60 * 60 * 1000;
 const HOLDS_FOR: Duration = Duration::from_secs(24 * 60 * 60);
 const KEEP_EVERY: Duration = Duration::from_secs(10 * 60);
-/// Where the store keeps it.
+/// The shared item in which the time is saved.
 const COLLECTION: &str = "clock";
 const KEY: &str = "expiry";
 
+/// A wall clock that ignores large forward jumps until they have persisted for a day.
 pub struct ExpiryClock {
+    /// The underlying clock, without jump protection.
     pub clock: Clock,
     believed: Mutex<Believed>,
     kept: Mutex<Option<Instant>>,
@@ -31,16 +35,17 @@ pub struct ExpiryClock {
 struct Believed {
     time: Millis,
     at: Instant,
-    /// How far ahead of that the clock is, and since when.
+    /// The size of the system clock's pending forward jump, and when it was first observed.
     leap: Option<(Millis, Instant)>,
 }
 
 impl ExpiryClock {
-    /// One that knows of no earlier time.
+    /// Creates a clock without a saved time, trusting the current time of `clock`.
     pub fn new(clock: Clock) -> ExpiryClock {
         ExpiryClock::since(clock, clock.now())
     }
 
+    /// Creates a clock that continues from the time saved in the store, if there is one.
     pub async fn open(clock: Clock, store: &dyn Store) -> Result<ExpiryClock, StoreError> {
         let kept = store.shared_item(COLLECTION, KEY).await?;
         let kept = kept.and_then(|kept| std::str::from_utf8(&kept).ok()?.parse().ok());
@@ -63,11 +68,12 @@ impl ExpiryClock {
         }
     }
 
+    /// Returns the time to use for expiry decisions.
     pub fn now(&self) -> Millis {
         self.believed.lock().look(self.clock.now(), Instant::now())
     }
 
-    /// Lets the store know, now and then.
+    /// Saves the time in the store, at most once every ten minutes.
     pub async fn keep(&self, store: &dyn Store) -> Result<(), StoreError> {
         if self
             .kept
@@ -104,7 +110,7 @@ impl Believed {
             Some((before, since)) if ahead.abs_diff(before) <= LEAP => {
                 if now.duration_since(since) >= HOLDS_FOR {
                     tracing::warn!(
-                        "the clock has held for a day: what is old by it is deleted again"
+                        "the clock jump has persisted for a day: expiry follows the system clock again"
                     );
                     self.leap = None;
                     clock
@@ -116,7 +122,7 @@ impl Believed {
                 let hours = ahead / LEAP;
                 tracing::warn!(
                     hours,
-                    "the clock leapt ahead: nothing is deleted by it until it has held for a day"
+                    "the system clock jumped forward: expiry ignores the jump until it has persisted for a day"
                 );
                 self.leap = Some((ahead, now));
                 expected
@@ -148,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leap_ahead_is_not_followed_until_it_has_held_for_a_day() {
+    fn forward_jump_is_accepted_only_after_a_day() {
         let (mut believed, start) = believed();
         for hour in 1..24 {
             let expected = START + u64::from(hour) * LEAP;
@@ -166,18 +172,18 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_comes_back_is_believed_at_once_and_leaps_anew_later() {
+    fn corrected_clock_is_trusted_immediately_and_resets_the_jump() {
         let (mut believed, start) = believed();
         assert_eq!(believed.look(START + 40 * DAY, start), START);
         assert_eq!(believed.look(START + 5, start + HOUR / 60), START + 5);
-        // Two days later: the day of the first leap does not count for this one.
+        // Two days later, the time since the first jump does not count towards the second.
         let (now, right) = (start + HOUR * 48, START + 2 * DAY);
         assert_eq!(believed.look(right, now), right);
         assert_eq!(believed.look(right + 40 * DAY, now), right);
     }
 
     #[test]
-    fn days_that_really_pass_are_followed() {
+    fn real_elapsed_time_is_not_a_jump() {
         let (mut believed, start) = believed();
         assert_eq!(
             believed.look(START + 31 * DAY, start + HOUR * 24 * 31),
@@ -186,7 +192,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_server_that_starts_with_a_wrong_clock_knows_better() {
+    async fn saved_time_overrides_a_wrong_clock_at_startup() {
         let store = Memory::new();
         let right = Clock::Runtime {
             start: Instant::now(),

@@ -1,4 +1,5 @@
-//! Jobs of which one server does each, of all that share a store (`storage/leases.rs`): whose turn it is.
+//! Acquires and renews the lease of a job, which only one of the nodes that share a store may run
+//! (`storage/src/leases.rs`).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,24 +10,26 @@ use tokio::time::{Instant, sleep};
 
 use crate::{Job, Lease, Store, StoreError, Write};
 
-/// How long a server that went without a word keeps its turn.
+/// The lease duration: how long a crashed node blocks the job.
 const HELD_FOR: Duration = Duration::from_secs(90);
-/// A lease is renewed when it is used and so old.
+/// The age at which a lease is renewed on its next use.
 const RENEWED_AFTER: Duration = Duration::from_secs(20);
-/// How often a server asks whether a job has become its own; and how often the one that has it must use it.
+/// The interval at which a node tries to acquire a lease. The holder must use the lease at least
+/// this often.
 pub const ASK_EVERY: Duration = Duration::from_secs(30);
 /// A job's cursor is stored at most this often, so that a short job stores none.
 const CURSOR_EVERY: Duration = Duration::from_secs(10);
 /// The shared items with the cursors, by job: `STEP POSITION`, or empty.
 const CURSORS: &str = "job cursor";
 
-/// A server's turn at a job, if it has it.
+/// This node's handle on the lease of a job, whether or not it holds the lease.
 pub struct JobLease {
+    /// The store that grants the lease.
     pub store: Arc<dyn Store>,
     job: Job,
     holder: Arc<str>,
     held: Option<(Lease, Instant)>,
-    /// The cursor as the store has it, and when that was so.
+    /// The stored cursor, and when it was last read or written.
     cursor: (String, Instant),
 }
 
@@ -37,6 +40,8 @@ pub struct Renewal {
 }
 
 impl JobLease {
+    /// Creates a handle without acquiring the lease. `holder` identifies this process; see
+    /// [`holder`].
     pub fn new(store: Arc<dyn Store>, job: Job, holder: Arc<str>) -> JobLease {
         JobLease {
             store,
@@ -47,7 +52,8 @@ impl JobLease {
         }
     }
 
-    /// The lease, for what is done now; `None`: it is another's turn. To be asked before each part of the job.
+    /// Acquires or renews the lease, and returns `None` if another node holds it. Call this before
+    /// each step of the job.
     pub async fn take(&mut self) -> Result<Option<Lease>, StoreError> {
         if let Some((lease, renewed)) = &self.held
             && renewed.elapsed() < RENEWED_AFTER
@@ -63,7 +69,7 @@ impl JobLease {
             tracing::debug!(
                 job = self.job.name(),
                 epoch = lease.epoch,
-                "this server does it from now on"
+                "acquired the lease of a job"
             );
         }
         self.held = lease.clone().map(|lease| (lease, asked));
@@ -85,7 +91,7 @@ impl JobLease {
         Renewal { _task: task }
     }
 
-    /// Reads how far an unfinished run of the job came, and returns the name of that step.
+    /// Loads the cursor of an unfinished run of the job, and returns the name of its step.
     pub async fn load_cursor(&mut self) -> Result<Option<String>, StoreError> {
         let stored = self
             .store
@@ -103,7 +109,7 @@ impl JobLease {
             .map(|(step, _)| step.to_owned()))
     }
 
-    /// The position at which a step is to continue, if the cursor is in that step.
+    /// Returns the position at which a step should resume, if the cursor is in that step.
     pub fn position(&self, step: &str) -> Option<&str> {
         self.cursor.0.strip_prefix(step)?.strip_prefix(' ')
     }
@@ -116,7 +122,7 @@ impl JobLease {
         }
     }
 
-    /// The job is finished: its next run starts from the beginning.
+    /// Marks the job as finished, so that its next run starts from the beginning.
     pub async fn clear_cursor(&mut self) -> Result<(), StoreError> {
         if !self.cursor.0.is_empty() {
             self.store_cursor(String::new()).await?;
@@ -145,22 +151,22 @@ impl JobLease {
         Ok(true)
     }
 
-    /// It was refused in the middle: the next `take` asks anew.
+    /// Discards the cached lease after a failed step, so that the next `take` queries the store.
     pub fn forget(&mut self) {
         self.held = None;
     }
 
-    /// Another need not wait until it runs out.
+    /// Releases the lease, so that another node need not wait for it to expire.
     pub async fn give_back(&mut self) {
         if let Some((lease, _)) = self.held.take()
             && let Err(error) = self.store.release(&lease).await
         {
-            tracing::debug!(%error, job = self.job.name(), "the lease runs out by itself");
+            tracing::debug!(%error, job = self.job.name(), "failed to release a lease; it will expire");
         }
     }
 }
 
-/// This start of this process, by a name that an operator can make something of.
+/// Returns a human-readable name that is unique to this run of this process.
 pub fn holder() -> Arc<str> {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let mut chance = [0; 4];

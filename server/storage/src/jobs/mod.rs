@@ -7,7 +7,10 @@ use std::time::Duration;
 
 use meerkat_base::time::DAY;
 
-/// Behind a start others have more to do.
+/// The delay before the first run of a daily job, which keeps it out of the busy period after
+/// startup.
 pub const AFTER_START: Duration = Duration::from_secs(60);
+/// The interval between runs of a daily job.
 pub const EVERY: Duration = Duration::from_millis(DAY);
+/// The delay before a failed run is retried.
 pub const AFTER_ERROR: Duration = Duration::from_secs(15 * 60);

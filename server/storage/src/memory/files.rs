@@ -1,4 +1,4 @@
-//! Rows of uploaded files.
+//! Records of uploaded files in the memory store.
 
 use meerkat_base::time::Millis;
 

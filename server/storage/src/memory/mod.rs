@@ -1,7 +1,7 @@
-//! A store that forgets everything with its process: for tests and scenarios.
+//! An in-memory store for tests and scenarios. Its data is lost when the process exits.
 //!
-//! Its semantics are complete (one suite runs over every store), and its faults are wanted: writes
-//! and reads fail or wait for as long as a test says so.
+//! It implements the full semantics (one test suite runs against every store) and supports fault
+//! injection: a test can make reads and writes fail or delay them.
 
 mod files;
 mod outage;
@@ -32,18 +32,19 @@ use crate::*;
 pub use outage::Interruption;
 use state::State;
 
+/// An in-memory [`Store`] with fault injection.
 #[derive(Default)]
 pub struct Memory {
-    /// A plain lock: no section of it waits for anything.
+    /// A synchronous mutex, because no critical section blocks or awaits.
     state: Arc<Mutex<State>>,
-    /// What was taken and is never told to those who share the state.
+    /// Acknowledgements that are never written to the shared state. See [`Memory::shared`].
     own_acks: Option<Mutex<BTreeSet<(AccountNumber, MessageId)>>>,
     faults: Mutex<Faults>,
-    /// Lets events into the outbox, where there is an event stream.
+    /// Admits events to the outbox. `None` if there is no event stream.
     gate: Option<Arc<Gate>>,
     leases: OwnLeases,
     nodes: OwnNodes,
-    /// Rows of rosters that were read.
+    /// The number of roster rows read so far.
     roster_rows: AtomicUsize,
 }
 
@@ -60,11 +61,12 @@ struct Faults {
 }
 
 impl Memory {
+    /// Creates an empty store without an outbox.
     pub fn new() -> Memory {
         Memory::default()
     }
 
-    /// One that keeps events for an event stream.
+    /// Creates an empty store that writes events to its outbox if `gate` is set.
     pub fn with_outbox(gate: Option<Arc<Gate>>) -> Memory {
         Memory {
             gate,
@@ -72,7 +74,8 @@ impl Memory {
         }
     }
 
-    /// The same, as another server has it that never comes to write down what its sessions took.
+    /// Returns a handle on the same data for a second node that never persists its
+    /// acknowledgements.
     pub fn shared(&self) -> Memory {
         Memory {
             state: self.state.clone(),
@@ -81,37 +84,37 @@ impl Memory {
         }
     }
 
-    /// Every write and save fails with this, changing nothing, until [`Memory::heal`].
+    /// Makes every write and save fail with `error`, without any effect, until [`Memory::heal`].
     pub fn fail_writes(&self, error: StoreError) {
         self.faults.lock().writes = Some(error);
     }
 
-    /// Every read fails with this until [`Memory::heal`].
+    /// Makes every read fail with `error` until [`Memory::heal`].
     pub fn fail_reads(&self, error: StoreError) {
         self.faults.lock().reads = Some(error);
     }
 
-    /// Every write and save takes this long before it is applied, until [`Memory::heal`].
+    /// Delays every write and save by `time` before it is applied, until [`Memory::heal`].
     pub fn delay(&self, time: Duration) {
         self.faults.lock().delay = Some(time);
     }
 
-    /// Every read takes this long until [`Memory::heal`].
+    /// Delays every read by `time` until [`Memory::heal`].
     pub fn delay_reads(&self, time: Duration) {
         self.faults.lock().read_delay = Some(time);
     }
 
-    /// Ends all faults, and opens again what was closed, as a restart would.
+    /// Clears all injected faults and reopens a closed store, as a restart would.
     pub fn heal(&self) {
         *self.faults.lock() = Faults::default();
     }
 
-    /// How many message rows there are, waiting and archived.
+    /// Returns the number of stored messages, both queued and archived.
     pub fn count_messages(&self) -> usize {
         self.state.lock().messages.len()
     }
 
-    /// How many rows of rosters have been read.
+    /// Returns the number of roster rows read so far.
     pub fn count_roster_rows(&self) -> usize {
         self.roster_rows.load(Ordering::Relaxed)
     }

@@ -1,5 +1,5 @@
-//! One node's connection to a shared database breaks in the middle of a commit, as PostgreSQL's store experiences it
-//! (delivery: unanswered-commit).
+//! Simulates one node losing its connection to a shared database in the middle of a commit, as can
+//! happen with PostgreSQL (delivery: unanswered-commit).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::{Faults, Memory};
 use crate::in_doubt::Outcome;
 use crate::{Doubt, MessageId, StoreError};
 
-/// How long a commit is looked up before it is reported as in doubt.
+/// The time spent trying to determine a commit's outcome before it is reported as in doubt.
 const DOUBT: Duration = Duration::from_secs(5);
 
 /// The fate of the commit that is in progress when the connection breaks.
@@ -28,7 +28,7 @@ pub enum Interruption {
 pub(super) type Outage = (Interruption, watch::Receiver<()>);
 
 impl Memory {
-    /// The same data, as another node has it: with faults of its own.
+    /// Returns a handle on the same data for another node, with independent fault injection.
     pub fn connect(&self) -> Memory {
         Memory {
             state: self.state.clone(),

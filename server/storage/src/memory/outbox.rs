@@ -23,7 +23,7 @@ struct Row {
 }
 
 impl Rows {
-    /// Gives rows and bytes.
+    /// Appends the packed events. Returns the numbers of rows and bytes added.
     pub fn put(&mut self, first: MessageId, packer: Packer, written: Millis) -> (u64, u64) {
         let (mut rows, mut bytes) = (0, 0);
         for packed in packer.finish() {
@@ -66,7 +66,7 @@ impl Rows {
 }
 
 impl State {
-    /// Saves messages and tells of them.
+    /// Saves messages and writes their events to the outbox.
     pub fn save_with_events(
         &mut self,
         drafts: Vec<Draft>,

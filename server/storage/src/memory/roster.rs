@@ -1,4 +1,4 @@
-//! One account's roster in memory, and what a subscription does to two of them.
+//! Rosters in the memory store, and subscription changes between two of them.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ pub struct OwnRoster {
     version: RosterVersion,
     /// Each item with the version counter of its last push.
     items: BTreeMap<BareJid, (RosterItem, u64)>,
-    /// The contacts removed, by the version counter of their removal: the newest ones.
+    /// The most recently removed contacts, by the version counter of their removal.
     removed: BTreeMap<u64, BareJid>,
-    /// The newest removal that is no longer remembered.
+    /// The version counter of the newest removal that was evicted from `removed`.
     forgotten: u64,
 }
 
@@ -72,7 +72,7 @@ impl OwnRoster {
             .collect()
     }
 
-    /// A client's roster set.
+    /// Applies a client's roster set.
     pub fn set(
         &mut self,
         contact: BareJid,
@@ -92,7 +92,7 @@ impl OwnRoster {
         )
     }
 
-    /// The operator's hand.
+    /// Sets an item on behalf of an operator.
     pub fn put(&mut self, item: RosterItem, limit: u32) -> Result<Written, StoreError> {
         let request = self
             .items
@@ -124,7 +124,8 @@ impl OwnRoster {
             .count() as u32
     }
 
-    /// Counts only what is bounded.
+    /// Loads this roster's side of a subscription. Items and requests are counted only if they have
+    /// a limit.
     fn side(&self, contact: &BareJid, limits: RosterLimits) -> Side {
         let item = self.items.get(contact).map(|item| item.0.clone());
         let count = |limit, listed| {
@@ -155,7 +156,7 @@ impl OwnRoster {
             } else {
                 unpushed
             };
-            // A mere request does not bring back what was removed.
+            // An inbound request alone does not restore a removed item.
             if side.pushed {
                 self.removed.retain(|_, removed| removed != contact);
             }
@@ -172,7 +173,8 @@ impl OwnRoster {
 }
 
 impl State {
-    /// Two parties with what is here of them; `true` beside an address says that its domain is ours.
+    /// Loads both parties of a subscription. The flag next to each JID is true if its domain is
+    /// local.
     pub fn pair(&self, from: (BareJid, bool), to: (BareJid, bool), limits: RosterLimits) -> Pair {
         let party = |jid: BareJid, local: bool, contact: &BareJid| {
             let home = match self.accounts.get(&jid) {
@@ -218,7 +220,7 @@ impl State {
         Ok(written)
     }
 
-    /// The subscriptions of an account that goes.
+    /// Cancels the subscriptions of an account that is being deleted.
     pub fn leave_rosters(&mut self, jid: &BareJid) -> Vec<Effect> {
         let contacts = self
             .accounts

@@ -1,4 +1,4 @@
-//! What the memory store holds, and the one function that applies a write to it.
+//! The state of the memory store, and the function that applies a write to it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -29,7 +29,7 @@ pub struct State {
     pub files: BTreeMap<String, File>,
     pub outbox: Rows,
     pub pubsub: PubsubNodes,
-    /// Since when it has been as if a server of an earlier release could come back.
+    /// The start of a simulated upgrade that is prepared but not finished.
     pub prepared: Option<Instant>,
 }
 
@@ -42,11 +42,11 @@ pub struct Record {
     pub blocked: BTreeSet<Jid>,
     pub items: BTreeMap<String, BTreeMap<String, Bytes>>,
     pub waiting: BTreeSet<MessageId>,
-    /// Of a room.
+    /// The fencing epoch, if the account is a room.
     pub epoch: u64,
 }
 
-/// A message row: it stays while an owner has an entry that waits or is archived.
+/// A message row. It exists as long as an owner has it queued or archived.
 pub struct Kept {
     time: Millis,
     owners: Vec<Owner>,
@@ -54,7 +54,7 @@ pub struct Kept {
 }
 
 impl Kept {
-    /// Has a body all of these words?
+    /// Returns true if the message's bodies contain all words of `text`.
     fn says(&self, text: &str) -> bool {
         let Ok(stanza) = xmpp_core::Stanza::read(&self.stanza) else {
             return false;
@@ -280,7 +280,7 @@ impl State {
         let id = MessageId(self.last_message);
         let mut owners = Vec::with_capacity(draft.owners.len());
         for owner in draft.owners {
-            // An account that was removed meanwhile owns nothing.
+            // Skip accounts that were deleted in the meantime.
             let Ok(record) = self.owner(owner.account) else {
                 continue;
             };
@@ -317,7 +317,7 @@ impl State {
             .collect()
     }
 
-    /// What matches of the owner's archive, in order.
+    /// Returns the matching messages of the owner's archive, ordered by id.
     pub fn archived(
         &self,
         owner: AccountNumber,
@@ -366,7 +366,8 @@ impl State {
         Written::Dropped(oldest.len() as u64)
     }
 
-    /// Entries are a part of their message here, so that only the queues can go wrong.
+    /// Checks consistency. This store keeps archive entries inside their message, so only the
+    /// queues can be inconsistent.
     pub fn verify(&self) -> Verified {
         let owners = || self.messages.values().flat_map(|kept| &kept.owners);
         let waiting = || self.accounts.values().flat_map(|record| &record.waiting);
@@ -398,7 +399,7 @@ impl State {
         }
     }
 
-    /// Drops these entries of a message, and the message with its last one.
+    /// Removes the selected entries of a message, and deletes the message if none remain.
     fn let_go(&mut self, id: MessageId, drop: impl Fn(&Owner) -> bool) {
         if let Some(kept) = self.messages.get_mut(&id) {
             kept.owners.retain(|owner| !drop(owner));

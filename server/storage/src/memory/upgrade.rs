@@ -1,16 +1,16 @@
-//! An upgrade, as a test has it: what is in memory needs none.
+//! A simulated schema upgrade for tests. The memory store itself has no schema.
 
 use tokio::time::Instant;
 
 use super::Memory;
 use crate::*;
 
-/// The only step that there is, and what was before it.
+/// The schema versions after and before the only simulated migration.
 const NEWEST: u32 = 2;
 const EARLIER: u32 = 1;
 
 impl Memory {
-    /// From now on it is as if the database of an earlier release was prepared, and not finished.
+    /// Simulates a database of an earlier release whose migration is prepared but not finished.
     pub fn begin_upgrade(&self) {
         self.state.lock().prepared = Some(Instant::now());
     }

@@ -1,4 +1,4 @@
-//! How much may wait in the outbox, and what a store knows of that while it writes.
+//! The size limit of the outbox, and the size estimate that a store checks when it writes.
 
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
@@ -8,36 +8,40 @@ use tokio::sync::Notify;
 use super::OutboxSize;
 use crate::StoreError;
 
-/// What may come in, above the bound, until the oldest are thrown away.
+/// The minimum headroom above the limit, which absorbs new events until the oldest are discarded.
 const SLACK_BYTES: u64 = 64 << 20;
 
-/// What happens when the outbox is full.
+/// The policy for a full outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WhenFull {
-    /// The oldest events are thrown away.
+    /// The oldest events are discarded.
     Drop,
-    /// Messages are refused.
+    /// New messages are rejected with a temporary error.
     Wait,
 }
 
+/// The size limit of the outbox and the policy for reaching it.
 #[derive(Debug, Clone, Copy)]
 pub struct Bounds {
+    /// The maximum size in bytes (`outbox.max_bytes`).
     pub max_bytes: u64,
+    /// The policy for a full outbox (`outbox.when_full`).
     pub when_full: WhenFull,
 }
 
-/// Stands where a store writes events: lets them in while there is room. Without one a store writes none.
+/// Admission control for the outbox. A store without a gate writes no events.
 #[derive(Debug)]
 pub struct Gate {
     bounds: Bounds,
-    /// As far as this server knows: what it writes and deletes itself it counts at once, what others do whenever
-    /// somebody looks.
+    /// This node's estimate of the size. Its own writes and deletions count immediately, and those
+    /// of other nodes at the next measurement.
     rows: AtomicU64,
     bytes: AtomicU64,
     filled: Notify,
 }
 
 impl Gate {
+    /// Creates a gate that assumes an empty outbox.
     pub fn new(bounds: Bounds) -> Gate {
         Gate {
             bounds,
@@ -47,8 +51,8 @@ impl Gate {
         }
     }
 
-    /// Refuses messages that there is no room for. With [`WhenFull::Drop`] that is so far above the bound that it
-    /// is never reached unless nobody is there to throw anything away.
+    /// Fails with `Full` if the outbox has no room for more messages. With [`WhenFull::Drop`], the
+    /// threshold is so far above the limit that it is reached only if no node is discarding events.
     pub fn admit(&self) -> Result<(), StoreError> {
         let most = match self.bounds.when_full {
             WhenFull::Wait => self.bounds.max_bytes,
@@ -58,11 +62,11 @@ impl Gate {
             return Ok(());
         }
         Err(StoreError::Full(
-            "more events wait for the event stream than may wait (outbox.max_bytes)".to_owned(),
+            "the event outbox is full (outbox.max_bytes)".to_owned(),
         ))
     }
 
-    /// A commit has left so much.
+    /// Records the rows and bytes that a commit has added, and wakes the relay.
     pub fn put(&self, rows: u64, bytes: u64) {
         if rows > 0 {
             self.rows.fetch_add(rows, Relaxed);
@@ -71,27 +75,28 @@ impl Gate {
         }
     }
 
-    /// So much is gone.
+    /// Records deleted rows and bytes.
     pub fn gone(&self, rows: u64, bytes: u64) {
         let less = |of: &AtomicU64, by: u64| {
-            // The closure never refuses.
+            // The closure always returns `Some`, so this cannot fail.
             let _ = of.fetch_update(Relaxed, Relaxed, |count| Some(count.saturating_sub(by)));
         };
         less(&self.rows, rows);
         less(&self.bytes, bytes);
     }
 
-    /// Rows and bytes, as far as is known.
+    /// Returns the estimated numbers of rows and bytes.
     pub fn counted(&self) -> (u64, u64) {
         (self.rows.load(Relaxed), self.bytes.load(Relaxed))
     }
 
-    /// Somebody has looked.
+    /// Replaces the estimate with a measured size.
     pub fn set(&self, size: &OutboxSize) {
         self.rows.store(size.rows, Relaxed);
         self.bytes.store(size.bytes, Relaxed);
     }
 
+    /// Waits until this node has added a row since the last call.
     pub async fn filled(&self) {
         self.filled.notified().await;
     }
@@ -102,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_are_refused_at_the_bound() {
+    fn messages_are_rejected_at_the_limit() {
         let gate = Gate::new(Bounds {
             max_bytes: 800,
             when_full: WhenFull::Wait,
@@ -123,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn where_the_oldest_go_there_is_time_to_throw_them_away() {
+    fn drop_policy_leaves_headroom_above_the_limit() {
         for (max_bytes, most) in [(800, 800 + SLACK_BYTES), (1 << 40, (1 << 40) / 8 * 9)] {
             let gate = Gate::new(Bounds {
                 max_bytes,

@@ -1,10 +1,13 @@
-//! The outbox: what the event stream must not miss, kept in the store from the very commit that made it until
-//! the stream has confirmed it.
+//! The transactional outbox. Durable events are stored by the commit that causes them, and kept
+//! until the event stream confirms them.
 //!
-//! A commit with events leaves one row (several, where it is large), so that they cost a fraction of a write for
-//! each message. **Who reads deletes exactly what was confirmed**, row by row, and never "all up to here": other
-//! transactions may commit rows with a smaller place afterwards. Of one key the places rise in the order of
-//! commits: a message's place is drawn under the one lock over ids, an account's under that of its account.
+//! A commit with events adds one row, or several if it is large, so each message costs only a
+//! fraction of a write.
+//!
+//! **A reader must delete exactly the confirmed rows**, never everything up to a position, because
+//! other transactions may later commit rows with a smaller position. For a given key, positions
+//! increase in commit order: a message's position is allocated under the global id lock, and an
+//! account event's under the account's lock.
 
 mod gate;
 mod packed;
@@ -20,63 +23,80 @@ use crate::{AccountNumber, MessageId, Owner, StoreFut, Write};
 pub use gate::{Bounds, Gate, WhenFull};
 pub use packed::{PackedRow, Packer};
 
-/// Where a row stands. Never given twice.
+/// The position of a row in the outbox. Positions are never reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct OutboxPosition(pub u64);
 
-/// Events of one commit.
+/// A row with the events of one commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutboxRow {
+    /// The position of the row.
     pub place: OutboxPosition,
     /// The id of the commit's first message.
     pub first: MessageId,
-    /// As a [`Packer`] made it.
+    /// The events, as encoded by a [`Packer`].
     pub content: Bytes,
 }
 
-/// One event as it was saved.
+/// One decoded event of an outbox row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Item {
+    /// A message was saved.
     Message(SavedMessage),
+    /// An account was changed.
     Account(AccountEvent),
 }
 
-/// A message that was saved for these owners.
+/// A saved message, as recorded in the outbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SavedMessage {
+    /// The message id.
     pub id: MessageId,
+    /// The time at which the message was received.
     pub time: Millis,
+    /// The accounts that store the message. The outbox does not record their `peer`.
     pub owners: SmallVec<[Owner; 2]>,
+    /// The serialized stanza.
     pub stanza: Bytes,
 }
 
 impl SavedMessage {
+    /// Returns true if `account` is one of the owners.
     pub fn is_of(&self, account: AccountNumber) -> bool {
         self.owners.iter().any(|owner| owner.account == account)
     }
 }
 
-/// What became of an account.
+/// A change to an account, as recorded in the outbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AccountEvent {
+    /// The type of the change.
     pub change: AccountChange,
+    /// The affected account.
     pub account: BareJid,
+    /// The time of the change.
     pub time: Millis,
-    /// Of a ban.
+    /// The reason, if the change is a ban.
     pub reason: Option<String>,
 }
 
+/// The type of an [`AccountEvent`]. The discriminants are stored in the outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AccountChange {
+    /// The account was created.
     Created,
+    /// The password was changed.
     PasswordChanged,
+    /// An operator banned the account.
     Banned,
+    /// An operator lifted the ban.
     Unbanned,
+    /// The account was deleted.
     Removed,
 }
 
 impl AccountChange {
-    /// As events call it.
+    /// Returns the value of the `action` field in the published event.
     pub fn word(self) -> &'static str {
         match self {
             AccountChange::Created => "created",
@@ -89,7 +109,8 @@ impl AccountChange {
 }
 
 impl AccountEvent {
-    /// What the stream learns of a write, once it is done.
+    /// Returns the event to publish after `write` succeeds, if any. Internal accounts produce no
+    /// events.
     pub fn of(write: &Write, now: Millis) -> Option<AccountEvent> {
         let (change, account, reason) = match write {
             Write::CreateAccount { jid, .. } => (AccountChange::Created, jid, None),
@@ -112,34 +133,43 @@ impl AccountEvent {
     }
 }
 
-/// How much waits for the stream.
+/// The current size of the outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct OutboxSize {
+    /// The number of rows.
     pub rows: u64,
+    /// The total size of the rows in bytes.
     pub bytes: u64,
     /// When the oldest row was written.
     pub oldest: Option<Millis>,
 }
 
-/// What of the outbox was deleted.
+/// The totals of a deletion from the outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Deleted {
+    /// The number of rows deleted.
     pub rows: u64,
+    /// The number of events in those rows.
     pub events: u64,
+    /// The total size of those rows in bytes.
     pub bytes: u64,
 }
 
-/// Reading. What is deleted, is by [`Write::ConfirmEvents`] and [`Write::DiscardEvents`], under a lease.
+/// Read access to the outbox. Rows are deleted with [`Write::ConfirmEvents`] and
+/// [`Write::DiscardEvents`], under a lease.
 pub trait Outbox: Send + Sync {
-    /// The oldest rows behind a place: as many as come to at most `bytes`, at most `rows`, and one at least, however large.
+    /// Returns the oldest rows after `after`, limited by `bytes` and `rows`. The first row is
+    /// returned regardless of its size.
     fn outbox<'a>(
         &'a self,
         after: OutboxPosition,
         bytes: u64,
         rows: u32,
     ) -> StoreFut<'a, Vec<OutboxRow>>;
-    /// Also tells the store itself, which counts only what this server writes.
+    /// Measures the outbox. This also corrects the store's own estimate, which counts only this
+    /// node's writes.
     fn outbox_size<'a>(&'a self) -> StoreFut<'a, OutboxSize>;
-    /// Resolves when this server has written a row since it was last asked; never, where none are written.
+    /// Resolves when this node has written a row since the last call. Never resolves if the outbox
+    /// is disabled.
     fn outbox_filled<'a>(&'a self) -> Fut<'a, ()>;
 }

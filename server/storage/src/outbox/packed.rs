@@ -1,4 +1,4 @@
-//! Events as bytes.
+//! The binary encoding of outbox rows.
 //!
 //! ```text
 //! content  version (1), then item after item
@@ -6,7 +6,8 @@
 //!          2   account   change, time, length, address, 1 + length of the reason or 0, reason
 //! ```
 //!
-//! Numbers are LEB128; role: 1 waits, 2 archived, 4 sent. An account's number is never 0.
+//! Numbers are LEB128. The role bits are 1 (queued), 2 (archived) and 4 (sent). An account number
+//! is never 0.
 
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
@@ -19,7 +20,7 @@ const VERSION: u8 = 1;
 const MESSAGE: u8 = 1;
 const ACCOUNT: u8 = 2;
 
-/// A row has at most so many bytes, and one event more: who reads is to be able to hold a few.
+/// The size limit of a row, so that the reader can hold several in memory. One event may exceed it.
 const ROW_BYTES: usize = 1 << 20;
 
 const CHANGES: [AccountChange; 5] = [
@@ -30,22 +31,25 @@ const CHANGES: [AccountChange; 5] = [
     AccountChange::Removed,
 ];
 
-/// Gathers the events of one commit.
+/// An encoder for the events of one commit.
 #[derive(Debug, Default)]
 pub struct Packer {
     done: Vec<PackedRow>,
     row: PackedRow,
 }
 
-/// A row that is about to be written.
+/// An encoded row that is ready to be written.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub struct PackedRow {
+    /// The number of events in the row.
     pub events: u32,
+    /// The encoded events.
     pub content: Vec<u8>,
 }
 
 impl Packer {
-    /// `offset`: how far the message's id is behind the commit's first. What nobody owns is no event.
+    /// Adds a message whose id is `offset` greater than the commit's first id. A message without
+    /// owners produces no event.
     pub fn message(&mut self, offset: u64, draft: &Draft) {
         if draft.owners.is_empty() {
             return;
@@ -64,6 +68,7 @@ impl Packer {
         write_bytes(&draft.stanza, row);
     }
 
+    /// Adds an account event.
     pub fn account(&mut self, event: &AccountEvent) {
         let row = self.room(event.account.as_str().len() + 40);
         row.extend_from_slice(&[ACCOUNT, event.change as u8]);
@@ -78,7 +83,7 @@ impl Packer {
         }
     }
 
-    /// The commit's rows; none, where nothing happened.
+    /// Returns the encoded rows, or none if no event was added.
     pub fn finish(mut self) -> Vec<PackedRow> {
         if self.row.events > 0 {
             self.done.push(self.row);
@@ -104,7 +109,7 @@ fn write_bytes(bytes: &[u8], out: &mut Vec<u8>) {
 }
 
 impl OutboxRow {
-    /// `None` where these are no bytes that a [`Packer`] of this version made.
+    /// Decodes the events. Returns `None` if the content is corrupt or has an unknown version.
     pub fn items(&self) -> Option<Vec<Item>> {
         let mut rest: &[u8] = &self.content;
         let mut items = Vec::new();
@@ -236,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_packed_is_unpacked() {
+    fn packed_events_round_trip() {
         let drafts = [
             draft(
                 &[(1, SENT), (1 << 40, Role::QUEUED)],
@@ -273,7 +278,8 @@ mod tests {
         let accounts: Vec<Item> = events.into_iter().map(Item::Account).collect();
         assert_eq!(items[2..], accounts);
         for cut in 0..content.len() {
-            // A cut between two items leaves whole ones; nothing panics, and nothing is made up.
+            // Truncation between two items yields complete items. It never panics or invents an
+            // item.
             let found = self::row(content[..cut].to_vec()).items();
             assert!(
                 found.is_none_or(|found| items.starts_with(&found)),
@@ -302,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_no_row() {
+    fn commit_without_events_has_no_row() {
         let mut packer = Packer::default();
         packer.message(0, &draft(&[], "<message/>"));
         assert!(packer.finish().is_empty());

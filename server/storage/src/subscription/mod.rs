@@ -1,8 +1,10 @@
-//! Subscriptions by the complete tables of RFC 6121 appendix A: pure functions over the two sides'
-//! roster items, and the chain that one presence stanza sets off when both sides are local.
+//! Presence subscriptions, following the complete state tables of RFC 6121 appendix A.
 //!
-//! A store loads the [`Side`]s that are its own into a [`Pair`], lets the pair take the stanza, and
-//! writes back each side that [`Side::changed`], all in one transaction.
+//! Pure functions operate on the roster items of both parties. When both are local, they also
+//! compute the whole exchange that one presence stanza triggers.
+//!
+//! In one transaction, a store loads the local [`Side`]s into a [`Pair`], applies the stanza to the
+//! pair, and writes back each side that has [`Side::changed`] set.
 
 pub(crate) mod table;
 
@@ -13,113 +15,159 @@ use xmpp_core::BareJid;
 use crate::{RosterItem, RosterLimits, RosterVersion, StoreError, Subscription, Written};
 use table::{State, inbound, outbound};
 
+/// The type of a subscription presence stanza (RFC 6121 section 3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verb {
+    /// Requests a subscription to the recipient's presence.
     Subscribe,
+    /// Approves or pre-approves the recipient's request.
     Subscribed,
+    /// Cancels the sender's subscription to the recipient.
     Unsubscribe,
+    /// Denies the recipient's request, or cancels its subscription.
     Unsubscribed,
 }
 
-/// What is to be done, in this order, once the transaction has committed.
+/// An action to perform after the transaction has committed.
 ///
-/// The order is that of RFC 6121: what a client asked for is pushed to its own account first, what
-/// arrives is delivered before it is pushed (sections 3.1.6, 3.2.3 and 3.3.3: MUST), `unavailable`
-/// goes before `unsubscribed` (3.2.2), presence after `subscribed` (3.1.5).
+/// Effects must be performed in the order given, which is that of RFC 6121. A client's own change
+/// is pushed to its account first. An inbound stanza MUST be delivered before its roster push
+/// (sections 3.1.6, 3.2.3 and 3.3.3). `unavailable` precedes `unsubscribed` (section 3.2.2), and
+/// presence follows `subscribed` (section 3.1.5).
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
     /// A roster push to the owner's interested resources.
     Push {
+        /// The account whose roster changed.
         owner: BareJid,
+        /// The new state of the item.
         item: RosterItem,
+        /// The roster version after the change.
         version: RosterVersion,
     },
-    /// A push with `subscription='remove'`.
+    /// A roster push with `subscription='remove'`.
     PushRemoved {
+        /// The account whose roster changed.
         owner: BareJid,
+        /// The removed contact.
         contact: BareJid,
+        /// The roster version after the change.
         version: RosterVersion,
     },
-    /// The presence of this subscription type goes from one account to the other: to the available
-    /// resources (`subscribe`) or the interested ones (the others) of a local recipient, or to the
-    /// recipient's server. `stanza` is the presence as it was sent, or `None` if the server generates it.
+    /// Delivery of a subscription stanza. For a local recipient, `subscribe` goes to the available
+    /// resources and the other types to the interested resources. For a remote recipient, the
+    /// stanza goes to its server.
     Deliver {
+        /// The sender.
         from: BareJid,
+        /// The recipient.
         to: BareJid,
+        /// The type of the stanza.
         verb: Verb,
+        /// The original stanza, or `None` if the server generates it.
         stanza: Option<Bytes>,
     },
     /// `from` sends the current presence of each of its resources to `to` (RFC 6121 section 3.1.5).
-    SendPresence { from: BareJid, to: BareJid },
-    /// `from` sends `unavailable` of each of its available resources to `to` (section 3.2.2).
-    SendUnavailable { from: BareJid, to: BareJid },
-    /// `owner` has no room for one more request, so that this one was passed over.
-    NoRoom { owner: BareJid },
+    SendPresence {
+    /// The account whose presence is sent.
+        from: BareJid,
+    /// The subscriber.
+        to: BareJid,
+    },
+    /// `from` sends `unavailable` for each of its available resources to `to` (section 3.2.2).
+    SendUnavailable {
+    /// The account whose resources appear offline.
+        from: BareJid,
+    /// The former subscriber.
+        to: BareJid,
+    },
+    /// A request was dropped because its recipient has reached the limit of pending requests.
+    NoRoom {
+    /// The recipient of the request.
+        owner: BareJid,
+    },
 }
 
-/// What the roster of one of our accounts has of a contact once a change is made, and of which version it was before: whoever
-/// remembers that roster need not read it again.
+/// The state of a contact in a local roster after a change. It lets a cache update its copy of the
+/// roster without reloading it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Standing {
+    /// The account that owns the roster.
     pub owner: BareJid,
+    /// The contact whose state is described.
     pub contact: BareJid,
-    /// The subscription, and whether the owner has asked for one. `None`: the contact is no item of the roster.
+    /// The subscription state and the pending-out flag, or `None` if the contact is not a roster
+    /// item.
     pub item: Option<(Subscription, bool)>,
+    /// The roster version before the change.
     pub since: RosterVersion,
+    /// The roster version after the change.
     pub version: RosterVersion,
-    /// How many requests more wait for the owner's answer, or fewer.
+    /// The change in the owner's number of pending inbound requests.
     pub requests: i32,
 }
 
-/// One local account's view of the other party, as its store loaded it and shall write it back.
+/// One local account's view of the other party, which the store loads and later writes back.
 #[derive(Debug, Clone)]
 pub struct Side {
+    /// The entry for the other party, if there is one.
     pub item: Option<RosterItem>,
+    /// The current roster version.
     pub version: RosterVersion,
-    /// How many items the account lists, and how many unlisted requests wait for its answer.
+    /// The number of listed items in the roster.
     pub listed: u32,
+    /// The number of pending requests from unlisted contacts.
     pub requests: u32,
-    /// Has `item` to be written, or its row deleted where it is `None`?
+    /// True if `item` must be written back, or its row deleted if it is `None`.
     pub changed: bool,
-    /// Has a client seen the change: is `version` a new one, that of the item or of its tombstone?
+    /// True if the change is visible to clients. `version` is then the new version of the item or
+    /// of its tombstone.
     pub pushed: bool,
-    /// As they were loaded.
+    /// The version and the pending-in flag at load time.
     since: RosterVersion,
     was_asked: bool,
 }
 
-/// An address, and what a store has of it.
+/// One party of a subscription, with its stored state.
 #[derive(Debug, Clone)]
 pub struct Party {
+    /// The party's JID.
     pub jid: BareJid,
-    /// `None` for an account of another server.
+    /// The location of the party's roster.
     pub home: Home,
 }
 
-/// Where a party's roster is.
+/// The location of a party's roster.
 #[derive(Debug, Clone)]
 pub enum Home {
-    /// On another server, which does its own half.
+    /// On another server, which handles its own side.
     Remote,
-    /// On a domain of ours, and not there: what comes for it is passed over (section 8.5.1).
+    /// On a local domain, but the account does not exist. Stanzas for it are ignored
+    /// (section 8.5.1).
     Missing,
+    /// In this store.
     Here(Side),
 }
 
-/// The two parties of one subscription: `from` acts, `to` is acted on.
+/// The two parties of one subscription.
 #[derive(Debug, Clone)]
 pub struct Pair {
+    /// The party that sends the stanza or removes the item.
     pub from: Party,
+    /// The other party.
     pub to: Party,
+    /// The limits that apply to both rosters.
     pub limits: RosterLimits,
 }
 
 impl Pair {
-    /// `from` sends presence of a subscription type. `Full` when it would need an item more than its
-    /// roster holds; a request that is one too many for `to` is passed over in silence.
+    /// Applies a subscription stanza sent by `from`. Fails with `Full` if that would exceed the
+    /// item limit of its roster. A request that exceeds the request limit of `to` is silently
+    /// dropped.
     pub fn send(&mut self, verb: Verb, stanza: &Bytes) -> Result<Vec<Effect>, StoreError> {
         let mut effects = Vec::new();
-        // Nobody needs a subscription to oneself (section 4.3.2): it could only contradict itself.
+        // An account is implicitly subscribed to itself (section 4.3.2), and an explicit state
+        // could only contradict that.
         if self.from.jid == self.to.jid {
             return Ok(effects);
         }
@@ -139,7 +187,8 @@ impl Pair {
                 if !after.route {
                     return Ok(effects);
                 }
-                // Section 3.2.2: while `to` is still subscribed. Who only asked learns of no resource.
+                // Section 3.2.2: send this while `to` is still subscribed. A mere requester must
+                // not learn of any resource.
                 if verb == Verb::Unsubscribed && before.from {
                     effects.push(Effect::SendUnavailable {
                         from: from.clone(),
@@ -155,7 +204,8 @@ impl Pair {
         Ok(effects)
     }
 
-    /// `from` removes `to` from its roster (section 2.5.2). `Conflict` when it lists no such item.
+    /// Removes `to` from the roster of `from` (section 2.5.2). Fails with `Conflict` if there is no
+    /// such item.
     pub fn remove(&mut self) -> Result<Vec<Effect>, StoreError> {
         let mut effects = Vec::new();
         let Home::Here(side) = &mut self.from.home else {
@@ -178,8 +228,8 @@ impl Pair {
         Ok(effects)
     }
 
-    /// The account of `from` goes: `to` learns it as if `from` had removed it from its roster. Nothing
-    /// is written back of `from`, whose rows go with the account.
+    /// Handles the deletion of the account `from`. For `to`, this looks like a roster removal. The
+    /// side of `from` is not written back, because its rows are deleted with the account.
     pub fn remove_account(&mut self) -> Vec<Effect> {
         let mut effects = Vec::new();
         if let Home::Here(side) = &self.from.home {
@@ -190,7 +240,7 @@ impl Pair {
         effects
     }
 
-    /// What a store answers, with what each local side is now.
+    /// Builds the result of the write, with the new state of each local side.
     pub fn written(&self, effects: Vec<Effect>) -> Written {
         let standing = |own: &Party, other: &Party| match &own.home {
             Home::Here(side) => Some(side.standing(&own.jid, &other.jid)),
@@ -203,8 +253,8 @@ impl Pair {
         Written::Effects(effects, standings.into_iter().flatten().collect())
     }
 
-    /// Ends both directions, requests that nobody answered yet included: a request left behind would
-    /// be granted to somebody who does not want it any more.
+    /// Cancels the subscriptions in both directions, including pending requests. A leftover request
+    /// could later be granted to a user who does not want it.
     fn part(&mut self, before: State, effects: &mut Vec<Effect>) {
         if self.from.jid == self.to.jid {
             return;
@@ -221,7 +271,7 @@ impl Pair {
         }
     }
 
-    /// `to` receives what `from` sent, and its server answers where the tables say so.
+    /// Applies the stanza to `to`, and then any automatic reply that the tables require to `from`.
     fn arrive(&mut self, verb: Verb, stanza: &Bytes, effects: &mut Vec<Effect>) {
         let subscribed_before = match &self.to.home {
             Home::Here(side) => State::of(side.item.as_ref()).from,
@@ -237,7 +287,7 @@ impl Pair {
         );
         let Some(reply) = reply else { return };
         let (from, to) = (self.from.jid.clone(), self.to.jid.clone());
-        // Section 3.3.3: the one who unsubscribed sees the resources go.
+        // Section 3.3.3: the former subscriber receives unavailable presence from all resources.
         if reply == Verb::Unsubscribed && subscribed_before {
             effects.push(Effect::SendUnavailable {
                 from: to.clone(),
@@ -258,7 +308,7 @@ impl Pair {
     }
 }
 
-/// One party receives; the answer that its server gives for it, if any.
+/// Applies an inbound stanza to one party. Returns the automatic reply of its server, if any.
 fn receive(
     party: &mut Party,
     sender: &BareJid,
@@ -311,6 +361,7 @@ fn receive(
 }
 
 impl Side {
+    /// Creates an unmodified side from the stored state.
     pub fn new(
         version: RosterVersion,
         item: Option<RosterItem>,
@@ -345,7 +396,7 @@ impl Side {
         }
     }
 
-    /// The owner's own act, which may make the contact an item of its roster.
+    /// Applies the owner's own action, which may add the contact to the roster.
     fn set_own(
         &mut self,
         contact: &BareJid,
@@ -359,8 +410,8 @@ impl Side {
         Ok(self.set(contact, state, &Bytes::new()))
     }
 
-    /// Brings the item to a state: makes it, changes it, or lets a mere request go. True when a client
-    /// sees a difference, which has a version of its own then.
+    /// Moves the item to `state` by creating it, updating it, or dropping an entry that held only a
+    /// request. Returns true, and increments the version, if the change is visible to clients.
     fn set(&mut self, contact: &BareJid, state: State, stanza: &Bytes) -> bool {
         let before = self.item.clone();
         let mut item = self
@@ -392,7 +443,8 @@ impl Side {
 }
 
 impl Standing {
-    /// After an item was set, which has a version of its own and leaves the contact's request as it was.
+    /// Returns the state after an item was set directly, which increments the version by one and
+    /// leaves any pending request unchanged.
     pub fn of_item(owner: BareJid, item: &RosterItem, version: RosterVersion) -> Standing {
         let since = RosterVersion {
             counter: version.counter.saturating_sub(1),

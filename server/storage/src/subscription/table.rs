@@ -1,15 +1,17 @@
-//! The tables of RFC 6121 appendix A, as functions from a state to a state.
+//! The tables of RFC 6121 appendix A, as state transition functions.
 //!
-//! Each table has nine rows, and its rows follow from one sentence, which is what stands here; the
-//! test below lists every row as the RFC does.
+//! The nine rows of each table follow from one rule, which is implemented here. The tests below
+//! list every row as the RFC does.
 
 use bytes::Bytes;
 
 use super::Verb;
 use crate::{RosterItem, Subscription};
 
-/// How a user stands to a contact: one of the nine states of section A.1, and the pre-approval of
-/// section 3.4 beside it. Never pending in where it is `from`, never pending out where it is `to`.
+/// A user's subscription state with a contact: one of the nine states of section A.1, plus the
+/// pre-approval of section 3.4.
+///
+/// `pending_in` excludes `from`, and `pending_out` excludes `to`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct State {
     pub to: bool,
@@ -19,26 +21,26 @@ pub struct State {
     pub approved: bool,
 }
 
-/// What becomes of a stanza that the user sent.
+/// The result of processing a stanza that the user sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Outbound {
     pub state: State,
     pub route: bool,
 }
 
-/// What becomes of a stanza that the user received.
+/// The result of processing a stanza that the user received.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Inbound {
     pub state: State,
     pub deliver: bool,
-    /// What the server answers on the user's behalf.
+    /// The reply that the server sends on the user's behalf.
     pub reply: Option<Verb>,
 }
 
-/// Section A.2, tables 2 to 5.
+/// Processes an outbound stanza (section A.2, tables 2 to 5).
 pub fn outbound(state: State, verb: Verb) -> Outbound {
     match verb {
-        // Always routed: the contact's server may have forgotten (tables 2 and 3).
+        // Tables 2 and 3: always routed, because the contact's server may have lost its state.
         Verb::Subscribe => Outbound {
             state: State {
                 pending_out: !state.to,
@@ -54,7 +56,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
             },
             route: true,
         },
-        // Table 4: an answer is routed once; without a question it is a pre-approval.
+        // Table 4: an approval is routed once. Without a pending request, it is a pre-approval.
         Verb::Subscribed if state.pending_in => Outbound {
             state: State {
                 pending_in: false,
@@ -70,7 +72,8 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
                 route: false,
             }
         }
-        // Table 5: routed if it takes something away. It ends a pre-approval, too (section 3.4.2).
+        // Table 5: routed if it cancels a subscription or request. It also cancels a pre-approval
+        // (section 3.4.2).
         Verb::Unsubscribed => Outbound {
             state: State {
                 from: false,
@@ -83,7 +86,7 @@ pub fn outbound(state: State, verb: Verb) -> Outbound {
     }
 }
 
-/// Section A.3, tables 6 to 9.
+/// Processes an inbound stanza (section A.3, tables 6 to 9).
 pub fn inbound(state: State, verb: Verb) -> Inbound {
     let ignored = Inbound {
         state,
@@ -91,7 +94,7 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
         reply: None,
     };
     match verb {
-        // Table 6: granted already, or beforehand (section 3.4.2).
+        // Table 6: already granted, or pre-approved (section 3.4.2).
         Verb::Subscribe if state.from || state.approved => {
             let state = State {
                 from: true,
@@ -104,7 +107,7 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
                 ..ignored
             }
         }
-        // A repeated question is not delivered again; its newest wording is what is kept.
+        // A repeated request is not delivered again, but it replaces the stored stanza.
         Verb::Subscribe => Inbound {
             state: State {
                 pending_in: true,
@@ -123,7 +126,7 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
             deliver: true,
             reply: Some(Verb::Unsubscribed),
         },
-        // Table 8: only who asked is answered.
+        // Table 8: an approval is delivered only if a request is pending.
         Verb::Subscribed if state.pending_out => Inbound {
             state: State {
                 to: true,
@@ -148,7 +151,8 @@ pub fn inbound(state: State, verb: Verb) -> Inbound {
 }
 
 impl State {
-    /// A contact that is not in the roster is in the state "None" (section A.1).
+    /// Returns the state of an item. A contact that is not in the roster has the state "None"
+    /// (section A.1).
     pub fn of(item: Option<&RosterItem>) -> State {
         let Some(item) = item else {
             return State::default();
@@ -162,12 +166,14 @@ impl State {
         }
     }
 
-    /// Is this more than a pending request, so that the contact is an item of the roster?
+    /// Returns true if the state is more than a pending inbound request, so that the contact is a
+    /// roster item.
     pub fn is_shown(self) -> bool {
         self.to || self.from || self.pending_out || self.approved
     }
 
-    /// `stanza`: the request, where this state newly has one or has one again.
+    /// Writes this state to `item`. `stanza` is the new or repeated inbound request, if there is
+    /// one.
     pub fn write_to(self, item: &mut RosterItem, stanza: &Bytes) {
         item.subscription = Subscription::new(self.to, self.from);
         item.ask = self.pending_out;
@@ -290,7 +296,7 @@ mod tests {
         ),
     ];
 
-    /// The rows of each table of section A.3: existing state, deliver?, new state, answered with.
+    /// A row of a table in section A.3: existing state, deliver?, new state, automatic reply.
     type InboundRow = (State, bool, State, Option<Verb>);
     const SUBSCRIBED: Option<Verb> = Some(Verb::Subscribed);
     const UNSUBSCRIBED: Option<Verb> = Some(Verb::Unsubscribed);
@@ -385,7 +391,7 @@ mod tests {
 
     /// Section 3.4.2, and footnote 1 of table 6.
     #[test]
-    fn what_was_approved_beforehand_is_granted_without_asking() {
+    fn pre_approved_request_is_granted_without_delivery() {
         for (before, after) in [(NONE, FROM), (NONE_OUT, FROM_OUT), (TO, BOTH)] {
             let expected = Inbound {
                 state: approved(after),
@@ -402,11 +408,11 @@ mod tests {
     }
 
     #[test]
-    fn a_state_survives_its_roster_item() {
+    fn state_round_trips_through_a_roster_item() {
         let states = OUTBOUND[0].1.map(|row| row.0);
         for state in states.into_iter().chain(states.map(approved)) {
             let mut item = RosterItem::new(
-                xmpp_core::BareJid::parse("juliet@example.com").expect("an address"),
+                xmpp_core::BareJid::parse("juliet@example.com").expect("valid JID"),
             );
             state.write_to(&mut item, &Bytes::from_static(b"<presence/>"));
             assert_eq!(State::of(Some(&item)), state);

@@ -1,4 +1,5 @@
-//! The chains: who is pushed, delivered and sent what, in which order.
+//! Tests of the pushes, deliveries and presence that a subscription stanza triggers, and of their
+//! order.
 
 use super::*;
 use crate::Subscription;
@@ -9,7 +10,7 @@ const LIMITS: RosterLimits = RosterLimits {
 };
 
 fn jid(text: &str) -> BareJid {
-    BareJid::parse(text).expect("an address")
+    BareJid::parse(text).expect("valid JID")
 }
 
 fn party(name: &str, home: Home) -> Party {
@@ -23,7 +24,7 @@ fn here() -> Home {
     Home::Here(Side::new(RosterVersion::default(), None, 0, 0))
 }
 
-/// Two local accounts that know nothing of each other.
+/// Returns two local accounts with empty rosters.
 fn romeo_and_juliet() -> Pair {
     Pair {
         from: party("romeo", here()),
@@ -32,7 +33,7 @@ fn romeo_and_juliet() -> Pair {
     }
 }
 
-/// The other one acts, from here on.
+/// Swaps the parties, so that the other one sends next.
 fn turn(pair: Pair) -> Pair {
     Pair {
         from: pair.to,
@@ -47,11 +48,11 @@ fn send(pair: &mut Pair, verb: Verb) -> Vec<String> {
     } else {
         Bytes::new()
     };
-    let effects = pair.send(verb, &stanza).expect("room in the rosters");
+    let effects = pair.send(verb, &stanza).expect("within the roster limits");
     written(&effects)
 }
 
-/// Each effect as a short line; the accounts by their names.
+/// Formats each effect as a short line, with accounts shown by their localparts.
 fn written(effects: &[Effect]) -> Vec<String> {
     let name = |jid: &BareJid| jid.local().unwrap_or_default().to_owned();
     let line = |effect: &Effect| match effect {
@@ -122,7 +123,7 @@ fn mutual() -> Pair {
 }
 
 #[test]
-fn a_request_is_asked_and_granted() {
+fn request_is_delivered_and_approved() {
     let mut pair = romeo_and_juliet();
     assert_eq!(
         send(&mut pair, Verb::Subscribe),
@@ -131,7 +132,7 @@ fn a_request_is_asked_and_granted() {
             "romeo to juliet: subscribe as it came"
         ]
     );
-    // Section A.1: a mere request is noted, and is no item of the roster.
+    // Section A.1: a pending request is stored, but is not a roster item.
     let kept = item(&pair.to).expect("the request is kept");
     assert_eq!(
         (kept.listed, kept.request.as_deref()),
@@ -154,7 +155,7 @@ fn a_request_is_asked_and_granted() {
 }
 
 #[test]
-fn a_repeated_request_replaces_the_kept_one() {
+fn repeated_request_replaces_the_stored_one() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     let again = pair.send(Verb::Subscribe, &Bytes::from_static(b"<presence id='2'/>"));
@@ -164,7 +165,7 @@ fn a_repeated_request_replaces_the_kept_one() {
 }
 
 #[test]
-fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
+fn automatic_reply_keeps_the_opposite_pending_request() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     let mut pair = turn(pair);
@@ -172,14 +173,15 @@ fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
         Verb::Subscribe,
         &Bytes::from_static(b"<presence id='hers'/>"),
     )
-    .expect("room");
-    // Each waits for the other now. Juliet no longer asks; Romeo's request to her stays as it came.
+    .expect("within the roster limits");
+    // Both have a pending request. Juliet withdraws hers, and Romeo's request to her stays
+    // unchanged.
     let effects = pair
         .send(
             Verb::Unsubscribe,
             &Bytes::from_static(b"<presence id='other'/>"),
         )
-        .expect("room");
+        .expect("within the roster limits");
     assert_eq!(
         written(&effects),
         [
@@ -192,14 +194,14 @@ fn an_answer_of_the_server_does_not_touch_the_askers_own_pending_request() {
 }
 
 #[test]
-fn who_is_subscribed_already_is_answered_by_the_server() {
+fn request_from_a_subscriber_is_approved_automatically() {
     let mut pair = mutual();
     assert_eq!(
         send(&mut pair, Verb::Subscribe),
         ["juliet to romeo: presence"]
     );
 
-    // A remote asker that has forgotten gets its answer sent.
+    // A remote subscriber that has lost its state receives the approval again.
     pair.from.home = Home::Remote;
     assert_eq!(
         send(&mut pair, Verb::Subscribe),
@@ -208,7 +210,7 @@ fn who_is_subscribed_already_is_answered_by_the_server() {
 }
 
 #[test]
-fn what_was_approved_beforehand_is_granted_at_once() {
+fn pre_approved_request_is_granted_immediately() {
     let mut pair = turn(romeo_and_juliet());
     assert_eq!(
         send(&mut pair, Verb::Subscribed),
@@ -229,7 +231,7 @@ fn what_was_approved_beforehand_is_granted_at_once() {
 }
 
 #[test]
-fn an_approval_is_taken_back_without_a_word_to_the_other() {
+fn cancelled_pre_approval_does_not_notify_the_contact() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribed);
     assert_eq!(
@@ -269,7 +271,7 @@ fn a_cancelled_subscription_ends_with_unavailable_first() {
 }
 
 #[test]
-fn unsubscribing_is_answered_once_and_only_where_it_changes_something() {
+fn unsubscribe_is_answered_only_if_it_changes_the_state() {
     let mut pair = mutual();
     assert_eq!(
         send(&mut pair, Verb::Unsubscribe),
@@ -284,7 +286,7 @@ fn unsubscribing_is_answered_once_and_only_where_it_changes_something() {
 }
 
 #[test]
-fn the_other_server_is_told_and_answered() {
+fn unsubscribe_is_routed_to_and_answered_for_remote_contacts() {
     let mut pair = mutual();
     pair.to.home = Home::Remote;
     assert_eq!(
@@ -329,7 +331,7 @@ fn a_removed_item_ends_both_subscriptions() {
 }
 
 #[test]
-fn a_removed_item_takes_its_open_request_with_it() {
+fn removing_an_item_withdraws_its_pending_request() {
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     assert_eq!(
@@ -342,14 +344,14 @@ fn a_removed_item_takes_its_open_request_with_it() {
         ]
     );
     assert_eq!(item(&pair.to), None);
-    // A request that waits is not an item that could be removed.
+    // A pending inbound request is not an item, so it cannot be removed.
     let mut pair = romeo_and_juliet();
     send(&mut pair, Verb::Subscribe);
     assert!(matches!(turn(pair).remove(), Err(StoreError::Conflict(_))));
 }
 
 #[test]
-fn an_account_that_goes_is_taken_off_the_rosters() {
+fn deleting_an_account_cancels_its_subscriptions() {
     let mut pair = mutual();
     let effects = written(&pair.remove_account());
     assert_eq!(
@@ -366,7 +368,7 @@ fn an_account_that_goes_is_taken_off_the_rosters() {
 }
 
 #[test]
-fn nobody_is_there_and_nothing_is_said() {
+fn missing_accounts_and_self_subscriptions_deliver_nothing() {
     let mut pair = romeo_and_juliet();
     pair.to.home = Home::Missing;
     assert_eq!(
@@ -385,7 +387,7 @@ fn nobody_is_there_and_nothing_is_said() {
 }
 
 #[test]
-fn rosters_are_bounded() {
+fn roster_limits_are_enforced() {
     let full = || Home::Here(Side::new(RosterVersion::default(), None, 10, 10));
     let mut pair = Pair {
         from: party("romeo", full()),
@@ -394,7 +396,7 @@ fn rosters_are_bounded() {
     };
     let refused = pair.send(Verb::Subscribe, &Bytes::new());
     assert!(matches!(refused, Err(StoreError::Full(_))));
-    // The asked one's bound is none of the asker's business.
+    // The sender does not learn that the recipient has reached its limit.
     let mut pair = Pair {
         from: party("romeo", here()),
         to: party("juliet", full()),
