@@ -24,16 +24,18 @@ use xmpp_core::BareJid;
 const ACTIVATION: Duration = Duration::from_secs(120);
 const SILENCE: Duration = Duration::from_secs(300);
 const BUFFER_BYTES: usize = 64 << 10;
-/// Not allowed by the rules.
+/// The SOCKS5 reply "connection not allowed by ruleset".
 pub const REFUSED: [u8; 10] = [5, 2, 0, 1, 0, 0, 0, 0, 0, 0];
 
+/// The SOCKS5 Bytestreams proxy of this node.
 pub struct Proxy {
+    /// The address of the listener, set once it is bound.
     pub address: OnceLock<SocketAddr>,
     config: Arc<ArcSwap<Config>>,
     metrics: Arc<Metrics>,
-    /// By hash, one side or both.
+    /// The one or two connections of each stream that is not activated yet, by hash.
     waiting: Mutex<HashMap<String, Vec<Side>>>,
-    /// The requester of each stream.
+    /// The requester of each active stream.
     active: Mutex<Vec<BareJid>>,
 }
 
@@ -43,16 +45,21 @@ struct Side {
     _permit: Box<dyn Send + Sync>,
 }
 
-/// Of the results of all nodes the last in this order counts.
+/// The result of an activation request. If nodes report different results, the greatest applies.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Activation {
+    /// No connection has this hash.
     Unknown,
+    /// Only one of the two parties has connected.
     OneSide,
+    /// The requester has reached its limit of active streams.
     TooMany,
+    /// The stream was activated.
     Done,
 }
 
 impl Proxy {
+    /// Creates a proxy that has no listener address yet.
     pub fn new(config: Arc<ArcSwap<Config>>, metrics: Arc<Metrics>) -> Proxy {
         Proxy {
             address: OnceLock::new(),
@@ -63,7 +70,8 @@ impl Proxy {
         }
     }
 
-    /// The host and the port at which clients reach this node.
+    /// Returns the host and port at which clients reach this node, or `None` if it is not
+    /// listening.
     pub fn place(&self, domain: &str) -> Option<(String, u16)> {
         let address = self.address.get()?;
         let usual = if address.ip().is_unspecified() {
@@ -89,7 +97,8 @@ impl Proxy {
         let hash = String::from_utf8_lossy(&name[..40]).to_ascii_lowercase();
         let until = Instant::now() + ACTIVATION;
         {
-            // It is told under the lock, so that no activation comes before it is here.
+            // Reply under the lock, so that no activation can run before the connection is
+            // registered.
             let mut waiting = self.waiting.lock();
             let sides = waiting.entry(hash.clone()).or_default();
             sides.retain(Side::discard_input);
@@ -110,6 +119,7 @@ impl Proxy {
         waiting.extend((!sides.is_empty()).then_some((hash, sides)));
     }
 
+    /// Starts relaying between the two connections with this hash, if both are on this node.
     pub fn activate(self: &Arc<Self>, hash: &str, requester: BareJid) -> Activation {
         let settings = self.config.load().modules.proxy.clone();
         let mut waiting = self.waiting.lock();
@@ -146,7 +156,8 @@ impl Proxy {
 }
 
 impl Side {
-    /// Bytes before the activation are nobody's. False: it has closed, and may come again.
+    /// Discards bytes received before activation. Returns false if the client has closed the
+    /// connection, in which case it may reconnect.
     fn discard_input(&self) -> bool {
         self.stream.try_read(&mut [0; 512]).map_or_else(
             |error| error.kind() == ErrorKind::WouldBlock,

@@ -1,5 +1,5 @@
-//! Domains that were added while the server runs. Each is an item of an account of the server's own, so that backups and
-//! `db copy` have them, and all nodes read the same.
+//! Domains added at run time. Each is an item of an internal account, so that backups and `db copy`
+//! include them and all nodes read the same list.
 
 use std::collections::BTreeMap;
 
@@ -13,36 +13,46 @@ use xmpp_core::BareJid;
 use crate::sealed::Sealed;
 
 const COLLECTION: &str = "domain";
-/// All of them together, with their certificates.
+/// The maximum total size of all stored domains, including their certificates.
 const MAX_BYTES: u64 = 256 << 20;
 
+/// The stored domains, by name.
 pub type StoredDomains = BTreeMap<String, StoredDomain>;
 
+/// The record of a domain that was added at run time.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StoredDomain {
+    /// Whether the domain is served.
     pub state: DomainState,
+    /// The domain's own certificate, if it has one.
     pub certificate: Option<SealedPair>,
+    /// The time of the last change.
     pub changed: Millis,
 }
 
+/// The state of a stored domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum DomainState {
+    /// The domain is served.
     Enabled,
+    /// The domain is not served, but its data is kept.
     Disabled,
-    /// Its accounts are being deleted, and then it is.
+    /// The domain's accounts are being deleted, after which the domain is deleted.
     Removing,
 }
 
-/// A chain and its sealed key, both PEM.
+/// A certificate chain and its sealed private key, both in PEM.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SealedPair {
+    /// The certificate chain, unencrypted.
     pub chain: String,
     sealed_key: Sealed,
 }
 
+/// Reads all stored domains.
 pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
     let Some(account) = store.account(&account()).await? else {
         return Ok(StoredDomains::new());
@@ -50,7 +60,7 @@ pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
     let parse = |(name, value): (String, bytes::Bytes)| match serde_json::from_slice(&value) {
         Ok(domain) => Ok((name, domain)),
         Err(error) => Err(StoreError::Damaged(format!(
-            "the domain {name} cannot be read: {error}"
+            "failed to parse the stored domain {name}: {error}"
         ))),
     };
     store
@@ -61,7 +71,7 @@ pub async fn read(store: &dyn Store) -> Result<StoredDomains, StoreError> {
         .collect()
 }
 
-/// Stores a domain, or with `None` forgets it.
+/// Stores a domain, or deletes it if `domain` is `None`.
 pub async fn write(
     router: &Router,
     name: &str,
@@ -88,11 +98,12 @@ pub async fn write(
 }
 
 fn account() -> BareJid {
-    BareJid::new(Some("domains"), cluster::RESERVED_DOMAIN).expect("a constant address")
+    BareJid::new(Some("domains"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }
 
 impl SealedPair {
-    /// Of `pem` only the certificates are kept: many files have the key in them too.
+    /// Seals `key` with `secret`. Only the certificates in `pem` are kept, because many files also
+    /// contain the key.
     pub fn seal(pem: &str, key: &str, secret: &Secret) -> Option<SealedPair> {
         const END: &str = "-----END CERTIFICATE-----";
         let sections = pem
@@ -112,7 +123,7 @@ impl SealedPair {
         })
     }
 
-    /// `None`: it was sealed with another secret.
+    /// Unseals the private key. Returns `None` if it was sealed with another secret.
     pub fn key(&self, secret: &Secret) -> Option<Vec<u8>> {
         self.sealed_key.open(secret)
     }

@@ -1,4 +1,5 @@
-//! Invitations (XEP-0401). Each is an item of an account of the server's own, under a hash of its token.
+//! Invitations (XEP-0401). Each is stored as an item of an internal account, keyed by a hash of its
+//! token.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -20,25 +21,32 @@ use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 use crate::uploads::Uploads;
 
 const COLLECTION: &str = "invite";
-/// A node that does not hear of a new one in this time finds it within a minute.
+/// The timeout for announcing a new invitation. A node that misses it finds the invitation within a
+/// minute.
 const ANNOUNCED: Duration = Duration::from_secs(1);
 
+/// The service that creates, checks and redeems invitations.
 pub struct Invites {
     router: Weak<Router>,
     store: Arc<dyn Store>,
     config: Arc<ArcSwap<Config>>,
     uploads: Arc<Uploads>,
-    /// The end of the last invitation that makes an account, as far as this node has read.
+    /// The latest expiry time of any registration invitation, as of this node's last read.
     open_until: AtomicU64,
 }
 
+/// The links of a new invitation.
 pub struct Link {
+    /// The `xmpp:` URI.
     pub uri: String,
+    /// The URL of the landing page, or `None` if there is no HTTP listener.
     pub page: Option<String>,
+    /// The expiry time.
     pub expires: Millis,
 }
 
 impl Invites {
+    /// Creates the service. `uploads` provides the base URL of the landing page.
     pub fn new(
         router: &Arc<Router>,
         config: Arc<ArcSwap<Config>>,
@@ -53,11 +61,14 @@ impl Invites {
         }
     }
 
+    /// Returns true if a registration invitation was open at this node's last read and has not
+    /// expired. Does not access the store.
     pub fn expects_somebody(&self, now: Millis) -> bool {
         self.open_until.load(Ordering::Relaxed) > now
     }
 
-    /// It is given its end here.
+    /// Validates and stores an invitation. Its `expires` field is overwritten from the
+    /// configuration.
     pub async fn create(&self, mut invite: Invite) -> Result<Link, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let router = self.router().map_err(failed)?;
@@ -90,7 +101,7 @@ impl Invites {
         })
     }
 
-    /// Prepares its username too.
+    /// Validates an invitation and normalizes its username.
     async fn check(&self, invite: &mut Invite, config: &Config) -> Result<(), StanzaError> {
         let settings = &config.modules.invites;
         let domain = &invite.domain;
@@ -108,7 +119,7 @@ impl Invites {
             return refuse(format!("this server does not serve the domain {domain}"));
         }
         if invite.registers && config.directory(domain) != DirectoryKind::Internal {
-            return refuse(format!("the accounts of {domain} are not made here"));
+            return refuse(format!("the accounts of {domain} are managed by an external backend"));
         }
         if is_counted
             && open
@@ -126,7 +137,7 @@ impl Invites {
             return Ok(());
         };
         let jid = BareJid::new(Some(name), domain).map_err(|_| {
-            StanzaError::jid_malformed().with_text(format!("{name} cannot stand in front of an @"))
+            StanzaError::jid_malformed().with_text(format!("{name} is not a valid username"))
         })?;
         if open.iter().any(|(_, other)| other.reserves(&jid))
             || self.store.account(&jid).await.map_err(failed)?.is_some()
@@ -137,7 +148,8 @@ impl Invites {
         Ok(())
     }
 
-    /// `None` unless it is open, and its inviter is not banned.
+    /// Returns the invitation for a token. Returns `None` if it is not open, or if its inviter is
+    /// banned or deleted.
     pub async fn find(&self, token: &str) -> Result<Option<Invite>, StoreError> {
         let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
             return Ok(None);
@@ -157,7 +169,8 @@ impl Invites {
             .and(invite))
     }
 
-    /// Takes a use with -1, and gives it back with 1. False: none was left; of two who want the last, one has it.
+    /// Atomically consumes a use (`by` is -1) or restores one (`by` is 1). Returns false if no use
+    /// was left.
     pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
         let Some(all) = self.collection().await? else {
             return Ok(false);
@@ -173,6 +186,7 @@ impl Invites {
         Ok(all.update(&id_of(token), change).await?.is_some())
     }
 
+    /// Returns true if an open invitation reserves this JID.
     pub async fn is_reserved(&self, jid: &BareJid) -> Result<bool, StoreError> {
         Ok(self.expects_somebody(self.router()?.now())
             && self
@@ -182,7 +196,7 @@ impl Invites {
                 .any(|(_, invite)| invite.reserves(jid)))
     }
 
-    /// The open ones, by their ids.
+    /// Returns the open invitations with their ids.
     pub async fn list(&self) -> Result<Vec<(String, Invite)>, StoreError> {
         let (Some(all), now) = (self.collection().await?, self.router()?.now()) else {
             return Ok(Vec::new());
@@ -198,7 +212,7 @@ impl Invites {
         Ok(open)
     }
 
-    /// Gives their number.
+    /// Deletes the selected invitations and returns their number.
     pub async fn remove(&self, goes: impl Fn(&str, &Invite) -> bool) -> Result<usize, StoreError> {
         let Some(all) = self.collection().await? else {
             return Ok(0);
@@ -223,7 +237,8 @@ impl Invites {
         self.router.upgrade().ok_or_else(StoreError::server_stopped)
     }
 
-    /// Approves a subscription request that has a token (XEP-0379), ahead of it (RFC 6121 section 3.4) and with one in return.
+    /// Handles a subscription request with a token (XEP-0379): pre-approves it (RFC 6121
+    /// section 3.4) and sends a request in return.
     pub async fn approve(&self, request: &Stanza, router: &Arc<Router>) -> Option<()> {
         let preauth = request.payload.get("preauth", ns::PREAUTH)?;
         let from = request.from.as_ref()?;
@@ -249,7 +264,7 @@ impl Invites {
         Some(())
     }
 
-    /// Asks for a subscription, or approves one, in the name of an account of this server.
+    /// Requests or approves a subscription on behalf of a local account.
     pub async fn subscribe(&self, verb: Verb, from: &BareJid, to: &BareJid, router: &Arc<Router>) {
         let (config, mut request) = (self.config.load_full(), Vec::new());
         // Only a request is stored. Without a stanza, the router generates the presence of the verb's type.
@@ -274,7 +289,7 @@ impl Invites {
         if let Err(error) =
             Box::pin(router.change_rosters(&[from.clone(), to.clone()], write)).await
         {
-            tracing::info!(%from, %to, %error, "an invitation has made no contact");
+            tracing::info!(%from, %to, %error, "failed to set up the subscription of an invitation");
         }
     }
 }
@@ -284,5 +299,5 @@ fn id_of(token: &str) -> String {
 }
 
 fn account() -> BareJid {
-    BareJid::new(Some("invites"), cluster::RESERVED_DOMAIN).expect("a constant address")
+    BareJid::new(Some("invites"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

@@ -1,5 +1,7 @@
-//! Accounts whose passwords another service keeps. Each gets a row without secrets at its first login or message, so that
-//! bans, archives and waiting messages work for all alike.
+//! Accounts whose passwords are checked by an external authentication backend.
+//!
+//! Each gets a local row without credentials at its first login or message, so that bans, archives
+//! and offline messages work as for any other account.
 
 use std::num::NonZeroUsize;
 use std::time::Duration;
@@ -15,11 +17,12 @@ use xmpp_core::BareJid;
 
 use super::{Directory, DirectoryError, Done};
 
-/// For one question, with its wait for a turn.
+/// The timeout of one request, including the time spent waiting for a permit.
 pub const PATIENCE: Duration = Duration::from_secs(5);
-/// Questions to one directory at a time.
+/// The maximum number of concurrent requests to one backend.
 const QUESTIONS: usize = 64;
-/// So many names that a directory does not know are not asked for again, for so long.
+/// The capacity and the entry lifetime of the negative cache, which holds JIDs that the backend did
+/// not find.
 const UNKNOWN: (NonZeroUsize, Duration) =
     (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
 
@@ -28,11 +31,12 @@ pub(super) struct External {
     authenticator: Box<dyn Authenticator>,
     turns: Semaphore,
     unknown: Mutex<LruCache<BareJid, Instant>>,
-    /// The last failure, which is logged once.
+    /// The current error, so that it is logged only once.
     trouble: Mutex<Option<StoreError>>,
 }
 
 impl Directory {
+    /// Sets the external authentication backends.
     pub fn with_authenticators(
         self,
         all: Vec<(DirectoryKind, Box<dyn Authenticator>)>,
@@ -50,15 +54,18 @@ impl Directory {
         }
     }
 
+    /// Returns true if any external authentication backend is configured.
     pub fn has_external(&self) -> bool {
         !self.external.is_empty()
     }
 
+    /// Returns true if this server stores the credentials of the domain's accounts.
     pub fn is_internal(&self, domain: &str) -> bool {
         self.config.load().directory(domain) == DirectoryKind::Internal
     }
 
-    /// `None`: the secret is wrong. Else the account has a row by now.
+    /// Verifies a secret with the domain's backend, and creates the account's row if it is missing.
+    /// Returns `None` if the secret is wrong.
     pub async fn verify(
         &self,
         user: Option<&str>,
@@ -77,7 +84,7 @@ impl Directory {
         Ok(identified)
     }
 
-    /// Whether the authentication backend has deleted or disabled the account.
+    /// Returns true if the authentication backend has deleted or disabled the account.
     pub async fn is_withdrawn(&self, jid: &BareJid) -> Result<bool, DirectoryError> {
         let Some(external) = self.external(jid.domain()) else {
             return Ok(false);
@@ -91,7 +98,7 @@ impl Directory {
             .await
     }
 
-    /// Gives an address a row if its directory knows it.
+    /// Creates the row for a JID if the account exists in its authentication backend.
     pub async fn look_up(&self, jid: &BareJid) -> Done {
         let Some(external) = self.external(jid.domain()).filter(|_| jid.is_strict()) else {
             return Ok(());
@@ -161,8 +168,8 @@ impl External {
         let trouble = answer.as_ref().err();
         if std::mem::replace(&mut *self.trouble.lock(), trouble.cloned()).as_ref() != trouble {
             match trouble {
-                Some(error) => tracing::warn!(%error, "a directory cannot be asked"),
-                None => tracing::info!(directory = %self.kind, "a directory answers again"),
+                Some(error) => tracing::warn!(%error, "authentication backend unavailable"),
+                None => tracing::info!(directory = %self.kind, "authentication backend available again"),
             }
         }
         answer.map_err(DirectoryError::Store)

@@ -1,4 +1,5 @@
-//! Hashing of passwords: milliseconds each, off the reactor's threads, and never more of it than is configured.
+//! Runs password hashing, which takes milliseconds per password, on blocking threads with limited
+//! concurrency.
 
 use std::fmt;
 use std::panic::resume_unwind;
@@ -7,14 +8,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use tokio::sync::Semaphore;
 
+/// A concurrency limiter with a bounded queue for password hashing jobs.
 pub struct Passwords {
-    /// One permit for each job that may run at the same time. Who waits is served in order.
+    /// One permit per concurrent job. Waiters are served in FIFO order.
     threads: Arc<Semaphore>,
     waiting: AtomicUsize,
     waiting_max: usize,
 }
 
-/// As many wait already as may.
+/// The error returned when the hashing queue is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Busy;
 
@@ -22,12 +24,12 @@ impl std::error::Error for Busy {}
 
 impl fmt::Display for Busy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("too many passwords wait to be hashed")
+        f.write_str("the password hashing queue is full")
     }
 }
 
 impl Passwords {
-    /// `threads` jobs at the same time, and `queue` that wait.
+    /// Creates a limiter that runs up to `threads` jobs concurrently and queues up to `queue` more.
     pub fn new(threads: usize, queue: usize) -> Passwords {
         Passwords {
             threads: Arc::new(Semaphore::new(threads.clamp(1, Semaphore::MAX_PERMITS))),
@@ -36,8 +38,8 @@ impl Passwords {
         }
     }
 
-    /// Runs a job when its turn comes. A caller that gives up while it waits gives up its place; a job that has
-    /// begun is finished.
+    /// Runs a job once a thread is available. Dropping the future removes a queued job, but a job
+    /// that has started runs to completion.
     pub async fn run<T: Send + 'static>(
         &self,
         job: impl FnOnce() -> T + Send + 'static,
@@ -53,25 +55,26 @@ impl Passwords {
                     .map_err(|_| Busy)?
             }
         };
-        // The runtime's blocking threads, and none of our own: paused time stands still while one is at work.
+        // Use the runtime's blocking pool instead of dedicated threads, so that paused time does
+        // not advance while a job runs.
         let running = tokio::task::spawn_blocking(move || {
             let _permit = permit;
             job()
         });
         running.await.map_err(|error| match error.try_into_panic() {
             Ok(panic) => resume_unwind(panic),
-            // The runtime ends.
+            // The runtime is shutting down.
             Err(_) => Busy,
         })
     }
 
-    /// Jobs that wait for their turn.
+    /// Returns the number of queued jobs.
     pub fn waiting(&self) -> usize {
         self.waiting.load(Ordering::Relaxed)
     }
 }
 
-/// A place in the queue, given back when it is dropped.
+/// A slot in the queue, released on drop.
 struct Place<'a>(&'a AtomicUsize);
 
 impl<'a> Place<'a> {
@@ -100,7 +103,7 @@ mod tests {
 
     use super::*;
 
-    /// A job that says that it has begun, and ends when it may.
+    /// A job that signals when it starts and blocks until it is released.
     struct Gate {
         begun: Receiver<()>,
         end: Sender<()>,
@@ -126,7 +129,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn no_more_jobs_run_and_wait_than_may() {
+    async fn concurrency_and_queue_limits_are_enforced() {
         let passwords = Arc::new(Passwords::new(2, 2));
         let mut gates: Vec<Gate> = Vec::new();
         for answer in 0..4 {
@@ -139,7 +142,7 @@ mod tests {
         assert_eq!(passwords.run(|| ()).await, Err(Busy));
         assert!(gates[2].begun.try_recv().is_err());
 
-        // In their order.
+        // Queued jobs start in FIFO order.
         gates[1].end.send(()).unwrap();
         assert_eq!(gates.remove(1).running.await.unwrap(), Ok(1));
         yield_now().await;
@@ -154,7 +157,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn one_who_gives_up_while_waiting_leaves_the_queue() {
+    async fn cancelled_job_leaves_the_queue() {
         let passwords = Arc::new(Passwords::new(1, 1));
         let first = start(&passwords, 1);
         yield_now().await;
@@ -165,7 +168,7 @@ mod tests {
         second.running.abort();
         assert!(second.running.await.is_err());
         assert_eq!(passwords.waiting(), 0);
-        // One who gives up on a job that runs does not make room before it is done.
+        // Cancelling a running job does not free its permit until the job finishes.
         first.running.abort();
         assert!(first.running.await.is_err());
         let third = start(&passwords, 3);
@@ -177,7 +180,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_job_that_panics_takes_no_thread_with_it() {
+    async fn panicking_job_releases_its_permit() {
         let passwords = Arc::new(Passwords::new(1, 1));
         for _ in 0..3 {
             let failing = passwords.clone();
@@ -188,7 +191,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn paused_time_stands_still_while_a_job_runs() {
+    async fn paused_time_does_not_advance_while_a_job_runs() {
         let passwords = Passwords::new(1, 1);
         let started = Instant::now();
         let work = || (0..5_000_000u64).fold(0, |sum, number| std::hint::black_box(sum ^ number));

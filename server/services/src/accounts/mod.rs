@@ -1,5 +1,5 @@
-//! The accounts as an operator and in-band registration manage them: made, changed, banned and removed
-//! in one place, whoever asks.
+//! Account management. Operator commands and in-band registration both create, change, ban and
+//! delete accounts through this module.
 
 pub mod external;
 pub mod hashing;
@@ -29,44 +29,47 @@ pub use import::table::{AccountList, cleaned};
 pub use import::{Imported, ListPart, Refused, RowError};
 use secrets::KeyPolicy;
 
+/// The account manager, for both internal accounts and those of external authentication backends.
 pub struct Directory {
-    /// Weak, because the router's modules hold the directory.
+    /// A weak reference, because the router's modules hold this manager.
     router: Weak<Router>,
-    /// Logins use the same threads.
+    /// The password hashing pool, shared with logins.
     pub passwords: Arc<Passwords>,
     import_threads: ImportThreads,
     external: Vec<external::External>,
     config: Arc<ArcSwap<Config>>,
-    /// Told of each account that is removed: something that it owned may have to be cleared away.
+    /// Notified when an account is deleted, so that data it owned can be cleaned up.
     pub removals: Arc<Notify>,
 }
 
-/// Why an account is not made, changed, found or removed. Each is a sentence for the operator.
+/// The reason why an account operation failed. The `Display` output is meant for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DirectoryError {
-    /// It is no address of an account: without a local part, or not an address at all.
+    /// The JID is invalid or has no localpart.
     NoAddress(String),
-    /// The domain is none of this server's.
+    /// This server does not serve the domain.
     NotServed(String),
-    /// Empty, or with a character that no password has (RFC 8265 section 4.2).
+    /// The password is empty or contains a disallowed character (RFC 8265 section 4.2).
     BadPassword,
-    /// There is such an account already.
+    /// The account already exists.
     Exists(BareJid),
-    /// There is no such account.
+    /// The account does not exist.
     Missing(BareJid),
-    /// The domain's passwords are kept elsewhere.
+    /// An external authentication backend manages the domain's passwords.
     KeptElsewhere(String),
-    /// Too many passwords wait to be hashed.
+    /// The password hashing queue is full.
     Busy,
+    /// The store or the authentication backend failed.
     Store(StoreError),
 }
 
-/// How long the end of a session of another node may take.
+/// The timeout for closing a session on another node.
 const ELSEWHERE: Duration = Duration::from_secs(5);
 
 type Done = Result<(), DirectoryError>;
 
 impl Directory {
+    /// Creates a manager without external authentication backends.
     pub fn new(
         router: &Arc<Router>,
         passwords: Arc<Passwords>,
@@ -83,7 +86,7 @@ impl Directory {
         }
     }
 
-    /// The address of an account on a domain that is served, whether or not there is one.
+    /// Builds and validates an account JID on a served domain. The account need not exist.
     pub fn address(&self, local: &str, domain: &str) -> Result<BareJid, DirectoryError> {
         let no_address = |_| DirectoryError::NoAddress(format!("{local}@{domain}"));
         let jid = BareJid::new(Some(local), domain).map_err(no_address)?;
@@ -91,12 +94,14 @@ impl Directory {
         Ok(jid)
     }
 
+    /// Creates an account with the given password.
     pub async fn create(&self, jid: &BareJid, password: &str) -> Done {
         let policy = self.check_new(jid).await?;
         let secrets = self.secrets(policy, password).await?;
         self.insert(jid, secrets).await
     }
 
+    /// Replaces the password of an existing account.
     pub async fn change_password(&self, jid: &BareJid, password: &str) -> Done {
         let router = self.router()?;
         if self.find(jid).await?.is_none() {
@@ -116,8 +121,11 @@ impl Directory {
         Ok(())
     }
 
-    /// Adds the keys that the account lacks, now that its password was shown: of its other form, and of hashes that the
-    /// domain did not offer when it was set, or that another server did not have.
+    /// Adds the SCRAM credentials that an account lacks, using the password from a successful
+    /// login.
+    ///
+    /// These are the credentials for the SASLprep form of the password, and for hashes that the
+    /// domain did not offer when the password was set or that an import did not include.
     pub async fn complete_secrets(&self, jid: &BareJid, password: &str) -> Done {
         let (router, policy) = (self.router()?, self.policy(jid)?);
         let password =
@@ -133,14 +141,14 @@ impl Directory {
         if policy.is_complete(&secrets, &password) {
             return Ok(());
         }
-        // Another password may have been set since, and again until this is written.
+        // The password may have changed since the login, and may change again before the write.
         let completed = self
             .hash(move || policy.complete(secrets, &password))
             .await?;
         let Some((expected, secrets)) = completed else {
             return Ok(());
         };
-        // What servers remember of accounts has no keys in it, so that none has to forget any.
+        // The account cache holds no credentials, so no invalidation is needed.
         match router
             .store
             .write(Write::SwapSecrets {
@@ -150,14 +158,15 @@ impl Directory {
             })
             .await
         {
-            Ok(_) => tracing::info!(%jid, "keys were added to those of a password"),
+            Ok(_) => tracing::info!(%jid, "added missing SCRAM credentials to an account"),
             Err(StoreError::Conflict(_)) => {}
             Err(error) => return Err(DirectoryError::Store(error)),
         }
         Ok(())
     }
 
-    /// Adds keys that a client has made (XEP-0480), unless the password is no longer that of `proved`.
+    /// Adds SCRAM credentials that a client has derived (XEP-0480). Fails if the password has
+    /// changed since the login with `proved`.
     pub async fn add_secrets(
         &self,
         jid: &BareJid,
@@ -187,7 +196,7 @@ impl Directory {
             .map_err(DirectoryError::Store)
     }
 
-    /// Is it the account's password?
+    /// Returns true if `password` is the account's password.
     pub async fn check_password(
         &self,
         jid: &BareJid,
@@ -206,7 +215,7 @@ impl Directory {
             .await
             .map_err(DirectoryError::Store)?;
         let secrets = secrets.ok_or_else(|| DirectoryError::Missing(jid.clone()))?;
-        // All of them are of one password: the one that is quickest to check will do.
+        // All credentials derive from the same password, so check the cheapest.
         let Some(secret) = secrets.by_hash.into_iter().min_by_key(|secret| secret.hash) else {
             return Ok(false);
         };
@@ -214,6 +223,7 @@ impl Directory {
         self.hash(move || secret.verify_password(&password)).await
     }
 
+    /// Reads an account from the store. Returns `None` if it does not exist.
     pub async fn find(&self, jid: &BareJid) -> Result<Option<Account>, DirectoryError> {
         self.router()?
             .store
@@ -222,12 +232,13 @@ impl Directory {
             .map_err(DirectoryError::Store)
     }
 
-    /// Removes the account and all that it owns, tells its contacts, and ends its sessions.
+    /// Deletes an account and all of its data, notifies its contacts, and closes its sessions.
     pub async fn remove(&self, jid: &BareJid) -> Done {
         self.remove_and(jid, || {}).await
     }
 
-    /// As `remove`; calls `then` when it is done, before the sessions end.
+    /// Deletes an account like `remove`, and calls `then` after the deletion but before the
+    /// sessions are closed.
     pub async fn remove_and(&self, jid: &BareJid, then: impl FnOnce()) -> Done {
         let router = self.router()?;
         for hook in &router.modules().account_removal {
@@ -236,7 +247,8 @@ impl Directory {
                 .map_err(DirectoryError::Store)?;
         }
         let write = Write::RemoveAccount { jid: jid.clone() };
-        // While its sessions stand: contacts see each of them go.
+        // The sessions must still exist here, so that contacts receive unavailable presence for
+        // each.
         let removed = router
             .change_rosters(std::slice::from_ref(jid), write)
             .await;
@@ -253,7 +265,7 @@ impl Directory {
         Ok(())
     }
 
-    /// Refuses logins from now on and ends the sessions. What the account has is kept.
+    /// Bans an account: rejects further logins and closes its sessions. Its data is kept.
     pub async fn ban(&self, jid: &BareJid, reason: &str) -> Done {
         let router = self.router()?;
         let write = Write::SetBan {
@@ -266,6 +278,7 @@ impl Directory {
         Ok(())
     }
 
+    /// Lifts the ban of an account.
     pub async fn unban(&self, jid: &BareJid) -> Done {
         let router = self.router()?;
         self.change(
@@ -281,7 +294,7 @@ impl Directory {
         Ok(())
     }
 
-    /// Accounts of a domain in the order of their addresses, up to `limit` of those behind `after`.
+    /// Returns up to `limit` accounts of a domain, ordered by JID and starting after `after`.
     pub async fn list(
         &self,
         domain: &str,
@@ -297,6 +310,7 @@ impl Directory {
             .map_err(DirectoryError::Store)
     }
 
+    /// Returns the number of accounts in a served domain.
     pub async fn count(&self, domain: &str) -> Result<u64, DirectoryError> {
         let router = self.router()?;
         served(&router, domain)?;
@@ -308,7 +322,7 @@ impl Directory {
     }
 }
 
-/// What several of them do.
+/// Helpers shared by the operations above.
 impl Directory {
     fn router(&self) -> Result<Arc<Router>, DirectoryError> {
         let stopped = || DirectoryError::Store(StoreError::server_stopped());
@@ -322,7 +336,7 @@ impl Directory {
         served(&*self.router()?, jid.domain())
     }
 
-    /// A write to an account that must exist.
+    /// Applies a write to an account that must exist, and refreshes the account cache.
     async fn change(&self, router: &Router, jid: &BareJid, write: Write) -> Done {
         let change = router.accounts.begin(std::slice::from_ref(jid)).await;
         let written = router.store.write(write).await;
@@ -332,10 +346,10 @@ impl Directory {
         Ok(())
     }
 
-    /// What is to be kept of the password of an account that is not there yet.
+    /// Validates the JID of a new account, and returns the credential policy of its domain.
     async fn check_new(&self, jid: &BareJid) -> Result<KeyPolicy, DirectoryError> {
         self.check_address(jid)?;
-        // Asked first only to save the work on the password: the write is what decides.
+        // This check only avoids needless hashing. The write detects duplicates authoritatively.
         if self.find(jid).await?.is_some() {
             return Err(DirectoryError::Exists(jid.clone()));
         }
@@ -355,10 +369,11 @@ impl Directory {
             jid: jid.clone(),
             secrets,
             time: router.now(),
-            // A roster version that a client kept of an earlier account of this name must not fit.
+            // A client's cached roster version from an earlier account with this name must not
+            // match.
             roster_epoch: rand::rng().next_u64(),
         };
-        // That there was none is remembered too.
+        // The cache also records missing accounts, so creation must invalidate it.
         let change = router.accounts.begin(std::slice::from_ref(jid)).await;
         let written = router.store.write(write).await;
         change.end(&written, &[]).await;
@@ -367,11 +382,11 @@ impl Directory {
             error => DirectoryError::Store(error),
         })?;
         router.metrics.accounts_created.add(1);
-        tracing::info!(%jid, "an account was made");
+        tracing::info!(%jid, "an account was created");
         Ok(())
     }
 
-    /// The secrets of a new password.
+    /// Derives the SCRAM credentials for a new password.
     async fn secrets(
         &self,
         policy: KeyPolicy,
@@ -382,7 +397,7 @@ impl Directory {
         self.hash(move || policy.derive(&password)).await
     }
 
-    /// Milliseconds of hashing, off the reactor's threads.
+    /// Runs CPU-intensive hashing on the password hashing pool.
     async fn hash<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -396,7 +411,7 @@ impl Directory {
     }
 }
 
-/// What a store says of a write to an account that must exist.
+/// Converts the store error of a write to an account that must exist.
 fn missing(jid: &BareJid, error: StoreError) -> DirectoryError {
     match error {
         StoreError::Conflict(_) => DirectoryError::Missing(jid.clone()),
@@ -435,17 +450,17 @@ impl std::fmt::Display for DirectoryError {
                 write!(f, "this server does not serve the domain {domain}")
             }
             DirectoryError::BadPassword => {
-                f.write_str("a password has at least one character, and no control characters")
+                f.write_str("a password must be non-empty and must not contain control characters")
             }
             DirectoryError::Exists(jid) => write!(f, "the account {jid} exists already"),
             DirectoryError::Missing(jid) => write!(f, "there is no account {jid}"),
             DirectoryError::KeptElsewhere(domain) => {
                 write!(
                     f,
-                    "the passwords of {domain} are kept elsewhere and cannot be set here"
+                    "the passwords of {domain} are managed by an external backend and cannot be set here"
                 )
             }
-            DirectoryError::Busy => f.write_str("too many passwords wait to be hashed; try again"),
+            DirectoryError::Busy => f.write_str("the password hashing queue is full; try again"),
             DirectoryError::Store(error) => error.fmt(f),
         }
     }

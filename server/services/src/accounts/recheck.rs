@@ -27,7 +27,7 @@ impl Directory {
                 return;
             };
             for jid in accounts {
-                // An outage closes nothing.
+                // A backend outage closes no sessions.
                 if let Err(error) = self.recheck(&jid).await {
                     tracing::debug!(%jid, %error, "failed to recheck an account");
                 }

@@ -1,15 +1,16 @@
-//! The keys that an account needs, and how they are made of its password: milliseconds for each of them.
+//! The SCRAM credentials that an account needs, and their derivation from its password. Each
+//! derivation takes milliseconds.
 
 use meerkat_config::Config;
 use rand::RngCore;
 use xmpp_core::sasl::{Mechanism, PreparedPassword, SALT_BYTES, ScramHash, ScramSecret};
 
-/// What is kept of the passwords of a domain.
+/// The set of SCRAM credentials that is stored for the passwords of a domain.
 #[derive(Clone)]
 pub struct KeyPolicy {
-    /// Those of the SCRAM mechanisms that it offers.
+    /// The hashes of the SCRAM mechanisms that the domain offers.
     offered: Vec<ScramHash>,
-    /// One secret for each.
+    /// The hashes for which a credential is stored.
     hashes: Vec<ScramHash>,
     iterations: u32,
 }
@@ -30,7 +31,8 @@ impl KeyPolicy {
             })
             .collect();
         let mut hashes = offered.clone();
-        // PLAIN is checked by any of them, and by servers of the first release, which may share the store, by this one.
+        // Any credential can verify PLAIN, but nodes of the first release, which may share the
+        // store, need SHA-256.
         if mechanisms.contains(&Mechanism::Plain) && !hashes.contains(&ScramHash::Sha256) {
             hashes.push(ScramHash::Sha256);
         }
@@ -41,12 +43,13 @@ impl KeyPolicy {
         }
     }
 
-    /// Of a new password.
+    /// Derives the credentials for a new password.
     pub fn derive(&self, password: &PreparedPassword) -> Vec<ScramSecret> {
         derive_all(&[(self, password)]).pop().unwrap_or_default()
     }
 
-    /// Whether an account with these secrets can be logged in to by every mechanism, in either form of the password.
+    /// Returns true if these credentials support every offered mechanism, with both forms of the
+    /// password.
     pub fn is_complete(&self, secrets: &[ScramSecret], password: &PreparedPassword) -> bool {
         self.hashes
             .iter()
@@ -54,8 +57,8 @@ impl KeyPolicy {
             && secrets.iter().all(|secret| has_all_forms(secret, password))
     }
 
-    /// These secrets with what is missing of them, and the StoredKey of one that they have; nothing where they are not of
-    /// this password.
+    /// Returns the StoredKey of an existing credential, and `secrets` with the missing credentials
+    /// added. Returns `None` if they do not match `password`.
     pub fn complete(
         &self,
         secrets: Vec<ScramSecret>,
@@ -76,7 +79,7 @@ impl KeyPolicy {
             .into_iter()
             .map(|secret| match has_all_forms(&secret, password) {
                 true => secret,
-                // With the salt that it has: clients may remember what they derived with it.
+                // Keep the salt, because clients may cache keys that they derived with it.
                 false => ScramSecret::derive_prepared(
                     secret.hash,
                     password,
@@ -95,7 +98,7 @@ impl KeyPolicy {
         Some((known, completed))
     }
 
-    /// The offered hashes that these secrets do not serve.
+    /// Returns the offered hashes for which `secrets` has no credential.
     pub fn without_keys(&self, secrets: &[ScramSecret]) -> Vec<ScramHash> {
         self.offered
             .iter()
@@ -105,7 +108,8 @@ impl KeyPolicy {
     }
 }
 
-/// Of several new passwords: together they take less time.
+/// Derives the credentials for several new passwords, which is faster than deriving them one by
+/// one.
 pub fn derive_all(new: &[(&KeyPolicy, &PreparedPassword)]) -> Vec<Vec<ScramSecret>> {
     let mut salts = vec![[0; SALT_BYTES]; new.len()];
     let mut derived = vec![Vec::new(); new.len()];

@@ -43,7 +43,7 @@ pub async fn open(
                         )
                         .await?
                 }
-                // A renewal matters more than the address.
+                // A failure to update the contact address must not prevent a renewal.
                 Err(error) => {
                     tracing::warn!(error = %AcmeError::from(error), "failed to update tls.acme.contact at the CA")
                 }

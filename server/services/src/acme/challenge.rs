@@ -18,13 +18,14 @@ const FIRST_POLL: Duration = Duration::from_millis(250);
 const LONGEST_POLL: Duration = Duration::from_secs(5);
 
 pub enum Solver<'a> {
-    /// The answers go into the store, from which every node serves them.
+    /// HTTP-01. The key authorizations are written to the store, so that any node can serve them.
     Http(Records<'a>),
     Dns(DnsHook<'a>),
 }
 
 impl Solver<'_> {
-    /// Fails with [`AcmeError::Rejected`] and all names that cannot be validated.
+    /// Completes the challenges of an order. Fails with [`AcmeError::Rejected`], listing all names
+    /// that cannot be validated.
     pub async fn authorize(&self, order: &mut Order) -> Result<(), AcmeError> {
         let mut presented = Vec::new();
         let result = async {

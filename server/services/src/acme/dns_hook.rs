@@ -17,7 +17,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(120);
-/// The wait for propagation if this server cannot query DNS.
+/// The fixed propagation delay that applies if this server cannot query DNS.
 const BLIND_WAIT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -54,7 +54,8 @@ impl DnsHook<'_> {
         }
     }
 
-    /// Gives up without an error: the CA may see records that this server does not.
+    /// Waits until the records are visible. A timeout is not an error, because the CA may see
+    /// records that this server does not.
     pub async fn await_propagation(&self, records: &[TextRecord]) {
         let started = Instant::now();
         for record in records {

@@ -1,4 +1,4 @@
-//! Why no certificate was issued.
+//! Errors of certificate orders.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -10,41 +10,47 @@ use meerkat_storage::StoreError;
 
 /// RFC 8555 section 6.7.
 const PROBLEM_PREFIX: &str = "urn:ietf:params:acme:error:";
-/// The CA's descriptions are stored and logged.
+/// The length limit for the CA's descriptions, which are stored and logged.
 const MAX_DETAIL_CHARS: usize = 500;
 
+/// The reason why a certificate was not issued or cannot be loaded.
 #[derive(Debug)]
 pub enum AcmeError {
     /// ACME is disabled, or the domain does not get its certificate from it.
     NotManaged(String),
-    /// A cluster without `tls.seal_key`.
+    /// The server runs in a cluster, and `tls.seal_key` is not set.
     NoSealKey,
+    /// The file with the generated seal key cannot be read or created.
     SealFile {
+        /// The path of the file.
         file: PathBuf,
+        /// The underlying error.
         error: io::Error,
     },
     /// The stored private key was sealed with another `tls.seal_key`.
     WrongSealKey,
-    /// The domain has no address, so HTTP-01 cannot succeed.
+    /// The domain has no A or AAAA record, so HTTP-01 cannot succeed.
     Unresolved(String),
     /// These names were refused or failed validation, each with the reason.
     Rejected(BTreeMap<String, String>),
     /// The CA refused a request.
     Refused(Problem),
-    /// The CA is unreachable, or its answer is not ACME.
+    /// The CA is unreachable, or its response is not valid ACME.
     Transport(String),
-    /// This did not finish in time.
+    /// The named operation timed out.
     Timeout(&'static str),
+    /// Generating or sealing a key, or creating a signing request, failed.
     Crypto(String),
     /// The issued chain cannot be used.
     BadCertificate(String),
     /// The node that placed the order stopped.
     Interrupted,
+    /// The store failed.
     Store(StoreError),
 }
 
 impl AcmeError {
-    /// The type of the CA's problem document, such as `badNonce`.
+    /// Returns the type of the CA's problem document, such as `badNonce`.
     pub(super) fn problem_type(&self) -> Option<&str> {
         let AcmeError::Refused(problem) = self else {
             return None;
@@ -53,7 +59,7 @@ impl AcmeError {
     }
 }
 
-/// The CA's description on one line, with the type of the problem.
+/// Formats the CA's description and the problem type on one line.
 pub(super) fn describe(kind: Option<&str>, detail: Option<&str>) -> String {
     let printable = |text: &str| -> String {
         text.chars()

@@ -42,7 +42,8 @@ pub use seal_keys::SealKeys;
 pub use status::{OrderStatus, Phase};
 pub use transport::terms_of_service;
 
-/// A node that does not confirm a new certificate in this time finds it within [`ASK_EVERY`].
+/// The timeout for announcing a new certificate. A node that misses it loads the certificate within
+/// [`ASK_EVERY`].
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The pause before a step that is due is tried again, while another node has the lease or the store is unavailable.
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
@@ -50,20 +51,23 @@ const BUSY_PAUSE: Duration = Duration::from_secs(5);
 const RENEW_TIMEOUT: Duration = Duration::from_secs(540);
 const RENEW_POLL: Duration = Duration::from_millis(250);
 
+/// The service that orders, renews and installs ACME certificates.
 pub struct Acme {
     router: Arc<Router>,
     tls: Arc<Tls>,
     config: Arc<ArcSwap<Config>>,
     seal_keys: SealKeys,
-    /// The chains that `tls` has, by domain. The lock orders concurrent loads.
+    /// The chains installed in `tls`, by domain. The lock serializes concurrent loads.
     installed: tokio::sync::Mutex<BTreeMap<String, String>>,
-    /// The settings that this node last compared with each record. It does so once per change: otherwise nodes with different
-    /// configurations would replace each other's certificates again and again.
+    /// The settings that this node last compared with each record. It compares them only once per
+    /// change, because nodes with different configurations would otherwise keep replacing each
+    /// other's certificates.
     compared: Mutex<BTreeMap<String, String>>,
     wake: Notify,
 }
 
 impl Acme {
+    /// Creates the service. No certificate is ordered until [`Acme::run`] is called.
     pub fn new(
         router: Arc<Router>,
         tls: Arc<Tls>,
@@ -99,17 +103,17 @@ impl Acme {
         }
     }
 
-    /// Call this when the configuration or the served domains have changed.
+    /// Wakes the service. Call this when the configuration or the served domains have changed.
     pub fn settings_changed(&self) {
         self.wake.notify_one();
     }
 
-    /// Puts the stored certificates into use.
+    /// Loads the stored certificates and installs them for TLS.
     pub async fn load(&self) -> Result<(), StoreError> {
         self.read().await.map(drop)
     }
 
-    /// The answer to an HTTP-01 challenge, whichever node has placed the order.
+    /// Returns the response to an HTTP-01 challenge, regardless of which node placed the order.
     pub async fn challenge_answer(&self, token: &str) -> Result<Option<String>, StoreError> {
         match self.config.load().tls.acme.enabled {
             true => self.records().challenge(token).await,
@@ -117,7 +121,7 @@ impl Acme {
         }
     }
 
-    /// The state of every domain that gets its certificate by ACME.
+    /// Returns the status of every domain that gets its certificate by ACME.
     pub async fn status(&self) -> Result<Vec<OrderStatus>, StoreError> {
         Ok(self
             .read()
@@ -239,7 +243,7 @@ impl Acme {
             };
             match key.map(|key| record.chain.clone().zip(key)) {
                 Ok(pair) => usable.extend(pair.map(|pair| (wanted.domain.clone(), pair))),
-                // This node's own problem, so it is reported and not stored.
+                // This error is specific to this node, so it is reported but not stored.
                 Err(error) => record.error = Some(error),
             }
         }
@@ -275,7 +279,7 @@ impl Acme {
             });
             tls.set_issued(identities.collect());
         };
-        // It waits for a lock that is held while certificate files are read.
+        // Installing blocks on a lock that is held while certificate files are read.
         let _ = tokio::task::spawn_blocking(install).await;
     }
 

@@ -5,27 +5,30 @@ use meerkat_config::{Config, Domain, MUC_LIGHT_LABEL, PUBSUB_LABEL, Secret};
 use meerkat_net::tls::{ascii, is_public_name};
 use sha2::{Digest, Sha256};
 
-/// Let's Encrypt's smallest limit, that of its short-lived profile.
+/// The maximum number of names per certificate. This is Let's Encrypt's lowest limit, that of its
+/// short-lived profile.
 const MAX_NAMES: usize = 25;
 
-/// One certificate. Names are in ASCII, except `domain`.
+/// The desired names of one certificate. All are in ASCII, except `domain`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Wanted {
-    /// As it is served.
+    /// The domain as it is served.
     pub domain: String,
     /// The name without which no certificate is ordered.
     pub required: String,
-    /// Rooms, PubSub, components and the host of HTTP URLs. One that fails is left out.
+    /// The names of the MUC and PubSub services, components and HTTP hosts. A name that fails
+    /// validation is omitted.
     pub services: Vec<String>,
 }
 
 impl Wanted {
-    /// Few operators publish MUC Light, so its absence is not reported.
+    /// Returns true if a missing `service` should be reported. This is false for MUC Light, which
+    /// few operators publish in DNS.
     pub fn is_expected(&self, service: &str) -> bool {
         service != format!("{MUC_LIGHT_LABEL}.{}", self.required)
     }
 
-    /// Changes whenever an order could have another result.
+    /// Returns a hash of the settings that changes whenever an order could have a different result.
     pub fn fingerprint(&self, settings: &meerkat_config::Acme, seal_key: &Secret) -> String {
         // The result is stored, so the seal key keeps the hook's password from being guessed.
         let hook = settings
@@ -44,7 +47,7 @@ impl Wanted {
     }
 }
 
-/// One entry per served domain that is public and has no certificate of its own.
+/// Returns one entry per served domain that is public and has no certificate of its own.
 pub fn wanted(config: &Config, has_certificate: impl Fn(&str) -> bool) -> Vec<Wanted> {
     let needs_one = |name: &str| is_public_name(name) && !has_certificate(name);
     let domains: Vec<&Domain> = config
@@ -101,7 +104,8 @@ fn for_domain(config: &Config, domain: &Domain) -> Wanted {
     }
 }
 
-/// The hosts of configured `https` URLs, if this server terminates TLS at all.
+/// Returns the hosts of the configured `https` URLs, or none if this server does not terminate TLS
+/// for HTTP.
 fn http_hosts(config: &Config) -> Vec<String> {
     if config
         .listen
@@ -148,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_host_of_urls_joins_the_domain_above_it() {
+    fn http_host_is_added_to_its_parent_domain() {
         let hosts = r#"general.hosts = ["a.example", "b.example"]
             general.http_url = "https://xmpp.b.example:5443"
             modules = { pubsub.enabled = false, muc_light.enabled = false }"#;

@@ -26,7 +26,7 @@ pub async fn resume(account: &Account, url: &str) -> Result<Option<Order>, AcmeE
     }
 }
 
-/// `replaces` exempts a renewal from rate limits (RFC 9773 section 5).
+/// Creates an order. `replaces` exempts a renewal from rate limits (RFC 9773 section 5).
 pub async fn create(
     account: &Account,
     names: &[String],
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_refusal_of_a_name_is_blamed_on_it() {
+    fn only_name_specific_errors_are_attributed_to_a_name() {
         let service = Some(vec!["pubsub.example.org".to_owned()]);
         assert_eq!(
             blamed(

@@ -1,4 +1,5 @@
-//! ACME's state in the store: JSON items of an account of the server's own, so backups and `db copy` include them.
+//! The stored state of ACME. It consists of JSON items of an internal account, so backups and
+//! `db copy` include it.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +15,9 @@ use xmpp_core::BareJid;
 use super::AcmeError;
 use crate::sealed::Sealed;
 
-/// By domain.
+/// The collection of certificate records, keyed by domain.
 const CERTIFICATES: &str = "certificate";
-/// By directory URL.
+/// The collection of CA accounts, keyed by directory URL.
 const ACCOUNTS: &str = "account";
 /// The key authorizations of the current order, by token.
 const CHALLENGES: &str = "challenge";
@@ -26,11 +27,11 @@ const CHALLENGES: &str = "challenge";
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Record {
-    /// PEM. It is kept across renewals, so `TLSA 3 1 1` records stay valid.
+    /// The private key in PEM. It is kept across renewals, so `TLSA 3 1 1` records stay valid.
     pub key: Option<Sealed>,
-    /// Replaces `key` with the next certificate.
+    /// The key that replaces `key` when the next certificate is issued.
     pub next_key: Option<Sealed>,
-    /// PEM, with the names and the validity of its first certificate.
+    /// The chain in PEM. The next three fields describe its leaf certificate.
     pub chain: Option<String>,
     pub names: Vec<String>,
     pub not_before: Millis,
@@ -41,13 +42,13 @@ pub struct Record {
     /// The fingerprint of the settings of the last attempt.
     pub settings: String,
     pub renew_at: Millis,
-    /// The next query for renewal information (RFC 9773).
+    /// The time of the next query for renewal information (RFC 9773).
     pub renewal_info_at: Millis,
-    /// The next check whether a service's name can be added.
+    /// The time of the next check whether a service's name can be added.
     pub check_at: Millis,
     /// No order is placed before this time, except on request.
     pub retry_at: Millis,
-    /// When the certificates of the last week were issued.
+    /// The issuance times of the certificates of the last week.
     pub issued: Vec<Millis>,
     pub omitted: BTreeMap<String, Omission>,
     /// An order that may be resumed.
@@ -58,20 +59,23 @@ pub struct Record {
     pub error: Option<String>,
     /// The only field that a node without the lease changes.
     pub requested: Requests,
-    /// The number of the last request that was taken on.
+    /// The number of the last request that was accepted.
     pub accepted_requests: u64,
 }
 
-/// What `certificate renew` asks for.
+/// A manual request made with `certificate renew`. Each variant implies the previous ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Request {
-    /// End the pauses, and order only if the certificate is due or gains a name.
+    /// Ends any backoff, and orders only if the certificate is due or gains a name.
     IfNeeded,
+    /// Orders a certificate even if none is due.
     Renewal,
+    /// Orders a certificate with a new private key.
     NewKey,
 }
 
-/// Requests are numbered. Each field has the number of the last one that asked for at least so much.
+/// The sequence numbers of requests. Each field has the number of the last request of at least that
+/// level.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Requests {
@@ -80,7 +84,7 @@ pub struct Requests {
     new_key: u64,
 }
 
-/// Why a service's name is not in the certificate.
+/// The reason why a service's name is not in the certificate.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Omission {
@@ -104,13 +108,13 @@ pub struct OrderRequest {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct StoredAccount {
     pub url: String,
-    /// PKCS #8.
+    /// The account key in PKCS #8.
     pub key: Sealed,
     pub contact: Option<String>,
 }
 
 impl Record {
-    /// The strongest request that is still open.
+    /// Returns the strongest pending request.
     pub fn request(&self) -> Option<Request> {
         let Requests {
             last,
@@ -139,7 +143,7 @@ impl Record {
         }
     }
 
-    /// The key of the current certificate.
+    /// Unseals the key of the current certificate.
     pub fn private_key(&self, seal_key: &Secret) -> Result<Option<String>, AcmeError> {
         self.key
             .as_ref()
@@ -181,7 +185,7 @@ impl<'a> Records<'a> {
         Ok(self.read(CERTIFICATES, domain).await?.unwrap_or_default())
     }
 
-    /// Takes over the requests that have arrived since the record was read.
+    /// Saves a record, merging in the requests that have arrived since it was read.
     pub async fn save(self, domain: &str, record: &mut Record) -> Result<(), StoreError> {
         let merge = |stored: &mut Option<Record>| {
             record.requested = stored
@@ -196,7 +200,7 @@ impl<'a> Records<'a> {
             .await
     }
 
-    /// Returns the number of the request.
+    /// Stores a request and returns its number.
     pub async fn request_order(self, domain: &str, request: Request) -> Result<u64, StoreError> {
         let count = |stored: &mut Option<Record>| {
             let requests = &mut stored.get_or_insert_default().requested;
@@ -241,7 +245,7 @@ impl<'a> Records<'a> {
             .await
     }
 
-    /// Also removes those of interrupted orders.
+    /// Removes all challenge responses, including those of interrupted orders.
     pub async fn remove_challenges(self) -> Result<(), StoreError> {
         let Some(all) = self.existing(CHALLENGES).await? else {
             return Ok(());
@@ -282,5 +286,5 @@ impl<'a> Records<'a> {
 }
 
 fn owner() -> BareJid {
-    BareJid::new(Some("acme"), cluster::RESERVED_DOMAIN).expect("a constant address")
+    BareJid::new(Some("acme"), cluster::RESERVED_DOMAIN).expect("the constant JID is valid")
 }

@@ -19,7 +19,7 @@ use super::record::{Omission, OpenOrder, OrderRequest, Record, Request};
 use super::transport::Transport;
 use super::{Acme, AcmeError, account, order, schedule};
 
-/// How often one attempt continues after a refused nonce or an unknown account.
+/// The maximum number of retries within one attempt after a rejected nonce or an unknown account.
 const MAX_RESUMPTIONS: usize = 16;
 
 pub struct Renewal<'a> {
@@ -30,7 +30,8 @@ pub struct Renewal<'a> {
 }
 
 impl Renewal<'_> {
-    /// `new_settings` is the fingerprint of settings that this node has not compared with the record yet.
+    /// Performs one step. `new_settings` is the fingerprint of settings that this node has not
+    /// compared with the record yet.
     pub async fn step(&self, new_settings: Option<&str>) -> Result<(), StoreError> {
         // Another node may have done the work before this one got the lease.
         let mut record = self.acme.records().certificate(&self.wanted.domain).await?;
@@ -71,7 +72,7 @@ impl Renewal<'_> {
         });
         self.save(&mut record).await?;
         if is_issued {
-            // A complete certificate also answers the requests that arrived during its order.
+            // A complete certificate also satisfies the requests that arrived during its order.
             let is_complete = !record
                 .omitted
                 .keys()
@@ -103,7 +104,8 @@ impl Renewal<'_> {
         }
     }
 
-    /// A corrected configuration takes effect at once, without the pause that the old one has caused.
+    /// Applies changed settings immediately, clearing any backoff that the previous settings
+    /// caused.
     fn apply_settings(&self, record: &mut Record, fingerprint: &str) {
         if record.settings == fingerprint {
             return;
@@ -151,7 +153,7 @@ impl Renewal<'_> {
             self.save(record).await?;
             match self.obtain(record, transport, &names).await {
                 Ok(()) => return Ok(true),
-                // A service's name must not cost the domain its certificate.
+                // A failing service name must not prevent the domain's certificate.
                 Err(AcmeError::Rejected(rejected))
                     if !rejected.contains_key(&self.wanted.required)
                         && names.iter().any(|name| rejected.contains_key(name)) =>
@@ -180,7 +182,8 @@ impl Renewal<'_> {
         }
     }
 
-    /// A name that works today is not given up for an error that may be transient, while there is time for another attempt.
+    /// Returns true if a rejected name is in the current certificate and there is time for another
+    /// attempt. Such a name is not dropped, because the error may be transient.
     async fn should_keep_any(&self, record: &Record, rejected: &BTreeMap<String, String>) -> bool {
         let next_attempt = self.acme.now() + schedule::retry_pause(record.failures + 1);
         if record.chain.is_none()
@@ -198,7 +201,8 @@ impl Renewal<'_> {
         false
     }
 
-    /// The current certificate stays in use until one for the new key is issued.
+    /// Generates a new key. The current certificate stays in use until one for the new key is
+    /// issued.
     fn prepare_new_key(&self, record: &mut Record) -> Result<(), AcmeError> {
         let key = KeyPair::generate()?.serialize_pem();
         (record.next_key, record.order) =
@@ -206,7 +210,7 @@ impl Renewal<'_> {
         Ok(())
     }
 
-    /// The domain, and the services that can be validated as far as DNS shows.
+    /// Returns the names to order: the domain, and the services whose DNS records allow validation.
     async fn select_names(
         &self,
         record: &mut Record,
@@ -218,7 +222,8 @@ impl Renewal<'_> {
             &self.wanted.required,
         );
         let needs_addresses = self.settings().dns_hook.is_none();
-        // The CA's view of DNS may differ from this server's: it decides about names that it has validated before.
+        // The CA's view of DNS may differ from this server's, so names that it has validated before
+        // are not checked here.
         if needs_addresses
             && !is_requested
             && !record.names.contains(required)
@@ -257,7 +262,8 @@ impl Renewal<'_> {
         transport: &Transport,
         names: &[String],
     ) -> Result<(), AcmeError> {
-        // Before the first certificate, a key that was sealed with another secret is worth nothing.
+        // Before the first certificate, a key that was sealed with another secret can simply be
+        // replaced.
         if record.key.is_none() && record.key_to_certify(self.seal_key).is_err() {
             self.prepare_new_key(record)?;
         }
@@ -280,7 +286,7 @@ impl Renewal<'_> {
                         .set_account(self.settings().directory.as_str(), None)
                         .await?;
                 }
-                // Let's Encrypt refuses a key for good after a revocation for key compromise.
+                // Let's Encrypt permanently rejects a key after a revocation for key compromise.
                 Some("badCSR" | "badPublicKey") if record.next_key.is_none() => {
                     tracing::warn!(domain = self.wanted.domain, %error, "the CA refuses the private key; trying a new one");
                     self.prepare_new_key(record)?;
@@ -374,7 +380,8 @@ impl Renewal<'_> {
         Ok(())
     }
 
-    /// Keeps the current time of renewal if the CA has no renewal information.
+    /// Updates the renewal time from the CA's renewal information. Keeps the current time if there
+    /// is none.
     async fn update_renewal_time(&self, record: &mut Record, transport: &Transport) {
         let validity = record.not_before..record.not_after;
         let answer = self.renewal_window(record, transport).await;
@@ -388,7 +395,8 @@ impl Renewal<'_> {
                 .take(8)
                 .fold(0, |number, byte| number << 8 | u64::from(*byte));
             let suggested = schedule::suggested_renewal(&validity, &window, spread);
-            // A CA that asks for an immediate renewal of every certificate gets a few per week.
+            // If a CA requests immediate renewal of every certificate, renew only a few times per
+            // week.
             if suggested > self.acme.now() || record.issued.len() < schedule::MAX_ISSUED_PER_WEEK {
                 record.renew_at = suggested;
             }
@@ -397,7 +405,7 @@ impl Renewal<'_> {
             self.acme.now() + schedule::renewal_info_pause(&validity, retry_after);
     }
 
-    /// The suggested window, and the time until the next query.
+    /// Returns the suggested renewal window, and the time until the next query.
     async fn renewal_window(
         &self,
         record: &Record,
@@ -419,7 +427,8 @@ impl Renewal<'_> {
         Ok(Some((window, retry_after.as_secs().saturating_mul(1000))))
     }
 
-    /// RFC 9773 section 4.1. `None` if the configured CA has not issued the current certificate.
+    /// Returns the identifier of the current certificate (RFC 9773 section 4.1), or `None` if the
+    /// configured CA did not issue it.
     fn identifier(&self, record: &Record) -> Option<CertificateIdentifier<'static>> {
         let chain = record
             .chain
@@ -460,7 +469,7 @@ impl Renewal<'_> {
     }
 }
 
-/// A failed query proves nothing.
+/// Returns true if `name` is known to have no A or AAAA record. A failed query returns false.
 async fn is_absent(zone: &Zone, name: &str) -> bool {
     zone.addresses(name)
         .await

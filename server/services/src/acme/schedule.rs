@@ -1,5 +1,5 @@
-//! When to order. The pauses keep within Let's Encrypt's rate limits: five failed validations per name and hour, and five
-//! certificates for one set of names per week.
+//! The schedule of orders. The delays stay within Let's Encrypt's rate limits: five failed
+//! validations per name and hour, and five certificates for one set of names per week.
 
 use std::ops::Range;
 
@@ -14,10 +14,11 @@ pub const UNRESOLVED_PAUSE: Millis = MINUTE / 2;
 pub const CHECK_PAUSE: Millis = 5 * MINUTE;
 /// A service that failed validation is tried again after this time.
 pub const REJECTED_PAUSE: Millis = DAY;
-/// After so many certificates within a week, a further name waits for the next renewal.
+/// The number of certificates within a week after which new names are deferred to the next renewal.
 pub const MAX_ISSUED_PER_WEEK: usize = 4;
 
-/// The pause after the nth consecutive failure: four attempts in the first hour.
+/// Returns the backoff after the nth consecutive failure. It allows four attempts in the first
+/// hour.
 pub fn retry_pause(failures: u32) -> Millis {
     match failures {
         0 | 1 => MINUTE,
@@ -28,12 +29,13 @@ pub fn retry_pause(failures: u32) -> Millis {
     }
 }
 
-/// After two thirds of the lifetime.
+/// Returns the time at which two thirds of the lifetime have passed.
 pub fn default_renewal(validity: &Range<Millis>) -> Millis {
     validity.start + lifetime(validity) * 2 / 3
 }
 
-/// A time within the CA's window (RFC 9773 section 4.2); `spread` is a stable random number that selects it.
+/// Returns a time within the CA's window (RFC 9773 section 4.2). `spread` is a stable random number
+/// that selects it.
 pub fn suggested_renewal(validity: &Range<Millis>, window: &Range<Millis>, spread: u64) -> Millis {
     let time = match lifetime(window) {
         0 => default_renewal(validity),
@@ -47,12 +49,14 @@ pub fn suggested_renewal(validity: &Range<Millis>, window: &Range<Millis>, sprea
     time.min(validity.start + lifetime(validity) * 3 / 4)
 }
 
-/// In the last sixth of the lifetime, a renewal leaves out the services that fail.
+/// Returns the start of the last sixth of the lifetime, from which a renewal omits failing
+/// services.
 pub fn last_chance(validity: &Range<Millis>) -> Millis {
     validity.start + lifetime(validity) * 5 / 6
 }
 
-/// The pause between two queries for renewal information, given the CA's Retry-After (RFC 9773 section 4.3.2).
+/// Returns the delay between two queries for renewal information, given the CA's Retry-After
+/// (RFC 9773 section 4.3.2).
 pub fn renewal_info_pause(validity: &Range<Millis>, retry_after: Option<Millis>) -> Millis {
     retry_after
         .unwrap_or(6 * HOUR)
@@ -61,7 +65,7 @@ pub fn renewal_info_pause(validity: &Range<Millis>, retry_after: Option<Millis>)
         .max(MINUTE)
 }
 
-/// The shortest time between two certificates, whatever the CA suggests.
+/// Returns the minimum time between two certificates, regardless of what the CA suggests.
 pub fn pause_after_issuance(validity: &Range<Millis>) -> Millis {
     (lifetime(validity) / 10).min(MINUTE)
 }

@@ -10,13 +10,15 @@ use meerkat_config::{Config, Secret};
 use super::AcmeError;
 use super::record::{Record, Request};
 
+/// The source of the seal key: `tls.seal_key`, or a generated file on a single node.
 pub struct SealKeys {
-    /// Holds the key that a single server generates when `tls.seal_key` is not set.
+    /// The directory of the key that a single node generates if `tls.seal_key` is not set.
     directory: PathBuf,
     is_cluster: bool,
 }
 
 impl SealKeys {
+    /// Creates the source. A generated key is stored in the `tls` directory below `data_dir`.
     pub fn new(data_dir: &Path, is_cluster: bool) -> SealKeys {
         SealKeys {
             directory: data_dir.join("tls"),
@@ -42,14 +44,17 @@ impl SealKeys {
         }
     }
 
-    /// The record's private key, if it was sealed with the generated key before `tls.seal_key` was set.
+    /// Returns the record's private key, if it was sealed with the generated key before
+    /// `tls.seal_key` was set.
     pub(super) fn open_with_generated(&self, record: &Record) -> Option<String> {
         let generated = Secret::new(std::fs::read_to_string(self.file()).ok()?.trim());
         record.private_key(&generated).ok().flatten()
     }
 
-    /// Whether this node may repair a record that it cannot open. A generated seal key that is lost cannot be restored, so the
-    /// private key is replaced. A configured one may have a typo, or differ from that of other nodes, so the operator decides.
+    /// Returns true if this node may repair a record that it cannot unseal.
+    ///
+    /// A lost generated seal key cannot be restored, so the private key is replaced. A configured
+    /// seal key may have a typo or differ from that of other nodes, so the operator must decide.
     pub(super) fn can_recover(&self, record: &Record, config: &Config) -> bool {
         config.tls.seal_key.is_none()
             || record.request() == Some(Request::NewKey)

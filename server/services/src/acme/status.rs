@@ -9,30 +9,39 @@ use xmpp_core::date::format_utc;
 use super::names::Wanted;
 use super::record::Record;
 
+/// The status of one domain's ACME certificate. Times are formatted in UTC.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct OrderStatus {
+    /// The served domain.
     pub domain: String,
+    /// The state of the current certificate.
     pub phase: Phase,
-    /// Of the current certificate.
+    /// The names in the current certificate.
     pub names: Vec<String>,
+    /// The expiry time of the current certificate, if there is one.
     pub expires: Option<String>,
     /// The services that the certificate lacks, each with the reason.
     pub omitted: BTreeMap<String, String>,
+    /// True while an order is in progress.
     pub is_ordering: bool,
-    /// The renewal, or the retry after an error.
+    /// The time of the next renewal, or of the retry after an error.
     pub next_order: Option<String>,
-    /// Consecutive failed orders, and the last error.
+    /// The number of consecutive failed orders.
     pub failures: u32,
+    /// The last error.
     pub error: Option<String>,
 }
 
+/// The state of a domain's certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Phase {
     /// No certificate has been issued yet.
     Pending,
+    /// The certificate has not expired.
     Valid,
+    /// The certificate has expired.
     Expired,
 }
 
@@ -75,7 +84,7 @@ impl OrderStatus {
         }
     }
 
-    /// The certificate and the next order, on one line.
+    /// Describes the certificate and the next order on one line.
     pub fn summary(&self) -> String {
         let (names, expires) = (
             self.names.join(", "),

@@ -23,7 +23,7 @@ const MAX_BODY_BYTES: usize = 1 << 20;
 #[derive(Clone)]
 pub struct Transport {
     pub http: Arc<HttpClient>,
-    /// The seconds of the last Retry-After on a refusal (RFC 8555 section 6.6).
+    /// The Retry-After of the last rejected request, in seconds (RFC 8555 section 6.6).
     retry_after: Arc<AtomicU64>,
 }
 
@@ -100,7 +100,7 @@ impl instant_acme::HttpClient for Transport {
     }
 }
 
-/// The URL of the CA's terms, if it has any (RFC 8555 section 7.1.1).
+/// Returns the URL of the CA's terms of service, if it has any (RFC 8555 section 7.1.1).
 pub async fn terms_of_service(
     settings: &meerkat_config::Acme,
 ) -> Result<Option<String>, AcmeError> {

@@ -1,4 +1,4 @@
-//! Reading an archive (XEP-0313), an account's or a room's.
+//! Queries on the MAM archive (XEP-0313) of an account or a MUC room.
 
 mod page;
 mod query;
@@ -21,27 +21,35 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError, date, ns};
 /// current ones.
 pub const MAM_1: &str = "urn:xmpp:mam:1";
 
-/// Pages of one session that wait for room in its mailbox. They are all that it can make the server hold.
+/// The maximum number of result pages that may wait for space in one session's mailbox. This limits
+/// the memory that a session can tie up.
 const PAGES_AT_A_TIME: u8 = 4;
 
-/// The owner of an archive.
+/// The archive that a query reads.
 pub struct Source {
+    /// The account number of the archive's owner.
     pub number: AccountNumber,
+    /// The JID of the account or room.
     pub jid: BareJid,
+    /// The reader's view, if the archive belongs to a room.
     pub room: Option<RoomView>,
 }
 
-/// A room's archive as one reader may see it.
+/// The access rights of one reader to a room's archive.
 pub struct RoomView {
+    /// The reader's real JID.
     pub reader: BareJid,
+    /// True if the reader may see the real JIDs of occupants.
     pub sees_real_jids: bool,
-    /// Takes from a stored message what is not for the reader; the flag is `sees_real_jids`.
+    /// Removes the parts of a stored message that the reader must not see. The flag is
+    /// `sees_real_jids`.
     pub strip: fn(&mut Stanza, bool),
 }
 
-/// The messages for the asker, and the answer that goes behind them.
+/// The result messages for the requester, and the payload of the IQ result that follows them.
 pub type Answered = Result<(Vec<Arc<Delivery>>, Element), StanzaError>;
 
+/// Handles a MAM request: a query, a request for the query form, or a metadata request.
 pub async fn answer(
     source: &Source,
     query: &Element,
@@ -60,7 +68,7 @@ pub async fn answer(
     }
 }
 
-/// Section 4.2: the results, and the answer behind them.
+/// Sends the result messages, followed by the IQ result `fin` (section 4.2).
 pub fn send_before(
     iq: &Iq<'_>,
     session: &Arc<Session>,
@@ -77,8 +85,10 @@ pub fn send_before(
     Ok(None)
 }
 
-/// Puts as many as have room in the mailbox. The future puts the rest, and is to run while the client's next stanzas are
-/// read, be it for the acknowledgements that make room.
+/// Puts as many results into the mailbox as fit, and returns a future that puts the rest.
+///
+/// The future must run while the client's next stanzas are read, because its acknowledgements free
+/// up space.
 pub fn put_results(
     session: &Arc<Session>,
     mut results: Vec<Arc<Delivery>>,
@@ -104,7 +114,7 @@ pub fn put_results(
     })))
 }
 
-/// Section 5: the first and the last message.
+/// Returns the archive's metadata: its first and last message (section 5).
 pub async fn metadata(source: &Source, router: &Router) -> Result<Element, StanzaError> {
     let mut metadata = Element::new("metadata", ns::MAM);
     for (name, end) in [("start", End::Oldest), ("end", End::Newest)] {

@@ -1,4 +1,5 @@
-//! A page of an archive: its messages one after the other, then where it lies (XEP-0313 sections 4.2, 4.3).
+//! Builds one page of MAM results: the messages, followed by the page's position in the result set
+//! (XEP-0313 sections 4.2 and 4.3).
 
 use std::sync::Arc;
 
@@ -13,21 +14,22 @@ use super::query::{Page, Query, Reader, is_with};
 use super::rsm::set;
 use super::{Answered, Source};
 
-/// Messages read from the store at a time.
+/// The number of messages read from the store per query.
 const CHUNK: usize = 50;
-/// A page ends when it has so many bytes, or when so many messages were looked at for it.
+/// The size at which a page ends.
 const PAGE_BYTES: usize = 1 << 20;
+/// The number of scanned messages at which a page ends.
 const LOOKED_AT: usize = 5_000;
-/// What matches is counted to here, and only when that is asked for.
+/// The maximum count of matches. Matches are counted only on request.
 const COUNT: u64 = 10_000;
 
-/// What was read for a page, in the order of reading.
+/// The messages read for a page, in reading order.
 #[derive(Default)]
 struct Found {
     messages: Vec<(Saved, Stanza)>,
-    /// There is nothing more behind it.
+    /// True if there are no further matches.
     complete: bool,
-    /// Where reading stopped.
+    /// The last message that was scanned.
     last: Option<MessageId>,
 }
 
@@ -72,7 +74,7 @@ pub async fn query(
         .first()
         .map(id)
         .zip(found.messages.last().map(id));
-    // Where nothing of what was looked at matches, the client goes on from there.
+    // If no scanned message matches, the client continues from the last one scanned.
     let stopped = found
         .last
         .filter(|_| !found.complete)
@@ -91,7 +93,7 @@ pub async fn query(
     ))
 }
 
-/// Section 4.1.3.
+/// Returns true if all `ids` are in the owner's archive (section 4.1.3).
 async fn all_archived(
     owner: AccountNumber,
     ids: &[MessageId],
@@ -111,8 +113,8 @@ async fn all_archived(
     Ok(found.map_err(|error| stanza_error(&error))? == ids.len() as u64)
 }
 
-/// How many match, whatever the page (XEP-0059 section 2.7). With a full address that is known only by
-/// reading; nothing is said where there is more to be read than a page may look at.
+/// Counts the matches across all pages (XEP-0059 section 2.7). A filter on a full JID requires
+/// reading the messages, and yields `None` if that exceeds the scan limit of a page.
 async fn count(
     source: &Source,
     query: &Query,
@@ -129,7 +131,7 @@ async fn count(
     Ok(found.complete.then_some(found.messages.len() as u64))
 }
 
-/// What matches, within the bounds of the page.
+/// Returns the query's filter, restricted to the id range of the page.
 fn on_page(query: &Query) -> Filter {
     let Page { after, before, .. } = &query.page;
     Filter {
@@ -155,7 +157,7 @@ async fn read(
     let (mut bytes, mut looked_at) = (0, 0);
     let end = query.page.end();
     loop {
-        // One more than wanted says whether there is more.
+        // Read one extra message to find out whether more follow.
         let limit = CHUNK.min(max + 1 - found.messages.len());
         let page = router
             .store
@@ -175,7 +177,7 @@ async fn read(
             let stanza = match Stanza::read(&message.stanza) {
                 Ok(stanza) => stanza,
                 Err(error) => {
-                    tracing::error!(jid = %source.jid, id = message.id.0, ?error, "an archived message cannot be read");
+                    tracing::error!(jid = %source.jid, id = message.id.0, ?error, "failed to parse an archived message");
                     continue;
                 }
             };
@@ -199,7 +201,7 @@ async fn read(
     }
 }
 
-/// The messages as results, each a stanza of its own.
+/// Wraps each message in its own result stanza.
 async fn results(
     asker: &Jid,
     source: &Source,
@@ -208,8 +210,8 @@ async fn results(
     messages: Vec<(Saved, Stanza)>,
     router: &Router,
 ) -> Vec<Arc<Delivery>> {
-    // What still waits for the account is taken with its result, and not given a second time
-    // (delivery: first-willing-session).
+    // A message that is still in the offline queue is acknowledged with its result, so it is not
+    // delivered again (delivery: first-willing-session).
     let waits = source.room.is_none()
         && router
             .store
@@ -246,7 +248,7 @@ fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza)
     let forwarded = Element::new("forwarded", ns::FORWARD).child(delay);
     let (result, forwarded) = (attributes.to_xml(), forwarded.to_xml());
     let mut xml = Vec::with_capacity(stanza.payload.len_bytes() + 600);
-    // The one is empty and ends with its tag, the other ends with its own.
+    // Reopen both elements: `<result/>` is self-closing, and `<forwarded>` has an end tag.
     xml.extend_from_slice(result.trim_end_matches("/>").as_bytes());
     xml.extend_from_slice(b">");
     xml.extend_from_slice(forwarded.trim_end_matches("</forwarded>").as_bytes());
@@ -257,7 +259,7 @@ fn wrapped(namespace: &str, query: &Query, id: &str, time: u64, stanza: &Stanza)
     payload
 }
 
-/// Section 4.3.1.
+/// Builds the `<fin/>` element (section 4.3.1).
 fn fin(namespace: &str, complete: bool, set: Element) -> Element {
     Element::new("fin", namespace)
         .attr_opt("complete", complete.then_some("true"))

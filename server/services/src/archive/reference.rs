@@ -11,19 +11,21 @@ const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 /// The relation of a message to an earlier one, with the id of the earlier one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Reference {
-    /// XEP-0308.
+    /// A correction (XEP-0308).
     Correction(String),
-    /// XEP-0424.
+    /// A retraction (XEP-0424).
     Retraction(String),
-    /// XEP-0444, or any other fastening.
+    /// A reaction (XEP-0444), or any other fastening.
     Reaction(String),
     /// A `displayed` or `acknowledged` marker (XEP-0333).
     Displayed(String),
 }
 
 impl Reference {
-    /// The body of a retraction or a reaction is only a fallback (XEP-0428). A reply (XEP-0461) is a message of its
-    /// own, and so is a body beside a marker.
+    /// Returns the reference in a stanza, if it has one.
+    ///
+    /// The body of a retraction or a reaction is only a fallback (XEP-0428). A reply (XEP-0461)
+    /// counts as an independent message, and so does a marker with a body.
     pub fn of(stanza: &Stanza) -> Option<Reference> {
         let payload = &stanza.payload;
         let id = |name, namespace| Some(payload.get(name, namespace)?.attribute("id")?.to_owned());
@@ -54,28 +56,31 @@ impl Reference {
     }
 }
 
-/// A check that parses nothing, for the path of every message.
+/// Returns true if the message may be a retraction. It parses nothing, because it runs for every
+/// message.
 pub fn may_be_retraction(stanza: &Stanza) -> bool {
     stanza.payload.has_ns(ns::RETRACTION) || stanza.payload.has_ns(FASTENING)
 }
 
-/// Whether the message retracts another, in either form. Other messages are rejected without parsing.
+/// Returns true if the message retracts another, in either form. Other messages are ruled out
+/// without parsing.
 #[inline]
 pub fn is_retraction(stanza: &Stanza) -> bool {
     may_be_retraction(stanza) && matches!(Reference::of(stanza), Some(Reference::Retraction(_)))
 }
 
-/// Whether the message has a body, in plain text or encrypted.
+/// Returns true if the message has a body, in plain text or encrypted.
 pub fn has_content(stanza: &Stanza) -> bool {
     stanza.payload.has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION)
 }
 
-/// Whether this is the remainder of a retracted message (XEP-0424 section 4).
+/// Returns true if this is the tombstone of a retracted message (XEP-0424 section 4).
 pub fn is_tombstone(stanza: &Stanza) -> bool {
     stanza.payload.has("retracted", ns::RETRACTION) && !has_content(stanza)
 }
 
-/// The ids that the sender gave a message. Clients refer to it by either (XEP-0359 section 2.2).
+/// Returns the `id` and the origin id of a message. Clients refer to it by either (XEP-0359
+/// section 2.2).
 pub fn sender_ids(stanza: &Stanza) -> Vec<String> {
     let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
     let origin = origin.as_ref().and_then(|origin| origin.attribute("id"));

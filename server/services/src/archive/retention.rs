@@ -1,5 +1,5 @@
-//! What archives keep for how long: once a day the oldest messages go that are older than
-//! `modules.mam.retention_days`, a slice at a time. One server does it for all that share a store.
+//! Archive retention. Once a day, messages older than `modules.mam.retention_days` are deleted in
+//! batches. One node does this for all nodes that share a store.
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::Config;
@@ -8,13 +8,17 @@ use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::{AccountNumber, AccountPager, Store, StoreError, Write, Written};
 use xmpp_core::BareJid;
 
-/// Entries that one write deletes: a few milliseconds, between which others are served.
+/// The number of entries deleted per write. A batch takes a few milliseconds, and other writes run
+/// between batches.
 const SLICE: u32 = 256;
 
-/// A store that drops months keeps them until nobody needs the whole of them. Where that is the domain that keeps
-/// its archives longest, it keeps them up to a month longer, which is not much of so many days; what is not dropped
-/// even so goes in slices, so many days later.
+/// The shortest retention, in days, for which expiry is left to dropping monthly partitions.
+///
+/// A partition is dropped only when all of it has expired. The domain with the longest retention
+/// thus keeps messages up to a month longer, which is small relative to this period.
 const MONTHS_FROM_DAYS: u64 = 120;
+/// The additional delay after which messages that no partition drop has removed are deleted in
+/// batches.
 const MONTHS_LEFT: Millis = 62 * DAY;
 
 /// The name of this step in the job's cursor, whose position is the last account that is done.
@@ -61,13 +65,15 @@ pub async fn keep(turn: &mut JobLease, config: &Config, now: Millis) -> Result<u
     Ok(dropped)
 }
 
-/// Makes the months to come and drops those that no domain keeps, where the store has such.
+/// Creates future monthly partitions and drops those that have expired in every domain, if the
+/// store has partitions.
 pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<Tended, StoreError> {
     let Some(lease) = turn.take().await? else {
         return Ok(Tended::default());
     };
     let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
-    // AccountPager of routes have no archive for which a month would have to stay.
+    // The internal accounts of routes have no archive, so they must not prevent dropping a
+    // partition.
     let domains = domains(config)
         .into_iter()
         .map(|(_, domain)| domain)
@@ -78,7 +84,8 @@ pub async fn tend(turn: &mut JobLease, config: &Config, now: Millis) -> Result<T
         .await
 }
 
-/// The domains of accounts and of rooms, each behind the served domain whose rule it follows.
+/// Returns the account and room domains, each paired as `(host, domain)` with the served domain
+/// whose retention applies.
 fn domains(config: &Config) -> Vec<(&str, String)> {
     let of = |host| {
         std::iter::once(str::to_owned(host))
@@ -94,7 +101,8 @@ fn domains(config: &Config) -> Vec<(&str, String)> {
         .collect()
 }
 
-/// For how many days the domain keeps that keeps longest; `None`: for ever.
+/// Returns the longest retention of any domain in days, or `None` if one keeps messages
+/// indefinitely.
 fn longest(config: &Config) -> Option<u64> {
     let days = config
         .general
@@ -104,7 +112,8 @@ fn longest(config: &Config) -> Option<u64> {
     days.collect::<Option<Vec<u64>>>()?.into_iter().max()
 }
 
-/// Drops what came into an account's archive before then, at an operator's word. Gives how many entries went.
+/// Deletes an account's archive entries older than `before`, at an operator's request. Returns the
+/// number deleted.
 pub async fn purge(
     store: &dyn Store,
     owner: AccountNumber,
@@ -142,7 +151,7 @@ mod tests {
     const NOW: Millis = 1_795_261_800_000;
 
     async fn account(store: &Memory, jid: &str) -> AccountNumber {
-        let jid = BareJid::parse(jid).expect("an address");
+        let jid = BareJid::parse(jid).expect("valid JID");
         match store
             .write(Write::CreateAccount {
                 jid,
@@ -157,7 +166,8 @@ mod tests {
         }
     }
 
-    /// A message a day, the newest today; each is both accounts', and waits for the second.
+    /// Saves one message per day, ending today. Both accounts archive each message, and the second
+    /// also has it queued.
     async fn days(store: &Memory, (romeo, juliet): (AccountNumber, AccountNumber), days: u64) {
         for age in (0..days).rev() {
             let owner = |account, waits| {
@@ -193,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn months_are_kept_as_long_as_the_domain_that_keeps_longest() {
+    fn partitions_follow_the_longest_retention() {
         let text = "general.hosts = ['a.example', 'b.example']
             modules.mam.retention_days = 400
             [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = ";
@@ -205,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn each_domain_keeps_as_long_as_it_says() {
+    async fn each_domain_applies_its_own_retention() {
         let text = "general.hosts = ['a.example', 'b.example', 'c.example']
             modules.mam.retention_days = 400
             [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = 10
@@ -222,7 +232,7 @@ mod tests {
             days(&store, pair, 1_000).await;
             accounts.push(pair);
         }
-        // What is exactly as old as that stays.
+        // A message that is exactly as old as the retention period is kept.
         let dropped = 2 * (1_000 - 401) + 2 * (1_000 - 11);
         let turn = |holder: &str| JobLease::new(store.clone(), Job::Retention, holder.into());
         let (mut turn, mut another) = (turn("one"), turn("another"));
@@ -239,7 +249,7 @@ mod tests {
             assert_eq!(waiting.len(), 1_000);
         }
         assert_eq!(keep(&mut turn, &config, NOW).await, Ok(0));
-        // Another server does nothing until it is its turn.
+        // Another node does nothing until it gets the lease.
         let later = NOW + DAY;
         assert_eq!(keep(&mut another, &config, later).await, Ok(0));
         turn.give_back().await;

@@ -1,18 +1,24 @@
-//! Pages of a list (XEP-0059).
+//! Result Set Management (XEP-0059): paging through lists.
 
 use xmpp_core::{Element, StanzaError, forms, ns};
 
-/// The page that is asked for, of a list whose items have texts as their keys.
+/// The requested page of a list whose items have string keys.
 pub struct Page {
+    /// True if the request contains a `<set/>` element.
     pub is_asked_for: bool,
+    /// The maximum number of items.
     pub max: usize,
+    /// The key after which the page starts.
     pub after: Option<String>,
-    /// Empty: the last page.
+    /// The key before which the page ends. An empty string requests the last page.
     pub before: Option<String>,
+    /// The offset of the first item. It is ignored if `after` is set.
     pub index: usize,
 }
 
 impl Page {
+    /// Parses the `<set/>` child of `query`, if any. `most` is both the default and the maximum
+    /// page size.
     pub fn within(query: &Element, most: usize) -> Result<Page, StanzaError> {
         let set = query.find("set", ns::RSM);
         let text = |name| Some(set?.find(name, ns::RSM)?.content().trim().to_owned());
@@ -30,7 +36,7 @@ impl Page {
         })
     }
 
-    /// Takes the page out of a list in the order of its keys. Gives its items and its `<set/>`.
+    /// Extracts the page from a list sorted by key. Returns its items and its `<set/>` element.
     pub fn cut<T>(&self, mut all: Vec<(String, T)>) -> (Vec<T>, Element) {
         let count = all.len();
         let before = self.before.as_ref().filter(|before| !before.is_empty());
@@ -59,10 +65,12 @@ impl Page {
     }
 }
 
+/// Builds a response `<set/>` from the first and last key of the page and the total count.
 pub fn set(edges: Option<(String, String)>, count: Option<u64>) -> Element {
     indexed_set(edges, None, count)
 }
 
+/// Builds a response `<set/>` like [`set`], with the index of the first item.
 pub fn indexed_set(
     edges: Option<(String, String)>,
     index: Option<u64>,

@@ -1,6 +1,7 @@
 //! An account's devices and their tokens (XEP-0484; docs/development/design/clients.md).
 //!
-//! A device's item has no secret: a token is an HMAC of the item's nonce, by a key that is not in the database.
+//! A device's item contains no secret. A token is an HMAC of the item's nonce, under a key that is
+//! not in the database.
 
 pub mod push;
 mod record;
@@ -26,9 +27,10 @@ use record::Token;
 pub use record::{Device, Grant};
 
 const COLLECTION: &str = "device";
-/// Accounts that are read at a time.
+/// The number of accounts read per query.
 const PAGE: usize = 256;
 
+/// The service that records devices and issues, verifies and revokes their FAST tokens.
 pub struct Devices {
     router: Weak<Router>,
     directory: Arc<Directory>,
@@ -37,14 +39,17 @@ pub struct Devices {
     tokens: hmac::Key,
 }
 
-/// The thing that a client has shown.
+/// The credential with which a client has authenticated.
 pub enum Proof {
+    /// A password or a JWT.
     Secret(Grant),
-    /// The nonce of a token, and its device as it was read.
+    /// A FAST token: its nonce, and the device record as read during verification.
     Token(String, Box<Device>),
 }
 
 impl Devices {
+    /// Creates the service. Device ids derive from `stored_key`. Tokens also depend on `outer_key`,
+    /// which is not stored in the database.
     pub fn new(
         router: &Arc<Router>,
         directory: Arc<Directory>,
@@ -63,7 +68,8 @@ impl Devices {
         }
     }
 
-    /// A device's id, with which its resource ends. It does not betray the id of the user agent.
+    /// Returns a device's id, which is the suffix of its resource. It does not reveal the user
+    /// agent's id.
     pub fn mark(&self, account: &BareJid, agent: &UserAgent) -> String {
         hex::encode(
             &hmac::sign(&self.marks, format!("{account}\0{}", agent.id).as_bytes()).as_ref()
@@ -71,7 +77,8 @@ impl Devices {
         )
     }
 
-    /// Gives the server's own proof too. One read and two comparisons, also for a device that is not there.
+    /// Verifies a token, and also returns the server's proof. It always takes one read and two
+    /// comparisons, even for an unknown device.
     pub async fn verify(
         &self,
         account: &BareJid,
@@ -113,7 +120,8 @@ impl Devices {
         {
             return Err(AuthError::CredentialsExpired);
         }
-        // Else whoever has left a company could log in for another month.
+        // Without this check, a user who was disabled in the backend could log in for another
+        // month.
         match Box::pin(self.directory.is_withdrawn(account)).await {
             Ok(true) => Err(AuthError::CredentialsExpired),
             Ok(false) if item.banned => Err(AuthError::AccountDisabled),
@@ -122,7 +130,8 @@ impl Devices {
         }
     }
 
-    /// Gives `<token/>` if the device is to have a new one. Most logins by token change nothing, and ask no store here.
+    /// Records a login, and returns `<token/>` if the device gets a new token. Most token logins
+    /// change nothing and do not access the store here.
     pub async fn record_login(
         &self,
         jid: &BareJid,
@@ -180,7 +189,8 @@ impl Devices {
         Ok(given(token))
     }
 
-    /// By their marks, without the tokens and passwords that hold no more.
+    /// Returns the account's devices with their ids, omitting tokens and passwords that have become
+    /// invalid.
     pub async fn list(
         &self,
         jid: &BareJid,
@@ -206,7 +216,8 @@ impl Devices {
         Ok(all)
     }
 
-    /// Ends its tokens, its wake-ups and its sessions, and gives it as it was. One that knows the password stays listed.
+    /// Revokes a device's tokens, removes its push registrations and closes its sessions. Returns
+    /// its previous record. A device that has used the current password stays listed.
     pub async fn revoke(
         &self,
         jid: &BareJid,
@@ -258,7 +269,8 @@ impl Devices {
         Ok(page.last().map(|(last, _)| *last))
     }
 
-    /// A script that comes under a new id each time is not to push a phone out.
+    /// Removes expired devices and those over the limit. Devices without a token are evicted first,
+    /// so that a script with a new id for each login cannot displace a phone.
     async fn thin_out(
         &self,
         devices: Collection<'_>,
@@ -298,7 +310,7 @@ impl Devices {
     }
 }
 
-/// On whatever node.
+/// Returns the sessions of a device on all nodes.
 pub fn sessions_of(router: &Router, account: &BareJid, mark: &str) -> Vec<cluster::Entry> {
     router
         .cluster

@@ -6,7 +6,7 @@ use meerkat_storage::{AccountNumber, StoreError, Written};
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
-/// Changes an account's registrations, and has all nodes know of it.
+/// Changes an account's registrations, and refreshes the account cache on all nodes.
 pub async fn change(
     router: &Router,
     jid: &BareJid,
@@ -37,7 +37,7 @@ pub async fn change(
     router.refresh_account(jid).await;
     written?;
     for id in removed.into_inner() {
-        // The change stands in any case: extensions without a registration are never read.
+        // An error here is harmless, because extensions without a registration are never read.
         let _ = Extensions::default().write(&*router.store, owner, id).await;
     }
     Ok(())

@@ -10,18 +10,24 @@ use super::Proof;
 
 const HOUR: Millis = DAY / 24;
 
+/// The stored record of a device.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Device {
+    /// The client software. Empty if unknown or if `modules.devices.keep_names` is disabled.
     pub software: String,
+    /// The device name. Empty if unknown or if `modules.devices.keep_names` is disabled.
     pub name: String,
+    /// The time of the first login.
     pub first_seen: Millis,
-    /// Its last login, to the hour: others cost no write.
+    /// The time of the last login. It is updated at most once per hour, so most logins need no
+    /// write.
     pub last_seen: Millis,
-    /// The password that it has shown last.
+    /// The password with which the device last logged in.
     pub password: Option<Grant>,
     pub(super) current: Option<Token>,
-    /// Given and not used yet. Until it is, the current one is good too: a lost answer locks nobody out.
+    /// A token that was issued but not used yet. The current token stays valid until it is, so a
+    /// lost response does not lock the device out.
     pub(super) next: Option<Token>,
 }
 
@@ -37,17 +43,20 @@ pub(super) struct Token {
     authenticated: Option<Millis>,
 }
 
-/// The secret that a login rests on. A token ends with it, and hands it on to its successor.
+/// The credential that a login is based on. A token becomes invalid with it, and passes it on to
+/// its successor.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Grant {
-    /// Of a password of this server's, in hexadecimal: a new password ends all tokens by its own write.
+    /// The salt of a locally stored password, in hexadecimal. Changing the password thus
+    /// invalidates all tokens without a further write.
     pub salt: Option<String>,
-    /// Of a JWT.
+    /// The expiry time of a JWT.
     pub until: Option<Millis>,
 }
 
 impl Grant {
-    /// This server does not learn when such a password is changed, and may not learn when its account is disabled.
+    /// Returns true for a password of an external backend. This server does not learn when such a
+    /// password is changed, and may not learn when its account is disabled.
     fn is_external_password(&self) -> bool {
         self.salt.is_none() && self.until.is_none()
     }
@@ -60,11 +69,12 @@ impl Grant {
 }
 
 impl Device {
+    /// Returns true if the device has a current or a newly issued token.
     pub fn has_token(&self) -> bool {
         self.current.is_some() || self.next.is_some()
     }
 
-    /// Gives the token that the device is to be told.
+    /// Updates the record for a login. Returns the token to send to the device, if any.
     pub(super) fn log_in(
         &mut self,
         proof: &Proof,
@@ -87,7 +97,7 @@ impl Device {
                     .next
                     .take_if(|next| next.nonce == *nonce)
                     .or(self.current.take());
-                // It may have been revoked since it was checked.
+                // The token may have been revoked since it was verified.
                 let used = self
                     .current
                     .as_ref()
@@ -121,7 +131,8 @@ impl Device {
             .token
             .map(|mechanism| mechanism.name().to_owned())
             .or(rotated)?;
-        // An unused one is given again: of two logins at once, none is left with a dead token.
+        // An unused token is reissued, so that neither of two concurrent logins ends up with an
+        // invalid one.
         self.next
             .take_if(|next| next.mechanism != mechanism || next.grant != grant || !is_young(next));
         let authenticated = grant.is_external_password().then_some(authenticated);

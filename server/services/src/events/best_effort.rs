@@ -1,4 +1,4 @@
-//! Events that may be lost: a bounded buffer between those who see them and the task that sends them.
+//! Best-effort events: a bounded channel between their producers and the task that sends them.
 
 use std::sync::Arc;
 
@@ -10,17 +10,19 @@ use tokio::sync::mpsc;
 
 use super::format::{EventFormatter, Passing};
 
-/// How many are made into events before anybody else has a turn.
+/// The number of events formatted before the task yields.
 const BATCH: usize = 256;
 
+/// The queue of events that may be lost.
 pub struct BestEffortEvents {
     offers: mpsc::Sender<(Passing, Millis)>,
-    /// Until it is taken by who sends them.
+    /// The receiver, until the sending task takes it.
     offered: Mutex<Option<mpsc::Receiver<(Passing, Millis)>>>,
     metrics: Arc<EventMetrics>,
 }
 
 impl BestEffortEvents {
+    /// Creates a queue that holds up to `most` events.
     pub fn new(most: usize, metrics: Arc<EventMetrics>) -> BestEffortEvents {
         let (offers, offered) = mpsc::channel(most.max(1));
         BestEffortEvents {
@@ -30,7 +32,8 @@ impl BestEffortEvents {
         }
     }
 
-    /// Never waits. What there is no room for is lost, and counted.
+    /// Queues an event without blocking. If the queue is full, the event is dropped and counted as
+    /// lost.
     pub fn offer(&self, passing: Passing, time: Millis) {
         if self.offers.try_send((passing, time)).is_err() {
             self.metrics.lost.add(1);

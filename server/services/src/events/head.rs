@@ -1,5 +1,5 @@
-//! The attributes of a saved stanza. Its bytes are canonical (`xmpp_core::Stanza::write` made them), so that its
-//! first tag tells them without reading the rest.
+//! Extracts the attributes of a stored stanza. The bytes are canonical (written by
+//! `xmpp_core::Stanza::write`), so only the start tag needs parsing.
 
 use std::borrow::Cow;
 
@@ -11,13 +11,13 @@ pub struct Head<'s> {
     pub type_: Option<Cow<'s, str>>,
 }
 
-/// What is not as expected is left out.
+/// Parses the start tag. Unknown or malformed attributes are omitted.
 pub fn head(stanza: &str) -> Head<'_> {
     let mut head = Head::default();
     let Some(mut rest) = stanza.find(' ').map(|at| &stanza[at..]) else {
         return head;
     };
-    // ` name='value'`, and no apostrophe or angle bracket within a value.
+    // Each attribute is ` name='value'`, and a value contains no apostrophe or angle bracket.
     while let Some((name, behind)) = rest
         .strip_prefix(' ')
         .and_then(|rest| rest.split_once("='"))
@@ -37,12 +37,12 @@ pub fn head(stanza: &str) -> Head<'_> {
     head
 }
 
-/// An address without its resource.
+/// Returns a JID without its resource.
 pub fn bare(address: &str) -> &str {
     address.split_once('/').map_or(address, |(bare, _)| bare)
 }
 
-/// The opposite of `xmpp_core::xml::escape::value`.
+/// Reverses `xmpp_core::xml::escape::value`.
 fn unescaped(value: &str) -> Cow<'_, str> {
     if !value.contains('&') {
         return Cow::Borrowed(value);
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_tells_what_the_stanza_is() {
+    fn attributes_are_extracted_and_unescaped() {
         for resource in [
             "orchard",
             "a'b\"c<d>&amp;",
@@ -84,8 +84,8 @@ mod tests {
             "\u{1f339} /!",
             "&",
         ] {
-            let from = Jid::new(Some("romeo"), "example.com", Some(resource)).expect("an address");
-            let to = Jid::parse("juliet@example.com").expect("an address");
+            let from = Jid::new(Some("romeo"), "example.com", Some(resource)).expect("valid JID");
+            let to = Jid::parse("juliet@example.com").expect("valid JID");
             let body = Element::new("body", ns::CLIENT).text("to='x' id='y'");
             let id = "i'd\t\n\r<&>\"";
             let stanza = Stanza::message(Type::Chat)
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_is_none() {
+    fn missing_attributes_are_none() {
         assert_eq!(
             head("<message><body x='y'>z</body></message>"),
             Head::default()

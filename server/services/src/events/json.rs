@@ -1,19 +1,19 @@
-//! JSON, written by hand: an event is a flat object whose texts are copied, and there are many of them.
+//! A minimal JSON writer. Events are numerous, and each is a flat object whose strings are copied.
 
-/// An object that is being written.
+/// A JSON object under construction.
 pub struct Object {
     out: Vec<u8>,
 }
 
 impl Object {
-    /// Begins it, with room for so many bytes.
+    /// Starts an object with an initial capacity of `room` bytes.
     pub fn new(room: usize) -> Object {
         let mut out = Vec::with_capacity(room);
         out.push(b'{');
         Object { out }
     }
 
-    /// Members that were written before, for several objects.
+    /// Appends pre-serialized members that several objects share.
     pub fn members(&mut self, members: &Members) -> &mut Object {
         if self.out.len() > 1 {
             self.out.push(b',');
@@ -22,20 +22,20 @@ impl Object {
         self
     }
 
-    /// A text that was written before, for several objects.
+    /// Appends a member whose value is a pre-serialized string.
     pub fn written(&mut self, name: &str, value: &Written) -> &mut Object {
         self.name(name);
         self.out.extend_from_slice(&value.0);
         self
     }
 
-    /// What is in it, to be put into others; it is not empty.
+    /// Returns the members, for reuse in other objects. The object must not be empty.
     pub fn into_members(mut self) -> Members {
         self.out.remove(0);
         Members(self.out)
     }
 
-    /// `name` needs no escapes; likewise below.
+    /// Appends a string member. Here and below, `name` must not need escaping.
     pub fn text(&mut self, name: &str, value: &str) -> &mut Object {
         self.name(name);
         text(value, &mut self.out);
@@ -70,7 +70,7 @@ impl Object {
         self
     }
 
-    /// Texts by their names, which are any.
+    /// Appends a nested object of strings. Its keys are escaped.
     pub fn map<'t>(
         &mut self,
         name: &str,
@@ -111,10 +111,10 @@ impl Object {
     }
 }
 
-/// Members of an object, with their names.
+/// Serialized members of an object, without the braces.
 pub struct Members(Vec<u8>);
 
-/// A text in its quotation marks.
+/// A serialized string, including its quotation marks.
 pub struct Written(Vec<u8>);
 
 impl Written {
@@ -129,8 +129,8 @@ impl Written {
     }
 }
 
-/// RFC 8259 section 7: quotation marks, reverse solidus and control characters are escaped, the rest of Unicode
-/// stands as it is.
+/// Writes a JSON string. Quotation marks, backslashes and control characters are escaped, and all
+/// other characters are copied (RFC 8259 section 7).
 fn text(value: &str, out: &mut Vec<u8>) {
     out.push(b'"');
     let mut rest = value.as_bytes();
@@ -154,8 +154,8 @@ fn text(value: &str, out: &mut Vec<u8>) {
     out.push(b'"');
 }
 
-/// Where the first byte is that cannot stand as it is. Most texts have none: they are looked through in blocks, of which
-/// the compiler makes a few instructions each.
+/// Returns the index of the first byte that needs escaping. Most strings have none, so they are
+/// scanned in blocks that compile to a few instructions each.
 fn special(text: &[u8]) -> Option<usize> {
     const BLOCK: usize = 32;
     let is_special = |byte: &u8| (*byte < 0x20) | (*byte == b'"') | (*byte == b'\\');
@@ -175,7 +175,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_is_read_back() {
+    fn every_string_round_trips() {
         let every: String = (0..0x300).filter_map(char::from_u32).collect();
         let emoji = "\u{1f339}\u{200d}\u{1f9d1}\u{2028}\u{2029}\u{feff}\u{10ffff}";
         for value in [

@@ -1,11 +1,12 @@
-//! The event stream's near side: what is made of what happened, and how it gets there.
+//! The producer side of the event stream: formats events and sends them.
 //!
 //! ```text
-//!   a commit ----> outbox (in the store) ----> relay: one server, by lease ----> EventStream::publish
-//!   a hook ------> offers (in memory, bounded) ----> sender -------------------> EventStream::offer
+//!   a commit --> outbox (in the store) --> relay (one node, by lease) --> EventStream::publish
+//!   a hook ----> bounded in-memory queue --> sender --------------------> EventStream::offer
 //! ```
 //!
-//! It knows no broker: whatever implements [`EventStream`](meerkat_storage::events::EventStream) will do.
+//! The module is independent of the broker and works with any
+//! [`EventStream`](meerkat_storage::events::EventStream).
 
 mod best_effort;
 mod format;
@@ -29,20 +30,23 @@ use tokio::task::JoinHandle;
 pub use best_effort::BestEffortEvents;
 pub use format::{EventFormatter, Passed, Passing, SCHEMA, Shown};
 
-/// When the server stops, what is offered is waited for so many hundredths of a second.
+/// The time to wait at shutdown for queued best-effort events, in units of 10 ms.
 const LAST_OFFERS: u32 = 50;
 
-/// How the outbox and the stream are, for the operator.
+/// The status of the outbox and the stream, for the operator.
 #[derive(Debug, Clone)]
 pub struct Status {
+    /// The status of the event stream.
     pub stream: StreamStatus,
+    /// The current size of the outbox.
     pub outbox: OutboxSize,
+    /// The configured limits of the outbox.
     pub bounds: Bounds,
-    /// This server is the one that tells the stream.
+    /// True if this node relays the outbox to the stream.
     pub relays: bool,
 }
 
-/// Everything that moves events, of one server.
+/// The event pipeline of one node.
 pub struct Events {
     store: Arc<dyn Store>,
     stream: Arc<dyn EventStream>,
@@ -50,24 +54,30 @@ pub struct Events {
     expiry: Arc<ExpiryClock>,
     metrics: Arc<EventMetrics>,
     bounds: Bounds,
-    /// What waits longer goes.
+    /// The age after which an event is discarded from the outbox.
     max_age: Duration,
-    /// Of this process, as leases know it.
+    /// The name of this process as a lease holder.
     holder: Arc<str>,
-    /// While this server is the one that relays. A plain lock: no section of it waits for anything.
+    /// The lease, while this node is the relay. The mutex is synchronous because no critical
+    /// section blocks or awaits.
     lease: Mutex<Option<Lease>>,
     running: Mutex<Option<JoinHandle<()>>>,
+    /// The queue of best-effort events.
     pub offers: Arc<BestEffortEvents>,
 }
 
-/// What of the configuration concerns events.
+/// The configuration of the event pipeline.
 pub struct Settings {
+    /// The size limit of the outbox and the policy for reaching it.
     pub bounds: Bounds,
+    /// The age after which an event is discarded from the outbox.
     pub max_age: Duration,
+    /// The capacity of the queue of best-effort events.
     pub buffer_events: usize,
 }
 
 impl Events {
+    /// Creates the pipeline. Nothing is sent until [`Events::start`] is called.
     pub fn new(
         store: Arc<dyn Store>,
         stream: Arc<dyn EventStream>,
@@ -96,7 +106,7 @@ impl Events {
         })
     }
 
-    /// From now on the stream is told what is in the outbox, and what is offered.
+    /// Starts sending the outbox and the best-effort events to the stream.
     pub fn start(self: &Arc<Self>) {
         let events = self.clone();
         let running = tokio::spawn(async move {
@@ -109,9 +119,9 @@ impl Events {
         *self.running.lock() = Some(running);
     }
 
-    /// What is in the outbox stays there for the next start.
+    /// Stops sending. Events in the outbox remain there for the next start.
     pub async fn stop(&self) {
-        // What ended sessions said last is still to be sent.
+        // Drain the final events of the sessions that were just closed.
         for _ in 0..LAST_OFFERS {
             if self.offers.is_empty() {
                 break;
@@ -123,7 +133,7 @@ impl Events {
             running.abort();
             let _ = running.await;
         }
-        // Another may go on at once.
+        // Release the lease, so that another node can take over immediately.
         let lease = self.lease.lock().take();
         if let Some(lease) = lease {
             let _ = tokio::time::timeout(Duration::from_secs(2), self.store.release(&lease)).await;
@@ -131,6 +141,7 @@ impl Events {
         self.stream.close().await;
     }
 
+    /// Measures the outbox and returns the current status.
     pub async fn status(&self) -> Result<Status, meerkat_storage::StoreError> {
         let outbox = self.store.outbox_size().await?;
         let relays = self.lease.lock().is_some();

@@ -1,5 +1,6 @@
-//! Looks at the outbox every second: tells the metrics and the store how much is in it, and, where this server
-//! relays, throws away what is too much or too old. It goes on while the stream is away, when the relay waits.
+//! Measures the outbox every second and updates the metrics and the store's size estimate. The
+//! relaying node also discards events that exceed the size or age limit. This continues while the
+//! relay is blocked on an unavailable stream.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -12,10 +13,11 @@ use super::Events;
 use super::relay::now;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// A look that takes long, because much is there, is taken so much more seldom: at most a twentieth of the time.
+/// The ratio of the pause to the duration of a measurement, so that measuring a large outbox takes
+/// at most a twentieth of the time.
 const REST: u32 = 20;
 const LOOK_AT_LEAST_EVERY: Duration = Duration::from_secs(30);
-/// Rows that are thrown away in one transaction.
+/// The number of rows discarded per transaction.
 const SLICE: u32 = 256;
 
 impl Events {
@@ -44,17 +46,18 @@ impl Events {
         let full = size.bytes >= self.bounds.max_bytes;
         if metrics.outbox_full.swap(full, Relaxed) != full && full {
             let then = match self.bounds.when_full {
-                WhenFull::Drop => "the oldest events are thrown away",
-                WhenFull::Wait => "messages are refused, and their senders told to wait",
+                WhenFull::Drop => "the oldest events are discarded",
+                WhenFull::Wait => "messages are rejected with a temporary error",
             };
             tracing::error!(
                 bytes = size.bytes,
-                "The outbox is full (outbox.max_bytes): {then}"
+                "the outbox is full (outbox.max_bytes): {then}"
             );
         }
     }
 
-    /// Bytes that are to go: a sixteenth more than must be, so that it is not done for each message.
+    /// Returns the number of bytes to discard: the excess plus a sixteenth of the limit, so that
+    /// discarding does not run for every message.
     fn too_much(&self, size: &OutboxSize) -> u64 {
         let Bounds {
             max_bytes,
@@ -77,7 +80,7 @@ impl Events {
             .saturating_sub(self.max_age.as_millis() as u64)
     }
 
-    /// In slices, so that no commit waits long for one.
+    /// Discards events in batches, so that no commit is delayed for long.
     async fn discard(&self, mut bytes: u64) {
         loop {
             let lease = self.lease.lock().clone();
@@ -97,7 +100,7 @@ impl Events {
             {
                 Ok(Written::Deleted(deleted)) => deleted,
                 Ok(_) => return,
-                Err(error) => return tracing::warn!(%error, "The outbox cannot be made smaller"),
+                Err(error) => return tracing::warn!(%error, "failed to discard events from the outbox"),
             };
             let Deleted {
                 rows,
@@ -109,7 +112,7 @@ impl Events {
                 tracing::error!(
                     events,
                     bytes = gone,
-                    "Events were thrown away that the event stream did not take"
+                    "discarded unpublished events from the outbox"
                 );
             }
             bytes = bytes.saturating_sub(gone);

@@ -1,8 +1,9 @@
-//! The relay: what is in the outbox goes to the stream in its order, and is deleted when it arrived.
+//! The relay, which publishes the outbox to the event stream in order and deletes confirmed rows.
 //!
-//! One server does it, by lease. It reads the oldest rows, sends their events, waits for the outcome of each, and
-//! deletes exactly these rows; whatever dies in between, the rows are there, and are sent again. So each event
-//! arrives at least once, and of one key none arrives for the first time behind a later one.
+//! The node that holds the lease reads the oldest rows, sends their events, waits for the outcome
+//! of each, and deletes exactly those rows. After a crash at any point, the rows still exist and
+//! are sent again. Each event is therefore delivered at least once, and first deliveries are in
+//! order for each key.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -14,32 +15,32 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::Events;
 
-/// How long the lease is taken for, and how often it is renewed.
+/// The duration of the lease, and its renewal interval.
 const LEASE: Duration = Duration::from_secs(10);
 const RENEW_EVERY: Duration = Duration::from_secs(3);
-/// One batch: so much of the outbox at a time.
+/// The limits of one batch.
 const BATCH_BYTES: u64 = 2 << 20;
 const BATCH_ROWS: u32 = 1_024;
-/// Other servers' rows are found by looking.
+/// The polling interval for rows written by other nodes.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// A commit's row waits so long for others.
+/// The delay after a commit, so that its row is batched with later ones.
 const GATHER: Duration = Duration::from_millis(20);
-/// What was refused is tried again.
+/// The delay before a retry.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// A stream that has not answered for so long is said to be away.
+/// The time without a response after which the stream is reported as unavailable.
 const AWAY_AFTER: Duration = Duration::from_secs(3);
 
-/// Why a turn ended.
+/// The outcome of one relay iteration.
 enum Turn {
-    /// Everything is sent.
+    /// The outbox is empty.
     Idle,
     Busy,
-    /// The lease is another's.
+    /// Another node holds the lease.
     Lost,
     Failed,
 }
 
-/// What the event stream took of a batch.
+/// The part of a batch that the event stream has confirmed.
 enum Sent {
     All,
     Some,
@@ -57,13 +58,13 @@ impl Events {
                     *self.lease.lock() = None;
                 }
                 Ok(None) => {}
-                Err(error) => tracing::debug!(%error, "The outbox cannot be leased"),
+                Err(error) => tracing::debug!(%error, "failed to acquire the outbox lease"),
             }
             sleep(AGAIN_AFTER).await;
         }
     }
 
-    /// Until the lease is lost.
+    /// Relays events until the lease is lost.
     async fn relay_under(&self, lease: &Lease) {
         let mut renew_at = Instant::now() + RENEW_EVERY;
         loop {
@@ -85,13 +86,13 @@ impl Events {
         }
     }
 
-    /// False: it is lost, or may be.
+    /// Renews the lease. Returns false if it is lost or may be lost.
     async fn renew(&self, lease: &Lease) -> bool {
         match self.store.lease(Job::Outbox, &self.holder, LEASE).await {
             Ok(Some(renewed)) => renewed.epoch == lease.epoch,
             Ok(None) => false,
             Err(error) => {
-                tracing::debug!(%error, "The outbox's lease cannot be renewed");
+                tracing::debug!(%error, "failed to renew the outbox lease");
                 false
             }
         }
@@ -106,7 +107,7 @@ impl Events {
             Ok(rows) if rows.is_empty() => return Turn::Idle,
             Ok(rows) => rows,
             Err(error) => {
-                tracing::debug!(%error, "The outbox cannot be read");
+                tracing::debug!(%error, "failed to read the outbox");
                 return Turn::Failed;
             }
         };
@@ -130,17 +131,17 @@ impl Events {
                 .events(&row, |topic: Topic| self.stream.takes(topic), &mut events)
                 .is_none()
             {
-                // Nothing can be made of it by anybody: it must not be in the way of the others.
+                // No node can decode this row, so skip it instead of blocking later rows.
                 tracing::error!(
                     place = row.place.0,
-                    "A row of the outbox is garbled, and is left out"
+                    "skipped a corrupt outbox row"
                 );
                 self.metrics.dropped.add(1);
             }
         }
         let mut batch = EventBatch::default();
         let most_bytes = self.stream.max_event_bytes();
-        // Long addresses alone may come to more, where events are to be small.
+        // With a small size limit, long JIDs alone can exceed it.
         let fits = |event: &Event| event.key.len() + event.payload.len() <= most_bytes;
         let (events, too_large): (Vec<Event>, Vec<Event>) = events.into_iter().partition(fits);
         self.left_out(too_large.len() as u64);
@@ -152,13 +153,13 @@ impl Events {
         if events > 0 {
             tracing::error!(
                 events,
-                "Events were left out: the event stream takes none so large"
+                "skipped events that exceed the size limit of the event stream"
             );
             self.metrics.dropped.add(events);
         }
     }
 
-    /// Sends the events that have not arrived.
+    /// Sends the unconfirmed events of the batch.
     async fn deliver(&self, batch: &mut EventBatch, lease: &Lease, renew_at: &mut Instant) -> Sent {
         let before = batch.pending().count() as u64;
         if before == 0 {
@@ -174,7 +175,7 @@ impl Events {
                     biased;
                     outcome = &mut publishing => break outcome,
                     () = sleep_until(*renew_at) => {
-                        // Dropped, the stream gives up what it has not sent.
+                        // Returning drops the future, which cancels the unsent events.
                         if !self.renew(lease).await {
                             return Sent::LeaseLost;
                         }
@@ -216,18 +217,18 @@ impl Events {
         );
     }
 
-    /// Once for each trouble.
+    /// Marks the stream as down, and logs each distinct error once.
     fn complain(&self, why: &str) {
         self.metrics.stream_up.set(0);
         if self.metrics.record_trouble(why) {
-            tracing::error!("The event stream takes nothing, and events wait in the outbox: {why}");
+            tracing::error!("event stream unavailable; events are queued in the outbox: {why}");
         }
     }
 
     fn mark_stream_up(&self) {
         self.metrics.stream_up.set(1);
         if self.metrics.clear_troubles() {
-            tracing::info!("The event stream takes events again");
+            tracing::info!("event stream available again");
         }
     }
 
@@ -240,7 +241,7 @@ impl Events {
             Ok(_) => Turn::Busy,
             Err(StoreError::Conflict(_)) => Turn::Lost,
             Err(error) => {
-                tracing::debug!(%error, "What the event stream has cannot be deleted from the outbox");
+                tracing::debug!(%error, "failed to delete confirmed events from the outbox");
                 Turn::Failed
             }
         }

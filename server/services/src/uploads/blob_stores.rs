@@ -1,5 +1,4 @@
-//! The places where uploads are: the one that takes new ones, and others that have older ones. What is done there is
-//! counted here.
+//! The blob backends for uploads, with metrics for their operations.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -12,13 +11,14 @@ use meerkat_storage::*;
 use meerkat_telemetry::blobs::{BlobDirection, BlobOperation, BlobResult};
 use meerkat_telemetry::metrics::Metrics;
 
+/// The main backend, which receives new uploads, and any others that hold older files.
 pub struct BlobStores {
     main: Arc<dyn Blobs>,
     others: Vec<Arc<dyn Blobs>>,
 }
 
 impl BlobStores {
-    /// The first takes what is uploaded from now on.
+    /// Wraps the backends so that their operations are counted. New uploads go to `main`.
     pub fn new(
         main: Arc<dyn Blobs>,
         others: Vec<Arc<dyn Blobs>>,
@@ -36,10 +36,12 @@ impl BlobStores {
         }
     }
 
+    /// Returns the backend that receives new uploads.
     pub fn main(&self) -> &dyn Blobs {
         &*self.main
     }
 
+    /// Returns all backends, the main one first.
     pub fn all(&self) -> impl Iterator<Item = &dyn Blobs> {
         [&self.main]
             .into_iter()
@@ -47,17 +49,17 @@ impl BlobStores {
             .map(|blobs| &**blobs)
     }
 
-    /// Where a stored file's bytes are, and under which name.
+    /// Returns the backend that holds a stored file, and the name of its blob.
     pub fn of(&self, file: &File) -> Result<(&dyn Blobs, BlobName), StoreError> {
         let place = file.place();
         let place = place.ok_or_else(|| {
-            StoreError::Damaged(format!("no blob is known of the file {}", file.name))
+            StoreError::Damaged(format!("the file {} has an invalid blob location", file.name))
         })?;
         let blobs = self.all().find(|blobs| blobs.kind() == place.kind);
         let blobs = blobs.ok_or_else(|| {
             let kind = place.kind;
             StoreError::Unavailable(format!(
-                "the file {} is kept in {kind}: set storage.{kind}",
+                "the file {} is stored in {kind}: set storage.{kind}",
                 file.name
             ))
         })?;
@@ -65,7 +67,7 @@ impl BlobStores {
     }
 }
 
-/// A place of which everything is counted.
+/// A backend wrapper that records metrics.
 struct Counted {
     blobs: Arc<dyn Blobs>,
     metrics: Arc<Metrics>,
@@ -159,7 +161,8 @@ impl Blobs for Counted {
 }
 
 impl Counted {
-    /// It has one: `around` gave it away only then.
+    /// Returns the inner backend's direct transfer interface. It exists, because otherwise `around`
+    /// returns `None`.
     fn inner(&self) -> Result<&dyn Around, StoreError> {
         self.blobs.around().ok_or_else(StoreError::closed)
     }

@@ -1,5 +1,7 @@
-//! What is due goes: first the blob, then the row, so that no blob is left that no row knows. One server does it
-//! for all that share a store; what interrupted uploads left, each looks for in its own place.
+//! Deletes uploads that are due. The blob is deleted before the row, so that no blob is orphaned.
+//!
+//! One node does this for all nodes that share a store. Every node removes the remains of
+//! interrupted uploads from its own backends.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,23 +11,24 @@ use meerkat_storage::{BlobName, Lease, StoreError, Write};
 
 use super::{UPLOAD_TIME, Uploads};
 
-/// How often it is looked for what is due.
+/// The interval between cleanup passes.
 const LOOK_EVERY: Duration = meerkat_storage::jobs::lease::ASK_EVERY;
-/// How many looks until it is looked for what interrupted uploads left.
+/// The number of passes between two searches for interrupted uploads.
 const TIDY_EVERY: u32 = 120;
-/// What is removed between two looks at the store.
+/// The number of due files read from the store per query.
 const PAGE: usize = 100;
 
 impl Uploads {
-    /// Looks again and again; at once where an account went. It ends with the task that runs it.
+    /// Runs cleanup passes periodically, and immediately after an account is deleted, until the
+    /// task is dropped.
     pub async fn clean(self: Arc<Self>, mut turn: JobLease) {
         for round in 0u32.. {
             match self.look(&mut turn).await {
                 Ok(0) => {}
-                Ok(removed) => tracing::info!(removed, "uploads that were due are removed"),
+                Ok(removed) => tracing::info!(removed, "removed expired uploads"),
                 Err(error) => {
                     turn.forget();
-                    tracing::warn!(%error, "uploads that are due could not be removed");
+                    tracing::warn!(%error, "failed to remove expired uploads");
                 }
             }
             if round.is_multiple_of(TIDY_EVERY) {
@@ -38,7 +41,8 @@ impl Uploads {
         }
     }
 
-    /// What clients put past us is noticed before what was not uploaded in time goes.
+    /// Runs one pass. Direct uploads are finalized first, so that their slots are not deleted as
+    /// unused.
     async fn look(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
         let _renewal = turn.take().await?.map(|_| turn.renew_in_background());
         self.notice_all(turn).await?;
@@ -48,12 +52,12 @@ impl Uploads {
     async fn tidy(&self) {
         for blobs in self.places.all() {
             if let Err(error) = blobs.tidy(2 * UPLOAD_TIME).await {
-                tracing::warn!(%error, "what interrupted uploads left could not be removed");
+                tracing::warn!(%error, "failed to clean up interrupted uploads");
             }
         }
     }
 
-    /// Removes what is due, as long as it is this server's turn; how many.
+    /// Removes the files that are due, while this node holds the lease. Returns their number.
     pub async fn remove_due(&self, turn: &mut JobLease) -> Result<u64, StoreError> {
         let mut removed = 0;
         while turn.take().await?.is_some() {
@@ -72,7 +76,7 @@ impl Uploads {
         Ok(removed)
     }
 
-    /// Removes a file, whether or not it is due. False when there is none.
+    /// Removes a file, whether or not it is due. Returns false if it does not exist.
     pub async fn remove_file(&self, name: &str) -> Result<bool, StoreError> {
         let found = self.store.file(name).await?.is_some();
         if found {
@@ -81,10 +85,10 @@ impl Uploads {
         Ok(found)
     }
 
-    /// With the blobs of attempts that did not count, which are where new files are kept.
+    /// Removes a file, including the blobs of unsuccessful attempts, which are in the main backend.
     async fn remove(&self, name: &str, lease: Option<Lease>) -> Result<(), StoreError> {
         if let Some(blob) = BlobName::parse(name) {
-            // A place where it cannot be is not waited for: it may be away.
+            // Skip backends that cannot hold the file, because they may be unavailable.
             let kept = self
                 .store
                 .file(name)

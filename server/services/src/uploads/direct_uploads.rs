@@ -1,18 +1,21 @@
-//! Files that clients put past us, at the place of the blobs itself: they are noticed when somebody asks for it, and
-//! else within a minute. Only what was noticed, and is what its slot was for, counts.
+//! Files that clients upload directly to the blob backend. Such an upload is finalized when the
+//! file is first requested, or otherwise within a minute. It is served only after it has been
+//! finalized and found to match its slot.
 
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
 
 use super::{Uploads, file_names, is_media_type, shown};
 
-/// The size of one page of the place's listing.
+/// The page size for listing pending uploads in the backend.
 const PAGE: usize = 200;
-/// Files that are noticed at the same time; two of one file never are, on one node.
+/// The maximum number of files finalized concurrently. A node never finalizes the same file twice
+/// at once.
 pub(super) const NOTICED_AT_ONCE: usize = 16;
 
 impl Uploads {
-    /// Notices all that has arrived, as long as it is this server's turn, and clears away what came into a slot that is used or gone.
+    /// Finalizes all pending direct uploads while this node holds the lease. Discards uploads to
+    /// slots that are used or deleted.
     pub async fn notice_all(&self, turn: &mut JobLease) -> Result<(), StoreError> {
         let Some(around) = self.places.main().around() else {
             return Ok(());
@@ -39,7 +42,7 @@ impl Uploads {
         Ok(())
     }
 
-    /// The row of a file, noticed if it had arrived.
+    /// Finalizes the file's direct upload, if there is one, and returns the current record.
     pub(super) async fn notice(&self, name: &BlobName, file: File) -> Result<File, StoreError> {
         let blobs = self.places.main();
         let Some(around) = blobs.around() else {
@@ -50,7 +53,7 @@ impl Uploads {
             return self.again(name, file).await;
         };
         if let Some(why) = differs(&file, &arrival) {
-            tracing::warn!(%name, why, "an upload is not what its slot was for");
+            tracing::warn!(%name, why, "discarding a direct upload that does not match its slot");
             around.discard(name).await?;
             return Ok(file);
         }
@@ -76,10 +79,10 @@ impl Uploads {
             media_type: said,
         };
         match self.store.write(stored).await {
-            Ok(_) => tracing::debug!(%name, size = file.size, "a file was uploaded past us"),
-            // Another node noticed it, or it is nobody's any more.
+            Ok(_) => tracing::debug!(%name, size = file.size, "a file was uploaded directly to the backend"),
+            // Another node has finalized the upload, or its owner was deleted.
             Err(StoreError::Conflict(_)) => blobs.remove(&place.name).await?,
-            // Whether the row knows of it is not known: the blob goes with the row.
+            // The row may refer to the blob, so keep it. It is deleted with the row.
             Err(error) => return Err(error),
         }
         around.discard(name).await?;
@@ -98,10 +101,11 @@ fn turn(name: &BlobName) -> usize {
         % NOTICED_AT_ONCE
 }
 
-/// The place was told to take nothing else; it may not have listened.
+/// Returns the way in which an upload differs from its slot. The backend should reject such
+/// uploads, but might not.
 fn differs(file: &File, arrival: &Arrival) -> Option<&'static str> {
     if arrival.size != file.size {
-        return Some("its length is another");
+        return Some("size mismatch");
     }
     let agrees = |slot: &str| {
         arrival
@@ -109,5 +113,5 @@ fn differs(file: &File, arrival: &Arrival) -> Option<&'static str> {
             .as_deref()
             .is_some_and(|upload| file_names::agree(slot, upload))
     };
-    (!file.media_type.as_deref().is_none_or(agrees)).then_some("its type is another")
+    (!file.media_type.as_deref().is_none_or(agrees)).then_some("media type mismatch")
 }

@@ -1,12 +1,13 @@
-//! Names of files and media types: what is one, and what goes together.
+//! Validation and comparison of file names and media types.
 
 use meerkat_base::percent;
 
-/// As long as a file's name is on most disks.
+/// The maximum length of a file name, as on most file systems.
 const TITLE_BYTES: usize = 255;
 const MEDIA_TYPE_BYTES: usize = 255;
 
-/// A name that is one segment of a path, whoever reads it, and has nothing invisible in it.
+/// Returns true if `text` is a valid file name: a single path segment on any platform, without
+/// invisible characters.
 pub fn is_title(text: &str) -> bool {
     let bad = |char: char| char.is_control() || matches!(char, '/' | '\\') || is_invisible(char);
     !text.is_empty()
@@ -15,12 +16,13 @@ pub fn is_title(text: &str) -> bool {
         && !text.chars().any(bad)
 }
 
-/// Marks that change the direction of text: `exe.gpj` must not look like `jpg.exe`.
+/// Returns true for marks that change the text direction, which could make `exe.gpj` look like
+/// `jpg.exe`.
 fn is_invisible(char: char) -> bool {
     matches!(char, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
-/// RFC 9110 section 8.3.1: `type/subtype`, and perhaps parameters.
+/// Returns true if `text` is `type/subtype` with optional parameters (RFC 9110 section 8.3.1).
 pub fn is_media_type(text: &str) -> bool {
     let is_token = |part: &str| {
         let is_tchar =
@@ -34,7 +36,7 @@ pub fn is_media_type(text: &str) -> bool {
         && kinds.is_some_and(|(one, two)| is_token(one) && is_token(two))
 }
 
-/// Without parameters, in lower case.
+/// Returns a media type without its parameters, in lower case.
 pub fn essence(text: &str) -> String {
     essence_of(text).to_ascii_lowercase()
 }
@@ -43,7 +45,8 @@ fn essence_of(text: &str) -> &str {
     text.split(';').next().unwrap_or_default().trim()
 }
 
-/// Is an upload's type the one that its slot names? Parameters count where the slot names some.
+/// Returns true if an upload's media type matches that of its slot. Parameters are compared only if
+/// the slot has any.
 pub fn agree(slot: &str, upload: &str) -> bool {
     let plain = |text: &str| text.to_ascii_lowercase().replace([' ', '"'], "");
     match slot.contains(';') {
@@ -52,17 +55,18 @@ pub fn agree(slot: &str, upload: &str) -> bool {
     }
 }
 
-/// `Content-Disposition`. Pictures, sound and plain text are shown; all else is saved, whatever it is called.
+/// Returns the `Content-Disposition` header. Images, audio, video and plain text are shown inline.
+/// Everything else is an attachment, regardless of its name.
 pub fn disposition(title: &str, media_type: Option<&str>) -> String {
     let essence = essence(media_type.unwrap_or_default());
     let is_shown = match essence.split_once('/') {
-        // A picture that is a document with scripts.
+        // SVG can contain scripts.
         Some(("image", "svg+xml")) => false,
         Some(("image" | "audio" | "video", _)) => true,
         _ => essence == "text/plain",
     };
     let kind = if is_shown { "inline" } else { "attachment" };
-    // RFC 6266 section 5 and RFC 8187: the plain form for those who know no other.
+    // RFC 6266 section 5 and RFC 8187: include an ASCII fallback for older clients.
     let plain: String = title
         .chars()
         .map(|char| {
@@ -84,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_cannot_act_is_shown() {
+    fn only_passive_content_is_shown_inline() {
         let kind = |media_type| {
             disposition("a", Some(media_type))
                 .split(';')
@@ -114,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_told_both_ways() {
+    fn disposition_has_ascii_and_utf8_file_names() {
         assert_eq!(
             disposition("très \"cool\".jpg", Some("image/jpeg")),
             "inline; filename=\"tr_s__cool_.jpg\"; filename*=UTF-8''tr%C3%A8s%20%22cool%22.jpg"
@@ -122,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_a_name() {
+    fn file_names_are_validated() {
         for name in [
             "a",
             "très cool.jpg",
@@ -149,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_a_media_type() {
+    fn media_types_are_validated() {
         for text in [
             "image/jpeg",
             "text/plain; charset=utf-8",
@@ -172,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn types_that_go_together() {
+    fn upload_type_must_match_the_slot_type() {
         assert!(agree("image/jpeg", "Image/JPEG"));
         assert!(agree("text/plain", "text/plain; charset=utf-8"));
         assert!(agree(

@@ -1,13 +1,16 @@
-//! Uploads (XEP-0363): slots, what may be put into them, what is served of them, and when it goes. Whoever asks
-//! (the XMPP side, the HTTP side, the operator) asks here.
+//! HTTP File Upload (XEP-0363): granting slots, and receiving, serving and deleting files. The XMPP
+//! module, the HTTP server and operator commands all use this service.
 //!
 //! ```text
-//! grant: a row     put: a blob of its own, then the row says `stored`, and which blob     get: only what is stored
-//! expiry, an account's end, an operator: all blobs of the file go, then the row
+//! grant    creates the row
+//! put      writes a blob unique to the attempt, then records it in the row and sets `stored`
+//! get      serves only stored files
+//! delete   (on expiry, on account deletion, by an operator) removes all blobs, then the row
 //! ```
 //!
-//! So each blob has a row for as long as it is there, and a crash leaves a row that is soon due. Of two uploads into
-//! one slot, on two nodes too, the row knows one: that one counts, and the other one's blob goes.
+//! Every blob thus has a row for as long as it exists, and a crash leaves a row that is soon due
+//! for deletion. If two uploads to one slot race, even on different nodes, the row records one of
+//! them and the other's blob is deleted.
 
 mod blob_stores;
 mod cleanup;
@@ -40,90 +43,105 @@ pub use file_names::{disposition, is_media_type};
 pub use public_url::PublicUrl;
 pub use request::{SlotError, SlotRequest, Terms};
 
-/// An upload that has begun may take so long.
+/// The maximum duration of an upload once it has started.
 pub const UPLOAD_TIME: Duration = Duration::from_secs(3600);
-/// A URL where a file is read without us lasts so long.
+/// The lifetime of a presigned download URL.
 const READ_TIME: Duration = Duration::from_secs(300);
 
+/// The upload service.
 pub struct Uploads {
     store: Arc<dyn Store>,
+    /// The blob backends that hold the files.
     pub places: BlobStores,
     live: Arc<ArcSwap<Config>>,
     clock: Clock,
     expiry: Arc<ExpiryClock>,
-    /// Signs slots; shared by all nodes.
+    /// The key that signs slots, shared by all nodes.
     key: hmac::Key,
-    /// Where clients reach us.
+    /// The port and scheme at which clients reach this server.
     place: ArcSwap<PublicUrl>,
-    /// What is on its way into its slot. A plain lock: nothing waits under it.
+    /// The slots with an upload in progress. The mutex is synchronous because no critical section
+    /// blocks or awaits.
     coming: Mutex<HashSet<BlobName>>,
-    /// Nobody is in there.
+    /// Notified when the last upload in progress ends.
     empty: Notify,
-    /// What arrived past us is noticed by one task, each file by the lock of its turn.
+    /// Striped locks, so that only one task finalizes a given direct upload.
     noticing: [tokio::sync::Mutex<()>; NOTICED_AT_ONCE],
-    /// Something may be due before the next look: an account is gone.
+    /// Notified when an account is deleted, which may make files due before the next cleanup pass.
     due: Arc<Notify>,
 }
 
-/// Where a file is put, and where it is then.
+/// A granted upload slot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Slot {
+    /// The server-generated name of the file.
     pub name: BlobName,
+    /// The URL to upload to.
     pub put: String,
+    /// The URL to download from.
     pub get: String,
 }
 
-/// Why nothing was put into a slot. Nothing is left of it.
+/// The reason why an upload was rejected. None of its data is served.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refused {
-    /// There is no such slot, or its URL was not made by us.
+    /// The slot does not exist, or this server did not sign its URL.
     Forged,
-    /// Its time has passed.
+    /// The slot has expired or was deleted.
     Expired,
-    /// It was used, or is being used.
+    /// The slot has been used, or an upload to it is in progress.
     Used,
-    /// The upload's length is not the slot's.
+    /// The upload's length differs from the slot's.
     Length {
+        /// The size declared in the slot request, in bytes.
         slot: u64,
+        /// The size of the upload, in bytes.
         upload: u64,
     },
-    /// The upload's type is not the one that the slot's request named.
+    /// The upload's media type differs from the one in the slot request.
     MediaType {
+        /// The media type declared in the slot request.
         slot: String,
     },
-    /// It did not come whole.
+    /// The upload was incomplete.
     Incomplete(String),
-    /// It took too long.
+    /// The upload took longer than [`UPLOAD_TIME`].
     Slow,
+    /// The store or the blob backend failed.
     Store(StoreError),
 }
 
-/// What a PUT says of itself.
+/// The parameters of an HTTP PUT request.
 pub struct Put<'a> {
+    /// The server-generated file name from the URL's path.
     pub name: &'a str,
+    /// The client's file name from the URL's path.
     pub title: &'a str,
-    /// Of the URL's query.
+    /// The slot's expiry time from the URL's query, in seconds since the Unix epoch.
     pub until: u64,
+    /// The hexadecimal signature from the URL's query.
     pub signature: &'a str,
+    /// The `Content-Length` header.
     pub length: u64,
+    /// The `Content-Type` header, if present.
     pub media_type: Option<&'a str>,
 }
 
-/// A slot that is being filled, by one alone.
+/// An accepted upload, with exclusive access to its slot on this node.
 pub struct Coming<'a> {
     claim: Claim<'a>,
     file: File,
     media_type: Option<String>,
 }
 
-/// Nobody else fills the slot for as long as this lives.
+/// A guard that prevents other uploads to the slot on this node.
 struct Claim<'a> {
     uploads: &'a Uploads,
     name: BlobName,
 }
 
 impl Uploads {
-    /// The beginning of the URLs of the HTTP ports; `None` where there is no port.
+    /// Returns the base URL of the HTTP listeners, or `None` if there are none.
     pub fn http_url(&self, domain: &str) -> Option<String> {
         let config = self.live.load();
         (!config.listen.http.is_empty()).then(|| {
@@ -133,6 +151,7 @@ impl Uploads {
         })
     }
 
+    /// Creates the service. `key` signs slots, and notifying `due` triggers a cleanup pass.
     pub fn new(
         store: Arc<dyn Store>,
         places: BlobStores,
@@ -160,7 +179,7 @@ impl Uploads {
         }
     }
 
-    /// It is known now on which ports we are reached.
+    /// Sets the public port and scheme once the listeners are bound.
     pub fn reached_at(&self, place: PublicUrl) {
         self.place.store(Arc::new(place));
     }
@@ -176,7 +195,8 @@ impl Uploads {
         self.grant_on(owner, domain, request, terms).await
     }
 
-    /// As [`Uploads::grant`], with other limits than those of `modules.upload`.
+    /// Grants a slot like [`Uploads::grant`], but under `terms` instead of the limits of
+    /// `modules.upload`.
     pub async fn grant_on(
         &self,
         owner: AccountNumber,
@@ -185,7 +205,7 @@ impl Uploads {
         terms: Terms,
     ) -> Result<Slot, SlotError> {
         request.check(terms.max_file_bytes)?;
-        // Nobody is to find out with his file in his hand.
+        // Fail early if the backend is down, before the client starts to upload.
         self.places
             .main()
             .health()
@@ -208,7 +228,7 @@ impl Uploads {
             media_type: request.media_type,
             size: request.size,
             created: now,
-            // One that begins in the slot's last second has its time.
+            // An upload that starts in the slot's last second still gets the full upload time.
             awaited_until: until * 1000 + UPLOAD_TIME.as_millis() as Millis,
             expires: kept_until.into_iter().chain(request.until).min(),
             stored: false,
@@ -231,7 +251,7 @@ impl Uploads {
         }
     }
 
-    /// May this be put into its slot? Nobody else may meanwhile.
+    /// Validates a PUT request and locks its slot against other uploads.
     pub async fn begin(&self, put: &Put<'_>) -> Result<Coming<'_>, Refused> {
         let signed = hex::decode(put.signature).map_err(|_| Refused::Forged)?;
         let text = signed_text(put.name, put.title, put.until);
@@ -248,7 +268,7 @@ impl Uploads {
             name,
         };
         let file = self.store.file(put.name).await.map_err(Refused::Store)?;
-        // What is no longer there has been removed: its account's end, or an operator.
+        // A missing row means that the file was deleted, with its account or by an operator.
         let file = file
             .filter(|file| file.owner.is_some())
             .ok_or(Refused::Expired)?;
@@ -280,7 +300,7 @@ impl Uploads {
         })
     }
 
-    /// The file that a URL names, if it is there and its time has not passed.
+    /// Returns the file that a URL refers to, if it has been uploaded and has not expired.
     pub async fn find(&self, name: &str, title: &str) -> Result<Option<File>, StoreError> {
         let Some(blob) = BlobName::parse(name) else {
             return Ok(None);
@@ -295,7 +315,8 @@ impl Uploads {
         Ok(Some(file).filter(|file| file.stored && is_it(file)))
     }
 
-    /// Where a file is to be read without us, if it is.
+    /// Returns a presigned URL for downloading a file directly from its backend, or `None` if this
+    /// server serves it.
     pub async fn read_url(&self, file: &File) -> Result<Option<String>, StoreError> {
         let (blobs, name) = self.places.of(file)?;
         let Some(around) = blobs.around() else {
@@ -310,7 +331,7 @@ impl Uploads {
             .await
     }
 
-    /// A part of a file's content.
+    /// Reads a byte range of a file.
     pub async fn read(&self, file: &File, range: Range<u64>) -> Result<Content, StoreError> {
         let (blobs, name) = self.places.of(file)?;
         let content = blobs.read(&name, range).await?;
@@ -325,12 +346,12 @@ impl Uploads {
         })
     }
 
-    /// How many are on their way into their slots.
+    /// Returns the number of uploads in progress.
     pub fn coming(&self) -> usize {
         self.coming.lock().len()
     }
 
-    /// Until nothing is on its way into its slot.
+    /// Waits until no upload is in progress.
     pub async fn until_empty(&self) {
         let mut empty = std::pin::pin!(self.empty.notified());
         loop {
@@ -343,7 +364,7 @@ impl Uploads {
         }
     }
 
-    /// The URL under which a file is served.
+    /// Returns the download URL of a file.
     pub fn url(&self, domain: &str, file: &File) -> String {
         let config = self.live.load();
         let base = self.place.load().base(
@@ -362,8 +383,9 @@ impl Uploads {
         )
     }
 
-    /// Moves a slot's URLs to the origin of a page that was loaded from this machine without TLS. The certificate of
-    /// `localhost` is self-signed, and a browser refuses to upload to it. Real domains and configured URLs stay.
+    /// Rewrites a slot's URLs to the origin of a page that was loaded from this machine without
+    /// TLS. The certificate of `localhost` is self-signed, so a browser refuses to upload to it.
+    /// URLs of real domains and configured URLs are not changed.
     pub fn for_local_page(&self, slot: Slot, domain: &str, origin: LocalOrigin) -> Slot {
         let config = self.live.load();
         let is_configured =
@@ -383,6 +405,7 @@ impl Uploads {
         }
     }
 
+    /// Returns the current time of the service's clock.
     pub fn now(&self) -> Millis {
         self.clock.now()
     }
@@ -423,7 +446,7 @@ impl Uploads {
         })
     }
 
-    /// Which part of the quota is used up, and when there will be room again.
+    /// Determines which quota is exhausted and when the request can be retried.
     async fn quota_error(&self, owner: AccountNumber, quota: FileQuota, size: u64) -> SlotError {
         let limit = usize::try_from(quota.files).unwrap_or(usize::MAX);
         let granted = match self.store.files_granted(owner, quota.since, limit).await {
@@ -450,13 +473,13 @@ impl Uploads {
 }
 
 impl Coming<'_> {
-    /// Takes the content in. When this returns well, the file is served.
+    /// Receives and stores the content. On success, the file is available for download.
     pub async fn receive(self, content: Content) -> Result<(), Refused> {
         let Claim { uploads, name } = &self.claim;
         let blobs = uploads.places.main();
         let attempt = name.attempt(rand::random());
         let media_type = self.media_type.clone();
-        // What the slot said stands.
+        // The slot's media type takes precedence.
         let said = self.file.media_type.clone().or_else(|| media_type.clone());
         let shown = shown(&self.file.title, said);
         let put = blobs.put(&attempt, self.file.size, &shown, content);
@@ -485,9 +508,9 @@ impl Coming<'_> {
                 Err(Refused::Store(error))
             }
             Err(error) => {
-                // Its account was removed meanwhile, or another node filled the slot.
+                // The account was deleted in the meantime, or another node filled the slot.
                 if let Err(error) = blobs.remove(&place.name).await {
-                    tracing::warn!(%name, %error, "an upload that is nobody's could not be removed");
+                    tracing::warn!(%name, %error, "failed to remove an orphaned upload");
                 }
                 Err(match error {
                     StoreError::Conflict(_) => match uploads.store.file(name.as_str()).await {
@@ -511,7 +534,7 @@ impl Drop for Claim<'_> {
     }
 }
 
-/// What is told of a file where it is read without us.
+/// Returns the HTTP headers for a file that is downloaded directly from its backend.
 fn shown(title: &str, media_type: Option<String>) -> Shown {
     Shown {
         disposition: disposition(title, media_type.as_deref()),

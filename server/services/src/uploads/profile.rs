@@ -8,13 +8,13 @@ use meerkat_storage::{AccountNumber, StoreError};
 use super::{Slot, SlotError, SlotRequest, Terms, Uploads};
 
 const FILE_MAX_BYTES: u64 = 4 << 20;
-/// Conversations uploads each avatar in up to three formats.
+/// The number of files kept per account. Conversations uploads each avatar in up to three formats.
 const KEPT_FILES: usize = 9;
 /// One item: the names of an account's profile files as a JSON array, oldest first.
 const COLLECTION: &str = "profile uploads";
 
 impl Uploads {
-    /// As [`Uploads::grant_on`], for a profile file.
+    /// Grants a slot for a profile file, like [`Uploads::grant_on`].
     pub async fn grant_profile(
         &self,
         owner: AccountNumber,
@@ -36,8 +36,11 @@ impl Uploads {
         Ok(slot)
     }
 
-    /// Unused slots are counted separately, so that failed uploads cannot evict the current avatar. A name leaves the
-    /// list only after its file is removed: no file that never expires is forgotten.
+    /// Records a new profile file and removes the oldest ones.
+    ///
+    /// Unused slots are counted separately, so that failed uploads cannot evict the current avatar.
+    /// A name leaves the list only after its file is removed, so that a non-expiring file is never
+    /// leaked.
     async fn add_profile_file(&self, owner: AccountNumber, name: &str) -> Result<(), StoreError> {
         let list = Collection {
             store: &*self.store,

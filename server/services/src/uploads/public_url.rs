@@ -1,10 +1,10 @@
-//! Where clients reach us over HTTP.
+//! The base URL at which clients reach this server over HTTP.
 
 use std::net::SocketAddr;
 
 use meerkat_config::{Config, HttpTls, Uri};
 
-/// A port and whether it has TLS.
+/// The public HTTP port, and whether it uses TLS.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PublicUrl {
     port: u16,
@@ -12,7 +12,8 @@ pub struct PublicUrl {
 }
 
 impl PublicUrl {
-    /// As far as the configuration tells: a port of 0 is known later.
+    /// Selects the port from the configuration. A port of 0 is resolved only when its listener is
+    /// bound.
     pub fn configured(config: &Config) -> PublicUrl {
         PublicUrl::of(
             config
@@ -23,11 +24,12 @@ impl PublicUrl {
         )
     }
 
+    /// Selects the port from the bound listeners.
     pub fn listening(ports: &[(SocketAddr, HttpTls)]) -> PublicUrl {
         PublicUrl::of(ports.iter().map(|(address, tls)| (address.port(), *tls)))
     }
 
-    /// The first with TLS: no URL leads to a port without while there is one with it.
+    /// Selects the first port with TLS. A plaintext port is used only if there is none.
     fn of(ports: impl Iterator<Item = (u16, HttpTls)> + Clone) -> PublicUrl {
         let mut ports = ports.map(|(port, tls)| PublicUrl {
             port,
@@ -40,12 +42,12 @@ impl PublicUrl {
         ports.find(|place| place.tls).unwrap_or(first)
     }
 
-    /// The beginning of each URL, without a slash at its end.
+    /// Returns the base URL, without a trailing slash.
     pub fn base(&self, configured: Option<&Uri>, domain: &str) -> String {
         if let Some(base) = configured {
             return base.base().to_owned();
         }
-        // RFC 3986 section 3.2.2, as the XEP's section 4 wants it: ASCII.
+        // XEP-0363 section 4 requires an ASCII host (RFC 3986 section 3.2.2).
         let host = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
         let (scheme, usual) = if self.tls {
             ("https", 443)
@@ -64,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_with_tls_comes_first() {
+    fn tls_port_is_preferred() {
         let place = |ports: &[(u16, HttpTls)]| {
             PublicUrl::of(ports.iter().copied()).base(None, "example.com")
         };

@@ -1,4 +1,4 @@
-//! What a client asks for when it asks for a slot, and why it gets none.
+//! Slot requests, their limits and their errors.
 
 use meerkat_base::time::Millis;
 use meerkat_config::{Limit, Upload};
@@ -6,46 +6,57 @@ use meerkat_storage::StoreError;
 
 use super::file_names::{is_media_type, is_title};
 
+/// A client's request for an upload slot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlotRequest {
     /// The file's name.
     pub title: String,
+    /// The size in bytes.
     pub size: u64,
+    /// The media type, if the client declared one.
     pub media_type: Option<String>,
-    /// It must not be served any more then.
+    /// The time from which an ephemeral file must not be served.
     pub until: Option<Millis>,
 }
 
 /// The limits under which a slot is granted.
 #[derive(Debug, Clone, Copy)]
 pub struct Terms {
+    /// The maximum size of one file in bytes.
     pub max_file_bytes: u64,
+    /// The maximum number of slots per account within 24 hours.
     pub files_per_day: u64,
+    /// The maximum total size of an account's slots within 24 hours.
     pub bytes_per_day: u64,
+    /// The number of days after which the file is deleted.
     pub expire_after_days: Limit,
 }
 
-/// Why there is no slot.
+/// The reason why a slot was not granted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SlotError {
-    /// The file is larger than any may be.
+    /// The file exceeds the size limit.
     TooLarge {
+        /// The maximum size in bytes.
         most: u64,
     },
-    /// The name is none that a URL and a disk can keep.
+    /// The file name is not safe for use in a URL or a file system.
     BadTitle,
-    /// The type is no media type.
+    /// The media type is malformed.
     BadMediaType,
-    /// The account has had as many files (or else bytes) as it may for now; when there will be room, if ever.
+    /// The account has reached its daily quota.
     Quota {
+        /// True if the limit on files was reached, false if the limit on bytes was.
         by_count: bool,
+        /// The time at which the request can succeed, or `None` if it never can.
         retry: Option<Millis>,
     },
+    /// The store or the blob backend failed.
     Store(StoreError),
 }
 
 impl Terms {
-    /// The terms of an account's ordinary files.
+    /// Returns the limits for an account's ordinary files.
     pub fn of(settings: &Upload) -> Terms {
         let Upload {
             max_file_bytes,
@@ -64,6 +75,7 @@ impl Terms {
 }
 
 impl SlotRequest {
+    /// Validates the name and media type, and checks that the size is at most `most` bytes.
     pub fn check(&self, most: u64) -> Result<(), SlotError> {
         if self.size > most {
             return Err(SlotError::TooLarge { most });

@@ -20,9 +20,9 @@ struct Fixture {
 
 impl Fixture {
     async fn new() -> Fixture {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let store = Arc::new(Memory::new());
-        let jid = BareJid::parse("juliet@example.com").expect("an address");
+        let jid = BareJid::parse("juliet@example.com").expect("valid JID");
         let write = Write::CreateAccount {
             jid,
             secrets: vec![],
@@ -114,7 +114,7 @@ impl Fixture {
 
     fn blobs(&self) -> usize {
         let shelves = std::fs::read_dir(self.folder.path())
-            .expect("a folder")
+            .expect("a readable directory")
             .flatten();
         let count = |path| std::fs::read_dir(path).map_or(0, |entries| entries.count());
         shelves.map(|shelf| count(shelf.path())).sum()
@@ -122,20 +122,20 @@ impl Fixture {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_file_is_there_until_it_expires() {
+async fn file_is_served_until_it_expires() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
     assert!(
         !fixture.is_there(&slot.0).await,
-        "nothing was put into it yet"
+        "nothing has been uploaded yet"
     );
-    fixture.put(&slot, "hi").await.expect("its own slot");
+    fixture.put(&slot, "hi").await.expect("upload accepted");
     assert!(fixture.is_there(&slot.0).await);
     assert_eq!(fixture.remove_due().await, Ok(0));
     tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
     assert!(
         !fixture.is_there(&slot.0).await,
-        "even before it is cleared away"
+        "the file is not served, even before cleanup"
     );
     assert_eq!(fixture.blobs(), 1);
     assert_eq!(fixture.remove_due().await, Ok(1));
@@ -145,12 +145,12 @@ async fn a_file_is_there_until_it_expires() {
     );
 }
 
-/// A machine's clock that leaps ahead for a moment deletes nothing.
+/// A temporary forward jump of the system clock deletes nothing.
 #[tokio::test(start_paused = true)]
-async fn a_server_whose_clock_is_forty_days_ahead_serves_and_keeps_the_files_of_today() {
+async fn clock_forty_days_ahead_does_not_expire_current_files() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
-    fixture.put(&slot, "hi").await.expect("its own slot");
+    fixture.put(&slot, "hi").await.expect("upload accepted");
     fixture
         .uploads
         .expiry
@@ -158,7 +158,7 @@ async fn a_server_whose_clock_is_forty_days_ahead_serves_and_keeps_the_files_of_
         .await
         .expect("keeps");
     let Clock::Runtime { start, at } = fixture.uploads.clock else {
-        panic!("another clock")
+        panic!("unexpected clock type")
     };
     let ahead = Clock::Runtime {
         start,
@@ -191,15 +191,15 @@ async fn a_server_whose_clock_is_forty_days_ahead_serves_and_keeps_the_files_of_
     assert_eq!(fixture.remove_due().await, Ok(1));
 }
 
-/// XEP-0363 section "Ephemeral": not available after that time.
+/// XEP-0363 section "Ephemeral": the file is not available after the requested time.
 #[tokio::test(start_paused = true)]
-async fn an_ephemeral_file_goes_before_its_time() {
+async fn ephemeral_file_expires_at_the_requested_time() {
     let fixture = Fixture::new().await;
     let hour = Duration::from_secs(3600);
     let slot = fixture
         .slot(2, Some(fixture.uploads.now() + 3_600_000))
         .await;
-    fixture.put(&slot, "hi").await.expect("its own slot");
+    fixture.put(&slot, "hi").await.expect("upload accepted");
     tokio::time::advance(hour - Duration::from_secs(1)).await;
     assert!(fixture.is_there(&slot.0).await);
     tokio::time::advance(Duration::from_secs(1)).await;
@@ -207,7 +207,7 @@ async fn an_ephemeral_file_goes_before_its_time() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slot_is_used_once_in_its_time_and_by_who_has_it() {
+async fn slot_is_single_use_signed_and_expires() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
     let mut forged = slot.clone();
@@ -224,11 +224,11 @@ async fn a_slot_is_used_once_in_its_time_and_by_who_has_it() {
         fixture.put(&slot, "hey").await,
         Err(Refused::Length { slot: 2, upload: 3 })
     );
-    fixture.put(&slot, "hi").await.expect("its own slot");
+    fixture.put(&slot, "hi").await.expect("upload accepted");
     assert_eq!(fixture.put(&slot, "ho").await, Err(Refused::Used));
     tokio::time::advance(Duration::from_secs(301)).await;
     assert_eq!(fixture.put(&other, "hi").await, Err(Refused::Expired));
-    // What was awaited in vain is forgotten, with a grace for what began in time.
+    // An unused slot is deleted after a grace period for uploads that started in time.
     assert_eq!(fixture.remove_due().await, Ok(0));
     tokio::time::advance(UPLOAD_TIME).await;
     assert_eq!(fixture.remove_due().await, Ok(1));
@@ -247,7 +247,7 @@ async fn two_uploads_into_one_slot_do_not_mix() {
         length: 2,
         media_type: Some("text/plain"),
     };
-    let first = fixture.uploads.begin(&put).await.expect("its own slot");
+    let first = fixture.uploads.begin(&put).await.expect("upload accepted");
     assert_eq!(fixture.uploads.begin(&put).await.err(), Some(Refused::Used));
     let broken = stream::iter([Err(std::io::ErrorKind::ConnectionReset.into())]);
     assert!(matches!(
@@ -255,20 +255,20 @@ async fn two_uploads_into_one_slot_do_not_mix() {
         Err(Refused::Incomplete(_))
     ));
     assert_eq!(fixture.blobs(), 0);
-    // An upload that broke off may be tried again.
+    // An interrupted upload can be retried.
     fixture
         .put(&(name.clone(), until, signature.clone()), "hi")
         .await
-        .expect("its own slot");
+        .expect("upload accepted");
     assert!(fixture.is_there(&name).await);
 }
 
-/// An account takes its files with it, those on their way too.
+/// Deleting an account deletes its files, including uploads in progress.
 #[tokio::test(start_paused = true)]
-async fn an_account_takes_its_files_with_it() {
+async fn deleting_an_account_deletes_its_files() {
     let fixture = Fixture::new().await;
     let (done, late) = (fixture.slot(2, None).await, fixture.slot(2, None).await);
-    fixture.put(&done, "hi").await.expect("its own slot");
+    fixture.put(&done, "hi").await.expect("upload accepted");
     let (name, until, signature) = &late;
     let put = Put {
         name,
@@ -278,8 +278,8 @@ async fn an_account_takes_its_files_with_it() {
         length: 2,
         media_type: Some("text/plain"),
     };
-    let coming = fixture.uploads.begin(&put).await.expect("its own slot");
-    let jid = BareJid::parse("juliet@example.com").expect("an address");
+    let coming = fixture.uploads.begin(&put).await.expect("upload accepted");
+    let jid = BareJid::parse("juliet@example.com").expect("valid JID");
     fixture
         .store
         .write(Write::RemoveAccount { jid })
@@ -287,7 +287,7 @@ async fn an_account_takes_its_files_with_it() {
         .expect("removed");
     assert!(
         !fixture.is_there(&done.0).await,
-        "even before it is cleared away"
+        "the file is not served, even before cleanup"
     );
     let content = stream::iter([Ok(Bytes::from_static(b"hi"))]);
     assert_eq!(
@@ -300,7 +300,7 @@ async fn an_account_takes_its_files_with_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_store_that_fails_leaves_nothing_to_be_served() {
+async fn file_is_not_served_after_a_store_failure() {
     let fixture = Fixture::new().await;
     let slot = fixture.slot(2, None).await;
     fixture
@@ -312,12 +312,12 @@ async fn a_store_that_fails_leaves_nothing_to_be_served() {
     ));
     fixture.store.heal();
     assert!(!fixture.is_there(&slot.0).await);
-    fixture.put(&slot, "hi").await.expect("it is tried again");
+    fixture.put(&slot, "hi").await.expect("the retry succeeds");
     assert!(fixture.is_there(&slot.0).await);
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_is_configured_holds_at_once() {
+async fn configuration_changes_apply_immediately() {
     let fixture = Fixture::new().await;
     let mut config = Config::default();
     config.modules.upload.base_url = "https://files.example.com".parse().ok();

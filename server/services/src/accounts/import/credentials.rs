@@ -1,12 +1,12 @@
-//! Keys that another server made of passwords, as it exports them, read into the secrets that are kept here.
+//! Parses SCRAM credentials exported by other servers.
 //!
-//! | form | who has it |
+//! | Format | Source |
 //! |---|---|
-//! | `SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY` | RFC 5803 section 2: directories and databases |
+//! | `SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY` | RFC 5803 section 2: LDAP directories and databases |
 //! | `==MULTI_SCRAM==,ROUNDS,===SHA1===SALT\|STOREDKEY\|SERVERKEY,==SHA256==...` | MongooseIM |
 //! | `==SCRAM==,STOREDKEY,SERVERKEY,SALT,ROUNDS` | MongooseIM up to 3.6, for SHA-1 |
-//! | four columns, in Base64 | ejabberd |
-//! | four columns, the keys in hexadecimal and the salt as it is | Prosody |
+//! | four columns in Base64 | ejabberd |
+//! | four columns, with hexadecimal keys and an unencoded salt | Prosody |
 
 use std::ops::RangeInclusive;
 
@@ -14,22 +14,23 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
-/// As many as may be configured (`auth.scram_iterations`): whoever logs in by PLAIN has the server count them all.
+/// The accepted PBKDF2 iteration counts, the same as for `auth.scram_iterations`. The server
+/// computes all iterations for each PLAIN login.
 const ROUNDS: RangeInclusive<u32> = 4_096..=10_000_000;
 const SALT_MAX_BYTES: usize = 1024;
 
-/// Why keys cannot be used. None of them is repeated.
+/// The reason why credentials are unusable. The error never contains the credentials.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KeysError {
-    /// They are in no form that is known, or damaged.
+    /// The format is unknown or the data is malformed.
     Form,
-    /// They were made with too few rounds to be safe, or with too many to be checked.
+    /// The iteration count is too low to be safe or too high to verify.
     Rounds,
-    /// They are of none of the hashes that this server has mechanisms for.
+    /// None of the credentials uses a hash function that this server supports.
     Hash,
 }
 
-/// The text of one cell; several secrets are separated by white space.
+/// Parses the credentials in one cell. Multiple credentials are separated by white space.
 pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
     let secrets = match (
         text.strip_prefix("==MULTI_SCRAM==,"),
@@ -42,7 +43,7 @@ pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
             .map(rfc_5803)
             .collect::<Result<Vec<_>, _>>()?,
     };
-    // Who has keys of SHA-224 or SHA-384 too, has them for nothing.
+    // Credentials for unsupported hashes, such as SHA-224 and SHA-384, are ignored.
     let mut secrets: Vec<ScramSecret> = secrets.into_iter().flatten().collect();
     secrets.sort_by_key(|secret| secret.hash);
     secrets.dedup_by_key(|secret| secret.hash);
@@ -53,10 +54,10 @@ pub fn parse(text: &str) -> Result<Vec<ScramSecret>, KeysError> {
     }
 }
 
-/// The text of one cell for what stands in four: StoredKey, ServerKey, salt and rounds. What is none of the known forms
-/// gives a text that `parse` refuses.
+/// Combines the columns StoredKey, ServerKey, salt and iteration count into the RFC 5803 format.
+/// Input in an unknown format yields a string that `parse` rejects.
 pub fn joined([stored_key, server_key, salt, rounds]: [&str; 4]) -> String {
-    // ejabberd has the hash before the key, but for SHA-1: `sha256:...`.
+    // ejabberd prefixes the key with the hash name, as in `sha256:...`, except for SHA-1.
     let stored_key = stored_key.rsplit(':').next().unwrap_or_default();
     let (stored_key, server_key, salt) = match (hex::decode(stored_key), hex::decode(server_key)) {
         (Ok(stored_key), Ok(server_key)) => (
@@ -129,7 +130,7 @@ fn scram(text: &str) -> Result<Option<ScramSecret>, KeysError> {
     }
 }
 
-/// Nothing for a hash that no mechanism here has.
+/// Decodes one credential. Returns `None` for an unsupported hash function.
 fn secret(hash: &str, rounds: &str, parts: [&str; 3]) -> Result<Option<ScramSecret>, KeysError> {
     let iterations: u32 = rounds.trim().parse().map_err(|_| KeysError::Form)?;
     if !ROUNDS.contains(&iterations) {
@@ -166,18 +167,18 @@ impl std::fmt::Display for KeysError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             KeysError::Form => f.write_str(
-                "its keys are damaged, or in no form that is known, as \
-                 SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY is",
+                "the SCRAM credentials are malformed or in an unknown format; expected \
+                 SCRAM-SHA-256$ROUNDS:SALT$STOREDKEY:SERVERKEY",
             ),
             KeysError::Rounds => {
                 write!(
                     f,
-                    "its keys have fewer rounds than {} or more than {}",
+                    "the SCRAM iteration count must be between {} and {}",
                     ROUNDS.start(),
                     ROUNDS.end()
                 )
             }
-            KeysError::Hash => f.write_str("its keys are for none of SHA-1, SHA-256 and SHA-512"),
+            KeysError::Hash => f.write_str("the SCRAM credentials must use SHA-1, SHA-256 or SHA-512"),
         }
     }
 }
@@ -186,13 +187,14 @@ impl std::fmt::Display for KeysError {
 mod tests {
     use super::*;
 
-    /// Of the password "pencil", as the exchange of RFC 7677 section 3 proves.
+    /// The credentials for the password "pencil" from the example in RFC 7677 section 3.
     const RFC_7677: &str = "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$\
                             WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
     /// The same for RFC 5802 section 5.
     const RFC_5802: &str = "SCRAM-SHA-1$4096:QSXCR+Q6sek8bf92$\
                             6dlGYMOdZcOPutkcNY8U2g7vK9Y=:D+CSWLOshSulAsxiupA+qs2/fTE=";
-    /// The example of MongooseIM's documentation of the form, shortened by SHA-224: the password is "padthai".
+    /// The example from MongooseIM's documentation, without its SHA-224 part. The password is
+    /// "padthai".
     const MONGOOSE: &str = "==MULTI_SCRAM==,4096,\
         ===SHA1===QClQsw/sfPEnwj4AEp6E1w==|ys1104hRhqMoRputBY5sLHKXoSw=|EJvxXWM42tO7BgW21lNZyBc1dD0=,\
         ==SHA256==M7BYKSo04XbzBr4C7b056g==|A779MC05nSGQln5no0hKTGHFSaQ7oguKBZgORW3s+es=|\
@@ -202,9 +204,10 @@ mod tests {
         ==SHA512==SLNuVNcWiNBmnYZNIdj+zg==|\
         3ey3gzSsmbxcLnoc1VKCR/739uKX6uuPCyAzn6x8o87ibcjOdUaU8qhL5X4MUI9UPTt667GagNpVTmAWTFNsjA==|\
         jUUDbuQ9ae4UnAWS6RV6W4yifX3La3ESjfZjGol+TBROIb/ihR8UawPHrSHkp4yyDJXtRhR9RlHCHy4bcCm1Yg==";
-    /// Likewise of its older form, for "misio".
+    /// The example of MongooseIM's older format. The password is "misio".
     const MONGOOSE_3_6: &str = "==SCRAM==,tmi5IE+9pceRV/jkPLFHEaVY33c=,MiWNa8T3dniVDwmh77ufJ41fpAQ=,inKXODlSY5y5SCsLxibi0w==,4096";
-    /// Of "pencil", made with Python's `hashlib` as the sources of ejabberd and Prosody say.
+    /// Credentials for "pencil", generated with Python's `hashlib` following the source code of
+    /// ejabberd and Prosody.
     const EJABBERD: [[&str; 4]; 2] = [
         [
             "VDlbg2hiPs7Sz96xRXoDeVxwMPk=",
@@ -236,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_of_other_servers_fit_their_passwords() {
+    fn imported_credentials_verify_their_passwords() {
         use ScramHash::*;
         assert_eq!(hashes_of(RFC_7677, "pencil"), [Sha256]);
         assert_eq!(
@@ -251,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_cannot_be_used_are_refused_and_not_repeated() {
+    fn invalid_credentials_are_rejected_without_echoing_them() {
         let sha_224 = "==MULTI_SCRAM==,4096,==SHA224==dk0ImXFVPoUfqD5FveV7YA==|G0ibQw==|EvE2Eg==";
         let prosody = |at: usize, text| {
             let mut columns = PROSODY;

@@ -1,5 +1,5 @@
-//! Many accounts at once, from CSV: a row is `jid,password` or `user,domain,password`; or `user,domain,password,keys` in a
-//! list that has keys of another server.
+//! Bulk account import from CSV. A row is `jid,password` or `user,domain,password`. In a list with
+//! SCRAM credentials from another server, it is `user,domain,password,keys`.
 
 pub mod credentials;
 pub mod rows;
@@ -19,44 +19,51 @@ use crate::accounts::hashing::Passwords;
 use credentials::KeysError;
 use rows::{Row, Rows};
 
-/// Rows whose keys are derived in one job.
+/// The number of rows whose credentials are derived in one job.
 const TOGETHER: usize = 8;
 
-/// What became of an import. Every row was tried.
+/// The result of an import. Every row has been attempted.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Imported {
+    /// The number of accounts created.
     pub created: usize,
-    /// In the order of their lines.
+    /// The rejected rows, ordered by line.
     pub refused: Vec<Refused>,
-    /// How many of the new accounts have no keys for a hash that their domain offers: who chooses it cannot log in.
+    /// For each hash that a domain offers, the number of new accounts without credentials for it.
+    /// Clients that choose that mechanism cannot log in to those accounts.
     pub without_keys: BTreeMap<ScramHash, usize>,
 }
 
-/// A row that made no account.
+/// A row for which no account was created.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Refused {
-    /// Where the row begins, counted from 1.
+    /// The line on which the row starts, counted from 1.
     pub line: usize,
+    /// The reason for the rejection.
     pub why: RowError,
 }
 
+/// The reason why a row was rejected.
 #[derive(Debug, PartialEq, Eq)]
 pub enum RowError {
-    /// It has another number of fields than two or three.
+    /// The row has the wrong number of fields. The value is the number found.
     Fields(usize),
-    /// A quote that does not end, or text behind one.
+    /// A quoted field is unterminated, or text follows its closing quote.
     Quotes,
-    /// Its keys are none that can be used.
+    /// The SCRAM credentials are unusable.
     Keys(KeysError),
+    /// The account could not be created.
     Account(DirectoryError),
 }
 
-/// A part of a list, as `ListParts` cuts it.
+/// One chunk of an account list, as produced by `ListParts`.
 pub struct ListPart<'t> {
+    /// The rows of the chunk.
     pub csv: &'t str,
-    /// Where it begins in the list, from 1.
+    /// The line of the whole list on which the chunk starts, counted from 1.
     pub first_line: usize,
-    /// Its rows are `user,domain,password,keys`. An account without a domain has its whole address in the first field.
+    /// True if the rows are `user,domain,password,keys`. If the domain is empty, the first field is
+    /// the whole JID.
     pub has_keys: bool,
 }
 
@@ -68,11 +75,11 @@ struct ListedRow {
 struct ListedAccount {
     jid: BareJid,
     password: String,
-    /// Or nothing.
+    /// The SCRAM credentials, or empty.
     keys: String,
 }
 
-/// An account that can be made, and what its keys come from.
+/// A validated account and the source of its credentials.
 struct NewAccount {
     jid: BareJid,
     policy: KeyPolicy,
@@ -84,18 +91,19 @@ enum KeySource {
     Keys(Vec<ScramSecret>),
 }
 
-/// An account that is to be written.
+/// An account with its credentials, ready to be written.
 struct KeyedAccount {
     jid: BareJid,
     secrets: Vec<ScramSecret>,
     without_keys: Vec<ScramHash>,
 }
 
-/// What became of a row: what the account that was made has no keys for.
+/// The result of one row. On success, it lists the offered hashes for which the new account has no
+/// credentials.
 type RowOutcome = Result<Vec<ScramHash>, RowError>;
 
-/// Where the keys of imported accounts are derived: on every processor, and by itself, so that nobody who logs in waits
-/// behind an import.
+/// The pool that derives credentials for imports. It uses every CPU core, and is separate from the
+/// login pool so that logins do not queue behind an import.
 pub(super) struct ImportThreads {
     processors: usize,
     threads: Passwords,
@@ -104,7 +112,8 @@ pub(super) struct ImportThreads {
 impl ImportThreads {
     pub fn new() -> ImportThreads {
         let processors = std::thread::available_parallelism().map_or(1, |count| count.get());
-        // Each import has a few jobs for each processor, and imports are as many as connections to the control socket.
+        // The queue needs no limit: each import has a few jobs per core, and each needs a
+        // connection to the control socket.
         ImportThreads {
             processors,
             threads: Passwords::new(processors, usize::MAX),
@@ -113,7 +122,7 @@ impl ImportThreads {
 }
 
 impl Directory {
-    /// Imports a list that has no keys.
+    /// Imports a list that contains only passwords, not SCRAM credentials.
     pub async fn import(self: &Arc<Self>, csv: &str) -> Imported {
         self.import_part(ListPart {
             csv,
@@ -123,11 +132,13 @@ impl Directory {
         .await
     }
 
+    /// Imports one chunk of a list. A rejected row does not stop the import.
     pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> Imported {
         let mut imported = Imported::default();
         let rows = Rows::new(part.csv, part.first_line);
         let mut left: Vec<ListedRow> = rows.map(|row| self.read_row(row, part.has_keys)).collect();
-        // Rows are written side by side. One that repeats an address waits: the account is the first one's.
+        // Rows are written concurrently. A duplicate JID is deferred to a later pass, so that the
+        // first row wins.
         while !left.is_empty() {
             let mut seen = HashSet::new();
             let (first, again) = left.into_iter().partition(|row| match &row.account {
@@ -149,7 +160,7 @@ impl Directory {
             if some.is_empty() {
                 break;
             }
-            // While each processor derives keys, the accounts of the jobs before are written.
+            // Two jobs per core: one derives credentials while the other writes its accounts.
             if under_way.len() >= 2 * self.import_threads.processors {
                 imported.note(under_way.join_next().await);
             }
@@ -275,7 +286,7 @@ fn derived(rows: Vec<Result<NewAccount, RowError>>) -> Vec<Result<KeyedAccount, 
 }
 
 impl Imported {
-    /// Nobody aborts a job's task, and none panics.
+    /// Adds the results of one job. Jobs are never aborted and do not panic.
     fn note(&mut self, tried: Option<Result<Vec<(usize, RowOutcome)>, JoinError>>) {
         let Some(Ok(tried)) = tried else { return };
         for (line, tried) in tried {
@@ -302,11 +313,11 @@ impl std::fmt::Display for RowError {
                 )
             }
             RowError::Quotes => {
-                f.write_str("a quoted field ends with a quote, behind which a comma follows")
+                f.write_str("a quoted field must end with a quote, followed by a comma or a line break")
             }
             RowError::Keys(error) => error.fmt(f),
-            // What is in the wrong column may be a password.
-            RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("its address is none"),
+            // Do not echo the value: a misplaced column may contain a password.
+            RowError::Account(DirectoryError::NoAddress(_)) => f.write_str("the JID is invalid"),
             RowError::Account(DirectoryError::NotServed(_)) => {
                 f.write_str("this server does not serve its domain")
             }

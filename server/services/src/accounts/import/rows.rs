@@ -1,15 +1,15 @@
-//! Rows of CSV (RFC 4180), each with the line where it begins.
+//! A CSV parser (RFC 4180) that tracks the line on which each row starts.
 
 use super::RowError;
 
-/// One row, and where it begins.
+/// A parsed row and the line on which it starts.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Row {
     pub line: usize,
     pub fields: Result<Vec<String>, RowError>,
 }
 
-/// Splits text into rows. Empty lines are passed over, and a first line that only names the fields.
+/// An iterator over the rows of a text. It skips empty lines and a header on the first line.
 #[derive(Clone, Copy)]
 pub(crate) struct Rows<'t> {
     rest: &'t str,
@@ -33,7 +33,7 @@ impl Iterator for Rows<'_> {
             let line = self.line;
             let (fields, behind) = match take_row(self.rest, ',') {
                 Ok((fields, behind)) => (Ok(fields), behind),
-                // Whatever went wrong, the next line gets its chance.
+                // After a parse error, resume at the next line.
                 Err(error) => (
                     Err(error),
                     self.rest.split_once('\n').map_or("", |(_, behind)| behind),
@@ -51,15 +51,18 @@ impl Iterator for Rows<'_> {
     }
 }
 
-/// What is left of a file, cut between rows, so that an import can be sent and watched part by part.
+/// Splits a file into chunks at row boundaries, so that an import can be sent in parts and report
+/// its progress.
 pub struct ListParts<'t>(Rows<'t>);
 
 impl<'t> ListParts<'t> {
+    /// Starts at the first line of `csv`.
     pub fn new(csv: &'t str) -> ListParts<'t> {
         ListParts(Rows::new(csv, 1))
     }
 
-    /// The next rows, at most so many bytes of them, and the line where they begin. A row that is longer comes alone.
+    /// Returns the starting line and the text of the next chunk, which has at most `bytes` bytes. A
+    /// longer row forms a chunk of its own.
     pub fn take(&mut self, bytes: usize) -> Option<(usize, &'t str)> {
         let Rows { rest, line } = self.0;
         let mut taken = 0;
@@ -88,13 +91,13 @@ fn names_fields(fields: &[String]) -> bool {
     )
 }
 
-/// A field as it was written.
+/// The value of a field, and whether it was quoted.
 pub(crate) struct Cell {
     pub text: String,
     pub is_quoted: bool,
 }
 
-/// The fields of the first row, and what is behind its line break.
+/// Returns the fields of the first row, and the text after its line break.
 pub(crate) fn take_row(text: &str, separator: char) -> Result<(Vec<String>, &str), RowError> {
     let (cells, behind) = take_cells(text, separator)?;
     Ok((cells.into_iter().map(|cell| cell.text).collect(), behind))
@@ -118,9 +121,9 @@ pub(crate) fn take_cells(text: &str, separator: char) -> Result<(Vec<Cell>, &str
     }
 }
 
-/// One field, and what is behind it, from its separator or line break on.
+/// Returns the first field, and the remaining text starting at its separator or line break.
 fn take_field(text: &str, separator: char) -> Result<(Cell, &str), RowError> {
-    // People type spaces around a quoted field.
+    // Handwritten files often have spaces around a quoted field.
     let is_padding = |char: char| char.is_whitespace() && ![separator, '\r', '\n'].contains(&char);
     let Some(mut quoted) = text.trim_start_matches(is_padding).strip_prefix('"') else {
         let end = text.find([separator, '\n']).unwrap_or(text.len());
@@ -174,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn both_kinds_of_rows() {
+    fn parses_two_and_three_field_rows() {
         let text = "romeo@localhost,wherefore\r\njuliet,localhost,art thou";
         let expected = vec![
             (1, fields(["romeo@localhost", "wherefore"])),
@@ -184,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_and_empty_lines_are_no_rows() {
+    fn header_and_empty_lines_are_skipped() {
         assert_eq!(
             rows("\u{feff}user,domain,password\n\n  \na@b,c\n"),
             [(4, fields(["a@b", "c"]))]
@@ -194,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_hide_commas_line_breaks_and_quotes() {
+    fn quoted_fields_may_contain_commas_line_breaks_and_quotes() {
         let text = "a@b,\"1,\"\"2\"\"\n3\"\nc@d,e\"f";
         assert_eq!(
             rows(text),
@@ -206,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bad_quote_costs_its_line_alone() {
+    fn quoting_error_affects_only_its_line() {
         let text = "a@b,\"open\nc@d,e\nf@g,\"h\"i\nj@k,l";
         let expected = vec![
             (1, Err(RowError::Quotes)),
@@ -223,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_are_cut_between_rows() {
+    fn chunks_end_at_row_boundaries() {
         let text = "jid,password\na@b,\"1\n2\"\nc@d,e\"f\ng@h,\"open\ni@j,k";
         let expected = [
             (1, "jid,password\na@b,\"1\n2\"\nc@d,e\"f\n"),

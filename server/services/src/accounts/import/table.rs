@@ -1,47 +1,49 @@
-//! Lists of accounts as people, Windows and spreadsheets save them, made into the rows that an import takes. Each stays
-//! on its line, so that what is said of a line is true.
+//! Normalizes account lists written by hand, on Windows or by spreadsheets into the CSV format of
+//! the import. Every row keeps its line number, so that error messages refer to the original file.
 
 use meerkat_base::text_encoding;
 
 use super::credentials;
 use super::rows::{Cell, take_cells, take_row};
 
-/// A title may stand above the names of the columns.
+/// The number of rows searched for the header, which may follow a title.
 const TITLE_ROWS: usize = 10;
 const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
-/// Why nothing of a file was imported. No cell is told: it may be a password.
+/// The reason why a whole file was rejected. The error never contains a cell, which might be a
+/// password.
 #[derive(Debug, PartialEq, Eq)]
 pub enum TableError {
-    /// This line is in an encoding that nothing says the name of.
+    /// This line has an unknown encoding.
     Encoding(usize),
-    /// The first row, on this line, is neither an account nor names of columns.
+    /// The first row, on this line, is neither an account nor a header.
     Columns(usize),
 }
 
-/// A list as an import takes it, by RFC 4180.
+/// A normalized account list in RFC 4180 format.
 #[derive(Debug, PartialEq, Eq)]
 pub struct AccountList {
-    /// `jid,password` or `user,domain,password` in each row.
+    /// The rows, each `jid,password` or `user,domain,password`.
     pub csv: String,
-    /// Each row is `user,domain,password,keys` instead (see `ListPart::has_keys`).
+    /// True if each row is `user,domain,password,keys` instead (see `ListPart::has_keys`).
     pub has_keys: bool,
     /// The lines left out of `csv` because white space around the password may or may not belong to it.
     pub ambiguous_lines: Vec<usize>,
 }
 
+/// Detects the encoding, separator and columns of a file, and normalizes it.
 pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     let text = text_encoding::decoded(bytes).map_err(TableError::Encoding)?;
-    // Lines of old Macs end with it alone.
+    // Classic Mac OS ends lines with CR only.
     let text = if text.contains('\n') {
         text
     } else {
         text.replace('\r', "\n")
     };
-    // Files that were joined with `cat` have a byte order mark each.
+    // Files concatenated with `cat` each have their own byte order mark.
     let text = text.replace("\n\u{feff}", "\n");
     let (said, text) = match text.strip_prefix("sep=") {
-        // So a spreadsheet is told of its separator.
+        // Spreadsheets use this line to declare the separator.
         Some(rest) => (
             rest.chars().next(),
             format!("\n{}", rest.split_once('\n').map_or("", |(_, rest)| rest)),
@@ -60,7 +62,8 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
                 ambiguous_lines.extend(fields.is_none().then_some(line));
                 (fields.and_then(|fields| columns.row(fields)), behind)
             }
-            // It is refused with its line, and the next one gets its chance.
+            // Emit an invalid row, so that the import rejects this line, and resume at the next
+            // line.
             Err(_) => (
                 Some("\"\"?".to_owned()),
                 rest.split_once('\n').map_or("", |(_, behind)| behind),
@@ -79,24 +82,25 @@ pub fn cleaned(bytes: &[u8]) -> Result<AccountList, TableError> {
     })
 }
 
-/// What separates the columns, and which of them is what.
+/// The separator and column layout of a file.
 struct Columns {
     separator: char,
-    /// How many rows are above the accounts: a title, and names.
+    /// The number of title and header rows before the first account.
     above: usize,
     order: Order,
 }
 
-/// Which column is what.
+/// The order of the columns.
 #[derive(Debug, PartialEq, Eq)]
 enum Order {
     Usual,
-    /// Where address and password, or user, domain and password are.
+    /// The indices of the JID and password columns, or of the user, domain and password columns.
     Other(Vec<usize>),
     Keys(KeyColumns),
 }
 
-/// The columns of a list with keys that exist already, under the names that their servers have for them.
+/// The columns of a list with existing SCRAM credentials, identified by the names that the
+/// exporting servers use.
 #[derive(Debug, PartialEq, Eq)]
 struct KeyColumns {
     user: usize,
@@ -108,7 +112,7 @@ struct KeyColumns {
 #[derive(Debug, PartialEq, Eq)]
 enum Keys {
     One(usize),
-    /// StoredKey, ServerKey, salt, rounds.
+    /// StoredKey, ServerKey, salt and iteration count.
     Four([usize; 4]),
 }
 
@@ -124,7 +128,7 @@ impl Columns {
                         order,
                     });
                 }
-                // A title is one cell; below accounts nothing is a name.
+                // A title has a single cell. No header can follow a row with more.
                 if fields
                     .iter()
                     .filter(|field| !field.trim().is_empty())
@@ -161,7 +165,7 @@ impl Columns {
             .filter_map(|separator| first(*separator))
             .max_by_key(|(_, fields)| fields.len())
         {
-            // One field is refused for that, by its line.
+            // Rows with a single field are rejected individually, with their line numbers.
             Some((line, fields)) if fields.len() > 1 => Err(TableError::Columns(line)),
             _ => Ok(Columns {
                 separator: separators[0],
@@ -171,8 +175,9 @@ impl Columns {
         }
     }
 
-    /// Removes the white space before an unquoted password if the row has the same after its other separators, as in
-    /// `anna, localhost, secret`. `None`: the password has other white space around it.
+    /// Removes the white space before an unquoted password if the row has the same after its other
+    /// separators, as in `anna, localhost, secret`. Returns `None` if the password has any other
+    /// surrounding white space.
     fn without_padding(&self, cells: Vec<Cell>) -> Option<Vec<String>> {
         let mut fields: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
         let Some(column) = self.password_column(&fields) else {
@@ -204,7 +209,8 @@ impl Columns {
         Some(fields)
     }
 
-    /// `None` also for a row with the wrong number of fields, which is refused for that.
+    /// Returns the index of the password. Returns `None` if there is none, or if the row has the
+    /// wrong number of fields, for which the import rejects it.
     fn password_column(&self, fields: &[String]) -> Option<usize> {
         match &self.order {
             Order::Usual => Some(accounts_fields(fields.to_vec()).len() - 1)
@@ -214,7 +220,7 @@ impl Columns {
         }
     }
 
-    /// `None`: the row is empty.
+    /// Formats a row as normalized CSV. Returns `None` if it is empty.
     fn row(&self, fields: Vec<String>) -> Option<String> {
         if fields.iter().all(|field| field.trim().is_empty()) {
             return None;
@@ -232,7 +238,7 @@ impl Columns {
     }
 }
 
-/// The rows, with the lines on which they begin.
+/// Returns the rows, each with the line on which it starts.
 fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>)> {
     let (mut rest, mut line) = (text, 1);
     std::iter::from_fn(move || {
@@ -247,7 +253,7 @@ fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>
 }
 
 impl Order {
-    /// Nothing where these are no names of columns that an account needs.
+    /// Parses a header row. Returns `None` if it does not name the required columns.
     fn of(fields: Vec<String>) -> Option<Order> {
         let names: Vec<String> = fields
             .iter()
@@ -293,7 +299,7 @@ impl KeyColumns {
             Some(keys) => Keys::One(keys),
             None => {
                 let [server_key, salt, rounds] = four()?;
-                // ejabberd has the StoredKey in the column of the password.
+                // ejabberd stores the StoredKey in the password column.
                 Keys::Four([
                     find(&["stored_key"]).or(password)?,
                     server_key,
@@ -312,13 +318,13 @@ impl KeyColumns {
         })
     }
 
-    /// User, domain, password and keys.
+    /// Returns the fields user, domain, password and keys.
     fn fields(&self, fields: &[String]) -> Vec<String> {
         let cell = |at: usize| fields.get(at).map(String::as_str).unwrap_or_default();
         let of = |at: Option<usize>| at.map(cell).unwrap_or_default().to_owned();
         let (password, keys) = match &self.keys {
             Keys::One(at) => (of(self.password), cell(*at).to_owned()),
-            // An account whose password is kept as it is has no ServerKey.
+            // An account with a plaintext password has no ServerKey.
             Keys::Four([_, server_key, ..]) if cell(*server_key).trim().is_empty() => {
                 (of(self.password), String::new())
             }
@@ -331,7 +337,8 @@ impl KeyColumns {
     }
 }
 
-/// Without an empty last column, which spreadsheets like to save. An empty password is left to be refused.
+/// Removes the empty trailing columns that spreadsheets often save. An empty password is kept, so
+/// that the import rejects it.
 fn accounts_fields(mut fields: Vec<String>) -> Vec<String> {
     let least = if fields.first().is_some_and(|first| first.contains('@')) {
         2
@@ -359,8 +366,8 @@ impl std::fmt::Display for TableError {
             }
             TableError::Columns(line) => write!(
                 f,
-                "line {line} is no account and names no columns that are known; nothing was imported: a row is \
-                 jid,password or user,domain,password, and the first one may say so in another order"
+                "line {line} is neither an account nor a recognized header; nothing was imported: a row is \
+                 jid,password or user,domain,password, or a header row can specify another order"
             ),
         }
     }
@@ -379,14 +386,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_clean_stays_as_it_is() {
+    fn normalized_input_is_unchanged() {
         assert_eq!(clean(CLEAN), CLEAN);
         let by_address = "romeo@localhost,\"1,\"\"2\"\"\"\njuliet@localhost,x;y\n";
         assert_eq!(clean(by_address), by_address);
     }
 
     #[test]
-    fn however_it_is_saved_it_has_the_same_accounts() {
+    fn all_file_variants_yield_the_same_accounts() {
         let with = |separator: &str| {
             format!(
                 "romeo{separator}localhost{separator}art thou\njuliet{separator}localhost{separator}\"a,b;c\"\n"
@@ -395,7 +402,7 @@ mod tests {
         for (how, text) in [
             ("semicolons", with(";")),
             ("tabs", with("\t")),
-            ("said", format!("sep=;\n{}", with(";"))),
+            ("declared separator", format!("sep=;\n{}", with(";"))),
             ("names", format!("User;Domain;Password\n{}", with(";"))),
             ("a title", format!("Our accounts;;\n;;\nUSER;DOMAIN;PASSWORD\n{}", with(";"))),
             ("rows of separators", format!(",,\n{CLEAN}").replace("thou\n", "thou\n,,\n")),
@@ -425,9 +432,9 @@ mod tests {
         }
     }
 
-    /// The names and rows of other servers' own tables are in it too.
+    /// Includes the headers and rows of other servers' database tables.
     #[test]
-    fn keys_are_found_by_the_names_of_their_columns() {
+    fn credential_columns_are_found_by_name() {
         let one = "SCRAM-SHA-1$4096:c2FsdA==$c3RvcmVk:c2VydmVy";
         let stored = "QUFBQUFBQUFBQUFBQUFBQUFBQUE=";
         let joined = format!("SCRAM-SHA-1$4096:c2FsdA==${stored}:QkI=");
@@ -502,7 +509,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_understood_is_refused_whole_and_no_cell_is_told() {
+    fn unrecognized_file_is_rejected_without_echoing_cells() {
         assert_eq!(cleaned(b"a@b,x\nc@d,\xe9"), Err(TableError::Encoding(2)));
         for text in [
             "hunter2,romeo@localhost\n",
@@ -516,7 +523,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_password_is_left_to_be_refused() {
+    fn empty_password_is_kept_for_later_rejection() {
         assert_eq!(clean("peter,localhost,\n"), "peter,localhost,\n");
         assert_eq!(clean("peter@localhost,\n"), "peter@localhost,\n");
     }

@@ -1,4 +1,4 @@
-//! What a client asks its archive for: a form (XEP-0313 section 4.1) and a page (XEP-0059).
+//! Parses a MAM query: its data form (XEP-0313 section 4.1) and its paging (XEP-0059).
 
 use meerkat_router::StanzaIds;
 use meerkat_storage::MessageId;
@@ -8,36 +8,36 @@ use xmpp_core::{BareJid, Element, Jid, StanzaError, date, ns};
 
 use super::Source;
 
-/// The field of XEP-0431.
+/// The form field for full-text search (XEP-0431).
 const FULL_TEXT: &str = "{urn:xmpp:fulltext:0}fulltext";
-/// Words that may be searched for at a time.
+/// The maximum number of search terms in a query.
 const WORDS: usize = 32;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Query {
-    /// Given back with each result.
+    /// The client's query id, echoed in each result.
     pub queryid: Option<String>,
     pub filter: Filter,
-    /// `with`, where it has a resource: then the index knows only a part of what is asked.
+    /// The `with` field, if it is a full JID. The index covers only the bare JID.
     pub with: Option<Jid>,
-    /// What the ids in the query mean. One that is not in the archive is an error.
+    /// The decoded ids that the query refers to. It is an error if one is not in the archive.
     pub named: Vec<MessageId>,
     pub page: Page,
-    /// The page's results are to come the newest first.
+    /// True if the page's results are sent newest first.
     pub flipped: bool,
 }
 
-/// Which page of what matches.
+/// The requested page of the result set.
 #[derive(Debug, Default, PartialEq)]
 pub struct Page {
     pub max: Option<usize>,
     pub after: Option<MessageId>,
-    /// `Some(None)`: the last page.
+    /// `Some(None)` requests the last page.
     pub before: Option<Option<MessageId>>,
 }
 
 impl Page {
-    /// From which end of what matches it is taken.
+    /// Returns the end of the result set from which the page is taken.
     pub fn end(&self) -> End {
         if self.before.is_some() {
             End::Newest
@@ -47,7 +47,7 @@ impl Page {
     }
 }
 
-/// Section 4.1.6: all that may be asked for.
+/// Returns the form that lists the supported fields (section 4.1.6).
 pub fn form(namespace: &str, full_text: bool) -> Element {
     let field = |type_: &str, var: &str| {
         Element::new("field", ns::DATA_FORMS)
@@ -56,7 +56,7 @@ pub fn form(namespace: &str, full_text: bool) -> Element {
     };
     let form_type =
         field("hidden", "FORM_TYPE").child(Element::new("value", ns::DATA_FORMS).text(namespace));
-    // The ids that may be given are too many to be listed.
+    // The list is open, because there are too many valid ids to enumerate.
     let open = Element::new("validate", ns::FORM_VALIDATION)
         .attr("datatype", "xs:string")
         .child(Element::new("open", ns::FORM_VALIDATION));
@@ -70,18 +70,19 @@ pub fn form(namespace: &str, full_text: bool) -> Element {
     Element::new("query", namespace).child(form)
 }
 
-/// The words of a query, understood for one archive.
+/// A parser for queries on one archive.
 pub struct Reader<'a> {
     pub source: &'a Source,
     pub ids: &'a StanzaIds,
-    /// May it be searched by words?
+    /// True if full-text search is enabled.
     pub full_text: bool,
 }
 
 impl Reader<'_> {
     pub fn read(&self, query: &Element) -> Result<Query, StanzaError> {
         if query.attribute("node").is_some() {
-            // Section 6.2: for archives of pubsub nodes, which an account has not.
+            // Section 6.2: this attribute selects the archive of a PubSub node, which an account
+            // does not have.
             return Err(StanzaError::item_not_found());
         }
         let mut read = Query {
@@ -116,7 +117,7 @@ impl Reader<'_> {
         // Apps written for MongooseIM send none.
         if form_type.is_some_and(|field| value(field).as_deref() != Some(namespace)) {
             return Err(StanzaError::bad_request()
-                .with_text(format!("the form's FORM_TYPE is {namespace}")));
+                .with_text(format!("the form's FORM_TYPE must be {namespace}")));
         }
         for field in fields() {
             let var = field.attribute("var").unwrap_or_default();
@@ -164,14 +165,14 @@ impl Reader<'_> {
         query.filter.with = Some(RemoteJidHash::of(&with.bare()));
         match &self.source.room {
             None => query.with = with.is_full().then_some(with),
-            // A room's index has real addresses, and knows no nicks.
+            // A room's index contains real JIDs, not nicknames.
             Some(_) if with.bare() == self.source.jid => {
                 (query.filter.with, query.with) = (None, with.is_full().then_some(with))
             }
             Some(room) if room.sees_real_jids || with.bare() == room.reader => {}
             Some(_) => {
                 return Err(StanzaError::forbidden()
-                    .with_text("the room shows real addresses to moderators only"));
+                    .with_text("the room shows real JIDs to moderators only"));
             }
         }
         Ok(())
@@ -185,21 +186,22 @@ impl Reader<'_> {
             .map(|value| self.id(&value.content(), query))
             .collect::<Result<Vec<_>, _>>()?;
         if ids.len() > Filter::IDS {
-            let text = format!("at most {} ids may be asked for at a time", Filter::IDS);
+            let text = format!("at most {} ids may be requested at a time", Filter::IDS);
             return Err(StanzaError::not_acceptable().with_text(text));
         }
         query.filter.ids = Some(ids);
         Ok(())
     }
 
-    /// XEP-0059. What is not a number of messages is refused; the index of a page is not supported.
+    /// Parses the paging element (XEP-0059). Rejects a `max` that is not a non-negative integer.
+    /// Paging by index is not supported.
     fn read_page(&self, set: &Element, query: &mut Query) -> Result<(), StanzaError> {
         let text = |name: &str| {
             set.find(name, set.ns())
                 .map(|element| element.content().trim().to_owned())
         };
         if text("index").is_some() {
-            return Err(StanzaError::feature_not_implemented().with_text("pages have no index"));
+            return Err(StanzaError::feature_not_implemented().with_text("paging by index is not supported"));
         }
         if let Some(max) = text("max") {
             let max: u32 = max.parse().map_err(|_| unreadable("max"))?;
@@ -219,7 +221,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Section 4.1.3: an id that is not the archive's is not there.
+    /// Decodes a stanza id. An id from another archive yields `item-not-found` (section 4.1.3).
     fn id(&self, text: &str, query: &mut Query) -> Result<MessageId, StanzaError> {
         let id = self
             .ids
@@ -245,7 +247,7 @@ fn value(field: &Element) -> Option<String> {
     field.find("value", ns::DATA_FORMS).map(Element::content)
 }
 
-/// A message matches a full address when the address that is not the account's is that one (section 4.1.1).
+/// Returns true if the other party of a message is the full JID `with` (section 4.1.1).
 pub fn is_with(with: &Jid, from: &Option<Jid>, to: &Option<Jid>, own: &BareJid) -> bool {
     let others = |jid: &&Jid| jid.bare() != *own || with.bare() == *own;
     [from, to]

@@ -7,7 +7,7 @@ const OWNER: AccountNumber = AccountNumber(3);
 fn read(inner: &str) -> Result<Query, StanzaError> {
     let source = Source {
         number: OWNER,
-        jid: BareJid::parse("juliet@localhost").expect("an address"),
+        jid: BareJid::parse("juliet@localhost").expect("valid JID"),
         room: None,
     };
     let query = Element::parse(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
@@ -35,7 +35,7 @@ fn form(fields: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn each_field_limits_what_is_asked_for() {
+fn each_form_field_restricts_the_query() {
     let id = |number| ids().encode(OWNER, MessageId(number));
     let (one, two) = (id(1), id(2));
     let query = read(&form(&[
@@ -46,7 +46,7 @@ fn each_field_limits_what_is_asked_for() {
         ("before-id", &two),
     ]))
     .expect("a query");
-    let romeo = BareJid::parse("romeo@localhost").expect("an address");
+    let romeo = BareJid::parse("romeo@localhost").expect("valid JID");
     assert_eq!(
         query.filter,
         Filter {
@@ -102,9 +102,9 @@ fn a_page_is_taken_from_either_end() {
     }
 }
 
-/// Section 4.1: what is not known is not passed over.
+/// Section 4.1: unknown fields are not ignored.
 #[test]
-fn what_cannot_be_understood_is_refused() {
+fn invalid_or_unknown_fields_are_rejected() {
     for (fields, error) in [
         (&[("start", "yesterday")][..], StanzaError::bad_request()),
         (&[("with", "@")], StanzaError::jid_malformed()),
@@ -124,11 +124,11 @@ fn what_cannot_be_understood_is_refused() {
     assert!(read(&other).is_err());
 }
 
-/// Section 4.1.1: with the own address only what one sent to oneself.
+/// Section 4.1.1: the account's own JID matches only messages that it sent to itself.
 #[test]
-fn a_full_address_is_the_other_partys() {
-    let jid = |text: &str| Jid::parse(text).expect("an address");
-    let own = BareJid::parse("juliet@localhost").expect("an address");
+fn full_jid_filter_matches_the_other_party() {
+    let jid = |text: &str| Jid::parse(text).expect("valid JID");
+    let own = BareJid::parse("juliet@localhost").expect("valid JID");
     let message = (
         Some(jid("romeo@localhost/a")),
         Some(jid("juliet@localhost/b")),

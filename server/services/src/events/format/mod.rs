@@ -1,4 +1,5 @@
-//! The format of events: `docs/features/events.md`, and `priv/events.schema.json` for machines.
+//! The JSON format of events, documented in `docs/features/events.md` and specified in
+//! `priv/events.schema.json`.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -16,25 +17,27 @@ use xmpp_core::{BareJid, Jid};
 use super::head::{bare, head};
 use super::json::{Members, Object, Written};
 
-/// The version of what is written here. A field may be added to it, and nothing taken away.
+/// The version of the event format. Within a version, fields may be added but never removed.
 pub const SCHEMA: i64 = 1;
 
-/// The fields of an event besides its texts.
+/// The estimated size of an event in bytes, excluding its variable-length strings.
 const ROOM: usize = 400;
 
-/// Makes events of what the outbox keeps.
+/// Converts outbox rows and best-effort events to JSON events.
 pub struct EventFormatter {
     ids: StanzaIds,
-    /// An event with more bytes goes without its stanza.
+    /// The size above which an event omits its stanza.
     most_bytes: usize,
 }
 
 impl EventFormatter {
+    /// Creates a formatter that omits the stanza from events larger than `most_bytes`.
     pub fn new(ids: StanzaIds, most_bytes: usize) -> EventFormatter {
         EventFormatter { ids, most_bytes }
     }
 
-    /// The events of one row, of topics that are sent; `None`: the row is garbled.
+    /// Appends the events of one row to `out`, for the topics that `takes` accepts. Returns `None`
+    /// if the row is corrupt.
     pub fn events(
         &self,
         row: &OutboxRow,
@@ -43,11 +46,13 @@ impl EventFormatter {
     ) -> Option<()> {
         for (item, place) in row.items()?.into_iter().zip(0..) {
             match item {
-                // A subscription that waits for another server is saved as messages are.
+                // Subscription stanzas queued for a remote server are stored like messages, but
+                // produce no event.
                 Item::Message(message) if message.stanza.starts_with(b"<presence") => {}
                 Item::Message(message) => self.message(&message, &takes, out),
                 Item::Account(event) if takes(Topic::Account) => {
-                    // Which row it was, and which of the row: the same each time it is sent.
+                    // The id encodes the row's position and the index in the row, so it is stable
+                    // across retries.
                     let id = self.ids.encode(
                         AccountNumber(u64::MAX),
                         MessageId(row.place.0 << 20 | place),
@@ -111,7 +116,8 @@ impl EventFormatter {
         self.ids.encode(owner.account, id)
     }
 
-    /// Its id is the one that its recipient sees; the sender's, where the recipient keeps nothing.
+    /// Builds the `message.accepted` event. Its id is the recipient's stanza id, or the sender's if
+    /// the recipient does not store the message.
     fn accepted(&self, told: &Told, message: &SavedMessage, ids: &[(&str, String)]) -> Event {
         let recipients = message
             .owners
@@ -189,7 +195,7 @@ impl EventFormatter {
     }
 }
 
-/// A message, as its events tell of it: what several of them say is written once.
+/// The fields shared by all events of one message, serialized once.
 struct Told<'m> {
     common: Members,
     time: String,
@@ -200,7 +206,7 @@ struct Told<'m> {
 }
 
 impl Told<'_> {
-    /// The owner's address.
+    /// Returns the owner's bare JID.
     fn account(&self, owner: &Owner) -> &str {
         bare(if owner.role.sent { self.from } else { self.to })
     }
@@ -230,48 +236,66 @@ fn account(id: &str, event: &AccountEvent) -> Event {
     }
 }
 
-/// Something that may be lost: so small that many may wait, and made into an event only by who sends it.
+/// A best-effort event. It is compact so that many can be queued, and only the sending task formats
+/// it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Passing {
-    /// A message was given to sessions.
+    /// A message was delivered to sessions.
     Delivered {
+        /// The delivered message.
         message: Passed,
-        /// The account's number and the message's id, where it was saved for it.
+        /// The account's number and the message id, if the message was saved for the account.
         saved: Option<(AccountNumber, MessageId)>,
+        /// The full JIDs of the receiving sessions.
         sessions: SmallVec<[Jid; 2]>,
     },
-    /// A message waits, and nobody is there for it.
+    /// A message was queued for an account that has no session to receive it.
     Push {
+        /// The queued message.
         message: Passed,
     },
+    /// The presence of a session changed.
     Presence {
+        /// The full JID of the session.
         session: Jid,
+        /// The new presence, or `None` if the session became unavailable.
         presence: Option<Shown>,
     },
+    /// A session was opened or closed.
     Session {
+        /// The full JID of the session.
         session: Jid,
+        /// True if it was opened, false if it was closed.
         opened: bool,
     },
 }
 
-/// A message, as far as its delivery is concerned.
+/// The attributes of a message that delivery events report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Passed {
+    /// The receiving account.
     pub account: BareJid,
+    /// The `from` attribute.
     pub from: Option<Jid>,
+    /// The `id` attribute.
     pub id: Option<Arc<str>>,
+    /// The message type, such as `chat`.
     pub type_: &'static str,
 }
 
-/// A session's fields.
+/// The presence of an available session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shown {
+    /// The `<show/>` value, or `None` for plain availability.
     pub show: Option<String>,
+    /// The status text.
     pub status: Option<String>,
+    /// The presence priority.
     pub priority: i8,
 }
 
 impl Passing {
+    /// Returns the topic to which the event is published.
     pub fn topic(&self) -> Topic {
         match self {
             Passing::Delivered { .. } => Topic::MessageDelivered,
@@ -283,6 +307,7 @@ impl Passing {
 }
 
 impl EventFormatter {
+    /// Formats a best-effort event that occurred at `time`.
     pub fn passing(&self, passing: &Passing, time: Millis) -> Event {
         let (topic, time) = (passing.topic(), format_utc(time));
         match passing {
@@ -358,7 +383,7 @@ fn of_session(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Object
     }
 }
 
-/// A text of any length, which a client chose, would make an event of any length.
+/// Truncates a client-supplied string, which would otherwise make the event size unbounded.
 fn shortened(text: &str) -> &str {
     const MOST_BYTES: usize = 1_024;
     let mut end = text.len().min(MOST_BYTES);
@@ -368,7 +393,8 @@ fn shortened(text: &str) -> &str {
     text.get(..end).unwrap_or_default()
 }
 
-/// The same, with a mark where something is missing: nobody is to take it for the whole of an id.
+/// Truncates like `shortened` and appends an ellipsis, so that a truncated id is not mistaken for a
+/// complete one.
 fn marked(text: &str) -> Cow<'_, str> {
     match shortened(text) {
         short if short.len() < text.len() => Cow::Owned(format!("{short}\u{2026}")),

@@ -27,7 +27,7 @@ fn id(owner: u64, id: u64) -> String {
 }
 
 fn jid(text: &str) -> Jid {
-    Jid::parse(text).expect("an address")
+    Jid::parse(text).expect("valid JID")
 }
 
 fn stanza(from: &str, to: &str, body: &str) -> Vec<u8> {
@@ -64,7 +64,7 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
 
 fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Value)> {
     let mut events = Vec::new();
-    formatter.events(row, |_| true, &mut events).expect("whole");
+    formatter.events(row, |_| true, &mut events).expect("valid row");
     events
         .into_iter()
         .map(|event| {
@@ -78,7 +78,7 @@ fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Va
 }
 
 #[test]
-fn a_message_between_two_archives_is_three_events() {
+fn message_in_two_archives_produces_three_events() {
     let bytes = stanza(
         "romeo@a.example/x&y",
         "juliet@b.example",
@@ -129,7 +129,7 @@ fn a_message_between_two_archives_is_three_events() {
 }
 
 #[test]
-fn a_conversation_has_one_key_whoever_speaks() {
+fn conversation_has_the_same_key_in_both_directions() {
     let key = |from, to| {
         events(
             &formatter(1_000_000),
@@ -144,7 +144,7 @@ fn a_conversation_has_one_key_whoever_speaks() {
 }
 
 #[test]
-fn what_only_waits_is_in_no_archive() {
+fn queued_only_message_produces_no_archived_event() {
     let found = events(
         &formatter(1_000_000),
         &row(&[(2, Role::QUEUED)], stanza("a@x/1", "b@x", "hi")),
@@ -157,17 +157,17 @@ fn what_only_waits_is_in_no_archive() {
 }
 
 #[test]
-fn topics_that_are_switched_off_are_left_out() {
+fn disabled_topics_are_skipped() {
     let mut found = Vec::new();
     let row = row(&[(1, SENT), (2, RECEIVED)], stanza("a@x/1", "b@x", "hi"));
     formatter(1_000_000)
         .events(&row, |topic| topic == Topic::MessageAccepted, &mut found)
-        .expect("whole");
+        .expect("valid row");
     assert_eq!(found.len(), 1);
 }
 
 #[test]
-fn an_event_that_is_too_large_goes_without_its_stanza() {
+fn oversized_event_omits_its_stanza() {
     // Every character is escaped, so that the event is twice as large as the stanza.
     let bytes = stanza("a@x/1", "b@x", &"\"\\".repeat(100_000));
     let length = bytes.len();
@@ -189,7 +189,7 @@ fn an_event_that_is_too_large_goes_without_its_stanza() {
     assert_eq!(whole[0].2.get("omitted_bytes"), None);
 }
 
-/// Else one message with a giant id would be in the way of all that come after it.
+/// Otherwise one message with a huge id would block all later events.
 #[test]
 fn an_event_without_its_stanza_always_fits() {
     let stanza = Stanza::message(Type::Chat)
@@ -206,7 +206,7 @@ fn an_event_without_its_stanza_always_fits() {
 }
 
 #[test]
-fn the_largest_stanza_fits_the_usual_bound_of_a_broker() {
+fn largest_stanza_fits_the_default_broker_limit() {
     let bytes = stanza("a@x/1", "b@x", &"\"".repeat(262_000));
     let found = events(
         &formatter(1_000_000 - 512),
@@ -220,10 +220,10 @@ fn the_largest_stanza_fits_the_usual_bound_of_a_broker() {
 }
 
 #[test]
-fn an_account_is_told_of_under_an_id_that_stays() {
+fn account_event_has_a_stable_id() {
     let event = AccountEvent {
         change: AccountChange::Banned,
-        account: BareJid::parse("a@x").expect("an address"),
+        account: BareJid::parse("a@x").expect("valid JID"),
         time: 0,
         reason: Some("\u{7}".to_owned()),
     };
@@ -247,7 +247,7 @@ fn an_account_is_told_of_under_an_id_that_stays() {
 }
 
 #[test]
-fn a_garbled_row_is_no_event() {
+fn corrupt_row_produces_no_event() {
     let row = OutboxRow {
         place: OutboxPosition(3),
         first: MessageId(0),
@@ -260,7 +260,7 @@ fn a_garbled_row_is_no_event() {
 }
 
 #[test]
-fn what_passes_is_told() {
+fn best_effort_events_are_formatted() {
     let formatter = formatter(1_000_000);
     let told = |passing: Passing| {
         let event = formatter.passing(&passing, 0);
@@ -269,7 +269,7 @@ fn what_passes_is_told() {
             serde_json::from_slice::<Value>(&event.payload).expect("JSON"),
         )
     };
-    let account = BareJid::parse("a@x").expect("an address");
+    let account = BareJid::parse("a@x").expect("valid JID");
     let message = Passed {
         account,
         from: Some(jid("b@x/1")),
