@@ -1,5 +1,6 @@
-//! The directory "http". Paths, fields and answers are those of MongooseIM's `ejabberd_auth_http`; by default the fields are
-//! posted, so that no password appears in a URL.
+//! The "http" authentication backend. Paths, fields and responses are those of MongooseIM's
+//! `ejabberd_auth_http`. By default the fields are sent by POST, so that no password appears in a
+//! URL.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -66,10 +67,11 @@ impl HttpAuth {
             Ok(body) => match &*body.trim_ascii().to_ascii_lowercase() {
                 b"true" => return Ok(Reply::Yes),
                 b"false" => return Ok(Reply::No),
-                _ => "the answer is neither true nor false".to_owned(),
+                _ => "the response is neither true nor false".to_owned(),
             },
             Err(error @ HttpError::Status(status)) => match status.as_u16() {
-                // Services report a wrong password this way. An outage would not count towards the limit on failed logins.
+                // Services report a wrong password this way. Treating it as an outage would bypass
+                // the limit on failed logins.
                 400 | 401 | 403 if path == CHECK_PASSWORD => return Ok(Reply::No),
                 401 | 403 => format!("{error}; check auth.http.authorization"),
                 404 => {
@@ -126,7 +128,8 @@ impl Authenticator for HttpAuth {
                 .ask(USER_EXISTS, &[("user", user), ("server", domain)])
                 .await?
             {
-                // A reverse proxy returns 404 during a deployment, which must not cost every device its token.
+                // A reverse proxy returns 404 during a deployment, which must not revoke every
+                // device's token.
                 Reply::NotFound => Err(unavailable(
                     USER_EXISTS,
                     &format!("status 404; {NOT_FOUND_ADVICE}"),

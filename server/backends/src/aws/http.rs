@@ -12,7 +12,8 @@ use aws_smithy_runtime_api::client::http::SharedHttpClient;
 /// Idle connections are closed before S3 closes them, so that no request uses one that is being closed.
 const IDLE: Duration = Duration::from_secs(4);
 
-/// `authorities`: valid PEM certificates to trust in addition to the system's.
+/// Builds the client. `authorities` holds valid PEM CA certificates to trust in addition to the
+/// system's.
 pub fn http_client(authorities: Option<Vec<u8>>) -> Result<SharedHttpClient, String> {
     let mut trusted = TrustStore::default();
     if let Some(authorities) = authorities {
@@ -26,8 +27,8 @@ pub fn http_client(authorities: Option<Vec<u8>>) -> Result<SharedHttpClient, Str
     Ok(builder.tls_context(tls).build_with_resolver(Resolver))
 }
 
-/// The system's, except that names under `localhost` are this host (RFC 6761 section 6.3), so that the buckets of a
-/// server at hand have names: not every system does that.
+/// The system resolver, except that names under `localhost` resolve to loopback (RFC 6761
+/// section 6.3). Not every system does that, and the bucket host names of a local server need it.
 #[derive(Debug, Clone)]
 struct Resolver;
 

@@ -1,7 +1,8 @@
 //! Credentials from the standard AWS credential chain, for S3 and Amazon MSK.
 //!
-//! The providers are the SDK's. The cache is ours, because presigned URLs and MSK tokens must know when their
-//! credentials expire, and because valid credentials must stay in use while their source is unavailable.
+//! The providers are the SDK's. The cache is Meerkat's own, because presigned URLs and MSK tokens
+//! need the expiry time of their credentials, and because valid credentials must stay in use while
+//! their source is unavailable.
 
 mod http;
 mod sources;
@@ -25,7 +26,7 @@ const REFRESH_BEFORE: Duration = Duration::from_secs(15 * 60);
 const RELOAD_AFTER: Duration = Duration::from_secs(5 * 60);
 /// The shortest time between two loads.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
-/// The same after a failure while the cached credentials are still valid.
+/// The retry interval after a failure while the cached credentials are still valid.
 const RETRY_WHILE_VALID: Duration = Duration::from_secs(10);
 /// Credentials must last this long to sign a request without waiting for a refresh.
 pub const REQUEST_TIME: Duration = Duration::from_secs(30);
@@ -46,7 +47,7 @@ struct Shared {
     /// Selects the STS endpoint.
     region: String,
     cache: Mutex<Cache>,
-    /// Held by the one task that loads.
+    /// Held by the task that is loading credentials.
     loading: Arc<tokio::sync::Mutex<()>>,
 }
 
@@ -61,7 +62,7 @@ struct Cache {
 }
 
 impl Chain {
-    /// Contacts nothing yet.
+    /// Creates the chain without contacting any source.
     pub fn new(http: SharedHttpClient, region: String) -> Chain {
         let cache = Cache {
             loaded: None,
@@ -77,8 +78,8 @@ impl Chain {
         }))
     }
 
-    /// Returns unexpired credentials. If the cached ones last less than `wanted`, it waits for a running refresh, for
-    /// `patience` at most. The result may still last less than `wanted`.
+    /// Returns unexpired credentials. If the cached ones expire within `wanted`, waits up to
+    /// `patience` for a running refresh. The result may still expire within `wanted`.
     pub async fn credentials(
         &self,
         wanted: Duration,
@@ -86,7 +87,7 @@ impl Chain {
     ) -> Result<Loaded, ChainError> {
         let is_due = self.0.cache.lock().refresh_at <= Instant::now();
         if is_due && let Ok(turn) = self.0.loading.clone().try_lock_owned() {
-            // A task of its own, so that a caller's timeout does not cancel the load.
+            // A separate task, so that a caller's timeout does not cancel the load.
             let shared = self.0.clone();
             tokio::spawn(async move {
                 shared.refresh().await;
@@ -108,7 +109,7 @@ impl Chain {
         cache.lasting(Duration::ZERO).ok_or_else(error)
     }
 
-    /// The source of the cached credentials.
+    /// Returns the source of the cached credentials.
     pub fn source(&self) -> Option<Source> {
         self.0
             .cache
@@ -118,7 +119,8 @@ impl Chain {
             .map(|loaded| loaded.source)
     }
 
-    /// A service has rejected the credentials, which may have been revoked or rotated.
+    /// Schedules a refresh after a service has rejected the credentials, which may have been
+    /// revoked or rotated.
     pub fn refresh_soon(&self) {
         let mut cache = self.0.cache.lock();
         cache.refresh_at = cache.refresh_at.min(Instant::now() + RETRY_AFTER);
@@ -141,7 +143,7 @@ impl ProvideCredentials for Chain {
 }
 
 impl Loaded {
-    /// `None` for credentials without an expiry.
+    /// Returns the remaining lifetime, or `None` for credentials without an expiry.
     pub fn remaining(&self) -> Option<Duration> {
         let expiry = self.credentials.expiry()?;
         Some(expiry.duration_since(SystemTime::now()).unwrap_or_default())

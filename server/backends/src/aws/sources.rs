@@ -46,17 +46,18 @@ pub enum Source {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ChainError {
-    /// No source has credentials. The text is the reason of the last one, the instance metadata service.
+    /// No source has credentials. The text is the error of the last source, the instance metadata
+    /// service.
     NotFound(String),
     /// A configured source failed. Later sources are not tried: they would supply another identity.
     Failed(Source, String),
-    /// A source did not answer in time.
+    /// A source did not respond in time.
     Silent(Source),
     /// A source supplied credentials that have expired.
     Expired(Source),
 }
 
-/// `AWS_REGION`, `AWS_DEFAULT_REGION`, or the region of the profile.
+/// Returns `AWS_REGION`, `AWS_DEFAULT_REGION`, or the region of the profile.
 pub fn region_of_environment() -> Option<String> {
     let profile = ProfileFileRegionProvider::builder()
         .configure(&ProviderConfig::without_region())
@@ -72,7 +73,8 @@ pub fn region_of_environment() -> Option<String> {
         .filter(|region| !region.is_empty())
 }
 
-/// The providers are created anew for each load, because they would keep the profile files as they first read them.
+/// Loads credentials from the first source that has any. The providers are re-created for each
+/// load, because they cache the profile files.
 pub async fn load(
     http: &SharedHttpClient,
     region: &str,
@@ -140,7 +142,7 @@ impl Source {
     }
 }
 
-/// The causes of an error. Its own text only names its kind.
+/// Returns the causes of an error, whose own message gives only its kind.
 fn reason(error: &CredentialsError) -> String {
     let mut causes: Vec<String> = std::iter::successors(error.source(), |&cause| cause.source())
         .map(ToString::to_string)

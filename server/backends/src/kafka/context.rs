@@ -1,4 +1,4 @@
-//! What the driver's threads tell: the outcome of each event, and how the brokers fare.
+//! Callbacks from the driver's threads: delivery reports and broker status.
 
 use std::error::Error;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use tokio::sync::Notify;
 use super::token::Tokens;
 use super::{Options, Sasl, failure};
 
-/// What both producers know.
+/// The state that both producers share.
 pub struct State {
     brokers: String,
     topics: Vec<(Topic, Option<String>)>,
@@ -29,7 +29,7 @@ pub struct State {
     login_keys: &'static str,
     /// For SASL OAUTHBEARER.
     pub tokens: Option<Arc<Tokens>>,
-    /// Why the last request for a token failed.
+    /// The error of the last token request.
     token_failure: Mutex<Option<String>>,
     trouble: Mutex<Option<String>>,
     lost: AtomicU64,
@@ -63,7 +63,7 @@ impl State {
         self.lost.fetch_add(1, Relaxed);
     }
 
-    /// Why an event was refused, in a sentence.
+    /// Returns the error message for a rejected event.
     pub fn refusal(&self, topic: Topic, bytes: usize, error: &KafkaError) -> String {
         let name = self
             .topics
@@ -84,7 +84,7 @@ impl State {
         }
     }
 
-    /// Describes an error of the connection, if it matters to the operator.
+    /// Describes a connection error, if it matters to the operator.
     pub fn describe(&self, error: &KafkaError, reason: &str) -> Option<String> {
         // A broker that rejects the expired token reports only the consequence.
         let is_login = error.rdkafka_error_code() == Some(RDKafkaErrorCode::Authentication);
@@ -108,7 +108,7 @@ impl State {
         let Some(trouble) = self.describe(error, reason) else {
             return;
         };
-        // That none is there says less than why.
+        // "All brokers down" must not replace a more specific error.
         let says_why = *error != KafkaError::Global(RDKafkaErrorCode::AllBrokersDown);
         if says_why || self.trouble.lock().is_none() {
             self.set_trouble(trouble);
@@ -116,7 +116,7 @@ impl State {
     }
 }
 
-/// The batch that is on its way: how many of its events have no outcome yet.
+/// Tracks the delivery reports of the batch in flight.
 #[derive(Default)]
 pub struct Window {
     state: Mutex<Underway>,
@@ -125,14 +125,14 @@ pub struct Window {
 
 #[derive(Default)]
 struct Underway {
-    /// Which batch it is: what is heard of an earlier one counts no more.
+    /// The batch number. Reports for earlier batches are ignored.
     number: u32,
     left: usize,
     outcomes: Vec<(usize, Option<KafkaError>)>,
 }
 
 impl Window {
-    /// An event's place in a batch, with the batch's number.
+    /// Packs the batch number and an event's index in the batch into one value.
     pub fn ticket(number: u32, place: usize) -> usize {
         (number as usize) << 32 | place
     }
@@ -148,7 +148,7 @@ impl Window {
         number
     }
 
-    /// One more has no outcome yet; it may have had it before this is said.
+    /// Counts an event as sent. Its delivery report may arrive before this call.
     pub fn sent(&self, number: u32) {
         let mut state = self.state.lock();
         if state.number == number {
@@ -156,7 +156,7 @@ impl Window {
         }
     }
 
-    /// The outcome of an event that was never sent.
+    /// Records the outcome of an event that was never sent.
     pub fn settle(&self, number: u32, place: usize, outcome: Option<KafkaError>) {
         let mut state = self.state.lock();
         if state.number == number {
@@ -169,14 +169,14 @@ impl Window {
         let mut state = self.state.lock();
         if state.number as usize == ticket >> 32 {
             state.outcomes.push((ticket & 0xffff_ffff, outcome));
-            // What is still being sent finds it done.
+            // This may wake the sender early, while it is still sending. `settled` checks again.
             if state.outcomes.len() >= state.left {
                 self.settled.notify_one();
             }
         }
     }
 
-    /// Everything that was sent has its outcome.
+    /// Waits until every sent event has an outcome.
     pub async fn settled(&self) {
         loop {
             {
@@ -193,13 +193,13 @@ impl Window {
         std::mem::take(&mut self.state.lock().outcomes)
     }
 
-    /// Nobody waits for it any more.
+    /// Abandons the batch, so that its remaining reports are ignored.
     pub fn abandon(&self) {
         self.begin(0);
     }
 }
 
-/// The open connections of one producer, as it last told of them.
+/// The open connections of one producer, according to its latest statistics.
 pub struct Connections {
     watch: Arc<dyn StoreObserver>,
     open: Mutex<Vec<InState>>,
@@ -224,14 +224,14 @@ impl Connections {
     }
 }
 
-/// For what must not be lost.
+/// The context of the producer for events that must not be lost.
 pub struct Kept {
     pub state: Arc<State>,
     pub window: Arc<Window>,
     pub connections: Connections,
 }
 
-/// For what may be.
+/// The context of the best-effort producer.
 pub struct Loose {
     pub state: Arc<State>,
     pub connections: Connections,
@@ -250,7 +250,7 @@ impl ProducerContext for Kept {
 }
 
 impl ProducerContext for Loose {
-    /// When it was offered.
+    /// The time at which the event was queued.
     type DeliveryOpaque = Box<Instant>;
 
     fn delivery(&self, result: &DeliveryResult<'_>, offered: Box<Instant>) {
@@ -304,8 +304,8 @@ impl ClientContext for Loose {
     }
 }
 
-/// The driver says the same thing again every second while a broker is away: what the operator is to read, the
-/// relay says, once.
+/// Logs a driver message at debug level. The driver repeats its errors every second while a broker
+/// is unreachable; the relay logs them once for the operator.
 fn log(level: RDKafkaLogLevel, facility: &str, line: &str) {
     tracing::debug!(?level, facility, line, "librdkafka");
 }

@@ -1,5 +1,5 @@
-//! Kafka examined for the operator: do the brokers answer, and are the topics there. What it may write is seen when it
-//! writes: an event of ours that says nothing has no place in anybody's topic.
+//! Doctor checks for Kafka: the brokers respond and the topics exist. Write permission is not
+//! tested, because that would put a meaningless event into a production topic.
 
 use std::ffi::CString;
 use std::sync::Arc;
@@ -18,9 +18,10 @@ use super::{Kafka, Options};
 
 const CHECK: &str = "kafka";
 const LIMIT: Duration = Duration::from_secs(5);
-/// One of several brokers that is away is trouble, and another one answers within this.
+/// The time to wait despite a known error. If only one of several brokers is down, another responds
+/// within this time.
 const ENOUGH: Duration = Duration::from_secs(1);
-/// How many brokers must have an event before it counts as kept.
+/// The number of replicas that must have an event before it is acknowledged.
 const REPLICAS: &str = "min.insync.replicas";
 const STEP: Duration = Duration::from_millis(250);
 
@@ -48,18 +49,18 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         Some(tokens) => match tokens.token().await {
             Ok(token) => (Some(token), format!("; logged in with {}", tokens.origin())),
             Err(error) => {
-                let advice = "check the source of the token, or correct [storage.kafka]; events wait in the outbox";
+                let advice = "check the source of the token, or correct [storage.kafka]; events remain in the outbox";
                 return vec![Finding::failed(CHECK, error.to_string(), advice)];
             }
         },
     };
     let (asked, begun) = (kafka.clone(), Instant::now());
-    // The driver's question holds its thread until it is answered.
+    // The metadata request blocks its thread.
     let answer = tokio::task::spawn_blocking(move || {
         loop {
             let answer = asked.loose.client().fetch_metadata(None, STEP);
             let waited = begun.elapsed();
-            // What is known to be wrong does not become right by waiting.
+            // Stop early on a known error, which waiting does not fix.
             if answer.is_ok()
                 || waited >= LIMIT
                 || (waited >= ENOUGH && asked.status().trouble.is_some())
@@ -80,19 +81,19 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
             return vec![Finding::failed(
                 CHECK,
                 why,
-                "start Kafka, or correct [storage.kafka]; events wait in the outbox",
+                "start Kafka, or correct [storage.kafka]; events remain in the outbox",
             )];
         }
         Err(_) => {
             return vec![Finding::failed(
                 CHECK,
-                "the examination did not end",
+                "the check did not complete",
                 "try again",
             )];
         }
     };
     let seen = format!(
-        "{brokers}: {} brokers, {} topics; answers in {:.1} ms{login}",
+        "{brokers}: {} brokers, {} topics; responds in {:.1} ms{login}",
         answer.brokers().len(),
         answer.topics().len(),
         begun.elapsed().as_secs_f64() * 1e3
@@ -103,9 +104,9 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
     let missing = missing.map(|(topic, name)| {
         Finding::warning(
             CHECK,
-            format!("the topic {name} is not there on {brokers}"),
+            format!("the topic {name} does not exist on {brokers}"),
             format!(
-                "make it, unless the brokers make topics by themselves; or name another \
+                "create it unless the brokers create topics automatically, or configure another \
                  (storage.kafka.topics.{})",
                 topic.word().replace('.', "_")
             ),
@@ -118,7 +119,8 @@ async fn examine_brokers(kafka: &Arc<Kafka>) -> Vec<Finding> {
         .collect()
 }
 
-/// Kept topics of which one broker's disk may have the only copy. Who may not ask is told nothing.
+/// Warns about durable topics whose events may exist on only one broker. Returns nothing without
+/// permission to read the topic configuration.
 async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -> Vec<Finding> {
     let Ok(admin) = kafka.settings.create::<AdminClient<DefaultClientContext>>() else {
         return Vec::new();
@@ -144,8 +146,8 @@ async fn weak(kafka: &Kafka, token: Option<Token>, wanted: &[(Topic, String)]) -
         {
             weak.push(Finding::warning(
                 CHECK,
-                format!("the topic {name} counts an event as kept when {replicas} broker has it"),
-                format!("give it three replicas, and {REPLICAS}=2"),
+                format!("the topic {name} acknowledges an event when {replicas} broker has it"),
+                format!("use a replication factor of 3 and {REPLICAS}=2"),
             ));
         }
     }

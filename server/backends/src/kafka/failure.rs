@@ -1,17 +1,17 @@
-//! What the driver says when something is wrong, in sentences that name host, port and configuration key.
+//! Translates driver errors into messages that name the host, port and configuration key.
 
 use meerkat_base::topic::Topic;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
-/// The settings are such that nothing can be made of them.
+/// Describes a failure to create a client from the settings.
 pub fn unusable(brokers: &str, error: &KafkaError) -> String {
     if error.to_string().contains("key values mismatch") {
         return "storage.kafka.key is not the private key of storage.kafka.certificate".to_owned();
     }
-    format!("Kafka at {brokers} (storage.kafka) cannot be spoken to with these settings: {error}")
+    format!("invalid settings for Kafka at {brokers} (storage.kafka): {error}")
 }
 
-/// Why an event was refused.
+/// Describes why an event was rejected.
 pub fn refusal(
     brokers: &str,
     topic: Topic,
@@ -23,25 +23,25 @@ pub fn refusal(
     match code(error) {
         Some(Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition) => {
             format!(
-                "the topic {name} does not exist on the brokers at {brokers}: make it, or let the brokers make topics by \
-             themselves, or name another ({key})"
+                "the topic {name} does not exist on the brokers at {brokers}: create it, enable automatic topic \
+             creation, or configure another ({key})"
             )
         }
         Some(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => format!(
-            "the brokers at {brokers} let this user not write to the topic {name} (storage.kafka.username, {key})"
+            "the brokers at {brokers} do not allow this user to write to the topic {name} (storage.kafka.username, {key})"
         ),
         Some(Code::MessageSizeTooLarge) => format!(
-            "the brokers at {brokers} take no event of {bytes} bytes or no batch with it in the topic {name}: raise its \
+            "the brokers at {brokers} reject an event of {bytes} bytes, or its batch, as too large for the topic {name}: raise its \
              max.message.bytes, or lower storage.kafka.max_event_bytes"
         ),
         Some(code) => {
-            format!("the brokers at {brokers} refuse events for the topic {name} ({key}): {code}")
+            format!("the brokers at {brokers} reject events for the topic {name} ({key}): {code}")
         }
-        None => format!("events for the topic {name} at {brokers} ({key}) cannot be sent: {error}"),
+        None => format!("failed to send events to the topic {name} at {brokers} ({key}): {error}"),
     }
 }
 
-/// What a fault of the connection means; `None`, where it means nothing to anybody.
+/// Describes a connection error. Returns `None` for errors that do not matter to the operator.
 pub fn trouble(
     brokers: &str,
     login_keys: &str,
@@ -52,7 +52,7 @@ pub fn trouble(
         Code::Authentication | Code::SaslAuthenticationFailed | Code::UnsupportedSASLMechanism => {
             login_keys
         }
-        // The broker's TLS alert: it wants a client certificate, or another one.
+        // A TLS alert from the broker: the client certificate is missing or not accepted.
         Code::SSL | Code::BrokerTransportFailure
             if [
                 "alert bad certificate",
@@ -65,27 +65,28 @@ pub fn trouble(
             "storage.kafka.certificate, storage.kafka.key"
         }
         Code::SSL => "storage.kafka.tls, storage.kafka.ca",
-        // The driver says no more than that where a broker that wants TLS is spoken to without, or the like.
+        // The driver gives no further detail in cases such as a plaintext connection to a broker
+        // that requires TLS.
         Code::AllBrokersDown => {
             return Some(format!(
-                "Kafka at {brokers} (storage.kafka.brokers) cannot be reached, or closes each connection: does it want TLS \
-                 or a login (storage.kafka.tls, storage.kafka.sasl, storage.kafka.certificate)?"
+                "Kafka at {brokers} (storage.kafka.brokers) cannot be reached, or closes each connection: check whether it requires TLS \
+                 or authentication (storage.kafka.tls, storage.kafka.sasl, storage.kafka.certificate)"
             ));
         }
         Code::Resolve | Code::OperationTimedOut | Code::MessageTimedOut => "storage.kafka.brokers",
-        // The driver is not always as precise as it could be.
+        // The driver reports some TLS errors as generic transport failures.
         Code::BrokerTransportFailure if reason.contains("certificate verify failed") => {
             "storage.kafka.tls, storage.kafka.ca"
         }
         Code::BrokerTransportFailure if reason.contains("SSL handshake failed") => {
             "storage.kafka.tls, storage.kafka.brokers"
         }
-        // A connection that nobody used is closed by the broker.
+        // The broker closes idle connections.
         Code::BrokerTransportFailure if reason.contains("isconnected") => return None,
         Code::BrokerTransportFailure => "storage.kafka.brokers",
         _ => return None,
     };
-    // How long it took and how often it was said before would make a new sentence of each.
+    // Strip the duration and the repeat count, which would make every message distinct.
     let reason = reason.split(" (after ").next().unwrap_or(reason);
     Some(format!(
         "Kafka at {brokers} ({keys}) cannot be reached: {reason}"

@@ -1,4 +1,4 @@
-//! How the producers authenticate to the brokers: a client certificate, SASL, or both.
+//! Authentication to the brokers: a client certificate, SASL, or both.
 
 use std::path::{Path, PathBuf};
 
@@ -28,7 +28,8 @@ pub struct ClientCertificate {
 }
 
 impl Sasl {
-    /// The configuration's check has made sure that nothing is missing.
+    /// Returns the configured mechanism, if any. Configuration validation ensures that no setting
+    /// is missing.
     pub fn configured(settings: &meerkat_config::Kafka) -> Option<Sasl> {
         Some(match settings.sasl? {
             KafkaSasl::OauthBearer => Sasl::Token(match &settings.oauth.token_path {
@@ -62,7 +63,7 @@ impl Sasl {
         }
     }
 
-    /// The configuration keys to check when a login fails.
+    /// Returns the configuration keys to check when authentication fails.
     pub fn keys(sasl: Option<&Sasl>) -> &'static str {
         match sasl {
             None | Some(Sasl::Password { .. }) => {

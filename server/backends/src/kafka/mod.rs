@@ -1,11 +1,13 @@
-//! The event stream in topics of an Apache Kafka.
+//! The event stream backend for Apache Kafka.
 //!
-//! Two producers, so that neither is in the other's way: one for what must not be lost, which waits for its broker
-//! as long as it takes, and one for the rest, whose queue is the bounded buffer of what may be lost.
+//! There are two producers, so that neither blocks the other. The durable producer sends events
+//! that must not be lost, and waits for its broker indefinitely. The best-effort producer sends the
+//! rest, and its queue is their bounded buffer.
 //!
-//! The order of a key's events holds through every fault: the producer is idempotent, so that a batch that is sent
-//! again neither doubles nor overtakes, and a batch that is refused for good stops it (`enable.gapless.guarantee`)
-//! before a later one arrives. It is then made anew, and goes on with what did not arrive.
+//! Events with the same key stay in order across all failures. The durable producer is idempotent,
+//! so a retried batch is neither duplicated nor reordered. A permanently rejected batch stops the
+//! producer (`enable.gapless.guarantee`) before a later batch arrives. The producer is then
+//! re-created and resumes with the undelivered events.
 
 mod context;
 pub mod diagnose;
@@ -37,19 +39,19 @@ use context::{Connections, Kept, Loose, State, Window};
 pub use login::{ClientCertificate, Sasl};
 use token::Tokens;
 
-/// How long a full queue is waited for before it is tried again.
+/// The retry delay when the producer's queue is full.
 const QUEUE_WAIT: Duration = Duration::from_millis(5);
-/// What a key, headers and the batch around them take of a message's bound.
+/// The bytes of the message size limit that are reserved for the key, headers and batch framing.
 const AROUND_AN_EVENT: usize = 512;
-/// The outcome of what was offered, when the server stops.
+/// The time limit for flushing best-effort events at shutdown.
 const LAST_WORDS: Duration = Duration::from_secs(1);
 
-/// Where the brokers are, and how they are spoken to.
+/// The broker addresses and connection settings.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// "HOST:PORT", joined by commas.
     pub brokers: String,
-    /// By [`Topic`]; `None`: not sent.
+    /// The Kafka topic name for each [`Topic`]. Events are not sent if it is `None`.
     pub topics: Vec<(Topic, Option<String>)>,
     pub tls: bool,
     pub ca: Option<PathBuf>,
@@ -66,18 +68,21 @@ pub struct Kafka {
     /// The settings that all clients share, with the contents of their files.
     settings: ClientConfig,
     state: Arc<State>,
-    /// `None` after a fault that only a new one gets over. A plain lock: no section of it waits for anything.
+    /// The durable producer. `None` after an error that requires a new one. A synchronous mutex,
+    /// because nothing waits while holding it.
     kept: Mutex<Option<Arc<ThreadedProducer<Kept>>>>,
     window: Arc<Window>,
-    /// A batch was refused for its size: each event goes alone, until it is known whose that is.
+    /// Set after a batch was rejected as too large. Events are then sent one at a time to find the
+    /// oversized one.
     one_by_one: AtomicBool,
     loose: ThreadedProducer<Loose>,
 }
 
 impl Kafka {
-    /// Connects to nobody yet. The error is a sentence for the operator.
+    /// Creates the producers without waiting for a connection. The error is a message for the
+    /// operator.
     pub fn new(options: Options) -> Result<Kafka, String> {
-        // OpenSSL also takes a directory, and its own format with trust settings.
+        // OpenSSL also accepts a directory, and its own format with trust settings.
         if let Some(ca) = options.ca.as_ref().filter(|ca| options.tls && ca.is_file())
             && let Err(fault) = pem::read_certificates(ca)
             && !matches!(fault, CertificateFault::Unsupported { .. })
@@ -120,7 +125,7 @@ impl Kafka {
         found.and_then(|(_, name)| name.as_deref())
     }
 
-    /// The one for what must not be lost.
+    /// Returns the durable producer, re-creating it after a fatal error.
     fn producer(&self) -> Result<Arc<ThreadedProducer<Kept>>, String> {
         let mut kept = self.kept.lock();
         if let Some(producer) = kept
@@ -142,7 +147,7 @@ impl Kafka {
         Ok(kept.insert(Arc::new(producer)).clone())
     }
 
-    /// Its end takes a moment: not here.
+    /// Drops a producer on another thread, because dropping it blocks briefly.
     fn drop_apart(&self, producer: Option<Arc<ThreadedProducer<Kept>>>) {
         if let Some(producer) = producer {
             std::thread::spawn(move || drop(producer));
@@ -172,8 +177,8 @@ impl Kafka {
 
     async fn publish_now(&self, batch: &mut EventBatch) -> Result<(), String> {
         let producer = self.producer()?;
-        // Whoever gives up in the middle takes the producer with it: what it still has is not to arrive behind
-        // what another server sends meanwhile.
+        // If this future is cancelled, the producer is dropped too. Its queued events must not
+        // arrive after those that another node sends in the meantime.
         let mut giving_up = GivingUp {
             kafka: self,
             done: false,
@@ -292,7 +297,7 @@ impl EventStream for Kafka {
     fn close<'a>(&'a self) -> Fut<'a, ()> {
         let loose = self.loose.clone();
         Box::pin(async move {
-            // What it does not get rid of in time may be lost.
+            // Events that are not flushed in time may be lost.
             let _ = tokio::task::spawn_blocking(move || loose.flush(LAST_WORDS)).await;
         })
     }
@@ -313,17 +318,17 @@ fn settings(options: &Options) -> Result<ClientConfig, String> {
         .set("acks", "all")
         .set("compression.type", options.compression)
         .set("message.max.bytes", options.max_event_bytes.to_string())
-        // Keys go where the producers of the Java library would send them.
+        // Partition keys as the Java client does.
         .set("partitioner", "murmur2_random")
         .set("linger.ms", "5")
-        // The connections are counted so often.
+        // The update interval of the connection count.
         .set("statistics.interval.ms", "5000")
-        // Back soon when the broker is.
+        // Reconnect promptly when a broker recovers.
         .set("reconnect.backoff.max.ms", "2000")
         .set("socket.connection.setup.timeout.ms", "5000")
         .set("socket.timeout.ms", "10000")
         .set("request.timeout.ms", "8000")
-        // So long a topic is waited for that its maker has just made.
+        // The time to wait for a newly created topic to appear.
         .set("topic.metadata.propagation.max.ms", "3000");
     if let Some(ca) = &options.ca {
         match pem::read_clean(ca, PemContent::Certificates) {
@@ -340,7 +345,8 @@ fn settings(options: &Options) -> Result<ClientConfig, String> {
     Ok(settings)
 }
 
-/// It never gives up by itself: what it has is in the outbox too, and the queue is as long as one batch.
+/// Configures the durable producer. It never times out: its events are also in the outbox, and its
+/// queue holds only one batch.
 fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
     settings
         .set("enable.idempotence", "true")
@@ -349,8 +355,9 @@ fn kept_settings(mut settings: ClientConfig) -> ClientConfig {
     settings
 }
 
-/// Not idempotent: such a producer may stop for good at a fault of a broker, and what this one has may be lost or come
-/// twice. One request at a time keeps its order.
+/// Configures the best-effort producer. Idempotence is off, because an idempotent producer may stop
+/// permanently after a broker error, and these events may be lost or duplicated. A single request
+/// in flight preserves their order.
 fn loose_settings(mut settings: ClientConfig, options: &Options) -> ClientConfig {
     settings
         .set("enable.idempotence", "false")

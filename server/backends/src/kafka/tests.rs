@@ -1,4 +1,4 @@
-//! Faults that a real broker is not easily brought to, on the driver's mock.
+//! Tests of failures that are hard to cause on a real broker, using the driver's mock cluster.
 
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::message::Message;
@@ -37,7 +37,7 @@ fn event(topic: Topic, key: &str, payload: &str) -> Event {
     }
 }
 
-/// So many events of two keys, in turn.
+/// Returns the events numbered `from..to`, alternating between two keys.
 fn batch(from: usize, to: usize) -> EventBatch {
     let mut batch = EventBatch::default();
     for n in from..to {
@@ -50,7 +50,7 @@ fn batch(from: usize, to: usize) -> EventBatch {
     batch
 }
 
-/// Until it has arrived, however often that takes.
+/// Retries until the batch is delivered, and returns the errors of the failed attempts.
 async fn insist(kafka: &Kafka, mut batch: EventBatch) -> Vec<String> {
     let mut troubles = Vec::new();
     for _ in 0..50 {
@@ -60,10 +60,10 @@ async fn insist(kafka: &Kafka, mut batch: EventBatch) -> Vec<String> {
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    panic!("it never arrived: {troubles:?}")
+    panic!("the batch was not delivered: {troubles:?}")
 }
 
-/// What is in the topic's one partition, until nothing more comes for a second.
+/// Consumes the topic's only partition until it has been idle for two seconds.
 fn consumed(brokers: &str) -> Vec<usize> {
     let consumer: BaseConsumer = ClientConfig::new()
         .set("bootstrap.servers", brokers)
@@ -74,7 +74,7 @@ fn consumed(brokers: &str) -> Vec<usize> {
     let mut places = TopicPartitionList::new();
     places
         .add_partition_offset(TOPIC, 0, Offset::Beginning)
-        .expect("a place");
+        .expect("a partition offset");
     consumer.assign(&places).expect("assigned");
     let mut found = Vec::new();
     let mut quiet = 0;
@@ -96,7 +96,8 @@ fn consumed(brokers: &str) -> Vec<usize> {
     found
 }
 
-/// Each at least once, and none for the first time behind a later one of its key.
+/// Asserts that every event arrived at least once, and that first arrivals are in order for each
+/// key.
 fn assert_in_order(found: &[usize], count: usize) {
     for key in 0..2 {
         let mut first: Vec<usize> = Vec::new();
@@ -106,7 +107,7 @@ fn assert_in_order(found: &[usize], count: usize) {
             }
         }
         let expected: Vec<usize> = (0..count).filter(|n| n % 2 == key).collect();
-        assert_eq!(first, expected, "of {found:?}");
+        assert_eq!(first, expected, "consumed {found:?}");
     }
 }
 
@@ -123,7 +124,7 @@ fn cluster() -> (
 }
 
 #[tokio::test]
-async fn what_is_published_arrives_in_its_order() {
+async fn published_events_arrive_in_order() {
     let (_cluster, kafka, brokers) = cluster();
     for n in 0..5 {
         assert_eq!(
@@ -132,7 +133,7 @@ async fn what_is_published_arrives_in_its_order() {
         );
     }
     let found = consumed(&brokers);
-    assert_eq!(found.len(), 500, "none twice, where nothing went wrong");
+    assert_eq!(found.len(), 500, "no duplicates without failures");
     assert_in_order(&found, 500);
     assert_eq!(kafka.status().trouble, None);
     assert!(
@@ -142,9 +143,9 @@ async fn what_is_published_arrives_in_its_order() {
     );
 }
 
-/// What passes by itself is tried again by the driver, and nobody hears of it.
+/// The driver retries transient errors without reporting them.
 #[tokio::test]
-async fn faults_that_pass_neither_double_nor_disorder() {
+async fn transient_errors_lose_and_reorder_no_events() {
     let (cluster, kafka, brokers) = cluster();
     use RDKafkaRespErr::*;
     for (part, error) in [
@@ -162,9 +163,9 @@ async fn faults_that_pass_neither_double_nor_disorder() {
     assert_in_order(&consumed(&brokers), 200);
 }
 
-/// A batch that is refused for good must not be overtaken by the next.
+/// A permanently rejected batch must not be overtaken by the next.
 #[tokio::test]
-async fn a_refused_batch_is_not_overtaken() {
+async fn rejected_batch_is_not_overtaken() {
     let (cluster, kafka, brokers) = cluster();
     insist(&kafka, batch(0, 10)).await;
     use RDKafkaRespErr::*;
@@ -186,11 +187,11 @@ async fn a_refused_batch_is_not_overtaken() {
     assert_in_order(&consumed(&brokers), 2_010);
 }
 
-/// What is too large for the topic, or for the driver, is not in the way of what is not.
+/// An event that is too large for the topic or the driver does not block other events.
 #[tokio::test]
-async fn an_event_that_is_too_large_is_left_out() {
+async fn oversized_event_is_skipped() {
     let (cluster, kafka, brokers) = cluster();
-    // The batch, and then its first event alone.
+    // Reject the batch, and then its first event on its own.
     cluster.request_errors(
         RDKafkaApiKey::Produce,
         &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE; 2],
@@ -209,9 +210,9 @@ async fn an_event_that_is_too_large_is_left_out() {
     assert_eq!(consumed(&brokers), (1..10).collect::<Vec<_>>());
 }
 
-/// An idempotent producer would be dead for good.
+/// An idempotent producer would fail permanently.
 #[tokio::test]
-async fn what_may_be_lost_arrives_where_idempotence_is_refused() {
+async fn best_effort_events_arrive_when_idempotence_is_denied() {
     let cluster = MockCluster::new(1).expect("a cluster");
     let refused = RDKafkaRespErr::RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED;
     cluster.request_errors(RDKafkaApiKey::InitProducerId, &[refused; 20]);
@@ -234,7 +235,7 @@ async fn until_delivered(kafka: &Kafka, count: u64) {
 }
 
 #[tokio::test]
-async fn a_topic_that_is_not_there_is_named() {
+async fn error_names_the_missing_topic() {
     let (cluster, kafka, brokers) = cluster();
     use RDKafkaRespErr::*;
     cluster
@@ -244,13 +245,13 @@ async fn a_topic_that_is_not_there_is_named() {
     let trouble = kafka
         .publish(&mut batch)
         .await
-        .expect_err("it is not there");
+        .expect_err("the topic is missing");
     for part in [TOPIC, &brokers, "storage.kafka.topics.message_accepted"] {
         assert!(trouble.contains(part), "{part} is not in {trouble}");
     }
     assert_eq!(batch.pending().count(), 10);
     assert_eq!(kafka.status().trouble, Some(trouble));
-    // Somebody makes it.
+    // The topic is created.
     cluster
         .topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR)
         .expect("set");
@@ -260,27 +261,27 @@ async fn a_topic_that_is_not_there_is_named() {
 }
 
 #[tokio::test]
-async fn a_broker_that_is_away_is_waited_for() {
+async fn publish_waits_for_an_unavailable_broker() {
     let (cluster, kafka, brokers) = cluster();
     insist(&kafka, batch(0, 10)).await;
     cluster.broker_down(1).expect("down");
     let mut waiting = batch(10, 20);
     let waited = tokio::time::timeout(Duration::from_secs(3), kafka.publish(&mut waiting)).await;
-    assert!(waited.is_err(), "it waits, and says neither yes nor no");
-    let trouble = kafka.status().trouble.expect("it is away");
+    assert!(waited.is_err(), "publish must neither succeed nor fail");
+    let trouble = kafka.status().trouble.expect("the broker is down");
     assert!(
         trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"),
         "{trouble}"
     );
-    // What was given up is not sent by stealth.
+    // The cancelled batch is not sent in the background.
     cluster.broker_up(1).expect("up");
     insist(&kafka, batch(10, 30)).await;
     assert_in_order(&consumed(&brokers), 30);
 }
 
-/// The buffer of what may be lost is bounded, whatever becomes of the broker.
+/// The best-effort buffer stays bounded while the broker is down.
 #[tokio::test]
-async fn what_may_be_lost_is_lost_and_counted() {
+async fn best_effort_overflow_is_dropped_and_counted() {
     let (cluster, kafka, _) = cluster();
     cluster.broker_down(1).expect("down");
     for n in 0..250 {

@@ -1,5 +1,6 @@
-//! Tokens for SASL OAUTHBEARER. librdkafka requests one at its start and after 80% of a token's lifetime, on the
-//! producer's polling thread. After a failure it keeps the old token and asks again ten seconds later.
+//! Tokens for SASL OAUTHBEARER. librdkafka requests one at startup and after 80% of a token's
+//! lifetime, on the producer's polling thread. After a failure it keeps the old token and retries
+//! ten seconds later.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -21,9 +22,11 @@ pub const TOKEN_LIMIT: Duration = Duration::from_secs(4);
 /// A token file is read again within this time, because it may be replaced long before its token expires.
 const FILE_LIFETIME: Duration = Duration::from_secs(60);
 const FILE_MAX_BYTES: u64 = 64 << 10;
-/// Both producers ask at the same time, and share one failure.
+/// The time for which a failure is cached. Both producers request tokens at the same time and share
+/// the result.
 const FAILURE_LIFETIME: Duration = Duration::from_secs(1);
-/// librdkafka uses it in its own messages only: the broker reads the principal from the token.
+/// The principal name, which librdkafka uses only in its own messages. The broker reads the
+/// principal from the token.
 pub const PRINCIPAL: &str = "meerkat";
 
 #[derive(Debug, Clone)]
@@ -70,7 +73,7 @@ enum Issuer {
 }
 
 impl Tokens {
-    /// Contacts nothing yet. It must be called within the runtime.
+    /// Creates the token cache without contacting the source. Must be called within the runtime.
     pub fn new(source: &TokenSource) -> Result<Arc<Tokens>, TokenError> {
         let issuer = match source {
             TokenSource::Endpoint(settings) => Issuer::Endpoint(Box::new(Endpoint::new(settings)?)),
@@ -120,7 +123,8 @@ impl Tokens {
         result
     }
 
-    /// Blocks the calling thread, which is one of the driver's, for little more than [`TOKEN_LIMIT`] at most.
+    /// Returns a token, blocking the calling driver thread for at most slightly longer than
+    /// [`TOKEN_LIMIT`].
     pub fn wait_for_token(self: &Arc<Self>) -> Result<OAuthToken, TokenError> {
         let (tokens, (sender, receiver)) = (self.clone(), mpsc::sync_channel(1));
         self.runtime
@@ -136,7 +140,7 @@ impl Tokens {
         })
     }
 
-    /// The origin of the tokens, for the operator.
+    /// Describes the origin of the tokens for the operator.
     pub fn origin(&self) -> String {
         match &self.issuer {
             Issuer::Endpoint(endpoint) => format!("a token from {}", endpoint.url),
@@ -148,7 +152,7 @@ impl Tokens {
 }
 
 impl Token {
-    /// In milliseconds since 1970.
+    /// Returns the expiry in milliseconds since the Unix epoch.
     pub fn expires_ms(&self) -> i64 {
         self.expires
             .duration_since(UNIX_EPOCH)
@@ -157,14 +161,15 @@ impl Token {
     }
 }
 
-/// The `exp` claim, if the token is a JWT that has one (RFC 7519 section 4.1.4).
+/// Returns the `exp` claim, if the token is a JWT that has one (RFC 7519 section 4.1.4).
 pub fn jwt_expiry(token: &str) -> Option<SystemTime> {
     let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     let claims: serde_json::Value = serde_json::from_slice(&claims).ok()?;
     UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(claims.get("exp")?.as_f64()?).ok()?)
 }
 
-/// RFC 6750 section 2.1 allows less, but some providers do not comply with it.
+/// Accepts any non-empty visible ASCII. RFC 6750 section 2.1 is stricter, but some providers do not
+/// comply with it.
 pub fn is_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
 }

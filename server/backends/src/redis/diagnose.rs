@@ -1,5 +1,5 @@
-//! Redis examined for the operator: can it be reached, written and read, what is it, and is it as quick as the server
-//! wants it.
+//! Doctor checks for Redis: connectivity, read and write access, version, and latency relative to
+//! the configured timeout.
 
 use std::time::Duration;
 
@@ -14,10 +14,11 @@ use super::sentinel::Sentinels;
 
 const CHECK: &str = "redis";
 const LIMIT: Duration = Duration::from_secs(2);
-/// What is written lives no longer, whatever becomes of this examination.
+/// The expiry of the test key, so that it disappears even if the check is interrupted.
 const LIFETIME_MS: u32 = 1_000;
-const REMEDY: &str = "correct storage.redis.url, or start Redis; without it the servers go on, and ask the database more often";
+const REMEDY: &str = "correct storage.redis.url, or start Redis; without it, nodes keep running but query the database more often";
 
+/// Checks the Redis server, and the Sentinels if any are configured.
 pub async fn examine(options: &Options) -> Vec<Finding> {
     let (mut findings, sentinels) = tokio::join!(
         Box::pin(examine_server(options)),
@@ -27,7 +28,8 @@ pub async fn examine(options: &Options) -> Vec<Finding> {
     findings
 }
 
-/// If no Sentinel answers, the finding of the server says so.
+/// Checks that the Sentinels agree. Returns `None` if none responds, because the server check
+/// reports that.
 async fn examine_sentinels(options: &Options) -> Option<Finding> {
     const CHECK: &str = "redis sentinel";
     let views = Sentinels::of(options)?.views().await;
@@ -83,18 +85,19 @@ async fn examine_server(options: &Options) -> Vec<Finding> {
             vec![Finding::failed(
                 CHECK,
                 error.to_string(),
-                "look at its log, and at what its user may do",
+                "check the Redis log and the user's ACL permissions",
             )]
         }
         Err(_) => vec![Finding::failed(
             CHECK,
-            format!("no answer within {} s", LIMIT.as_secs()),
+            format!("no response within {} s", LIMIT.as_secs()),
             REMEDY,
         )],
     }
 }
 
-/// Its version, and how long a value took to be written, read and removed.
+/// Writes, reads and deletes a test key. Returns the Redis version and the average time per
+/// command.
 async fn look(
     server: &mut MultiplexedConnection,
     key: &str,
@@ -122,7 +125,7 @@ async fn look(
 fn judge(options: &Options, version: &str, connected: Duration, took: Duration) -> Finding {
     let millis = |time: Duration| time.as_secs_f64() * 1e3;
     let seen = format!(
-        "{}: Redis {version}, {}; connected in {:.1} ms, answers in {:.1} ms",
+        "{}: Redis {version}, {}; connected in {:.1} ms, responds in {:.1} ms",
         options.place(),
         if options.url.tls { "TLS" } else { "no TLS" },
         millis(connected),
@@ -132,12 +135,12 @@ fn judge(options: &Options, version: &str, connected: Duration, took: Duration) 
         return Finding::ok(CHECK, seen);
     }
     let seen = format!(
-        "{seen}, and is waited for {:.0} ms",
+        "{seen}, but the timeout is {:.0} ms",
         millis(options.timeout)
     );
     Finding::warning(
         CHECK,
         seen,
-        "put it nearer, or raise storage.redis.timeout_ms: as it is, it is of no use",
+        "move Redis closer, or raise storage.redis.timeout_ms: at this latency the cache is unusable",
     )
 }

@@ -1,8 +1,8 @@
 //! The connections to one Redis, or to the servers of one Redis Cluster.
 //!
-//! They are made once and never mended: what is known of them (which process is at the other end, which slots it
-//! serves) holds for as long as they do. When one of them breaks or a server says that a slot is elsewhere, all are
-//! given up and others are made.
+//! Connections are never re-established individually, so their metadata (the peer's process and the
+//! slots that it serves) stays valid for their lifetime. If one breaks, or a server reports that a
+//! slot has moved, all are replaced.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,12 +20,12 @@ use sha2::{Digest, Sha256};
 use super::Options;
 use super::sentinel::{Address, Sentinels};
 
-/// How long making a connection may take, and a command for which nobody waits.
+/// The timeout for connecting, and for commands without a timeout of their own.
 const CONNECT_LIMIT: Duration = Duration::from_secs(2);
-/// Commands on their way to a connection; more wait for these, within their time limit.
+/// The number of commands buffered per connection. Further commands wait, up to their timeout.
 const PIPELINE: usize = 1_024;
 const SLOTS: u16 = 16_384;
-/// All that is ever asked; docs/configure/redis.md has it too.
+/// The ACL rules for every command that Meerkat uses. docs/configure/redis.md lists them too.
 pub const RIGHTS: &str = "+info +ping +select +scan +script|load +evalsha +eval +cluster|slots +time +get +set +del \
     +hget +hset +hdel +hexists +hgetall +hincrby +hlen +hmget +pexpire";
 
@@ -33,17 +33,17 @@ pub struct Link {
     pub identity: Identity,
     /// The server that was connected to first.
     pub address: Address,
-    /// One, or one for each primary of a cluster.
+    /// A single connection, or one for each primary of a cluster.
     pub servers: Vec<MultiplexedConnection>,
-    /// First slot, last slot, place in `servers`. Empty without a cluster.
+    /// First slot, last slot, and index in `servers`. Empty without a cluster.
     slots: Vec<(u16, u16, usize)>,
-    /// They are counted for as long as they are there.
+    /// Guards that count the connections in the metrics while they exist.
     _counted: Vec<InState>,
 }
 
 impl Link {
     pub async fn connect(options: &Options, scripts: &[&Script]) -> Result<Link, String> {
-        let mut error = "there is no server".to_owned();
+        let mut error = "no server is configured".to_owned();
         let addresses = match Sentinels::of(options) {
             Some(mut sentinels) => vec![sentinels.primary().await?],
             None => options.url.servers.clone(),
@@ -74,7 +74,7 @@ impl Link {
                 Ok(Err(why)) => error = format!("{host}:{port}: {why}{}", rights(&why)),
                 Err(_) => {
                     error = format!(
-                        "{host}:{port}: no answer within {} s",
+                        "{host}:{port}: no response within {} s",
                         CONNECT_LIMIT.as_secs()
                     )
                 }
@@ -102,8 +102,9 @@ impl Link {
         })
     }
 
-    /// Whether a primary under Sentinel has another identity by now. Its replication ID also changes when its first
-    /// replica attaches, and nodes that connected before and after that must agree again.
+    /// Returns whether the identity of a primary under Sentinel has changed. Its replication ID
+    /// also changes when its first replica attaches, and nodes that connected before and after that
+    /// must agree again.
     pub async fn has_new_history(&self) -> bool {
         let Some(mut server) = self.servers.first().cloned() else {
             return false;
@@ -124,7 +125,7 @@ impl Link {
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for range in ranges {
             let Some((from, to, host, port)) = parse_range(&range, &seed.0) else {
-                return Err(failure("its answer to CLUSTER SLOTS is not understood"));
+                return Err(failure("invalid reply to CLUSTER SLOTS"));
             };
             let place = (host, port);
             let index = match places.iter().position(|known| *known == place) {
@@ -162,7 +163,7 @@ impl Link {
         })
     }
 
-    /// The connection to the server that has the key.
+    /// Returns the connection to the server that holds the key.
     pub fn server(&self, key: &str) -> Option<MultiplexedConnection> {
         if self.slots.is_empty() {
             return self.servers.first().cloned();
@@ -224,27 +225,29 @@ pub async fn connect(
         .await
 }
 
-/// A number that a Redis process draws when it starts.
+/// Returns the random ID that a Redis process generates at startup.
 async fn run_id(server: &mut MultiplexedConnection) -> Result<String, RedisError> {
     primary_info(server)
         .await?
         .get("run_id")
-        .ok_or_else(|| failure("its answer to INFO has no run_id"))
+        .ok_or_else(|| failure("the reply to INFO has no run_id"))
 }
 
-/// The identity of a primary under Sentinel. After two failovers the same process can be the primary again, with the
-/// data of a replica that lost writes. Each promotion changes its replication ID.
+/// Returns the identity of a primary under Sentinel. It includes the replication ID, which changes
+/// with each promotion: after two failovers the same process can be the primary again, with the
+/// data of a replica that lost writes.
 async fn history(server: &mut MultiplexedConnection) -> Result<Identity, RedisError> {
     let info = primary_info(server).await?;
     let ids = info
         .get::<String>("run_id")
         .zip(info.get::<String>("master_replid"));
     let (run_id, replication_id) =
-        ids.ok_or_else(|| failure("its answer to INFO has no run_id or master_replid"))?;
+        ids.ok_or_else(|| failure("the reply to INFO has no run_id or master_replid"))?;
     Ok(identity(&[run_id, replication_id]))
 }
 
-/// Fails for a replica, which may be behind the address after a failover, or behind a name for all servers.
+/// Returns the output of INFO. Fails for a replica, which the address may reach after a failover or
+/// through a name shared by all servers.
 async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, RedisError> {
     let info: InfoDict = cmd("INFO")
         .arg("server")
@@ -255,12 +258,13 @@ async fn primary_info(server: &mut MultiplexedConnection) -> Result<InfoDict, Re
         .get::<String>("role")
         .is_some_and(|role| role != "master")
     {
-        return Err(failure("it is a replica: name the primary"));
+        return Err(failure("it is a replica: configure the primary's address"));
     }
     Ok(info)
 }
 
-/// What its user may not do is more than the one command that failed.
+/// Returns advice for a permission error. It lists all required permissions, because more than one
+/// may be missing.
 fn rights(error: &RedisError) -> String {
     match error.code() {
         Some("NOPERM") => format!("; its user needs `~meerkat:* {RIGHTS}` (ACL SETUSER)"),
@@ -278,7 +282,8 @@ fn identity(run_ids: &[String]) -> Identity {
     )
 }
 
-/// First slot, last slot, and the primary's address, which is left out where it is the one that was asked.
+/// Parses the first slot, last slot and primary's address. The reply omits the host if it is the
+/// queried server.
 fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
     let [from, to, Value::Array(primary), ..] = range else {
         return None;
@@ -295,14 +300,15 @@ fn parse_range(range: &[Value], seed: &str) -> Option<(u16, u16, String, u16)> {
     (from <= to && to < SLOTS).then_some((from, to, host, port))
 }
 
-/// Of a key, or of what is between its first braces (the cluster specification, "Hash tags").
+/// Returns the hash slot of a key, or of the text in its first braces (Redis cluster specification,
+/// "Hash tags").
 fn slot(key: &str) -> u16 {
     let tag = key
         .split_once('{')
         .and_then(|(_, rest)| rest.split_once('}'))
         .map(|(tag, _)| tag);
     let hashed = tag.filter(|tag| !tag.is_empty()).unwrap_or(key);
-    // CRC-16 of XMODEM.
+    // CRC-16/XMODEM.
     let crc = hashed.bytes().fold(0u16, |crc, byte| {
         (0..8).fold(crc ^ (u16::from(byte) << 8), |crc, _| match crc & 0x8000 {
             0 => crc << 1,
@@ -322,7 +328,7 @@ mod tests {
 
     /// The cluster specification, "Keys distribution model" and "Hash tags".
     #[test]
-    fn slots_are_those_of_the_specification() {
+    fn hash_slots_match_the_specification() {
         assert_eq!(slot("123456789"), 0x31c3);
         assert_eq!(slot("{user1000}.following"), slot("{user1000}.followers"));
         assert_eq!(slot("foo{{bar}}zap"), slot("{bar"));

@@ -1,7 +1,8 @@
-//! The cache that nodes share, in a Redis server, the primary that Sentinel names, or a Redis Cluster (7 or later).
+//! The cache that nodes share: a single Redis server, a primary discovered through Sentinel, or a
+//! Redis Cluster (version 7 or later).
 //!
-//! Every answer has `timeout_ms`. After a few that did not come in time it is left alone, and a ping every tenth of a
-//! second tells when it is well again; likewise when the connection broke.
+//! Every request is limited by `timeout_ms`. After a few consecutive timeouts, or when the
+//! connection breaks, Redis is bypassed. A ping every 100 ms detects when it has recovered.
 
 pub mod diagnose;
 mod link;
@@ -31,42 +32,49 @@ use link::Link;
 use sentinel::Sentinels;
 
 const PING_EVERY: Duration = Duration::from_millis(100);
-/// How often the Sentinels are asked whether the primary has changed.
+/// The interval at which the Sentinels are queried for a new primary.
 const FOLLOW_EVERY: Duration = Duration::from_secs(1);
-/// Between two attempts to connect.
+/// The minimum and maximum delay between connection attempts.
 const RETRY_LEAST: Duration = Duration::from_millis(50);
 const RETRY_MOST: Duration = Duration::from_secs(1);
-/// Answers in succession that did not come in time, after which it is left alone.
+/// The number of consecutive timeouts after which Redis is bypassed.
 const SLOW_MOST: u32 = 3;
-/// How long a connection may be silent before another one is made.
+/// The time after which an unresponsive connection is replaced.
 const SILENT_MOST: Duration = Duration::from_secs(5);
-/// How long a version is kept for which nobody has put a value yet.
+/// The lifetime of a version for which no value has been stored yet.
 const ABSENT_LIFETIME: Duration = Duration::from_secs(10);
-/// Keys in one step of clearing.
+/// The number of keys per batch when clearing the cache.
 const CLEARED_AT_ONCE: usize = 500;
 
+/// The settings of the Redis cache.
 #[derive(Clone)]
 pub struct Options {
-    /// With `sentinels`, its host is the primary's name there.
+    /// The servers and credentials. With `sentinels`, the host is the name under which they monitor
+    /// the primary.
     pub url: RedisUrl,
+    /// The Sentinels to query for the primary. If `None`, `url` is connected to directly.
     pub sentinels: Option<RedisUrl>,
-    /// Certificate authorities in PEM, instead of the system's.
+    /// CA certificates in PEM format, used instead of the system's.
     pub authority: Option<Vec<u8>>,
+    /// Whether `url` names members of a Redis Cluster.
     pub cluster: bool,
+    /// The timeout for each cache request.
     pub timeout: Duration,
-    /// What all keys begin with: others may use the same Redis.
+    /// The prefix of all keys, because other applications may share the same Redis.
     pub prefix: String,
+    /// Receives the outcome and duration of each request.
     pub watch: Arc<dyn CacheWatch>,
 }
 
+/// The shared cache backed by Redis. Requests fail immediately while it is unavailable.
 pub struct Redis {
     options: Options,
     scripts: Scripts,
     link: ArcSwapOption<Link>,
-    /// It was slow, and is left alone until a ping is answered.
+    /// Redis was slow, and is bypassed until a ping succeeds.
     rests: AtomicBool,
     slow: AtomicU32,
-    /// The connection was given up.
+    /// Notified when the connection is dropped.
     lost: Notify,
 }
 
@@ -118,7 +126,7 @@ impl Redis {
         redis
     }
 
-    /// Reads the file of a certificate authority.
+    /// Reads a CA certificate file.
     pub fn authority(file: &Path) -> Result<Vec<u8>, StoreError> {
         pem::read_clean(file, PemContent::Certificates)
             .map(String::into_bytes)
@@ -128,7 +136,7 @@ impl Redis {
             })
     }
 
-    /// Where it is, for people.
+    /// Describes the server for log messages.
     fn place(&self) -> String {
         format!("Redis at {} (storage.redis.url)", self.options.place())
     }
@@ -137,7 +145,8 @@ impl Redis {
         format!("{}a:{key}", self.options.prefix)
     }
 
-    /// A server that may be asked now. `of`: only this cache.
+    /// Returns the connections, if Redis is usable. If `of` is given, the cache must have that
+    /// identity.
     fn link(&self, of: Option<Identity>) -> Result<Arc<Link>, CacheError> {
         if self.rests.load(Ordering::Relaxed) {
             return Err(CacheError::Away);
@@ -150,7 +159,7 @@ impl Redis {
         }
     }
 
-    /// Runs a script on the server that has the key.
+    /// Runs a script on the server that holds the key.
     async fn ask<T: FromRedisValue>(
         &self,
         of: Option<Identity>,
@@ -176,11 +185,11 @@ impl Redis {
 
     fn rest(&self) {
         if !self.rests.swap(true, Ordering::Relaxed) {
-            tracing::warn!("{} is slow: the database is asked instead", self.place());
+            tracing::warn!("{} is slow: falling back to the database", self.place());
         }
     }
 
-    /// A connection that broke is given up, and so is one that is to the wrong server.
+    /// Converts an error, and drops the connection if it is broken or leads to the wrong server.
     fn failed(&self, link: &Arc<Link>, error: &RedisError) -> CacheError {
         use redis::{ErrorKind, ServerErrorKind};
         let moved = matches!(
@@ -208,7 +217,7 @@ impl Redis {
         if current.is_some_and(|current| Arc::ptr_eq(&current, link)) {
             self.link.store(None);
             tracing::warn!(
-                "{} is away: {why}; the database is asked instead",
+                "{} is unavailable: {why}; falling back to the database",
                 self.place()
             );
             self.lost.notify_one();
@@ -228,7 +237,7 @@ impl Redis {
                 .as_ref()
                 .map_or_else(|_| CacheOutcome::of(&result), outcome);
             self.options.watch.asked(action, outcome);
-            // One that is away is not asked.
+            // No request is sent while Redis is unavailable.
             if outcome != CacheOutcome::Away {
                 self.options
                     .watch
@@ -265,7 +274,7 @@ impl Cache for Redis {
             script.arg(millis(ABSENT_LIFETIME));
             let answer: Value = self.ask(Some(of), &key, &script).await?;
             parse_look(answer)
-                .ok_or_else(|| CacheError::Broken("an answer is not understood".to_owned()))
+                .ok_or_else(|| CacheError::Broken("invalid reply".to_owned()))
         })
     }
 
@@ -329,7 +338,7 @@ impl Cache for Redis {
 
     fn failures<'a>(&'a self, of: &'a Failures, attempt: Attempt) -> CacheFut<'a, FailureCounts> {
         self.watched(CacheAction::Failures, |_| CacheOutcome::Done, async move {
-            // The braces keep all three on one server of a cluster.
+            // The hash tag keeps all three keys on one server of a cluster.
             let group = format!("{}f:{{{}}}", self.options.prefix, of.group);
             let mut script = self.scripts.failures.key(format!("{group}:o:{}", of.one));
             script
@@ -350,7 +359,7 @@ impl Cache for Redis {
     }
 }
 
-/// Looks after the connection for as long as there is a cache.
+/// Connects, pings and reconnects until the cache is dropped.
 async fn keep(redis: Weak<Redis>) {
     let (mut retry, mut told, mut silent_since) = (RETRY_LEAST, false, None);
     while let Some(redis) = redis.upgrade() {
@@ -361,7 +370,7 @@ async fn keep(redis: Weak<Redis>) {
             match watched(&watch, Operation::RedisConnect, connecting).await {
                 Ok(link) => {
                     let (host, port) = &link.address;
-                    tracing::info!(%host, port, "{} is there", redis.place());
+                    tracing::info!(%host, port, "connected to {}", redis.place());
                     redis.slow.store(0, Ordering::Relaxed);
                     redis.rests.store(false, Ordering::Relaxed);
                     redis.link.store(Some(Arc::new(link)));
@@ -370,7 +379,7 @@ async fn keep(redis: Weak<Redis>) {
                 Err(why) => {
                     if !std::mem::replace(&mut told, true) {
                         tracing::warn!(
-                            "{} is away: {why}; the database is asked instead",
+                            "{} is unavailable: {why}; falling back to the database",
                             redis.place()
                         );
                     }
@@ -386,14 +395,14 @@ async fn keep(redis: Weak<Redis>) {
                 silent_since = None;
                 redis.slow.store(0, Ordering::Relaxed);
                 if redis.rests.swap(false, Ordering::Relaxed) {
-                    tracing::info!("{} answers in time again", redis.place());
+                    tracing::info!("{} responds in time again", redis.place());
                 }
             }
             Err(CacheError::Slow) => {
                 let since = *silent_since.get_or_insert_with(Instant::now);
                 redis.rest();
                 if since.elapsed() > SILENT_MOST {
-                    redis.give_up(&link, "it is silent");
+                    redis.give_up(&link, "it does not respond");
                     silent_since = None;
                 }
             }
@@ -404,8 +413,9 @@ async fn keep(redis: Weak<Redis>) {
     }
 }
 
-/// Drops the connection after a failover. The old primary may still be reachable and accept writes, so an error on
-/// the connection cannot be relied on. While no Sentinel answers, the connection is kept.
+/// Drops the connection after a failover. The old primary may still be reachable and accept writes,
+/// so a failover need not cause a connection error. The connection is kept while no Sentinel
+/// responds.
 async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
     let mut is_failing = false;
     loop {
@@ -438,8 +448,8 @@ async fn follow(redis: Weak<Redis>, mut sentinels: Sentinels) {
     }
 }
 
-/// Asks every server whether it is there, with more patience than others have: one answer that comes late is no reason
-/// to leave it alone.
+/// Pings every server, with a longer timeout than other requests have, so that one late reply does
+/// not disable the cache.
 async fn ping(redis: &Redis, link: &Arc<Link>) -> Result<(), CacheError> {
     let patience = if redis.rests.load(Ordering::Relaxed) {
         4
@@ -459,7 +469,7 @@ async fn ping(redis: &Redis, link: &Arc<Link>) -> Result<(), CacheError> {
     Ok(())
 }
 
-/// Forgets all values on one server. Changes that are under way keep their marks.
+/// Deletes all cached values on one server. The markers of changes in progress are kept.
 async fn clear(mut server: MultiplexedConnection, prefix: &str) -> Result<(), RedisError> {
     let pattern = format!("{prefix}a:*");
     let mut cursor = 0u64;

@@ -1,18 +1,19 @@
-//! What Redis does at one stroke.
+//! Lua scripts, which Redis runs atomically.
 //!
-//! An account is a hash under one key, so that it comes and goes as a whole:
+//! An account is one hash, so that it expires or is evicted as a whole:
 //!
-//! | field | is |
+//! | field | meaning |
 //! |---|---|
-//! | `e` | the epoch in which the rest was written |
-//! | `g` | the version, a random number; nobody puts a value with another one |
+//! | `e` | the epoch in which the other fields were written |
+//! | `g` | the version, a random number; a value is stored only with the matching version |
 //! | `v` | the value, if there is one |
-//! | `m` and a number | a change under way; while there is one nothing is kept |
+//! | `m` and a number | a change in progress; nothing is cached while one exists |
 //!
-//! The first line makes each of them a writing script: a server that has become a replica refuses it.
+//! The shebang line declares each script as a write, so a server that has become a replica rejects
+//! it.
 
-/// `epoch known proposed lifetime`. Gives 1 (`Same`), or a list: nothing (`Changing`), a version (`Absent`), a version
-/// and a value.
+/// Looks up an account. Arguments: `epoch known proposed lifetime`. Returns 1 (`Same`) or a list
+/// that is empty (`Changing`), has a version (`Absent`), or has a version and a value.
 pub const LOOK: &str = "#!lua
 local key = KEYS[1]
 local e, g, v = unpack(redis.call('HMGET', key, 'e', 'g', 'v'))
@@ -29,7 +30,7 @@ if v then return {g, v} end
 return {g}
 ";
 
-/// `epoch version lifetime [value]`. Gives 1 if it is kept.
+/// Stores a value. Arguments: `epoch version lifetime [value]`. Returns 1 if it was stored.
 pub const PUT: &str = "#!lua
 local key = KEYS[1]
 local e, g = unpack(redis.call('HMGET', key, 'e', 'g'))
@@ -40,7 +41,8 @@ redis.call('PEXPIRE', key, ARGV[3])
 return 1
 ";
 
-/// `change lifetime`. Where memory is full too: it takes less than what it forgets.
+/// Marks the start of a change. Arguments: `change lifetime`. It runs even when memory is full,
+/// because it adds less than it deletes.
 pub const BEGIN: &str = "#!lua flags=allow-oom
 local key = KEYS[1]
 redis.call('HDEL', key, 'e', 'g', 'v')
@@ -49,14 +51,15 @@ redis.call('PEXPIRE', key, ARGV[2])
 return 1
 ";
 
-/// `change`.
+/// Marks the end of a change. Argument: `change`.
 pub const END: &str = "#!lua flags=allow-oom
 redis.call('HDEL', KEYS[1], 'e', 'g', 'v', 'm' .. ARGV[1])
 return 1
 ";
 
-/// `attempt within share`, over the keys of what one failed, of its share, and of the group's shares. Each is a hash of
-/// counts by eighths of the time, by this server's own clock. Gives the three counts.
+/// Counts failed logins. Arguments: `attempt within share`. The keys hold one source's failures,
+/// its share of the group's count, and the sum of the group's shares. Each is a hash of counts in
+/// eight buckets of the time window, by the Redis server's clock. Returns the three counts.
 pub const FAILURES: &str = "#!lua
 local one, share, group = KEYS[1], KEYS[2], KEYS[3]
 local within, most = tonumber(ARGV[2]), tonumber(ARGV[3])

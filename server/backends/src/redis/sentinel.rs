@@ -20,7 +20,7 @@ const LIMIT: Duration = Duration::from_secs(2);
 
 pub type Address = (String, u16);
 
-/// Keeps its connections between queries.
+/// A client for all Sentinels, which keeps its connections between queries.
 pub struct Sentinels {
     url: RedisUrl,
     authority: Option<Vec<u8>>,
@@ -33,12 +33,12 @@ pub struct Sentinels {
 /// One Sentinel's view.
 pub struct Primary {
     pub address: Address,
-    /// Rises with each failover.
+    /// Increases with each failover.
     epoch: u64,
 }
 
 impl Sentinels {
-    /// `None` without Sentinel. Contacts nothing yet.
+    /// Creates the client without connecting. Returns `None` if Sentinel is not configured.
     pub fn of(options: &Options) -> Option<Sentinels> {
         let (url, (name, _)) = (
             options.sentinels.clone()?,
@@ -53,7 +53,7 @@ impl Sentinels {
         })
     }
 
-    /// The address of the current primary, or each Sentinel's failure.
+    /// Returns the address of the current primary. The error lists each Sentinel's failure.
     pub async fn primary(&mut self) -> Result<Address, String> {
         let (mut views, mut failures) = (Vec::new(), Vec::new());
         for view in self.views().await {
@@ -94,7 +94,7 @@ impl Sentinels {
                 match timeout(LIMIT, queried).await {
                     Ok(view) => view.map_err(|error| format!("{host}:{port}: {error}")),
                     Err(_) => Err(format!(
-                        "{host}:{port}: no answer within {} s",
+                        "{host}:{port}: no response within {} s",
                         LIMIT.as_secs()
                     )),
                 }
@@ -119,5 +119,5 @@ async fn query(sentinel: &mut MultiplexedConnection, name: &str) -> Result<Prima
     let view = address
         .zip(epoch)
         .map(|(address, epoch)| Primary { address, epoch });
-    view.ok_or_else(|| failure("its answer to SENTINEL MASTER is not understood"))
+    view.ok_or_else(|| failure("invalid reply to SENTINEL MASTER"))
 }

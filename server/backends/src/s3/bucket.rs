@@ -1,4 +1,4 @@
-//! What a bucket keeps of that which is removed from it: for an operator, who can change it.
+//! Doctor checks for bucket settings that retain deleted objects.
 
 use aws_sdk_s3::error::SdkError;
 use aws_sdk_s3::types::{
@@ -12,7 +12,8 @@ use super::S3;
 const CHECK: &str = "s3";
 
 impl S3 {
-    /// What this key may not ask, and what the server does not know, is passed over.
+    /// Checks Object Lock and versioning. Skips settings that the credentials may not read or the
+    /// server does not support.
     pub(super) async fn examine_bucket(&self) -> Vec<Finding> {
         let bucket = &self.options.bucket;
         let lock = self.answered(Box::pin(
@@ -37,7 +38,7 @@ impl S3 {
             findings.push(Finding::warning(
                 CHECK,
                 format!(
-                    "{} has Object Lock: what is removed may stay, and uploads may be refused",
+                    "{} has Object Lock: deleted objects may be retained, and uploads may be rejected",
                     self.named
                 ),
                 "use a bucket without it (storage.s3.bucket)",
@@ -53,10 +54,10 @@ impl S3 {
             findings.push(Finding::warning(
                 CHECK,
                 format!(
-                    "{} has versions: it keeps every file that was removed",
+                    "{} has versioning enabled: it keeps every deleted file",
                     self.named
                 ),
-                "see to it that a lifecycle rule expires noncurrent versions and delete markers",
+                "add a lifecycle rule that expires noncurrent versions and delete markers",
             ));
         }
         findings

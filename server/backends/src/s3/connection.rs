@@ -1,4 +1,4 @@
-//! The S3 client, without any waiting of its own beside ours.
+//! Builds the S3 client. The SDK's request timeouts are disabled, because callers apply their own.
 
 use std::time::SystemTime;
 
@@ -23,7 +23,8 @@ pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
     aws::http_client(authorities).map_err(StoreError::Unavailable)
 }
 
-/// The certificates as clean PEM. The client itself would panic on any that it cannot use.
+/// Validates the certificates and returns them as clean PEM. The client itself would panic on an
+/// unusable certificate.
 fn checked(authorities: &[u8]) -> Result<Vec<u8>, StoreError> {
     let refused = |fault| StoreError::Unavailable(format!("the file of storage.s3.ca {fault}"));
     let mut roots = rustls::RootCertStore::empty();
@@ -54,7 +55,8 @@ pub fn client(
         .force_path_style(options.path_style)
         .http_client(connector)
         .time_source(Clock(options.clock))
-        // We bound each wait ourselves, also that for a body, which comes as slowly as its client sends it.
+        // Callers apply their own timeouts, including for a body, which arrives only as fast as its
+        // uploader sends it.
         .timeout_config(
             TimeoutConfig::builder()
                 .connect_timeout(options.wait)
@@ -62,7 +64,7 @@ pub fn client(
         )
         .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
         .retry_config(RetryConfig::standard().with_max_attempts(2))
-        // Trailers with sums are more than many servers understand.
+        // Many S3-compatible servers do not support checksum trailers.
         .request_checksum_calculation(RequestChecksumCalculation::WhenRequired)
         .response_checksum_validation(ResponseChecksumValidation::WhenRequired);
     Client::from_conf(config.build())

@@ -62,7 +62,8 @@ impl Keys {
         chain.credentials(REQUEST_TIME, patience).await.map(drop)
     }
 
-    /// The lifetime of a URL that is presigned now. S3 rejects it once its credentials have expired.
+    /// Returns the lifetime of a URL that is presigned now. S3 rejects the URL once its credentials
+    /// have expired.
     pub async fn url_lifetime(
         &self,
         wanted: Duration,
@@ -91,7 +92,8 @@ impl Keys {
         Ok(remaining)
     }
 
-    /// Names the source of credentials that come from the chain. `url_lifetime`: what presigned URLs should last.
+    /// Reports the source of credentials that come from the chain. `url_lifetime` is the desired
+    /// lifetime of presigned URLs.
     pub async fn examine(&self, url_lifetime: Duration, patience: Duration) -> Option<Finding> {
         let loaded = match self.chain()?.credentials(url_lifetime, patience).await {
             Ok(loaded) => loaded,

@@ -1,4 +1,4 @@
-//! Clients at S3 itself: signed URLs, and what arrived by them.
+//! Direct client access to S3: presigned URLs, and the objects uploaded through them.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::{Put, Read, S3, health};
 
 const INCOMING: &str = "incoming/";
-/// A copy within S3 takes longer than other requests: so many times.
+/// The timeout of a copy within S3, as a multiple of the normal request timeout.
 const COPY_WAITS: u32 = 6;
 
 impl S3 {
@@ -27,13 +27,13 @@ impl S3 {
         let config = PresigningConfig::builder().start_time((self.options.clock)());
         let config = config.expires_in(valid.max(Duration::from_secs(1))).build();
         config.map_err(|error| {
-            StoreError::Unavailable(format!("a URL of S3 cannot be signed: {error}"))
+            StoreError::Unavailable(format!("failed to presign an S3 URL: {error}"))
         })
     }
 
-    /// What a bucket that everybody may read is read at.
+    /// Returns the URL of an object in a publicly readable bucket.
     fn public_url(&self, base: Option<&str>, name: &BlobName) -> Result<String, StoreError> {
-        // Digits need no escape; the prefix may.
+        // The name's digits need no escaping, but the prefix may.
         let key: Vec<String> = self.key(name).split('/').map(escaped).collect();
         let key = key.join("/");
         if let Some(base) = base {
@@ -51,7 +51,7 @@ impl S3 {
             _ if self.options.path_style => Ok(format!("{endpoint}/{bucket}/{key}")),
             Some((scheme, host)) => Ok(format!("{scheme}://{bucket}.{host}/{key}")),
             None => Err(StoreError::Unavailable(format!(
-                "{endpoint} is no URL (storage.s3.endpoint)"
+                "{endpoint} is not a URL (storage.s3.endpoint)"
             ))),
         }
     }
@@ -69,7 +69,8 @@ impl Around for S3 {
             if self.options.put != Put::Direct {
                 return Ok(None);
             }
-            // Both are signed headers: S3 takes no other length, and no other type where there is one.
+            // Both are signed headers, so S3 rejects any other length, and any other type if one is
+            // given.
             let put = self
                 .signer
                 .put_object()
@@ -199,7 +200,7 @@ impl Around for S3 {
     }
 }
 
-/// RFC 3986 section 2.3: all but unreserved characters in percent-encoding.
+/// Percent-encodes all but the unreserved characters (RFC 3986 section 2.3).
 fn escaped(segment: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
     let mut escaped = String::new();

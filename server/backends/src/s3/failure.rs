@@ -1,4 +1,4 @@
-//! What went wrong, in a sentence that names the place and the key of the configuration that helps.
+//! Translates S3 errors into messages that name the bucket and the relevant configuration key.
 
 use std::error::Error;
 use std::fmt;
@@ -12,7 +12,7 @@ use crate::aws::{Chain, ChainError};
 
 const ACTIONS: &str = "PutObject, GetObject, DeleteObject and ListBucket";
 
-/// The bucket and where it is.
+/// The context for errors: the bucket and its location.
 pub struct Named {
     endpoint: String,
     bucket: String,
@@ -21,26 +21,26 @@ pub struct Named {
     chain: Option<Chain>,
 }
 
-/// Why a request was not done.
+/// A failed request.
 pub struct Failure {
-    /// Of S3's answer, if there was one.
+    /// The HTTP status of the response, if there was one.
     status: Option<u16>,
     code: Option<String>,
     pub error: StoreError,
 }
 
 impl Failure {
-    /// There is no such object.
+    /// Returns whether the object does not exist.
     pub fn is_missing(&self) -> bool {
         self.status == Some(404) && self.code.as_deref() != Some("NoSuchBucket")
     }
 
-    /// It is not what the request said it should be.
+    /// Returns whether the request's precondition failed, because the object has changed.
     pub fn is_changed(&self) -> bool {
         self.status == Some(412)
     }
 
-    /// It says something about S3, and not about the request.
+    /// Returns whether S3 is unavailable, as opposed to rejecting this request.
     pub fn is_away(&self) -> bool {
         self.status.is_none_or(|status| status >= 500)
     }
@@ -57,10 +57,10 @@ impl Named {
         }
     }
 
-    /// It said nothing for too long.
+    /// Builds the failure for a timeout.
     pub fn silent(&self, doing: &str, wait: Duration) -> Failure {
         let why = format!(
-            "nothing was heard for {} s (storage.s3.wait_seconds)",
+            "no response for {} s (storage.s3.wait_seconds)",
             wait.as_secs()
         );
         Failure {
@@ -70,7 +70,7 @@ impl Named {
         }
     }
 
-    /// There are no credentials to sign the request with.
+    /// Builds the failure for missing credentials.
     pub fn unsigned(&self, doing: &str, error: &ChainError) -> Failure {
         let why = format!("storage.s3.access_key is not set; {error}");
         Failure {
@@ -107,8 +107,8 @@ impl Named {
 
     fn unreachable(&self, doing: &str, why: &str) -> StoreError {
         let help = match why.contains("certificate") || why.contains("UnknownIssuer") {
-            true => "storage.s3.ca names the authority of its certificate",
-            false => "is storage.s3.endpoint right, and is it running?",
+            true => "set storage.s3.ca to the CA of its certificate",
+            false => "check storage.s3.endpoint and that the service is running",
         };
         self.unavailable(doing, &format!("it cannot be reached: {why}; {help}"))
     }
@@ -119,21 +119,21 @@ impl Named {
             return self.unavailable(doing, &why);
         }
         let why = match code {
-            "NoSuchBucket" => format!("there is no bucket {bucket}; make it, or correct storage.s3.bucket"),
-            "InvalidBucketName" => format!("{bucket} is no name of a bucket; correct storage.s3.bucket"),
-            "InvalidAccessKeyId" => "it does not know the key; correct storage.s3.access_key".to_owned(),
+            "NoSuchBucket" => format!("there is no bucket {bucket}; create it, or correct storage.s3.bucket"),
+            "InvalidBucketName" => format!("{bucket} is not a valid bucket name; correct storage.s3.bucket"),
+            "InvalidAccessKeyId" => "the access key is unknown; correct storage.s3.access_key".to_owned(),
             "SignatureDoesNotMatch" => {
                 "the signature is wrong; correct storage.s3.secret_key (or the region, storage.s3.region)"
                     .to_owned()
             }
             "RequestTimeTooSkewed" => {
-                "this server's clock and its clock differ too much; set them by NTP".to_owned()
+                "the clocks of this machine and S3 differ too much; synchronise them with NTP".to_owned()
             }
             "AuthorizationHeaderMalformed" | "PermanentRedirect" | "IllegalLocationConstraintException" => {
                 format!("the bucket is in another region than {region}; correct storage.s3.region")
             }
             "AccessDenied" | "" if status == 403 => {
-                format!("the key of storage.s3.access_key may not do that; allow it {ACTIONS} in {bucket}")
+                format!("the key of storage.s3.access_key lacks a permission; allow {ACTIONS} in {bucket}")
             }
             "" if status == 301 => {
                 format!("the bucket is in another region than {region}; correct storage.s3.region")
@@ -141,9 +141,9 @@ impl Named {
             "QuotaExceeded" | "XMinioStorageFull" | "EntityTooLarge" | "InsufficientCapacity" => {
                 return StoreError::Full(format!("{self}: {doing}: {code}: {said}"));
             }
-            // What the code is depends on whose server it is.
+            // The error code differs between S3 implementations.
             _ if said.contains("Object Lock") || code == "MissingContentMD5" => format!(
-                "the bucket has Object Lock, with which it takes no upload without a checksum: use one without \
+                "the bucket has Object Lock, which requires checksums on uploads: use one without \
                  (storage.s3.bucket); {code}: {said}"
             ),
             _ if status == 507 => return StoreError::Full(format!("{self}: {doing}: {code}: {said}")),
@@ -152,7 +152,8 @@ impl Named {
         self.unavailable(doing, &why)
     }
 
-    /// Describes a rejection of credentials from the chain, and has them refreshed if that may help.
+    /// Describes a rejection of credentials from the chain, and schedules a refresh if that may
+    /// help.
     fn rejected_chain(&self, status: u16, code: &str) -> Option<String> {
         let chain = self.chain.as_ref()?;
         let source = chain.source()?;
@@ -184,7 +185,7 @@ impl fmt::Display for Named {
     }
 }
 
-/// The innermost reason says the most.
+/// Returns the innermost cause, which is the most specific.
 fn last(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     while let Some(source) = innermost.source() {

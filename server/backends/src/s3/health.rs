@@ -1,4 +1,5 @@
-//! What is known of S3 without asking: who asks for a slot is not to wait long, nor to be promised what S3 will not take.
+//! The cached health of S3. A request for an upload slot must neither wait long nor succeed while
+//! S3 is unavailable.
 
 use std::time::Duration;
 
@@ -8,33 +9,33 @@ use tokio::time::Instant;
 
 use super::failure::Failure;
 
-/// A question whose answer nobody waits for longer.
+/// The timeout of a health probe.
 pub const PROBE: Duration = Duration::from_secs(3);
-/// What went well so recently goes well.
+/// The time for which a success is cached.
 const WELL: Duration = Duration::from_secs(10);
-/// What failed so recently is not tried again.
+/// The time for which a failure is cached.
 const AWAY: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 pub struct Known {
     last: Mutex<Option<(Instant, Result<(), StoreError>)>>,
-    /// One asks, the others hear what he was told.
+    /// Held during a probe, so that concurrent callers share its result.
     asking: tokio::sync::Mutex<()>,
 }
 
 impl Known {
-    /// How a request ended.
+    /// Records the outcome of a request.
     pub fn heard(&self, failure: Option<&Failure>) {
         let state = match failure {
             Some(failure) if failure.is_away() => Err(failure.error.clone()),
-            // A refusal is an answer, and none to the question whether the bucket can be written.
+            // A rejection shows that S3 responds, but not whether the bucket is writable.
             Some(_) => return,
             None => Ok(()),
         };
         *self.last.lock() = Some((Instant::now(), state));
     }
 
-    /// What is known, or what `probe` finds out.
+    /// Returns the cached health, or runs `probe` if it has expired.
     pub async fn or_probe<F: Future<Output = Result<(), StoreError>>>(
         &self,
         probe: impl FnOnce() -> F,
@@ -64,14 +65,14 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_known_is_not_asked() {
+    async fn cached_health_is_not_probed() {
         let known = Known::default();
         let away = || Err(StoreError::Unavailable("away".to_owned()));
         assert_eq!(known.or_probe(|| async { away() }).await, away());
         assert_eq!(
             known.or_probe(|| async { Ok(()) }).await,
             away(),
-            "it was asked a moment ago"
+            "the failure is still cached"
         );
         tokio::time::advance(AWAY).await;
         assert_eq!(known.or_probe(|| async { Ok(()) }).await, Ok(()));
@@ -81,7 +82,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_crowd_asks_once() {
+    async fn concurrent_callers_share_one_probe() {
         let known = Known::default();
         let asked = std::sync::atomic::AtomicU32::new(0);
         let ask = || async {

@@ -1,11 +1,11 @@
-//! Blobs as objects in a bucket, at Amazon S3 or whoever speaks its protocol.
+//! The blob store for Amazon S3 and compatible services.
 //!
 //! ```text
-//! PREFIX NAME.ATTEMPT       whole: S3 shows an object only when it has all of it
-//! PREFIX incoming/NAME      put there by a client, past us; taken, it is copied to a name of the first kind
+//! PREFIX NAME.ATTEMPT       always complete: an object is visible only once fully uploaded
+//! PREFIX incoming/NAME      uploaded directly by a client; copied to the form above when accepted
 //! ```
 //!
-//! Whatever S3 does or does not do, every wait is bounded by `storage.s3.wait_seconds`.
+//! Every wait for S3 is limited by `storage.s3.wait_seconds`.
 
 mod bucket;
 mod connection;
@@ -35,23 +35,25 @@ use failure::{Failure, Named};
 use health::Known;
 pub use options::{Options, Put, Read};
 
-/// Seconds until it is tried (again) to remove what came of a put that failed, or was given up.
+/// The delays, in seconds, before each attempt to delete the remains of a failed or cancelled
+/// upload.
 const REMOVED_AFTER: [u64; 4] = [1, 4, 15, 60];
-/// A page of a listing, as long as S3 gives one.
+/// The maximum page size of a listing in S3.
 const PAGE: i32 = 1_000;
 
+/// A blob store backed by one S3 bucket.
 pub struct S3 {
     options: Options,
     named: Named,
     keys: Keys,
     client: Client,
-    /// Signs URLs for clients; it sends nothing.
+    /// Presigns URLs for clients. It sends no requests.
     signer: Client,
     known: Known,
 }
 
 impl S3 {
-    /// Nothing is asked of S3 yet.
+    /// Creates the client without contacting S3.
     pub fn open(options: Options) -> Result<S3, StoreError> {
         let connector = connection::connector(&options)?;
         let keys = Keys::new(&options, &connector);
@@ -77,7 +79,8 @@ impl S3 {
         })
     }
 
-    /// Names the source of the credentials, unless they are configured. `url_lifetime`: what presigned URLs should last.
+    /// Reports the source of the credentials, unless they are configured. `url_lifetime` is the
+    /// desired lifetime of presigned URLs.
     pub async fn examine_credentials(&self, url_lifetime: Duration) -> Option<Finding> {
         self.keys.examine(url_lifetime, self.options.wait).await
     }
@@ -86,7 +89,7 @@ impl S3 {
         format!("{}{name}", self.options.prefix)
     }
 
-    /// One request, which is answered in time or has failed.
+    /// Sends one request with the default timeout.
     async fn ask<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
         &self,
         operation: Operation,
@@ -96,7 +99,8 @@ impl S3 {
             .await
     }
 
-    /// `begun`: when the request began, which may be on its way for a while.
+    /// Awaits a request for up to `wait`. `begun` is its start time for the metrics, since it may
+    /// already be in flight.
     async fn ask_for<T, E: ProvideErrorMetadata + std::error::Error + 'static>(
         &self,
         wait: Duration,
@@ -105,7 +109,8 @@ impl S3 {
         sent: impl Future<Output = Result<T, SdkError<E>>>,
     ) -> Result<T, Failure> {
         let deadline = Instant::now() + wait;
-        // Half of the time is left for the request, in case the old credentials have to do.
+        // Leave half of the time for the request, in case the refresh times out and the old
+        // credentials are used.
         self.until_signable(operation, begun, wait / 2).await?;
         let answer = match timeout_at(deadline, sent).await {
             Ok(answer) => answer.map_err(|error| self.named.failure(operation.as_str(), &error)),
@@ -131,7 +136,7 @@ impl S3 {
 
     fn ended(&self, operation: Operation, begun: Instant, failure: Option<&Failure>) {
         self.known.heard(failure);
-        // That there is no such object is an answer.
+        // A missing object does not count as a failure.
         let well = failure.is_none_or(Failure::is_missing);
         self.options
             .watch
@@ -162,14 +167,14 @@ impl S3 {
         let put = put.content_disposition(&shown.disposition);
         let put = put.body(ByteStream::new(SdkBody::from_body_1_x(body)));
         let mut sent = Box::pin(put.send());
-        // Both go on together: the body is sent while it comes.
+        // Run both concurrently, so that the body is sent as it arrives.
         let (pumped, early) = tokio::select! {
             pumped = pump.run() => (pumped, None),
             answer = &mut sent => (request_body::Pumped::Refused, Some(answer)),
         };
         match pumped {
             request_body::Pumped::Whole | request_body::Pumped::Refused => {}
-            // The request is dropped with its connection, and S3 keeps nothing of it.
+            // The request is dropped with its connection, and S3 discards it.
             request_body::Pumped::Broken(why) => return Err(PutError::Incomplete(why)),
             request_body::Pumped::Stalled => {
                 let failure = self.named.silent("put", self.options.wait);
@@ -248,7 +253,7 @@ impl S3 {
         }
     }
 
-    /// What is put under the key is to go, unless it is told otherwise.
+    /// Returns a guard that deletes the object under `key` unless it is disarmed.
     fn unwanted(&self, key: String) -> Unwanted {
         let delete = self
             .client
@@ -261,8 +266,9 @@ impl S3 {
         }
     }
 
-    /// A page of keys that begin so, from the beginning or where the last page ended, and where the next one begins.
-    /// "The response might contain fewer keys but will never contain more" (ListObjectsV2): so nothing is counted.
+    /// Lists one page of keys with the given prefix, and returns the continuation token of the next
+    /// page. The page's length does not indicate the end: "The response might contain fewer keys
+    /// but will never contain more" (ListObjectsV2).
     async fn keys(
         &self,
         beginning: &str,
@@ -293,8 +299,9 @@ impl S3 {
     }
 }
 
-/// Amazon keeps nothing of a request whose body broke off; others do, under a name that nobody serves. It goes when this
-/// is dropped, a little later, or else with its file's row.
+/// A guard that deletes a partial upload. Amazon discards a request with a truncated body, but
+/// other services keep the object, under a name that is never served. It is deleted shortly after
+/// the guard is dropped, or otherwise with the file's row.
 struct Unwanted {
     delete: Option<DeleteObjectFluentBuilder>,
     wait: Duration,
@@ -308,7 +315,7 @@ impl Unwanted {
 
 impl Drop for Unwanted {
     fn drop(&mut self) {
-        // Where nothing runs any more, nothing can be asked.
+        // No request can be sent once the runtime has stopped.
         let (Some(delete), Ok(runtime)) = (self.delete.take(), Handle::try_current()) else {
             return;
         };
@@ -391,7 +398,7 @@ impl Blobs for S3 {
         })
     }
 
-    /// What a put that broke off left goes by itself (`Unwanted`).
+    /// Does nothing, because `Unwanted` deletes the remains of interrupted uploads.
     fn tidy<'a>(&'a self, _: Duration) -> StoreFut<'a, u64> {
         Box::pin(std::future::ready(Ok(0)))
     }

@@ -1,4 +1,4 @@
-//! What an S3 store is opened with.
+//! The settings of an S3 store.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -10,48 +10,59 @@ use crate::aws;
 
 const DEFAULT_REGION: &str = "us-east-1";
 
+/// The settings for opening an S3 store.
 pub struct Options {
-    /// Nothing: Amazon's of the region.
+    /// The endpoint URL. If `None`, Amazon's endpoint for the region.
     pub endpoint: Option<String>,
-    /// As clients reach it, if that is elsewhere.
+    /// The endpoint as clients reach it, if it differs.
     pub client_endpoint: Option<String>,
+    /// The bucket name.
     pub bucket: String,
+    /// The region for which requests are signed.
     pub region: String,
     /// The access key and its secret. `None`: the AWS credential chain supplies them.
     pub keys: Option<(String, String)>,
+    /// Whether the bucket name goes in the URL's path rather than in its host name.
     pub path_style: bool,
+    /// The prefix of all object keys.
     pub prefix: String,
-    /// Certificate authorities beside the system's, PEM.
+    /// CA certificates in PEM format, trusted in addition to the system's.
     pub authorities: Option<Vec<u8>>,
+    /// The route that uploads take.
     pub put: Put,
+    /// The route that downloads take.
     pub read: Read,
-    /// The longest silence of S3.
+    /// The longest time to wait for S3 to respond or make progress.
     pub wait: Duration,
-    /// By which requests are signed.
+    /// The clock used for signing requests.
     pub clock: fn() -> SystemTime,
-    /// Told of each request.
+    /// Receives the outcome and duration of each request.
     pub watch: Arc<dyn StoreObserver>,
 }
 
-/// How clients put.
+/// The route by which clients upload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Put {
+    /// Through Meerkat, which streams the body to S3.
     Through,
+    /// Directly to S3, with a presigned URL.
     Direct,
 }
 
-/// How clients read.
+/// The route by which clients download.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Read {
+    /// Through Meerkat, which streams the object from S3.
     Through,
-    /// At signed URLs.
+    /// Directly from S3, with a presigned URL.
     Signed,
-    /// At URLs that begin so; nothing: the bucket's own.
+    /// From a public bucket, at URLs with this base. If `None`, at the bucket's own URL.
     Public(Option<String>),
 }
 
 impl Options {
-    /// The configuration's check has seen to it that nothing is missing.
+    /// Builds the options from `storage.s3`. Configuration validation ensures that no setting is
+    /// missing.
     pub fn configured(settings: &meerkat_config::S3) -> Result<Options, StoreError> {
         let unset = || StoreError::Unavailable("storage.s3.bucket is not set".to_owned());
         let keys = settings

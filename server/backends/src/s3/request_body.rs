@@ -1,4 +1,4 @@
-//! The body of a request that is sent while it comes. It is whole, or the request fails.
+//! A request body that is streamed as it arrives. The request fails unless the body is complete.
 
 use std::io;
 use std::pin::Pin;
@@ -12,7 +12,7 @@ use meerkat_storage::Content;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-/// Takes a content apart and hands it over, part by part.
+/// Forwards content to the HTTP client chunk by chunk.
 pub struct Pump {
     content: Content,
     left: u64,
@@ -21,26 +21,26 @@ pub struct Pump {
     parts: mpsc::Sender<io::Result<Bytes>>,
 }
 
-/// What the HTTP client reads.
+/// The body that the HTTP client reads.
 pub struct Parts {
     parts: mpsc::Receiver<io::Result<Bytes>>,
     left: u64,
 }
 
-/// How it ended.
+/// The outcome of forwarding a body.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Pumped {
-    /// All of it was handed over.
+    /// The whole body was forwarded.
     Whole,
-    /// It broke off, or came to another length.
+    /// The content failed or had the wrong length.
     Broken(String),
-    /// Nobody took the next part for so long.
+    /// The HTTP client did not accept the next chunk in time.
     Stalled,
-    /// Nobody wants any more of it.
+    /// The HTTP client stopped reading.
     Refused,
 }
 
-/// No more than one part waits.
+/// Creates the pump and its body. At most one chunk is buffered.
 pub fn channel(content: Content, size: u64, wait: Duration) -> (Pump, Parts) {
     let (sender, receiver) = mpsc::channel(1);
     let pump = Pump {
@@ -71,7 +71,7 @@ impl Pump {
                 None => {
                     let size = self.size;
                     return self
-                        .broken(format!("more than the {size} bytes that were said came"))
+                        .broken(format!("received more than the declared {size} bytes"))
                         .await;
                 }
             }
@@ -85,15 +85,15 @@ impl Pump {
             0 => Pumped::Whole,
             left => {
                 let (came, size) = (self.size - left, self.size);
-                self.broken(format!("{came} of {size} bytes came")).await
+                self.broken(format!("received {came} of {size} bytes")).await
             }
         }
     }
 
-    /// The request is not to look whole to the other side.
+    /// Fails the body, so that S3 does not treat the request as complete.
     async fn broken(self, why: String) -> Pumped {
         let error = io::Error::new(io::ErrorKind::UnexpectedEof, why.clone());
-        // Whoever reads no more needs no telling.
+        // A reader that has stopped does not need the error.
         let _ = timeout(self.wait, self.parts.send(Err(error))).await;
         Pumped::Broken(why)
     }
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_comes_whole_is_whole() {
+    async fn complete_body_is_forwarded() {
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
         assert_eq!(
             tokio::join!(pump.run(), all(parts)),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_longer_or_shorter_never_looks_whole() {
+    async fn body_of_the_wrong_length_fails_the_request() {
         for parts in [&["to", "to"][..], &["to", "to", "to", "t"], &[]] {
             let (pump, parts) = channel(content(parts), 6, WAIT);
             let (pumped, (_, whole)) = tokio::join!(pump.run(), all(parts));
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn nobody_is_waited_for_without_end() {
+    async fn pump_stops_when_the_reader_stalls_or_is_dropped() {
         let (pump, parts) = channel(content(&["to", "to", "to"]), 6, WAIT);
         let begun = tokio::time::Instant::now();
         assert_eq!(pump.run().await, Pumped::Stalled);

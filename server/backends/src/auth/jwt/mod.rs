@@ -1,4 +1,5 @@
-//! The directory "jwt" (RFC 7519). The key fixes the algorithm, whatever a token says of itself (RFC 8725 section 3.1).
+//! The "jwt" authentication backend (RFC 7519). The key determines the algorithm, regardless of the
+//! token's header (RFC 8725 section 3.1).
 
 mod token;
 
@@ -20,14 +21,14 @@ use tokio::time::Instant;
 
 use token::{Rejection, Token, identifier};
 
-/// The keys are fetched anew after so long; for a key that is not among them, or after a failure, sooner.
+/// The refresh interval of the key set. `AGAIN` applies instead when no cached key matches a token.
 const FRESH: Duration = Duration::from_secs(600);
 const AGAIN: Duration = Duration::from_secs(5);
 
 pub struct Jwt {
     settings: JwtDirectory,
     client: HttpClient,
-    /// Held while they are fetched, so that many logins make one request.
+    /// Locked during a fetch, so that concurrent logins share one request.
     keys: Mutex<Keys>,
 }
 
@@ -49,7 +50,8 @@ impl Jwt {
         })
     }
 
-    /// The last keys serve while their service is away.
+    /// Returns the public keys that match `token`. Cached keys stay in use while the JWKS endpoint
+    /// is unavailable.
     async fn public_keys(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
         let Some(url) = &self.settings.jwks_url else {
             return Ok(Vec::new());
@@ -92,7 +94,7 @@ impl Jwt {
         }
     }
 
-    /// Keys of unknown kinds are passed over (RFC 7517 section 5).
+    /// Fetches the key set. Keys of unknown types are ignored (RFC 7517 section 5).
     async fn fetch(&self, url: &str) -> Result<Vec<Jwk>, String> {
         let body = self
             .client
@@ -102,11 +104,12 @@ impl Jwt {
         let set: Value = serde_json::from_slice(&body).unwrap_or_default();
         let keys = set["keys"]
             .as_array()
-            .ok_or("the answer is no set of keys")?;
+            .ok_or("the response is not a JSON Web Key Set")?;
         Ok(keys.iter().cloned().filter_map(parse_key).collect())
     }
 
-    /// The shared secret verifies only HMAC signatures, and public keys only the others.
+    /// Returns the candidate keys: the shared secret for HMAC signatures, and public keys for all
+    /// others.
     async fn keys_for(&self, token: &Token<'_>) -> Result<Vec<DecodingKey>, StoreError> {
         if !token.is_symmetric() {
             return self.public_keys(token).await;
@@ -120,8 +123,8 @@ impl Jwt {
     }
 }
 
-/// Accepts what providers publish in spite of RFC 7518: padded or standard base64, a numeric `kid`, and the leading zero that
-/// Java adds to a modulus (section 6.3.1.1).
+/// Parses a JWK. Accepts common deviations from RFC 7518: padded or standard base64, a numeric
+/// `kid`, and the leading zero that Java adds to a modulus (section 6.3.1.1).
 fn parse_key(mut key: Value) -> Option<Jwk> {
     for (name, value) in key.as_object_mut()? {
         match name.as_str() {

@@ -28,7 +28,8 @@ pub struct Token<'a> {
 /// The claims of a token with a valid signature.
 pub struct Claims(Value);
 
-/// The reason for the log. It contains no part of the token, which may be a mistyped password.
+/// The reason for rejecting a token, as logged. It contains no part of the token, which may be a
+/// mistyped password.
 #[derive(Debug, Clone, Copy)]
 pub enum Rejection {
     Malformed,
@@ -152,7 +153,8 @@ impl Claims {
         })
     }
 
-    /// Until it is verified, `email` is whatever the user typed (OpenID Connect Core sections 5.1 and 5.7).
+    /// Checks `email_verified`. An unverified `email` is arbitrary user input (OpenID Connect Core
+    /// sections 5.1 and 5.7).
     fn check_email(&self, policy: EmailVerification) -> Result<(), Rejection> {
         match (policy, &self.0["email_verified"]) {
             (EmailVerification::Ignored, _) | (EmailVerification::IfPresent, Value::Null) => Ok(()),
@@ -164,7 +166,7 @@ impl Claims {
         }
     }
 
-    /// A claim that is a string or an array of strings.
+    /// Returns the values of a claim that is a string or an array of strings.
     fn texts(&self, claim: &str) -> Vec<&str> {
         match &self.0[claim] {
             Value::Array(all) => all.iter().filter_map(Value::as_str).collect(),
@@ -173,7 +175,7 @@ impl Claims {
     }
 }
 
-/// Accepts base64 padding, which AWS load balancers add.
+/// Decodes a header or payload. Accepts base64 padding, which AWS load balancers add.
 fn decode(part: &str) -> Result<Value, Rejection> {
     let json = URL_SAFE_NO_PAD
         .decode(part.trim_end_matches('='))
@@ -184,7 +186,7 @@ fn decode(part: &str) -> Result<Value, Rejection> {
         .ok_or(Rejection::Malformed)
 }
 
-/// Some issuers write database ids as JSON numbers.
+/// Returns a string or number as a string. Some issuers write database ids as JSON numbers.
 pub fn identifier(value: &Value) -> Option<String> {
     value
         .as_str()

@@ -5,7 +5,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use ldap3::SearchEntry;
 
-/// Some of them are operational attributes, which a search returns only when it names them.
+/// The status attributes. Some are operational attributes, which a search returns only on explicit
+/// request.
 pub const ATTRIBUTES: [&str; 4] = [
     "userAccountControl",
     "accountExpires",

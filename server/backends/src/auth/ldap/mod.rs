@@ -1,4 +1,5 @@
-//! The directory "ldap". Each question has a connection of its own: none is stale, or still bound as somebody else.
+//! The "ldap" authentication backend. Each request opens its own connection, so no connection is
+//! stale or still bound as another user.
 
 mod disabled;
 
@@ -18,8 +19,9 @@ use rustls::ClientConfig;
 use tokio::task::JoinSet;
 use xmpp_core::BareJid;
 
-/// The results of a bind that speak of the user and not of the server (RFC 4511 appendix A): constraintViolation, which a
-/// lockout gives, noSuchObject, inappropriateAuthentication, invalidCredentials, unwillingToPerform.
+/// The bind result codes that reject the user rather than indicate a server error (RFC 4511
+/// appendix A): constraintViolation (returned for a lockout), noSuchObject,
+/// inappropriateAuthentication, invalidCredentials, unwillingToPerform.
 const REFUSALS: [u32; 5] = [19, 32, 48, 49, 53];
 
 pub struct Ldap {
@@ -47,7 +49,7 @@ impl Ldap {
         match ldap3::parse_filter(ldap.filter("user", "domain")) {
             Ok(_) => Ok(ldap),
             Err(()) => Err(format!(
-                "auth.ldap.attribute and auth.ldap.filter make no filter: {}",
+                "auth.ldap.attribute and auth.ldap.filter do not form a valid filter: {}",
                 ldap.filter("user", "domain")
             )),
         }
@@ -66,7 +68,7 @@ impl Ldap {
         )
     }
 
-    /// The text before and after the localpart in the attribute's value.
+    /// Returns the text before and after the localpart in the attribute's value.
     fn affixes(&self, domain: &str) -> (String, String) {
         let (prefix, suffix) = self
             .settings
@@ -79,7 +81,8 @@ impl Ldap {
         )
     }
 
-    /// LDAP treats more spellings as equal than a JID does, and each of them would become an account of its own.
+    /// Checks that the entry names exactly this user. LDAP treats more spellings as equal than JID
+    /// comparison does, and each of them would otherwise become a separate account.
     fn is_entry_of(&self, entry: &SearchEntry, user: &str, domain: &str) -> bool {
         let (prefix, suffix) = self.affixes(domain);
         // The server has compared the whole value. It may return the attribute under another of its names.
@@ -103,7 +106,8 @@ impl Ldap {
         })
     }
 
-    /// A user is known only if exactly one entry matches.
+    /// Searches for the user, and binds if a password is given. A user exists only if exactly one
+    /// entry matches.
     async fn check(
         &self,
         user: &str,
