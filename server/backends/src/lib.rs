@@ -1,5 +1,6 @@
-//! The stores that `storage.main` may choose. They depend on `storage` and on nothing else of the
-//! server.
+//! Backends for the storage traits: SQLite, PostgreSQL, Redis, S3, Kafka and external
+//! authentication, and the maintenance tools for them. This crate does not depend on sessions or
+//! the router.
 
 mod auth;
 #[cfg(feature = "s3")]
@@ -30,7 +31,7 @@ use meerkat_storage::events::EventStream;
 use meerkat_storage::outbox::{Bounds, Gate, WhenFull};
 use meerkat_storage::{Blobs, Cache, CacheWatch, Store, StoreError, StoreObserver};
 
-/// Opens the store that `storage.main` names. `watch` is told how it fares.
+/// Opens the store selected by `storage.main`. `watch` receives its metrics.
 pub async fn open(
     config: &Config,
     data_dir: &Path,
@@ -55,17 +56,17 @@ pub async fn open(
             Ok(Arc::new(postgres::Postgres::open(options).await?))
         }
         #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
-        // The configuration's check names the key and the feature.
+        // Configuration validation reports the key and the missing feature.
         _ => {
             let _ = (data_dir, watch);
             Err(StoreError::Unavailable(
-                "this binary was built without the store of storage.main".to_owned(),
+                "this binary was built without the store selected by storage.main".to_owned(),
             ))
         }
     }
 }
 
-/// How much may wait for the event stream.
+/// Returns the configured size limit and overflow policy of the event outbox.
 pub fn outbox_bounds(config: &Config) -> Bounds {
     let when_full = match config.outbox.when_full {
         OutboxFull::Drop => WhenFull::Drop,
@@ -77,13 +78,15 @@ pub fn outbox_bounds(config: &Config) -> Bounds {
     }
 }
 
-/// Without an event stream a store writes no events.
+/// Returns the outbox gate, or `None` if no event stream is configured. The store then writes no
+/// events.
 fn gate(config: &Config) -> Option<Arc<Gate>> {
     let has_stream = !config.storage.kafka.brokers.is_empty();
     has_stream.then(|| Arc::new(Gate::new(outbox_bounds(config))))
 }
 
-/// The event stream, if one is configured; it need not be there yet. The error is a sentence for the operator.
+/// Opens the event stream, if one is configured. It need not be reachable yet. The error is a
+/// message for the operator.
 #[cfg(feature = "kafka")]
 pub fn open_events(
     config: &Config,
@@ -123,7 +126,8 @@ fn kafka_options(config: &Config, watch: Arc<dyn StoreObserver>) -> kafka::Optio
     }
 }
 
-/// The configuration's check names the key and the feature.
+/// Fails if an event stream is configured, because this build lacks Kafka support. Configuration
+/// validation reports the key and the missing feature.
 #[cfg(not(feature = "kafka"))]
 pub fn open_events(
     config: &Config,
@@ -137,7 +141,8 @@ pub fn open_events(
     }
 }
 
-/// The cache that `storage.redis` names, if it does. `name`: what tells this server's keys from those of others.
+/// Opens the cache configured in `storage.redis`, if any. `name` distinguishes this deployment's
+/// keys from those of others.
 #[cfg(feature = "redis")]
 pub fn open_cache(
     config: &Config,
@@ -148,7 +153,8 @@ pub fn open_cache(
     Ok(options.map(|options| -> Arc<dyn Cache> { redis::Redis::open(options) }))
 }
 
-/// The configuration's check names the key and the feature.
+/// Fails if a cache is configured, because this build lacks Redis support. Configuration validation
+/// reports the key and the missing feature.
 #[cfg(not(feature = "redis"))]
 pub fn open_cache(
     config: &Config,
@@ -173,13 +179,13 @@ fn redis_options(
     let Some(url) = &settings.url else {
         return Ok(None);
     };
-    let unknown = || StoreError::Unavailable("storage.redis.url is not understood".to_owned());
+    let unknown = || StoreError::Unavailable("storage.redis.url is invalid".to_owned());
     let mut url = RedisUrl::parse(url.reveal()).ok_or_else(unknown)?;
     if let Some(password) = &settings.password {
         url.password = Some(password.reveal().to_owned());
     }
     let unknown =
-        || StoreError::Unavailable("storage.redis.sentinel_url is not understood".to_owned());
+        || StoreError::Unavailable("storage.redis.sentinel_url is invalid".to_owned());
     let sentinels = settings
         .sentinel_url
         .as_ref()
@@ -203,7 +209,7 @@ fn redis_options(
     }))
 }
 
-/// Where uploads are that are kept on a disk.
+/// Returns the directory for uploads stored on disk.
 fn uploads_folder(config: &Config, data_dir: &Path) -> PathBuf {
     config
         .storage
@@ -213,7 +219,7 @@ fn uploads_folder(config: &Config, data_dir: &Path) -> PathBuf {
         .unwrap_or_else(|| data_dir.join("uploads"))
 }
 
-/// Likewise files of the cold archive.
+/// Returns the directory for cold archive files stored on disk.
 fn cold_folder(config: &Config, data_dir: &Path) -> PathBuf {
     config
         .modules
@@ -224,14 +230,14 @@ fn cold_folder(config: &Config, data_dir: &Path) -> PathBuf {
         .unwrap_or_else(|| data_dir.join("cold"))
 }
 
-/// Where uploads are kept, first what takes new ones.
+/// Opens the blob stores for uploads. New uploads go to the first.
 pub fn open_blobs(
     config: &Config,
     data_dir: &Path,
     watch: Arc<dyn StoreObserver>,
 ) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
     let folder = uploads_folder(config, data_dir);
-    #[allow(unused_mut, reason = "without S3 there is no other place")]
+    #[allow(unused_mut, reason = "only S3 adds a second store")]
     let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
         meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
     )];
@@ -248,14 +254,14 @@ pub fn open_blobs(
     Ok(places)
 }
 
-/// Where cold files are kept, first what takes new ones.
+/// Opens the blob stores for the cold archive. New files go to the first.
 pub fn open_cold(
     config: &Config,
     data_dir: &Path,
     watch: Arc<dyn StoreObserver>,
 ) -> Result<Vec<Arc<dyn Blobs>>, StoreError> {
     let folder = cold_folder(config, data_dir);
-    #[allow(unused_mut, reason = "without S3 there is no other place")]
+    #[allow(unused_mut, reason = "only S3 adds a second store")]
     let mut places: Vec<Arc<dyn Blobs>> = vec![Arc::new(
         meerkat_storage::disk::Disk::new(folder).watched(watch.clone()),
     )];
@@ -317,7 +323,8 @@ fn postgres_options(config: &Config, data_dir: &Path) -> Result<postgres::Option
     Ok(options)
 }
 
-/// Nothing depends on it: it is for whoever looks into a database that several servers share.
+/// Returns the host name. It is informational only, for operators who inspect a database that
+/// several nodes share.
 #[cfg(feature = "postgres")]
 fn host_name() -> String {
     std::fs::read_to_string("/proc/sys/kernel/hostname")
@@ -326,9 +333,11 @@ fn host_name() -> String {
         .to_owned()
 }
 
+/// The external authentication backends in use, each with its kind.
 pub type Authenticators = Vec<(DirectoryKind, Box<dyn Authenticator>)>;
 
-/// Those of the directories that a domain uses. The error names the key at fault.
+/// Opens the external authentication backends that at least one domain uses. The error names the
+/// invalid configuration key.
 pub fn open_authenticators(
     config: &Config,
     patience: std::time::Duration,

@@ -1,5 +1,5 @@
-//! Copies everything from an SQLite file into a PostgreSQL database: what is read by one plugin is written
-//! by the other, in pages, and at the end both are counted and summed up.
+//! Copies an SQLite database into PostgreSQL. One backend exports pages and the other imports them.
+//! Row counts and checksums of both sides are compared at the end.
 
 use meerkat_storage::{Draft, StoreError};
 
@@ -8,44 +8,59 @@ use crate::sqlite::export::Export;
 
 /// Rows of a table, as JSON with binary values in hexadecimal.
 pub struct Rows {
+    /// The table name.
     pub table: &'static str,
+    /// An array with one object per row.
     pub json: String,
 }
 
-/// Some accounts up to a number, with what they own.
+/// A page of accounts, with the rows that they own.
 pub struct Accounts {
+    /// The highest account number in the page.
     pub last: u64,
+    /// The rows of the accounts and their data, by table.
     pub rows: Vec<Rows>,
 }
 
-/// Some messages up to an id, each beside its own.
+/// A page of messages.
 pub struct Messages {
+    /// The highest message id that the page covers.
     pub last: u64,
+    /// The message ids, parallel to `drafts`.
     pub ids: Vec<i64>,
+    /// The messages, with the accounts that store them.
     pub drafts: Vec<Draft>,
 }
 
-/// Some rows of the outbox up to a place.
+/// A page of outbox rows.
 pub struct Outgoing {
+    /// The highest outbox position in the page.
     pub last: u64,
-    /// Place, first id, when it was written, events, content.
+    /// Position, first message id, time written, event count and content.
     pub rows: Vec<(i64, i64, String, i64, Vec<u8>)>,
 }
 
-/// A file of the cold archive, with who has what of it. The file itself stays where it is.
+/// The catalogue rows of one cold archive file. The file itself is not copied.
 pub struct ColdRows {
+    /// The file's number.
     pub number: u64,
+    /// The file's rows in `cold_file` and `cold_part`.
     pub rows: [Rows; 2],
 }
 
-/// A table that has the same columns in both.
+/// A table that has the same columns in both databases.
 pub struct PlainTable {
+    /// The table name.
     pub name: &'static str,
+    /// The integer columns.
     pub numbers: &'static [&'static str],
+    /// The text columns.
     pub texts: &'static [&'static str],
+    /// The binary columns.
     pub blobs: &'static [&'static str],
 }
 
+/// The tables that are copied without conversion.
 pub const PLAIN_TABLES: [PlainTable; 4] = [
     PlainTable {
         name: "pubsub_node",
@@ -85,7 +100,8 @@ pub const PLAIN_TABLES: [PlainTable; 4] = [
 ];
 
 impl PlainTable {
-    /// Its name, and the statement of its [`Sum`]. Whole times would overflow that.
+    /// Returns the table name and the query for its [`Sum`]. Numbers are reduced modulo a prime,
+    /// because whole timestamps would overflow the sum.
     pub fn sum(&self) -> (&'static str, String) {
         let numbers = self
             .numbers
@@ -110,23 +126,29 @@ impl PlainTable {
     }
 }
 
-/// What of a copy is done.
+/// The checkpoint from which an interrupted copy resumes.
 pub struct Progress {
+    /// The highest account number copied.
     pub account: u64,
+    /// Whether the rows that belong to no account have been copied.
     pub shared: bool,
+    /// The highest message id copied.
     pub message: u64,
 }
 
-/// A table in two numbers.
+/// The row count and checksum of a table.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Sum {
+    /// The table name.
     pub table: &'static str,
+    /// The number of rows.
     pub rows: i64,
+    /// A sum over the numeric values and the lengths of the other values.
     pub sum: i64,
 }
 
-/// Goes on with a copy that was cut off. `tell` hears how far it is, in thousandths. Gives what was copied, a
-/// sentence for each table.
+/// Copies the database, or resumes an interrupted copy. `tell` receives the progress in
+/// thousandths. Returns a summary line for each table.
 pub async fn copy(
     from: &crate::sqlite::Options,
     to: &crate::postgres::Options,
@@ -139,7 +161,7 @@ pub async fn copy(
     let mut export = Export::open(from).await?;
     let (mut import, mut progress) = Import::open(to, &source).await?;
     let last_account = export.last_account().await?;
-    // Numbers and ids may have gaps; that they rise is enough for a bar.
+    // Numbers and ids may have gaps, but they increase, which is enough for a progress bar.
     let done = |part: u64, all: u64| part.saturating_mul(500) / all.max(1);
     while let Some(page) = export.accounts(progress.account).await? {
         progress.account = page.last;
@@ -154,7 +176,7 @@ pub async fn copy(
         import.messages(page).await?;
         tell(500 + done(progress.message, export.last_message));
     }
-    // Rows that are there from an attempt before are passed over.
+    // Rows from an earlier attempt are skipped.
     let mut told = 0;
     while let Some(page) = export.outbox(told).await? {
         told = page.last;
@@ -184,7 +206,7 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
     for (read, there) in export.sums().await?.into_iter().zip(import.sums().await?) {
         if read != there {
             return Err(StoreError::Damaged(format!(
-                "the copy differs from what was copied: {read:?} is not {there:?}"
+                "the copy differs from the source: expected {read:?}, found {there:?}"
             )));
         }
         lines.push(format!(
@@ -195,7 +217,7 @@ async fn compare(export: &mut Export, import: &mut Import) -> Result<Vec<String>
     let (read, there) = import.message_sums().await?;
     if read != there {
         return Err(StoreError::Damaged(format!(
-            "the copy differs from what was copied: {read:?} messages, bytes and entries are {there:?}"
+            "the copy differs from the source: expected {read:?} messages, bytes and entries, found {there:?}"
         )));
     }
     let [messages, bytes, entries] = there;

@@ -1,5 +1,5 @@
-//! Every store and service that is configured, examined by its plugin: it connects, writes, reads, and tells its version
-//! and how long it takes. A plugin that comes adds its line to [`all`].
+//! Doctor checks for every configured store and service. Each backend connects, writes and reads,
+//! and reports its version and latency. Register a new backend in [`all`].
 
 use std::path::Path;
 
@@ -7,11 +7,11 @@ use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, MainStore};
 
-/// The examinations that this configuration asks for. Each has bounds of its own for what it waits for.
+/// Returns the checks that apply to this configuration. Each check enforces its own timeouts.
 pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Finding>>> {
     #[allow(
         unused_mut,
-        reason = "where no service is compiled in there is none to add"
+        reason = "a build without optional backends adds no checks"
     )]
     let mut all: Vec<Fut<'a, Vec<Finding>>> = vec![Box::pin(store(config, data_dir))];
     #[cfg(feature = "redis")]
@@ -34,9 +34,9 @@ pub fn all<'a>(config: &'a Config, data_dir: &'a Path) -> Vec<Fut<'a, Vec<Findin
     all
 }
 
-/// Writes a file where old messages are moved to, reads it and removes it.
+/// Writes, reads and removes a test file in the cold archive's store.
 async fn cold(config: &Config, data_dir: &Path) -> Finding {
-    let remedy = "correct [modules.mam.cold], and with \"s3\" [storage.s3]; until then no old message can be moved or read";
+    let remedy = "correct [modules.mam.cold], and [storage.s3] if the store is \"s3\"; until then old messages cannot be moved or read";
     let opened = crate::open_cold(
         config,
         data_dir,
@@ -44,7 +44,7 @@ async fn cold(config: &Config, data_dir: &Path) -> Finding {
     );
     let place = match opened.map(|places| places.into_iter().next()) {
         Ok(Some(place)) => place,
-        Ok(None) => return Finding::failed("cold archive", "there is no place for it", remedy),
+        Ok(None) => return Finding::failed("cold archive", "no store is configured", remedy),
         Err(error) => return Finding::failed("cold archive", error.to_string(), remedy),
     };
     match meerkat_storage::blobs::try_out(&*place).await {
@@ -78,7 +78,7 @@ async fn redis(config: &Config) -> Vec<Finding> {
 async fn s3(config: &Config) -> Vec<Finding> {
     use meerkat_storage::Blobs;
     let remedy =
-        "correct [storage.s3], the bucket or what its user may do; until then there are no uploads";
+        "correct [storage.s3], the bucket or the user's permissions; until then uploads fail";
     let opened = crate::s3::Options::configured(&config.storage.s3).and_then(crate::s3::S3::open);
     let bucket = match opened {
         Ok(bucket) => bucket,
@@ -135,7 +135,7 @@ async fn store(config: &Config, data_dir: &Path) -> Vec<Finding> {
         MainStore::Sqlite => sqlite(config, data_dir).await,
         MainStore::Memory => vec![Finding::warning(
             "memory",
-            "the main store forgets everything when the server stops",
+            "the main store loses all data when the server stops",
             "set storage.main to \"sqlite\" or \"postgres\"",
         )],
         #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
@@ -164,12 +164,12 @@ async fn sqlite(config: &Config, data_dir: &Path) -> Vec<Finding> {
     findings
 }
 
-/// What the start says of it, too.
+/// Reports a database on a network file system, as startup does.
 #[cfg(feature = "sqlite")]
 fn sqlite_disk(options: &crate::sqlite::Options) -> Option<Finding> {
     let (kind, is_there) = crate::sqlite::wrong_disk(options)?;
-    let seen = format!("{} is on a network's disk ({kind})", options.path.display());
-    let advice = "two servers that write it there damage it: give storage.sqlite.path a disk of this machine, or use PostgreSQL";
+    let seen = format!("{} is on a network file system ({kind})", options.path.display());
+    let advice = "two servers writing to it would corrupt it: put storage.sqlite.path on a local disk, or use PostgreSQL";
     Some(match is_there {
         true => Finding::warning("sqlite", seen, advice),
         false => Finding::failed("sqlite", seen, advice),
@@ -182,7 +182,7 @@ async fn sqlite_file(options: &crate::sqlite::Options) -> Finding {
         return Finding::ok(
             "sqlite",
             format!(
-                "{} is not there yet: the first start makes it",
+                "{} does not exist yet: the first start creates it",
                 options.path.display()
             ),
         );
@@ -192,15 +192,15 @@ async fn sqlite_file(options: &crate::sqlite::Options) -> Finding {
         Ok(status) if status.schema > status.newest_schema => Finding::failed(
             "sqlite",
             format!(
-                "{} has schema {}, of a newer Meerkat",
+                "{} has schema {}, from a newer Meerkat",
                 status.place, status.schema
             ),
-            "start the newer Meerkat, or put back a backup from before the upgrade",
+            "start the newer Meerkat, or restore a backup from before the upgrade",
         ),
         Ok(status) => Finding::ok(
             "sqlite",
             format!(
-                "{} is read in {:.1} ms: {}, schema {}, {} MB",
+                "{} was read in {:.1} ms: {}, schema {}, {} MB",
                 status.place,
                 begun.elapsed().as_secs_f64() * 1e3,
                 status.software,
@@ -211,7 +211,7 @@ async fn sqlite_file(options: &crate::sqlite::Options) -> Finding {
         Err(error) => Finding::failed(
             "sqlite",
             error.to_string(),
-            "look at the file, its owner and its disk (storage.sqlite.path); `meerkatctl db check` says more",
+            "check the file, its owner and its disk (storage.sqlite.path); run `meerkatctl db check` for details",
         ),
     }
 }

@@ -1,5 +1,4 @@
-//! What an operator asks of the store's database without a server: how it is, a newer schema, whether
-//! what is in it agrees.
+//! Database commands that need no running server: status, schema migration and consistency checks.
 
 use std::path::Path;
 
@@ -10,53 +9,65 @@ use meerkat_storage::schema::SeenServer;
 use meerkat_storage::{SchemaStatus, StoreError};
 use serde::Serialize;
 
-/// How a database is.
+/// The status of a database.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
-    /// As `storage.main` names it.
+    /// The backend's name, as in `storage.main`.
     pub store: &'static str,
-    /// Where it is; no password.
+    /// The database's location, without a password.
     pub place: String,
-    /// The database's program and version.
+    /// The database software and its version.
     pub software: String,
-    /// 0: there is none yet.
+    /// The finished schema version, or 0 if there is no schema yet.
     pub schema: i64,
-    /// The newest that this binary knows.
+    /// The newest schema version that this binary supports.
     pub newest_schema: i64,
-    /// The newest that servers can work with; above `schema` as long as older ones can, too.
+    /// The newest schema version that nodes can use. It exceeds `schema` while older releases are
+    /// still supported.
     pub prepared_schema: i64,
-    /// From when on only servers that know it were there, and when it is finished by itself. Milliseconds since 1970;
-    /// nothing where it is finished, or will not be by itself.
+    /// The time since which all running nodes have supported the prepared schema, in milliseconds
+    /// since the Unix epoch. `None` if the upgrade is finished, or will not finish automatically.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new_since: Option<Millis>,
+    /// The time at which the upgrade finishes automatically, in milliseconds since the Unix epoch.
+    /// `None` if it is finished, or will not finish automatically.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishes: Option<Millis>,
-    /// The servers that are there, where several may be.
+    /// The running nodes, for a database that several can share.
     pub servers: Vec<SeenServer>,
+    /// The size of the database.
     pub bytes: u64,
+    /// The number of accounts.
     pub accounts: u64,
+    /// The number of stored messages.
     pub messages: u64,
-    /// Entries: a message waits for each of its owners apart.
+    /// The number of offline queue entries. A message counts once for each account for which it is
+    /// pending.
     pub waiting: u64,
-    /// Messages whose words are not taken in yet; nothing, where archives are not searched by words.
+    /// The number of messages not yet in the full-text index, or `None` if full-text search is
+    /// disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unindexed: Option<u64>,
-    /// Which server does which of the jobs that one at a time does.
+    /// The holder of each job that runs on only one node at a time.
     pub leases: Vec<Held>,
 }
 
 /// The database that `meerkatctl db accept` accepted.
 #[derive(Debug, Serialize)]
 pub struct Accepted {
+    /// The host that serves the database.
     pub host: String,
     /// PostgreSQL's system identifier, which is too large for a number in JSON.
     pub system: String,
+    /// PostgreSQL's timeline id, which increases with each promotion.
     pub timeline: u32,
+    /// The generation that the acceptance started.
     pub generation: u64,
 }
 
 impl Status {
+    /// Returns the finished, prepared and newest schema versions.
     pub fn schema_status(&self) -> SchemaStatus {
         let [version, prepared, newest] = [self.schema, self.prepared_schema, self.newest_schema]
             .map(|version| u32::try_from(version).unwrap_or_default());
@@ -68,8 +79,9 @@ impl Status {
     }
 }
 
-/// Whether an SQLite database has ever had accounts, or has other data of users. One that cannot be examined counts as
-/// having data, so that opening it reports the error and the server does not silently start on another store.
+/// Returns whether an SQLite database has ever had accounts, or has other user data. An unreadable
+/// database counts as having data, so that opening it reports the error and the server does not
+/// silently start on another store.
 #[cfg(feature = "sqlite")]
 pub fn sqlite_has_data(path: &Path) -> bool {
     if path.metadata().map_or(true, |file| file.len() == 0) {
@@ -98,6 +110,7 @@ pub fn sqlite_has_data(_: &Path) -> bool {
     false
 }
 
+/// Returns the status of the database selected by `storage.main`. Fails for the in-memory store.
 pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
     let status = match config.storage.main {
         #[cfg(feature = "postgres")]
@@ -120,7 +133,7 @@ pub async fn status(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
     })
 }
 
-/// How far the schema is, without counting anything.
+/// Returns the schema versions without counting any rows.
 pub async fn schema_status(config: &Config, data_dir: &Path) -> Result<SchemaStatus, StoreError> {
     match config.storage.main {
         #[cfg(feature = "postgres")]
@@ -135,7 +148,7 @@ pub async fn schema_status(config: &Config, data_dir: &Path) -> Result<SchemaSta
     }
 }
 
-/// Adds to the schema what this version needs, or says why not.
+/// Applies the additive schema migrations that this release needs, and returns the new status.
 pub async fn migrate(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
     match config.storage.main {
         #[cfg(feature = "postgres")]
@@ -151,7 +164,8 @@ pub async fn migrate(config: &Config, data_dir: &Path) -> Result<Status, StoreEr
     status(config, data_dir).await
 }
 
-/// The same, and finishes it: servers of earlier releases cannot use the database any more.
+/// Migrates the schema and finishes the upgrade. Earlier releases cannot use the database
+/// afterwards.
 pub async fn finish(config: &Config, data_dir: &Path) -> Result<Status, StoreError> {
     let status = migrate(config, data_dir).await?;
     if status.schema_status().is_finished() {
@@ -171,7 +185,7 @@ pub async fn finish(config: &Config, data_dir: &Path) -> Result<Status, StoreErr
     self::status(config, data_dir).await
 }
 
-/// Declares that the database has replaced the previous one on purpose.
+/// Records that the database intentionally replaces the previous one.
 pub async fn accept(config: &Config, data_dir: &Path) -> Result<Accepted, StoreError> {
     #[cfg(feature = "postgres")]
     if config.storage.main == MainStore::Postgres {
@@ -183,7 +197,7 @@ pub async fn accept(config: &Config, data_dir: &Path) -> Result<Accepted, StoreE
     ))
 }
 
-/// Everything in it that contradicts itself, a sentence each.
+/// Checks the database's consistency, and returns a description of each inconsistency.
 pub async fn check(config: &Config, data_dir: &Path) -> Result<Vec<String>, StoreError> {
     match config.storage.main {
         #[cfg(feature = "postgres")]
@@ -198,7 +212,7 @@ pub async fn check(config: &Config, data_dir: &Path) -> Result<Vec<String>, Stor
     }
 }
 
-/// Copies everything from the one store to the other, whichever is the main one.
+/// Copies the SQLite database into PostgreSQL, regardless of `storage.main`.
 #[cfg(all(feature = "sqlite", feature = "postgres"))]
 pub async fn copy(
     config: &Config,
@@ -216,12 +230,12 @@ pub async fn copy(
 #[cfg(not(all(feature = "sqlite", feature = "postgres")))]
 pub async fn copy(_: &Config, _: &Path, _: &mut dyn FnMut(u64)) -> Result<Vec<String>, StoreError> {
     let why =
-        "this binary was built without one of the two: build with `--features sqlite,postgres`";
+        "this binary was built without SQLite or PostgreSQL support: build with `--features sqlite,postgres`";
     Err(StoreError::Unavailable(why.to_owned()))
 }
 
 fn nothing_there(_: &Path) -> StoreError {
     StoreError::Unavailable(
-        "storage.main names no store of this binary that keeps anything".to_owned(),
+        "storage.main does not select a persistent store that this binary supports".to_owned(),
     )
 }

@@ -1,4 +1,4 @@
-//! Rows of the cold archive's catalogue, the same in both databases.
+//! Row types of the cold archive's catalogue, shared by both databases.
 
 use meerkat_storage::{AccountNumber, ColdFile, ColdPart, MessageId};
 
@@ -19,7 +19,7 @@ pub type FileRow = (
 );
 /// owner, first, last, entries.
 pub type PartRow = (i64, i64, i64, i64);
-/// A file, and a part of it.
+/// A `FileRow` followed by a `PartRow`.
 pub type BothRow = (
     i64,
     String,

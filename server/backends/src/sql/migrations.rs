@@ -1,36 +1,42 @@
-//! The steps of a database's schema, as its plugin lists them; what they mean is said in `storage/schema.rs`.
+//! Schema migrations, as each SQL backend lists them. `server/storage/src/schema.rs` explains the
+//! version numbers.
 //!
-//! **How a step is added.** In `server/backends/src/postgres/migrations` and in `server/backends/src/sqlite/migrations`:
+//! **Adding a migration.** Add these files to both `server/backends/src/postgres/migrations` and
+//! `server/backends/src/sqlite/migrations`:
 //!
-//! * `00NN.sql` adds tables, columns that are nullable or have a default, and indexes. Servers of the release before use
-//!   the database meanwhile, and their updates leave a new column as it was, with SQL that knows nothing of it: nothing may be renamed, dropped or made narrower, and a function that
-//!   they call goes on giving them what it gave. It runs whether or not the steps before it are finished. A database that
-//!   has nothing to do says so in a comment.
-//! * `00NN-finish.sql`, only where needed, is what they could not live with. Servers that know the step use the database
-//!   before, during and after it, with the same SQL; it must also do where later steps are prepared already.
-//! * Neither holds a lock for long: what takes its time on a large table is a job's, in slices.
+//! * `00NN.sql` adds tables, indexes, and columns that are nullable or have a default. Nodes of the
+//!   previous release keep using the database, and their updates leave new columns unchanged. Do
+//!   not rename, drop or narrow anything, and keep the results of the functions that they call. The
+//!   file must run whether or not earlier migrations are finished. If one database needs no change,
+//!   its file contains only a comment.
+//! * `00NN-finish.sql` is optional, and contains the changes that would break the previous release.
+//!   Nodes that support the migration use the same SQL before, during and after it. It must also
+//!   work if later migrations are already prepared.
+//! * Neither file may hold a lock for long. Leave slow work on large tables to a background job
+//!   that runs in batches.
 //!
-//! Then a line in the table `STEPS` of each plugin's `schema.rs`, and `MEERKAT_WRITE_SCHEMA=1` writes `priv/` anew
-//! (`tests/tests/postgres/schema.rs`).
+//! Then add an entry to `STEPS` in each backend's `schema.rs`, and regenerate `priv/` with
+//! `MEERKAT_WRITE_SCHEMA=1` (`tests/tests/postgres/schema.rs`).
 
 use meerkat_storage::{SchemaStatus, StoreError};
 
-/// The newest version of the release that knew no steps: all before it was applied at once, by whoever came first.
+/// The newest schema version of the release that predates two-phase migrations. Versions up to this
+/// one are applied at once, by the first node to start.
 pub const RELEASED: u32 = 9;
 
-/// One step of a schema.
+/// One schema migration.
 pub struct Step {
-    /// `00NN.sql`: made when a server starts.
+    /// `00NN.sql`, applied when a node starts.
     pub adds: &'static str,
-    /// `00NN-finish.sql`, or nothing: made when older servers are gone for good.
+    /// `00NN-finish.sql`, or empty. Applied once nodes of older releases have stopped permanently.
     pub finish: &'static str,
 }
 
-/// A database's whole schema.
+/// All migrations of a database.
 pub struct Steps {
-    /// Up to [`RELEASED`], by version. Never changed.
+    /// The migrations up to [`RELEASED`], by version. They are never changed.
     pub released: [&'static str; RELEASED as usize],
-    /// From the next version on. What was released of it is never changed.
+    /// The later migrations. A released migration is never changed.
     pub later: &'static [Step],
 }
 
@@ -39,7 +45,7 @@ impl Steps {
         RELEASED + self.later.len() as u32
     }
 
-    /// How far a database is that has these versions noted.
+    /// Returns the status of a database that has recorded these versions.
     pub fn status(&self, version: i64, prepared: i64) -> SchemaStatus {
         let [version, prepared] =
             [version, prepared].map(|version| u32::try_from(version).unwrap_or_default());
@@ -50,18 +56,18 @@ impl Steps {
         }
     }
 
-    /// The step of that version, if it is one, and known.
+    /// Returns the two-phase migration of this version, if there is one.
     pub fn get(&self, version: u32) -> Option<&'static Step> {
         let index = version.checked_sub(RELEASED + 1)?;
         self.later.get(index as usize)
     }
 
-    /// Of the versions behind `found`, what is released.
+    /// Returns the migrations after `found`, up to [`RELEASED`].
     pub fn released_after(&self, found: u32) -> impl Iterator<Item = (u32, &'static str)> {
         (1..).zip(self.released).skip(found as usize)
     }
 
-    /// A new database, finished: no older server has it.
+    /// Returns both phases of all migrations, for a new database, which no older node uses.
     pub fn whole(&self) -> impl Iterator<Item = &'static str> {
         let later = self.later.iter().flat_map(|step| [step.adds, step.finish]);
         self.released
@@ -71,7 +77,7 @@ impl Steps {
     }
 }
 
-/// Refuses a database that a newer Meerkat finished. `place` names it.
+/// Rejects a database whose schema a newer Meerkat has finished. `place` names it in the error.
 pub fn refuse_newer(schema: SchemaStatus, place: &str) -> Result<(), StoreError> {
     let SchemaStatus {
         version, newest, ..
@@ -80,8 +86,8 @@ pub fn refuse_newer(schema: SchemaStatus, place: &str) -> Result<(), StoreError>
         return Ok(());
     }
     Err(StoreError::Unavailable(format!(
-        "{place} has schema {version}, which a newer Meerkat made; this one knows schemas up to {newest}: start \
-         the newer one, or put back a backup from before the upgrade"
+        "{place} has schema {version}, created by a newer Meerkat; this release supports schemas up to {newest}: start \
+         the newer one, or restore a backup from before the upgrade"
     )))
 }
 
@@ -92,9 +98,9 @@ mod tests {
     use super::*;
     use crate::{postgres, sqlite};
 
-    /// What a released server has made is not made again: a change would be in new databases alone.
+    /// An applied migration never runs again, so a change would affect only new databases.
     #[test]
-    fn what_was_released_is_never_changed() {
+    fn released_migrations_are_unchanged() {
         let sum = |steps: &Steps| hex::encode(Sha256::digest(steps.released.concat()));
         assert_eq!(
             sum(&postgres::STEPS),
@@ -107,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn both_databases_have_the_same_steps() {
+    fn both_databases_have_the_same_number_of_migrations() {
         assert_eq!(postgres::STEPS.newest(), sqlite::STEPS.newest());
     }
 }

@@ -16,18 +16,23 @@ const BLOCK_BYTES: usize = 512;
 /// tar(1) pads an archive to a whole record. The padding is read so that the writer does not get a broken pipe.
 const PADDING_MAX_BYTES: u64 = 1 << 20;
 
+/// An error while writing or extracting a tar archive.
 #[derive(Debug)]
 pub enum ArchiveError {
+    /// A local file could not be read or written.
     File(CopyError),
+    /// The archive could not be written to the output.
     Write(io::Error),
     /// The input cannot be read, or is not a tar archive.
     Read(io::Error),
+    /// The input ended before the archive's end marker.
     Truncated,
     /// An entry that `db backup` does not write: a link, a device, or a path outside the backup's layout.
     UnexpectedEntry(PathBuf),
 }
 
-/// Only `finish` writes the end marker, so that the output of a failed backup is recognised as truncated.
+/// Writes a tar archive. Only `finish` writes the end marker, so that the output of a failed backup
+/// is recognised as truncated.
 pub struct Writer<'a>(ManuallyDrop<Builder<&'a mut dyn Write>>);
 
 impl<'a> Writer<'a> {
@@ -36,7 +41,7 @@ impl<'a> Writer<'a> {
         Writer(ManuallyDrop::new(Builder::new(out)))
     }
 
-    /// Returns the size of the file, or `None` if it does not exist.
+    /// Appends a file and returns its size, or `None` if it does not exist.
     pub fn append(&mut self, path: &Path, name: &Path) -> Result<Option<u64>, ArchiveError> {
         let Some(file) = copying::open(path)? else {
             return Ok(None);
@@ -111,7 +116,7 @@ fn extract_entries(input: &mut Input<'_>, folder: &Path) -> Result<(), ArchiveEr
     }
 }
 
-/// `None` for a path that is absolute or contains `..`.
+/// Normalises a relative path. Returns `None` for a path that is absolute or contains `..`.
 fn relative(path: &Path) -> Option<PathBuf> {
     let parts = path.components().filter(|part| *part != Component::CurDir);
     parts
@@ -127,7 +132,8 @@ fn is_in_layout(name: &Path) -> bool {
     name == Path::new(DATABASE) || [UPLOADS, COLD, TLS].iter().any(is_below)
 }
 
-/// Notices the end of the input, which the library accepts in place of the end marker.
+/// A reader that detects the end of the input, which the library accepts in place of the end
+/// marker.
 struct Input<'a> {
     reader: &'a mut dyn Read,
     has_ended: bool,

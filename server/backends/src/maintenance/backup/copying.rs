@@ -1,4 +1,4 @@
-//! Files and folders that are copied whole or not at all, and are on the disk when that is said.
+//! Atomic and durable copying of files and directories.
 
 use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io::{self, Read};
@@ -11,28 +11,34 @@ use super::Files;
 use crate::sqlite::backup::SYNC_BYTES;
 use crate::sqlite::suffixed;
 
+/// An error while copying files for a backup or restore.
 #[derive(Debug)]
 pub enum CopyError {
-    /// Nothing is written over what is there.
+    /// The destination exists, and is never overwritten.
     Exists(PathBuf),
-    /// Another command is at it, or one was cut off.
+    /// The temporary directory exists: another command is running, or was interrupted.
     Unfinished(PathBuf),
+    /// Another backup or restore holds the lock on the working directory.
     InUse(PathBuf),
+    /// A file system operation failed.
     File {
+        /// The affected file or directory.
         path: PathBuf,
+        /// The operating system's error.
         error: io::Error,
     },
 }
 
-/// How a file gets to its destination.
+/// The method of transferring a file to its destination.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Transfer {
     Copy,
-    /// As a hard link where the file system allows it, because one of the two names is temporary.
+    /// A hard link where the file system allows it. This is safe because one of the two names is
+    /// temporary.
     Link,
 }
 
-/// A working directory that is deleted when this is dropped. The next command cleans up after one that was killed.
+/// A working directory that is deleted on drop. If a command is killed, the next one cleans up.
 pub struct Scratch {
     folder: Unfinished,
     _lock: File,
@@ -66,7 +72,8 @@ impl Scratch {
     }
 }
 
-/// A folder that has another name until it is whole. It goes with this, unless it is finished.
+/// A directory that has a temporary name until it is complete. It is deleted on drop unless
+/// `finish` was called.
 pub struct Unfinished(PathBuf);
 
 impl Unfinished {
@@ -97,12 +104,14 @@ impl Unfinished {
 
 impl Drop for Unfinished {
     fn drop(&mut self) {
-        // Once it is finished there is none. What cannot be removed is named by who finds it.
+        // After `finish` the path does not exist. If removal fails, the next command reports the
+        // leftover directory.
         let _ = fs::remove_dir_all(&self.0);
     }
 }
 
-/// Returns the size, or `None` if neither file exists. An existing file of the right size is kept: blobs never change.
+/// Copies a file and returns its size, or `None` if neither file exists. An existing file of the
+/// right size is kept, because blobs never change.
 pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u64>, CopyError> {
     let copied = to.metadata().ok().map(|file| file.len());
     let Some(mut source) = open(from)? else {
@@ -112,7 +121,7 @@ pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u6
     if copied == Some(bytes) {
         return Ok(copied);
     }
-    // A command that was killed may have left part of it.
+    // A killed command may have left a partial copy.
     remove(to)?;
     to.parent().map_or(Ok(()), create_folder)?;
     if transfer == Transfer::Link && fs::hard_link(from, to).is_ok() {
@@ -121,7 +130,7 @@ pub fn copy_file(from: &Path, to: &Path, transfer: Transfer) -> Result<Option<u6
     write_file(&mut source, to).map(Some)
 }
 
-/// `None` if the file does not exist.
+/// Opens a file, or returns `None` if it does not exist.
 pub fn open(path: &Path) -> Result<Option<File>, CopyError> {
     match File::open(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
@@ -140,7 +149,7 @@ pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
         .map_err(at(to))?;
     let mut bytes = 0;
     loop {
-        // All of a large file at once would keep a server's commits from the disk.
+        // Syncing a large file all at once would stall the commits of a running server.
         let copied =
             io::copy(&mut source.by_ref().take(SYNC_BYTES), &mut target).map_err(at(to))?;
         target.sync_all().map_err(at(to))?;
@@ -159,7 +168,7 @@ fn create_folder(folder: &Path) -> Result<(), CopyError> {
         .map_err(at(folder))
 }
 
-/// Copies all files below a folder, if there is one.
+/// Recursively copies all files of a directory, if it exists.
 pub fn copy_folder(from: &Path, to: &Path, transfer: Transfer) -> Result<Files, CopyError> {
     let mut copied = Files::default();
     for file in files_below(from)? {
@@ -169,7 +178,8 @@ pub fn copy_folder(from: &Path, to: &Path, transfer: Transfer) -> Result<Files, 
     Ok(copied)
 }
 
-/// A file that another program has written: for nobody else's eyes, and on the disk. Gives its bytes.
+/// Makes a file that was written elsewhere private (mode 0600), syncs it, and returns its size in
+/// bytes.
 pub fn finish_file(path: &Path) -> Result<u64, CopyError> {
     let file = File::open(path).map_err(at(path))?;
     file.set_permissions(Permissions::from_mode(0o600))
@@ -178,7 +188,7 @@ pub fn finish_file(path: &Path) -> Result<u64, CopyError> {
     Ok(file.metadata().map_err(at(path))?.len())
 }
 
-/// Durable when this returns.
+/// Renames a file or directory durably.
 pub fn rename(from: &Path, to: &Path) -> Result<(), CopyError> {
     fs::rename(from, to).map_err(at(to))?;
     let folder = to
@@ -190,7 +200,7 @@ pub fn rename(from: &Path, to: &Path) -> Result<(), CopyError> {
         .map_err(at(folder))
 }
 
-/// A missing file is no error.
+/// Removes a file. A missing file is not an error.
 pub fn remove(file: &Path) -> Result<(), CopyError> {
     match fs::remove_file(file) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -198,7 +208,8 @@ pub fn remove(file: &Path) -> Result<(), CopyError> {
     }
 }
 
-/// Removes what was copied before an error, which is what is told.
+/// Removes a partial copy after an error. Failures are ignored, so that the original error is
+/// reported.
 pub fn clear(folder: &Path) {
     let _ = fs::remove_dir_all(folder);
 }
@@ -207,7 +218,7 @@ pub fn is_empty(folder: &Path) -> Result<bool, CopyError> {
     entries(folder).map(|entries| entries.is_empty())
 }
 
-/// The names of files are durable once their folders are.
+/// Recursively syncs directories, which makes the names of their files durable.
 pub fn sync_folders(folder: &Path) -> Result<(), CopyError> {
     if !folder.is_dir() {
         return Ok(());
@@ -232,9 +243,11 @@ pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
     Ok(files)
 }
 
-/// What root puts back is for the user that the server runs as, whose the data folder is.
+/// When running as root, recursively changes the ownership of restored files to the owner of the
+/// data directory, which is the user that the server runs as.
 pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
-    // Only root may give files away. In Kubernetes the directory is root's, and the server writes it through its group.
+    // Only root may change a file's owner. In Kubernetes the directory belongs to root, and the
+    // server has group write access.
     if !rustix::process::geteuid().is_root() {
         return Ok(());
     }
@@ -254,7 +267,7 @@ pub fn give_to_owner_of(data_dir: &Path, path: &Path) -> Result<(), CopyError> {
         .try_for_each(|path| give_to_owner_of(data_dir, path))
 }
 
-/// Nothing where there is no such folder.
+/// Lists a directory. A missing directory counts as empty.
 fn entries(folder: &Path) -> Result<Vec<PathBuf>, CopyError> {
     let entries = match fs::read_dir(folder) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -285,13 +298,13 @@ impl std::fmt::Display for CopyError {
             CopyError::Exists(path) => {
                 write!(
                     f,
-                    "{} is there already, and is not written over: name another",
+                    "{} already exists and will not be overwritten: choose another path",
                     path.display()
                 )
             }
             CopyError::Unfinished(path) => write!(
                 f,
-                "{} is being written by another command, or was left by one that was cut off: then delete it",
+                "{} is being written by another command, or was left by an interrupted one: in that case, delete it",
                 path.display()
             ),
             CopyError::InUse(path) => {

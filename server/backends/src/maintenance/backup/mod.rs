@@ -1,12 +1,12 @@
-//! A backup of a server that keeps everything on its own disk: the database at one moment, and the files that belong to
-//! it.
+//! Backup and restore for a server that stores its data on a local disk: a consistent snapshot of
+//! the SQLite database, and the files that it refers to.
 //!
 //! ```text
-//! FOLDER.unfinished/           until all of it is on the disk
-//! FOLDER/meerkat.db
-//! FOLDER/uploads/a5/a5f0...    as the server has them, but for what is in S3
-//! FOLDER/cold/a5/a5f0...
-//! FOLDER/tls/                  what the server signed itself
+//! DIR.unfinished/           the name until the backup is complete and synced
+//! DIR/meerkat.db
+//! DIR/uploads/a5/a5f0...    the server's layout; objects in S3 are not copied
+//! DIR/cold/a5/a5f0...
+//! DIR/tls/                  self-signed certificates
 //! ```
 
 mod archive;
@@ -33,43 +33,54 @@ const UPLOADS: &str = "uploads";
 const COLD: &str = "cold";
 const TLS: &str = "tls";
 
-/// Why there is no backup, or why one was not put back.
+/// The reason why a backup or restore failed.
 #[derive(Debug)]
 pub enum BackupError {
+    /// Copying a file or directory failed.
     Copy(CopyError),
+    /// Writing or extracting the tar archive failed.
     Archive(ArchiveError),
+    /// The database could not be read, copied or validated.
     Store(StoreError),
-    /// A file of the cold archive, which has messages that nothing else has.
+    /// A cold archive file is missing from this directory. It holds the only copy of its messages.
     ColdFileGone(PathBuf),
-    /// The folder that was named has no database.
+    /// The given directory or archive contains no database.
     NoBackup(PathBuf),
-    /// There are data where the backup's are to be.
+    /// The destination of the restore already contains data.
     HasData(PathBuf),
 }
 
-/// What is in a backup.
+/// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
 pub struct Contents {
+    /// The number of accounts in the database.
     pub accounts: u64,
-    /// Of the database.
+    /// The size of the database file.
     pub bytes: u64,
+    /// Uploaded files (XEP-0363).
     pub uploads: Files,
+    /// Files of the cold archive.
     pub cold: Files,
+    /// Files of the TLS directory.
     pub tls: Files,
 }
 
+/// Totals for one kind of file in a backup.
 #[derive(Debug, Default, Clone, Copy, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Files {
+    /// The number of files copied.
     pub files: u64,
+    /// The total size of the copied files.
     pub bytes: u64,
-    /// Those that are in the bucket of `storage.s3`.
+    /// The number of files that are in the `storage.s3` bucket, and were not copied.
     pub in_s3: u64,
-    /// Uploads that went while the others were copied, or were not there.
+    /// The number of uploads that were missing, or were deleted during the backup.
     pub gone: u64,
 }
 
-/// Copies a server's data into a new folder, whether or not it runs. Without `files` only the database.
+/// Copies a server's data into a new directory. The server may be running. If `files` is false,
+/// copies only the database.
 pub async fn save(
     config: &Config,
     data_dir: &Path,
@@ -90,8 +101,8 @@ pub async fn save(
     Ok(contents)
 }
 
-/// Like `save`, but writes a tar archive. The copy of the database is staged beside the original, which is the only
-/// writable place in a read-only container.
+/// Writes a backup as a tar archive; otherwise like `save`. The copy of the database is staged
+/// beside the original, which is the only writable location in a read-only container.
 pub async fn stream(
     config: &Config,
     data_dir: &Path,
@@ -128,7 +139,8 @@ async fn snapshot(
     let sqlite = sqlite_options(config, data_dir);
     let (cold_from, cold_to) = (cold_folder(config, data_dir), folder.join(COLD));
     if files {
-        // One that is written anew goes while the database is copied, whose copy may still name it.
+        // Copy cold files first: a file that is rewritten during the database copy is deleted, but
+        // the copy may still refer to it.
         copy_blobs(
             &database::places(&sqlite).await?.cold,
             &cold_from,
@@ -158,7 +170,7 @@ async fn snapshot(
     Ok((contents, places.uploads))
 }
 
-/// Copies those that are not there yet.
+/// Copies the blobs that are not yet in the destination.
 fn copy_blobs(
     places: &[BlobPlace],
     from: &Path,
@@ -170,7 +182,8 @@ fn copy_blobs(
     })
 }
 
-/// Calls `save` with the relative path of each blob on disk. It returns the size, or `None` for a missing file.
+/// Calls `save` with the relative path of each blob on disk. `save` returns the size, or `None` for
+/// a missing file.
 fn each_blob<E>(
     places: &[BlobPlace],
     mut save: impl FnMut(&Path) -> Result<Option<u64>, E>,
@@ -185,7 +198,7 @@ fn each_blob<E>(
     Ok(saved)
 }
 
-/// Removes what was copied before it was known whether the database names it.
+/// Removes files that were copied in advance, but that the database copy does not refer to.
 fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError> {
     let named: HashSet<PathBuf> = places
         .iter()
@@ -200,7 +213,7 @@ fn remove_others(places: &[BlobPlace], folder: &Path) -> Result<(), BackupError>
 }
 
 impl Files {
-    /// Counts a file by its size, or a missing one.
+    /// Counts a file of the given size, or a missing file for `None`.
     fn count(&mut self, bytes: Option<u64>) {
         match bytes {
             Some(bytes) => {
@@ -235,20 +248,20 @@ impl std::fmt::Display for BackupError {
         match self {
             BackupError::Copy(error) => write!(f, "{error}"),
             BackupError::Archive(error) => write!(f, "{error}"),
-            // It names the file, of which there are several here.
+            // The reason names the affected file; a backup involves several.
             BackupError::Store(error) => f.write_str(error.reason()),
             BackupError::ColdFileGone(folder) => write!(
                 f,
-                "a file of the cold archive is not in {}: `meerkatctl mam cold verify` says which, or try again if \
+                "a file of the cold archive is missing from {}: run `meerkatctl mam cold verify` to identify it, or try again if \
                  archives are being purged",
                 folder.display()
             ),
             BackupError::NoBackup(folder) => {
-                write!(f, "{} is no backup: it has no {DATABASE}", folder.display())
+                write!(f, "{} is not a backup: it contains no {DATABASE}", folder.display())
             }
             BackupError::HasData(path) => write!(
                 f,
-                "{} is there already, and nothing is written over data: add --replace, or name another folder by --data",
+                "{} already exists and will not be overwritten: add --replace, or choose another directory with --data",
                 path.display()
             ),
         }

@@ -17,24 +17,29 @@ const DATABASE_FILES: [&str; 4] = ["", "-wal", "-journal", "-shm"];
 const REPLACED: &str = ".replaced";
 /// A restored database may contain revoked tokens, which the old key would make valid again.
 const TOKEN_KEY: &str = "fast.key";
-/// In the TLS directory. It decrypts private keys in the database, so it is replaced together with that.
+/// A file in the TLS directory. It decrypts private keys in the database, so it is replaced
+/// together with the database.
 const SEAL_KEY: &str = "seal.key";
 
+/// The backup to restore from.
 pub enum Source<'a> {
+    /// A directory written by `save`.
     Folder(&'a Path),
+    /// A tar archive written by `stream`.
     Archive(&'a mut dyn Read),
 }
 
-/// Where a server keeps the parts of a backup.
+/// The server's locations for the parts of a backup.
 struct Target<'a> {
     data_dir: &'a Path,
     database: PathBuf,
-    /// By the name in the backup.
+    /// The destination of each directory, by its name in the backup.
     folders: [(&'static str, PathBuf); 3],
     replace: bool,
 }
 
-/// With `replace`, an existing database is renamed and existing files stay. Without it, existing data is an error.
+/// Restores a backup. With `replace`, an existing database is renamed and existing files are kept.
+/// Without it, existing data is an error.
 pub async fn restore(
     config: &Config,
     data_dir: &Path,
@@ -71,7 +76,7 @@ pub async fn restore(
 }
 
 impl Target<'_> {
-    /// The database comes last: without it a server uses none of the other files.
+    /// Restores the database last, because a server uses none of the other files without it.
     async fn restore(&self, source: Source<'_>) -> Result<Contents, BackupError> {
         let mut database_files = DATABASE_FILES
             .iter()
@@ -171,7 +176,8 @@ impl Target<'_> {
         give_to_owner_of(self.data_dir, &to)
     }
 
-    /// Keeps one generation, because a container has no shell with which to delete older ones.
+    /// Renames the existing database and token key. Keeps only one previous copy, because a
+    /// container has no shell with which to delete older ones.
     fn set_database_aside(&self) -> Result<(), CopyError> {
         let aside = suffixed(&self.database, REPLACED);
         if self.database.exists() {

@@ -1,4 +1,5 @@
-//! PubSub in SQL. SQLite and PostgreSQL have the same tables and share the statements; each runs them in its own way.
+//! PubSub storage in SQL. SQLite and PostgreSQL have the same tables and share the statements, and
+//! each has its own executor.
 
 mod read;
 mod write;
@@ -8,15 +9,16 @@ use meerkat_storage::{StoreError, StoreFut};
 
 pub use write::apply;
 
-/// The differences between the two.
+/// The differences between SQLite and PostgreSQL.
 pub struct Dialect {
-    /// The condition that a text is one of the JSON array in this parameter.
+    /// Builds the condition that a text is an element of the JSON array in this parameter.
     pub one_of: fn(&str) -> String,
-    /// That array as a table with the column `value`.
+    /// Builds a table with the column `value` from that array.
     pub table_of: fn(&str) -> String,
-    /// Statements that change different rows, as one round trip.
+    /// Combines statements that change different rows into one round trip.
     pub together: fn(&[&str]) -> String,
-    /// Holds the account `$1` and then the node `$2` until the transaction's end. Its third column is the generation.
+    /// Locks the account `$1` and then the PubSub node `$2` until the transaction ends. Its third
+    /// column is the generation.
     pub lock: Option<&'static str>,
 }
 
@@ -44,7 +46,7 @@ pub enum SqlValue {
     Blob(Bytes),
 }
 
-/// Its columns are taken in their order. NULL is 0, or empty.
+/// A row whose columns are consumed in order. NULL reads as 0 or as empty.
 pub struct SqlRow(pub std::vec::IntoIter<SqlValue>);
 
 fn text(text: impl ToString) -> SqlValue {

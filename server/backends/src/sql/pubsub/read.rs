@@ -1,4 +1,4 @@
-//! The reads of PubSub. Each is one statement.
+//! PubSub reads. Each is one statement.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::pubsub::*;
@@ -9,7 +9,8 @@ use super::SqlValue::Number;
 use super::{SqlPubsub, SqlReader, SqlRow, SqlValue, list, text};
 
 pub(super) const COUNTERS: &str = "n.sequence, audience, items, subscribers, n.bytes";
-/// A bare address has no space.
+/// The columns of a PubSub node. Affiliations are separated by spaces, which a bare JID cannot
+/// contain.
 const NODE: &str = "service, name, number, version, account, config,
     (SELECT string_agg(jid || ' ' || state, ' ') FROM pubsub_entity WHERE node = number AND relation = 0)";
 const ITEM: &str = "id, i.sequence, published, publisher, i.bytes";
@@ -74,7 +75,7 @@ impl<S: SqlReader> PubsubStore for SqlPubsub<S> {
             ""
         };
         let direction = if filter.newest { "DESC" } else { "" };
-        // `+ 0` keeps the planner from a column's index.
+        // `+ 0` prevents the planner from using a column's index.
         let (ids, sequence) = match filter.ids {
             Some(_) => (
                 format!("AND id {}", (S::DIALECT.one_of)("$6")),
@@ -186,7 +187,7 @@ fn read<T: 'static>(
             .map(parse)
             .collect();
         parsed.ok_or_else(|| {
-            StoreError::Damaged("an address in the tables of PubSub cannot be read".into())
+            StoreError::Damaged("a PubSub table contains an invalid JID".into())
         })
     })
 }

@@ -1,5 +1,5 @@
-//! The write of PubSub. All of it is planned before any row changes, since SQLite's writes share a commit without savepoints.
-//! A publish that replaces an item is two round trips.
+//! PubSub writes. A write is fully planned before any row changes, because SQLite's writes share a
+//! commit without savepoints. A publish that replaces an item takes two round trips.
 
 use meerkat_storage::Written;
 use meerkat_storage::pubsub::*;
@@ -15,7 +15,7 @@ const PUT_ENTITY: &str =
     "INSERT INTO pubsub_entity (node, relation, jid, bare, state) VALUES ($1, $2, $3, $4, $5)
     ON CONFLICT (node, relation, jid) DO UPDATE SET state = excluded.state";
 const ENTITY: &str = "pubsub_entity WHERE node = $1 AND relation = $2 AND jid = $3";
-// The next two share their parameters.
+// The next two statements share their parameters.
 const PUT_ITEM: &str = "INSERT INTO pubsub_item (node, id, sequence, published, publisher, bytes, payload) VALUES ($1, $2, $3, $4, $5, $6, $7)
     ON CONFLICT (node, id) DO UPDATE SET sequence = $3, published = $4, publisher = $5, bytes = $6, payload = $7";
 const COUNT: &str = "UPDATE pubsub_node SET version = $8, sequence = $9, audience = $10, items = $11, subscribers = $12, bytes = $13 WHERE number = $1";
@@ -23,7 +23,7 @@ const USAGE: &str = "INSERT INTO pubsub_usage (account, nodes, bytes) VALUES ($1
 
 struct Plan {
     changed: ChangedNode,
-    /// Of the node and of its account, before the write.
+    /// The size of the PubSub node and the usage of its account, before the write.
     bytes: u64,
     usage: PubsubUsage,
 }
@@ -92,7 +92,7 @@ async fn plan<T: SqlTransaction>(sql: &mut T, change: &NodeChange) -> Result<Pla
         } else {
             "true"
         };
-        // A node without an account has a quota to itself.
+        // A PubSub node without an account has its own quota.
         let unchanged = format!(
             "SELECT u.nodes, coalesce(u.bytes, n.bytes), {COUNTERS}, going.*
             FROM (SELECT count(*), CAST(sum(bytes) AS BIGINT) FROM pubsub_item WHERE node = $1 AND {going}) going
@@ -178,7 +178,7 @@ async fn carry_out<T: SqlTransaction>(
             text(&at.name),
             Number(at.account.map_or(0, |account| account.0)),
         ];
-        // On PostgreSQL another account may have made it since the plan.
+        // On PostgreSQL, another account may have created it since the planning.
         at.number = sql
             .rows(CREATE, &values)
             .await?
