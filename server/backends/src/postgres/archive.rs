@@ -1,13 +1,14 @@
-//! Reading archives: entries by owner, or by owner and peer.
+//! MAM archive queries: entries by owner, or by owner and peer.
 //!
-//! A page is a seek in an index and its rows, however deep it lies: nothing is counted or skipped. Times
-//! have no index: ids and times rise together, so that an id near a time is found by a few guesses, and the rows
-//! from there on are compared exactly.
+//! A page is an index seek plus its rows, at any depth: nothing is counted or skipped. Times are
+//! not indexed. Ids increase with time, so a few probes find an id near a given time, and rows from
+//! there on are compared exactly.
 //!
-//! The tables are in parts, each a range of ids without a gap, so that the database reads one part after the other
-//! in the order of ids and stops when the page is full. It is not left to its statistics whether it does: `OFFSET 0`
-//! keeps each message's row a seek by its id (otherwise it may merge all messages with an owner's entries). No statement
-//! opens more than a few parts (`spans.rs`): a page begins at its own end of the archive, and is rarely not full by then.
+//! The tables are partitioned into contiguous id ranges, so the database reads one partition after
+//! another in id order and stops when the page is full. The plan does not depend on statistics:
+//! `OFFSET 0` forces a seek by id for each message row, where the planner might otherwise
+//! merge-join all messages with an owner's entries. No statement opens more than a few partitions
+//! (`spans.rs`). A page starts at its own end of the archive, and is usually full within those.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{DISORDER, End, Filter, Keep, Tended};
@@ -20,11 +21,15 @@ use super::rows::{SavedRow, saved};
 use super::spans::Span;
 use super::text::lexemes;
 
-/// $1 a time. Ids before the first came before it, those from the second on at it or later; between them lie two
-/// minutes of messages at most. On a server that is always busy ids rise evenly with times, so the first guesses are
-/// by proportion, half a minute to either side; then one by halving, which needs no such luck; then the very next
-/// message, behind which there may be none for long; and so on. Then whether the messages begin before the time, and
-/// whether they end at it or later.
+/// Builds the query that brackets the time $1 between two ids.
+///
+/// Ids below the first are earlier than the time, and ids from the second on are at it or later. At
+/// most two minutes of messages lie between them. Two more columns return whether the messages
+/// start before the time, and whether they end at it or later.
+///
+/// The search cycles through four probes. The first two interpolate, half a minute to either side,
+/// because ids increase evenly with time on a busy server. The third bisects, which works for any
+/// distribution. The fourth takes the very next message, which may be followed by a long gap.
 fn around(span: Span) -> String {
     let within = span.has("id");
     format!(
@@ -59,7 +64,7 @@ fn around(span: Span) -> String {
     )
 }
 
-/// What is asked for, as one statement and its values.
+/// An archive query, from which a statement and its parameters are built.
 pub struct Question<'a> {
     owner: i64,
     filter: &'a Filter,
@@ -67,7 +72,7 @@ pub struct Question<'a> {
     before: i64,
     peer: i64,
     ids: Vec<i64>,
-    /// What the words of a message are compared with.
+    /// The `tsquery` for a full-text search.
     lexemes: Option<String>,
 }
 
@@ -145,7 +150,7 @@ impl Archive for Postgres {
 }
 
 impl Postgres {
-    /// `None` where nothing can match.
+    /// Builds the query for a filter. Returns `None` if nothing can match.
     async fn question<'a>(
         &self,
         owner: AccountNumber,
@@ -188,10 +193,12 @@ impl Postgres {
         }))
     }
 
-    /// Two ids: what lies before the first came before a time, what lies at the second or behind it came then or later.
+    /// Returns two ids. Messages below the first are earlier than `time`; messages from the second
+    /// on are at `time` or later.
     async fn around(&self, time: Millis) -> Result<(i64, i64), StoreError> {
         let time = millis(time);
-        // Ids are times, so that it is here; but for those that came from elsewhere, or under a clock that was wrong.
+        // Ids encode times, so try this span first. Imported ids and ids assigned under a wrong
+        // clock need the full search.
         let id = time.min(i64::MAX >> 20) << 20;
         let spans = self
             .spans
@@ -212,7 +219,7 @@ impl Postgres {
     }
 }
 
-/// The row of an entry's message.
+/// Returns the join that adds an entry's message row.
 pub fn message_of(entry: &str, span: Span) -> String {
     let within = span.has("id");
     format!(
@@ -222,7 +229,7 @@ pub fn message_of(entry: &str, span: Span) -> String {
 }
 
 impl Question<'_> {
-    /// Behind which id, and before which.
+    /// Returns the exclusive lower and upper id bounds.
     fn range(&self) -> (i64, i64) {
         (self.after, self.before)
     }
@@ -241,7 +248,7 @@ impl Question<'_> {
         )
     }
 
-    /// Without a look at the messages, where no time is asked for.
+    /// Builds the count query. It joins the messages only if the filter has a time range.
     fn count(&self, span: Span) -> String {
         let (_, entries) = self.entries("", span);
         let times = self.filter.start.is_some() || self.filter.end.is_some();
@@ -256,18 +263,19 @@ impl Question<'_> {
         )
     }
 
-    /// Where the entries come from, and by what they are in order.
+    /// Returns the sort key and the source of the entries.
     fn entries(&self, order: &str, span: Span) -> (&'static str, String) {
         let [_, _, _, ids, lexemes] = self.places();
         let within = span.has("id");
-        // An owner's entry for an id that is found already.
+        // Look up the owner's entry for an id that was already found.
         let entry = format!(
             "CROSS JOIN LATERAL (SELECT owner, id, peer, sent FROM archive
                 WHERE owner = $1 AND id = found.id AND {within} OFFSET 0) AS archive"
         );
         match (lexemes, ids) {
             (Some(lexemes), _) => {
-                // `id + 0`: or the database would go through all messages of all accounts by their ids, which are in order.
+                // Without `id + 0`, the planner would scan the messages of all accounts by id to
+                // get them in order.
                 let words = format!(
                     "words @@ {lexemes}::tsquery AND id + 0 > $2 AND id + 0 < $3 AND {within}"
                 );
@@ -288,7 +296,8 @@ impl Question<'_> {
         }
     }
 
-    /// Only what limits is in the statement, so that the database plans for that. The texts are all ours.
+    /// Builds the `WHERE` clause from only the filters in use, so that the database plans for
+    /// those. It contains no user input.
     fn conditions(&self, span: Span) -> String {
         let mut sql = format!(
             "archive.owner = $1 AND archive.id > $2 AND archive.id < $3 AND {}
@@ -304,7 +313,7 @@ impl Question<'_> {
         and(start.map(|value| format!("time >= {}", instant(&value))));
         and(end.map(|value| format!("time <= {}", instant(&value))));
         and(peer.map(|value| format!("archive.peer = {value}")));
-        // Without words they are where the entries come from.
+        // Without a text search, the ids are already the source of the entries.
         and(lexemes
             .and(ids)
             .map(|value| format!("archive.id = ANY ({value})")));
@@ -312,8 +321,8 @@ impl Question<'_> {
         sql
     }
 
-    /// The places of the values that are there, in the order in which they are bound: from a time on, up to a time,
-    /// the peer, ids, words.
+    /// Returns the placeholders of the optional parameters that are present, in bind order: start
+    /// time, end time, peer, ids, words.
     fn places(&self) -> [Option<String>; 5] {
         let mut next = 4;
         let mut place = |is_there: bool| {
@@ -355,17 +364,17 @@ impl Question<'_> {
     }
 }
 
-/// A value in milliseconds since 1970 as a time.
+/// Returns SQL that converts milliseconds since the Unix epoch to a timestamp.
 fn instant(value: &str) -> String {
     format!("('epoch'::timestamptz + {value}::bigint * interval '1 millisecond')")
 }
 
-/// What clients ask for may lie behind all that there is.
+/// Converts with saturation, because clients may request arbitrarily large values.
 fn signed(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
-/// And behind what the database has as a time.
+/// Clamps a time to the range that the database supports.
 fn millis(time: Millis) -> i64 {
     signed(time).min(END_OF_TIME)
 }

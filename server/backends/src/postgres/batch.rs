@@ -1,4 +1,4 @@
-//! Messages on their way into one commit, as the columns of one statement.
+//! The messages of one commit, laid out as the array parameters of one statement.
 
 use meerkat_storage::outbox::{PackedRow, Packer};
 use meerkat_storage::{AccountNumber, Draft, Fence, Owner};
@@ -10,29 +10,29 @@ use super::primary::history::Commit;
 pub struct Batch {
     times: Vec<i64>,
     stanzas: Vec<Vec<u8>>,
-    /// All owners of a message, where it has more than one entry that waits.
+    /// All owners of each message. `None` if its only entry is in an offline queue.
     shared: Vec<Option<String>>,
     places: Vec<i32>,
     owners: Vec<i64>,
     roles: Vec<i16>,
     peers: Vec<i64>,
-    /// What the event stream learns of them, where there is one.
+    /// The outbox rows for these messages, if an event stream is configured.
     events: Vec<PackedRow>,
-    /// Of the rooms among the owners.
+    /// The fences of the rooms among the owners.
     pub fences: Vec<Fence>,
 }
 
-/// What became of a batch.
+/// The result of saving a batch.
 pub struct Saved {
-    /// The first id; the others follow it.
+    /// The first id. The others are consecutive.
     pub first: i64,
-    /// All owners were there, as far as is known.
+    /// All owners existed, as far as is known.
     pub complete: bool,
 }
 
 /// The arguments of `meerkat_admit`.
 pub struct Guard {
-    /// By the database's clock, in milliseconds since 1970.
+    /// Milliseconds since the Unix epoch, by the database's clock.
     pub deadline: i64,
     pub last_id: i64,
 }
@@ -45,7 +45,7 @@ const ALONE: i16 = 8;
 const SAVE: &str = "SELECT first, complete
         FROM meerkat_save(meerkat_fence(meerkat_admit($1, $13, $14), $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)";
 
-/// The place of the outbox's rows is drawn while the lock over ids is held.
+/// Saves messages and their events. Outbox positions are assigned while the id lock is held.
 const SAVE_WITH_EVENTS: &str = "WITH saved AS MATERIALIZED (
         SELECT first, complete
         FROM meerkat_save(meerkat_fence(meerkat_admit($1, $13, $14), $11, $12), $2, $3, $4, $5, $6, $7, $8, $9, $10)
@@ -63,7 +63,7 @@ impl Batch {
         batch
     }
 
-    /// The same, of which the event stream is told.
+    /// Builds a batch that also writes events to the outbox.
     pub fn with_events<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Batch {
         let (mut batch, mut packer) = (Batch::default(), Packer::default());
         for (draft, offset) in drafts.zip(0..) {
@@ -74,7 +74,7 @@ impl Batch {
         batch
     }
 
-    /// Rows and bytes that it leaves in the outbox.
+    /// Returns the number of rows and bytes that the batch adds to the outbox.
     pub fn told(&self) -> (u64, u64) {
         let bytes = self.events.iter().map(|row| row.content.len() as u64).sum();
         (self.events.len() as u64, bytes)
@@ -94,7 +94,7 @@ impl Batch {
         }
         let all = || format!("{{{}}}", join(&self.owners[first..]));
         self.shared.push((!is_alone).then(all));
-        // Nobody will ever read what nobody owns.
+        // A message without owners is never read.
         self.stanzas.push(if entries == 0 {
             Vec::new()
         } else {
@@ -102,7 +102,7 @@ impl Batch {
         });
     }
 
-    /// An owner that is named twice has one entry, which is all that it was said to be.
+    /// Adds an owner's entry. An owner that is listed twice gets one entry with both roles.
     fn push_entry(&mut self, first: usize, place: i32, owner: &Owner) {
         let role = owner.role;
         let role = if role.waits { WAITS } else { 0 }
@@ -133,7 +133,7 @@ impl Batch {
         self.times.len()
     }
 
-    /// Those for whom something waits now, each as often as that.
+    /// Returns the owner of each new offline queue entry, once per entry.
     pub fn waiting(&self) -> impl Iterator<Item = AccountNumber> {
         let entries = self.owners.iter().zip(&self.roles);
         entries
@@ -141,7 +141,7 @@ impl Batch {
             .map(|(owner, _)| AccountNumber(*owner as u64))
     }
 
-    /// Durable when this returns.
+    /// Saves the batch. It is durable when this returns.
     pub async fn save(
         &self,
         connection: &mut PgConnection,
@@ -197,7 +197,7 @@ impl Batch {
         self.roles.len() + both
     }
 
-    /// Writes these messages with ids that they have already; all their owners are there.
+    /// Writes the messages with their existing ids. All their owners must exist.
     #[cfg(feature = "sqlite")]
     pub async fn copy(
         &self,
@@ -277,7 +277,7 @@ mod tests {
     };
 
     #[test]
-    fn a_message_with_one_entry_that_waits_goes_with_it() {
+    fn message_with_a_single_offline_entry_is_marked_alone() {
         let batch = batch([(1, Role::QUEUED)]);
         assert_eq!(
             (batch.places.as_slice(), batch.roles.as_slice()),
@@ -288,15 +288,15 @@ mod tests {
     }
 
     #[test]
-    fn a_message_of_several_knows_whose_it_is() {
+    fn shared_message_lists_its_owners() {
         let batch = batch([(1, SENT_COPY), (2, ARCHIVE)]);
         assert_eq!(batch.roles, [6, 3, 6, 3]);
         assert_eq!(batch.shared[1].as_deref(), Some("{1,2}"));
     }
 
-    /// It does not go with its entry: the archive keeps it.
+    /// The message is not deleted with its offline entry, because the archive keeps it.
     #[test]
-    fn a_message_in_one_archive_knows_whose_it_is() {
+    fn archived_message_lists_its_single_owner() {
         let batch = batch([(5, ARCHIVE)]);
         assert_eq!(
             (batch.roles[0], batch.shared[0].as_deref()),
@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_that_is_named_twice_has_one_entry() {
+    fn duplicate_owner_gets_one_entry() {
         let batch = batch([(1, SENT_COPY), (1, ARCHIVE)]);
         assert_eq!(
             (batch.places.as_slice(), batch.roles.as_slice()),
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_nobodys_has_no_entry() {
+    fn message_without_owners_has_no_entry() {
         let batch = batch([(
             1,
             Role {

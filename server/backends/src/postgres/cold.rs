@@ -1,6 +1,7 @@
-//! The catalogue of the cold archive: read; and what of the archives may go there.
+//! Reads of the cold archive's catalogue, and selection of the archived messages to move there.
 //!
-//! Whole months go: once all of a part's archives are in files it is dropped, so that no row is deleted.
+//! Whole months are moved. Once all archive entries of a partition are in files, the partition is
+//! dropped, so no rows are deleted individually.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::End;
@@ -22,18 +23,18 @@ macro_rules! file {
     };
 }
 
-/// Behind the last part that is over, and was at that time.
+/// Selects the upper id bound of the last partition that has ended, and had ended by the time $1.
 const BORDER: &str = "SELECT coalesce(max(behind), 0) FROM part WHERE name NOT IN ('kept', 'rest')
     AND behind <= least($1::bigint << 20, (SELECT first FROM meerkat_month(meerkat_now(), 0)))";
 const MESSAGES: &str =
     "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners FROM message
     WHERE id > $1 AND id < $2 ORDER BY id LIMIT $3";
-/// Each of the messages in its owners' archives.
+/// Selects the archive entries of the given messages.
 const ENTRIES: &str = "SELECT archive.owner, archive.id, peer, sent
     FROM unnest($1::bigint[], $2::bigint[]) AS of (owner, id)
     JOIN archive ON archive.owner = of.owner AND archive.id = of.id
     WHERE EXISTS (SELECT FROM account WHERE number = of.owner) ORDER BY archive.id, archive.owner";
-/// The oldest part that is over, of which there is nothing behind an id.
+/// Selects the oldest partition that has ended and has no ids above $1.
 const OLDEST: &str = "SELECT name FROM part WHERE name NOT IN ('kept', 'rest') AND behind - 1 <= $1
     AND behind <= (SELECT first FROM meerkat_month(meerkat_now(), 0)) ORDER BY first LIMIT 1";
 const PARTS: [&str; 2] = [
@@ -76,7 +77,7 @@ impl Catalogue for Postgres {
 
     fn cold_border<'a>(&'a self, before: Millis) -> StoreFut<'a, MessageId> {
         Box::pin(async move {
-            // Times of ids end in the year 2248.
+            // Ids can encode times up to the year 2248.
             let before = before.min((i64::MAX >> 20) as Millis) as i64;
             let row: Option<(i64,)> = self
                 .pool

@@ -1,4 +1,4 @@
-//! Connections: how one is opened and set up, and how long a statement on it may take.
+//! Opening and configuring connections, and statement timeouts.
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -16,21 +16,22 @@ use super::failure::{Meaning, Named, meaning, postgres};
 
 /// The oldest supported version of PostgreSQL.
 const OLDEST: i32 = 13;
-/// The driver waits this much longer than the server for the end of a statement; then the connection is dead.
+/// The driver waits this much longer than the server's statement timeout before it considers the
+/// connection dead.
 pub const GRACE: Duration = Duration::from_secs(2);
-/// How long a connection that was idle may take to answer a ping.
+/// The timeout for pinging an idle connection.
 const ANSWERS: Duration = Duration::from_millis(500);
-/// Once one primary has answered, the other hosts have this long to show a newer timeline.
+/// Once one primary has responded, the other hosts have this long to report a newer timeline.
 const OTHER_HOSTS: Duration = Duration::from_secs(1);
 
-/// A connection that is set up, and what is at its other end.
+/// A configured connection, and the identity of its server.
 pub struct Session {
     pub connection: PgConnection,
     /// The index of its host in the URL.
     pub host: usize,
     /// The process id of its backend.
     pub pid: i32,
-    /// `None`: a standby.
+    /// `None` for a standby.
     pub server: Option<Server>,
     pub is_read_only: bool,
 }
@@ -41,16 +42,16 @@ pub struct Server {
     pub system: u64,
     pub database: u32,
     pub timeline: u32,
-    /// Microseconds since 1970.
+    /// Microseconds since the Unix epoch.
     started: i64,
 }
 
-/// Why a store was not opened.
+/// The reason why a connection or the store could not be opened.
 #[derive(Debug, Clone)]
 pub enum Opening {
-    /// The database is away, starting, or not yet the one that can be written: it may come.
+    /// The database is unreachable, starting, or not yet the writable primary. A retry may succeed.
     Late(StoreError),
-    /// It is there, and takes no more connections now.
+    /// The database is running, but accepts no more connections at the moment.
     Busy(StoreError),
     Never(StoreError),
 }
@@ -69,24 +70,24 @@ impl Opening {
             Some(error) if matches!(error.code(), "57P01" | "57P02" | "57P03" | "25006") => {
                 Opening::Late(said)
             }
-            // PgBouncer, of its own errors: as a rule the database behind it is on its way.
+            // PgBouncer's own errors, which usually mean that the database behind it is starting.
             Some(error)
                 if error.code() == "08P01" && !error.message().contains("unsupported startup") =>
             {
                 Opening::Late(said)
             }
-            // Full up.
+            // Insufficient resources, such as too many connections.
             Some(error) if error.code().starts_with("53") => Opening::Busy(said),
             Some(_) => Opening::Never(said),
             None if is_about_us(&error) => Opening::Never(said),
-            // A name, too: it is looked up later as a rule.
+            // This includes name resolution, which usually succeeds later.
             None => Opening::Late(said),
         }
     }
 }
 
-/// Is it the configuration or the certificate, which no waiting changes? (A failed handshake comes as an
-/// error of the socket.)
+/// Returns whether the configuration or the certificate is wrong, which a retry cannot fix. A
+/// failed TLS handshake is reported as an I/O error.
 fn is_about_us(error: &sqlx::Error) -> bool {
     match error {
         sqlx::Error::Configuration(_) | sqlx::Error::Tls(_) => true,
@@ -95,7 +96,7 @@ fn is_about_us(error: &sqlx::Error) -> bool {
     }
 }
 
-/// A connection to the writable primary, for a task that has no open store.
+/// Connects to the writable primary, for a task that has no open store.
 pub async fn connect(options: &Options) -> Result<PgConnection, Opening> {
     Ok(find_primaries(options).await?.swap_remove(0).connection)
 }
@@ -116,7 +117,7 @@ pub async fn find_primaries(options: &Options) -> Result<Vec<Session>, Opening> 
                 primaries.push(session);
                 deadline = deadline.min(Instant::now() + OTHER_HOSTS);
             }
-            // A host that can never be right does not outweigh one that may be.
+            // Prefer to report a temporary failure over another host's permanent one.
             Err(failure) => {
                 failures.push((u8::from(!matches!(failure, Opening::Never(_))), failure))
             }
@@ -181,12 +182,13 @@ pub fn read_only(named: &Named) -> StoreError {
     ))
 }
 
-/// Whatever the server's defaults are, a commit is durable when it is answered, a statement sees what was committed
-/// before it, and a session that hangs in a transaction or whose node is dead is ended within half a minute.
+/// Configures a session. Regardless of the server's defaults, a commit is durable when
+/// acknowledged, a statement sees all earlier commits, and a session that hangs in a transaction or
+/// whose node is dead is terminated within half a minute.
 ///
-/// A statement is planned once, for any values and any number of rows, and by indexes: what is fast for a table that
-/// has just been created is not fast for one that has filled since, and planning for all partitions of all tables takes
-/// longer than the statements.
+/// Statements get one generic plan that uses indexes. A plan that is fast for a new table is slow
+/// once the table has filled, and planning across all partitions takes longer than executing the
+/// statements.
 ///
 /// Returns the major version, the encoding, the backend's process id, and whether the session is read-only.
 async fn set_up(
@@ -216,9 +218,9 @@ async fn set_up(
 fn check_supported(version: i32, encoding: &str, named: &Named) -> Result<(), Opening> {
     let place = &named.place;
     let wrong = if version < OLDEST {
-        format!("{place} is PostgreSQL {version}: it takes {OLDEST} or newer")
+        format!("{place} is PostgreSQL {version}: version {OLDEST} or newer is required")
     } else if encoding != "UTF8" {
-        format!("{place} has the encoding {encoding}: make one with ENCODING 'UTF8'")
+        format!("{place} has the encoding {encoding}: create a database with ENCODING 'UTF8'")
     } else {
         return Ok(());
     };
@@ -226,7 +228,7 @@ fn check_supported(version: i32, encoding: &str, named: &Named) -> Result<(), Op
 }
 
 impl Server {
-    /// `None`: the server is a standby.
+    /// Identifies the server behind a connection. Returns `None` for a standby.
     pub async fn behind(connection: &mut PgConnection) -> Result<Option<Server>, sqlx::Error> {
         const STARTED: &str =
             "SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, oid::bigint
@@ -251,13 +253,14 @@ impl Server {
         }))
     }
 
-    /// As the table `lineage` records it.
+    /// Returns the name that the table `lineage` records.
     pub fn name(&self) -> String {
         format!("{}/{}/{}", self.system, self.timeline, self.started)
     }
 }
 
-/// 0 if the server does not offer the function, as Amazon Aurora does not offer those of the WAL.
+/// Runs a query for one number. Returns 0 if the server lacks the function; Amazon Aurora, for
+/// example, has no WAL functions.
 async fn optional_number(
     connection: &mut PgConnection,
     sql: &'static str,
@@ -274,15 +277,15 @@ async fn optional_number(
     }
 }
 
-/// Does a connection that was silent for long still lead anywhere?
+/// Returns whether an idle connection still responds to a ping.
 pub async fn answers(connection: &mut PgConnection) -> bool {
     timeout(ANSWERS, connection.ping())
         .await
         .is_ok_and(|answer| answer.is_ok())
 }
 
-/// The outcome of a statement: its result, an error, or no answer in time. After the latter the connection must not be
-/// used again.
+/// Runs a statement with a client-side timeout. After a timeout, the connection must not be used
+/// again.
 pub async fn within<T>(
     limit: Duration,
     statement: impl Future<Output = Result<T, sqlx::Error>>,
@@ -293,7 +296,8 @@ pub async fn within<T>(
     }
 }
 
-/// A number for this start of this server, which no other start of any server has.
+/// Returns a random id that distinguishes this start of the node from every other start of any
+/// node.
 pub fn new_boot() -> i64 {
     (rand::rng().next_u64() >> 1) as i64
 }

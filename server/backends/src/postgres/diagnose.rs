@@ -1,5 +1,5 @@
-//! The database examined for the operator: can it be reached, written and read, what is it, how fast, whose clock is
-//! right, and has it room for this server's connections.
+//! Doctor checks for PostgreSQL: connectivity, read and write access, version, latency, clock skew,
+//! and capacity for this node's connections.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -15,18 +15,20 @@ use super::primary::{State, history};
 use super::{Options, replication, schema};
 
 const CHECK: &str = "postgres";
-/// From here on a database is slow for each of its writes; and a clock is wrong.
+/// The round-trip time above which the database counts as slow. The clock skew thresholds below are
+/// in seconds.
 const SLOW: Duration = Duration::from_millis(50);
 const CLOCK_WARNING: f64 = 1.0;
 const CLOCK_FAILED: f64 = 60.0;
 
+/// Runs all PostgreSQL checks. A failure to connect is returned as a finding.
 pub async fn examine(options: &Options) -> Vec<Finding> {
     let begun = Instant::now();
     let state = match State::load(options) {
         Ok(state) => state,
         Err(error) => return vec![refused(&error)],
     };
-    // Nothing is written to a database that a node would refuse.
+    // Nothing is written to a database that a node would reject.
     let mut session = match history::find_acceptable(options, &state).await {
         Ok(Ok(session)) => session,
         Ok(Err(error)) => return vec![refused(&error)],
@@ -55,17 +57,17 @@ fn unreachable(opening: Opening) -> Finding {
             "start the database, or correct storage.postgres.url; a starting server waits for it"
         }
         Opening::Busy(_) => {
-            "give the database more max_connections, or the servers fewer storage.postgres.connections"
+            "raise the database server's max_connections, or lower storage.postgres.connections"
         }
         Opening::Never(_) => {
-            "a server does not start with it: correct storage.postgres.url, or the database"
+            "the server cannot start with this database: correct storage.postgres.url, or the database"
         }
     };
     Finding::failed(CHECK, opening.error().reason(), advice)
 }
 
 fn advice(place: &str) -> String {
-    format!("look at the log of {place}, and at the rights of its user")
+    format!("check the log of {place} and the privileges of its user")
 }
 
 async fn look(
@@ -83,7 +85,7 @@ async fn look(
     let read = latency(connection).await?;
     let mut findings = Vec::new();
     let about = format!(
-        "{place}: PostgreSQL {version}, {}; connected in {}, answers in {}",
+        "{place}: PostgreSQL {version}, {}; connected in {}, responds in {}",
         if tls { "TLS" } else { "no TLS" },
         millis(connected),
         millis(read)
@@ -93,7 +95,7 @@ async fn look(
         true => Finding::warning(
             CHECK,
             about,
-            "each message waits for this: put the database nearer, or give it more CPU",
+            "this latency delays every message: move the database closer, or give it more CPU",
         ),
     });
     findings.push(replication::examine(connection).await?);
@@ -112,7 +114,7 @@ fn refused(error: &StoreError) -> Finding {
     Finding::failed(CHECK, error.reason(), advice)
 }
 
-/// The median of a few statements that do nothing.
+/// Returns the median round-trip time of a few trivial statements.
 async fn latency(connection: &mut PgConnection) -> Result<Duration, sqlx::Error> {
     let mut times = Vec::new();
     for _ in 0..5 {
@@ -124,7 +126,8 @@ async fn latency(connection: &mut PgConnection) -> Result<Duration, sqlx::Error>
     Ok(times.get(2).copied().unwrap_or_default())
 }
 
-/// Commits a row, reads it back, and deletes it. Where there is no schema yet: may one be made?
+/// Commits a row, reads it back, and deletes it. If migrations are pending, checks instead that
+/// tables can be created.
 async fn write(connection: &mut PgConnection, options: &Options) -> Result<Finding, sqlx::Error> {
     let named = &options.named;
     let schema = schema::look(connection).await?;
@@ -135,13 +138,13 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
     } = schema;
     if schema.is_of_newer() {
         let seen = format!(
-            "{} has schema {version}, which a newer Meerkat made; this one knows {newest}",
+            "{} has schema {version}, created by a newer Meerkat; this release supports up to {newest}",
             named.place
         );
         return Ok(Finding::failed(
             CHECK,
             seen,
-            "start the newer Meerkat, or put back a backup from before the upgrade",
+            "start the newer Meerkat, or restore a backup from before the upgrade",
         ));
     }
     if prepared < newest {
@@ -154,13 +157,13 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
             Ok(_) => Finding::ok(
                 CHECK,
                 format!(
-                    "its schema is {version}, and {newest} the newest: the next start, or `meerkatctl db migrate`, brings it up to date"
+                    "its schema is {version}, and the newest is {newest}: the next start, or `meerkatctl db migrate`, brings it up to date"
                 ),
             ),
             Err(error) => Finding::failed(
                 CHECK,
                 named.error(&error).reason(),
-                "the schema cannot be made: GRANT CREATE ON SCHEMA public, or make the user its owner",
+                "the schema cannot be created: GRANT CREATE ON SCHEMA public, or make the user its owner",
             ),
         });
     }
@@ -202,7 +205,8 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
     })
 }
 
-/// A node advances the sequences after every restart of the database, and is not ready if it may not.
+/// Checks the privilege to update sequences. A node advances them after every restart of the
+/// database, and is not ready if it cannot.
 async fn sequence_rights(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
     let denied: Option<String> = sqlx::query_scalar(
         "SELECT string_agg(relname, ', ' ORDER BY relname) FROM pg_class
@@ -223,7 +227,8 @@ async fn sequence_rights(connection: &mut PgConnection) -> Result<Option<Finding
     }))
 }
 
-/// A node also records each restart of the database in the table `lineage`.
+/// Checks the privilege to update the table `lineage`, where a node records each restart of the
+/// database.
 async fn lineage_rights(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
     let may_update: Option<bool> =
         sqlx::query_scalar("SELECT has_table_privilege(to_regclass('lineage'), 'UPDATE')")
@@ -239,7 +244,7 @@ async fn lineage_rights(connection: &mut PgConnection) -> Result<Option<Finding>
     }))
 }
 
-/// Has it connections enough for one server of this configuration?
+/// Checks that enough connections are free for one node with this configuration.
 async fn room(connection: &mut PgConnection, options: &Options) -> Result<Finding, sqlx::Error> {
     let (most, used): (i64, i64) = sqlx::query_as(
         "SELECT current_setting('max_connections')::bigint - current_setting('superuser_reserved_connections')::bigint,
@@ -251,7 +256,7 @@ async fn room(connection: &mut PgConnection, options: &Options) -> Result<Findin
     // Besides the pool: the writer and the monitor.
     let wanted = options.connections as i64 + 2;
     let seen =
-        format!("it allows {most} connections, others use {used}, one server wants up to {wanted}");
+        format!("it allows {most} connections, others use {used}, one node needs up to {wanted}");
     Ok(match most - used >= wanted {
         true => Finding::ok(CHECK, seen),
         false => Finding::warning(
@@ -262,7 +267,7 @@ async fn room(connection: &mut PgConnection, options: &Options) -> Result<Findin
     })
 }
 
-/// Has it locks enough for the months that there are?
+/// Checks that the lock table is large enough for the existing monthly partitions.
 async fn locks(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::Error> {
     if schema::look(connection).await?.version < schema::PARTS {
         return Ok(None);
@@ -271,7 +276,8 @@ async fn locks(connection: &mut PgConnection) -> Result<Option<Finding>, sqlx::E
     Ok(too_few.map(|(seen, advice)| Finding::warning(CHECK, seen, advice)))
 }
 
-/// Times are given by servers and compared by all: their clocks must agree.
+/// Checks the clock skew. Timestamps assigned by one node are compared by all, so clocks must
+/// agree.
 async fn clock(connection: &mut PgConnection, place: &str) -> Result<Finding, sqlx::Error> {
     let begun = now();
     let theirs: f64 =

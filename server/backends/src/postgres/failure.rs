@@ -1,14 +1,13 @@
-//! What PostgreSQL says when something is wrong: as the server's kinds of error, and as what is to be
-//! done about it.
+//! Maps PostgreSQL errors to store errors, retry decisions and advice for the operator.
 
 use std::sync::Arc;
 
 use meerkat_storage::{AccountNumber, Crowded, StoreError, StoreObserver};
 use sqlx::postgres::{PgDatabaseError, PgSeverity};
 
-/// Why a write did not happen.
+/// The reason why a write failed.
 pub enum Failure {
-    /// The write is refused, and nothing of it was done.
+    /// The write was rejected and had no effect.
     Refused(StoreError),
     Broken(sqlx::Error),
 }
@@ -25,16 +24,17 @@ impl From<sqlx::Error> for Failure {
     }
 }
 
-/// What an error means for the statement that it answers.
+/// The consequence of an error for the statement that caused it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Meaning {
-    /// It was not done, and the same again may succeed: a deadlock, a serialisation failure.
+    /// The statement had no effect, and a retry may succeed, as after a deadlock or a serialisation
+    /// failure.
     Again,
-    /// It was not done, and will not be.
+    /// The statement had no effect, and a retry will not help.
     No,
-    /// It was not done, and may succeed on a new connection.
+    /// The statement had no effect, and may succeed on a new connection.
     Reconnect,
-    /// The connection is lost or of no use any more. If it was a commit, nobody knows.
+    /// The connection is lost or unusable. If the statement was a commit, its outcome is unknown.
     Lost,
 }
 
@@ -60,7 +60,7 @@ pub fn meaning(error: &sqlx::Error) -> Meaning {
         SERIALIZATION_FAILURE | DEADLOCK_DETECTED | ARRIVED_LATE => Meaning::Again,
         // The session may have been opened while the database was read-only.
         READ_ONLY => Meaning::Reconnect,
-        // A plan of before somebody changed the schema: a new connection makes new ones.
+        // The cached plan predates a schema change. A new connection plans again.
         "0A000" if error.message().contains("cached plan") => Meaning::Reconnect,
         _ => Meaning::No,
     }
@@ -73,7 +73,8 @@ pub fn postgres(error: &sqlx::Error) -> Option<&PgDatabaseError> {
     }
 }
 
-/// The database's place, for sentences, never with its password; and who counts them.
+/// The context for errors: the database's location, without its password, and the observer that
+/// counts them.
 #[derive(Debug, Clone)]
 pub struct Named {
     pub place: String,
@@ -97,16 +98,16 @@ impl Named {
             READ_ONLY => {
                 StoreError::Unavailable(format!("{place} is read-only, as a replica is: {message}"))
             }
-            DISK_FULL => StoreError::Full(format!("there is no room left for {place}: {message}")),
+            DISK_FULL => StoreError::Full(format!("no disk space is left for {place}: {message}")),
             STATEMENT_TIMEOUT | LOCK_TIMEOUT | ARRIVED_LATE => {
                 StoreError::Unavailable(format!("{place} was too slow: {message}"))
             }
             // Index or data corrupted.
             code if code.starts_with("XX") && code != "XX000" => self.damaged(message),
             LEASE_LOST => StoreError::Conflict(message.to_owned()),
-            // A value that it does not take, is too long for an index (54000), or contradicts what is there.
+            // The value is invalid, is too long for an index (54000), or violates a constraint.
             code if code.starts_with("22") || code.starts_with("23") || code == "54000" => {
-                StoreError::Conflict(format!("{place} refuses it: {message}"))
+                StoreError::Conflict(format!("{place} rejected the write: {message}"))
             }
             code => {
                 let hint = hint(code, message);
@@ -115,15 +116,15 @@ impl Named {
         }
     }
 
-    /// As many writes or bytes wait as may.
+    /// Counts and returns the error for a write queue that has reached its count or byte limit.
     pub fn crowded(&self, queue: Crowded) -> StoreError {
         self.watch.crowded(queue);
         self.counted(StoreError::Unavailable(
-            "more writes wait for the database than may wait".to_owned(),
+            "database write queue is full".to_owned(),
         ))
     }
 
-    /// An error that is given to whoever asked.
+    /// Counts an error that is about to be returned to the caller.
     pub fn counted(&self, error: StoreError) -> StoreError {
         self.watch.failed(&error);
         error
@@ -132,12 +133,12 @@ impl Named {
     pub fn damaged(&self, why: impl std::fmt::Display) -> StoreError {
         let place = &self.place;
         StoreError::Damaged(format!(
-            "{place}: {why}. `meerkatctl db check` looks for more of it"
+            "{place}: {why}; run `meerkatctl db check` to find further damage"
         ))
     }
 }
 
-/// An error of the driver, without its wrapping, and what is to be done about it.
+/// Returns the underlying cause of a driver error, with advice.
 fn cause(error: &sqlx::Error) -> String {
     match error {
         sqlx::Error::Io(error) if error.kind() == std::io::ErrorKind::InvalidData => {
@@ -147,7 +148,7 @@ fn cause(error: &sqlx::Error) -> String {
             format!("{error}: is PostgreSQL running, and is that its port?")
         }
         sqlx::Error::Io(error) if error.to_string().contains("failed to lookup address") => {
-            format!("{error}: is that its name, and does the resolver of this machine know it?")
+            format!("{error}: check the host name and this machine's DNS resolver")
         }
         sqlx::Error::Io(error) => error.to_string(),
         sqlx::Error::Tls(error) => format!("TLS: {error}: see sslmode and sslrootcert of the URL"),
@@ -155,7 +156,7 @@ fn cause(error: &sqlx::Error) -> String {
     }
 }
 
-/// The rooms for whose sake a save was refused.
+/// Returns the rooms whose fencing caused a save to be rejected.
 pub fn fenced_rooms(error: &sqlx::Error) -> Option<Vec<AccountNumber>> {
     let numbers = postgres(error)
         .filter(|error| error.code() == FENCE_PASSED)?
@@ -166,28 +167,28 @@ pub fn fenced_rooms(error: &sqlx::Error) -> Option<Vec<AccountNumber>> {
         .collect()
 }
 
-/// Is it the table of locks that is full, and not the machine's memory?
+/// Returns whether the lock table is full, as opposed to the machine's memory.
 pub fn is_out_of_locks(error: &sqlx::Error) -> bool {
     postgres(error).is_some_and(|error| {
         error.code() == OUT_OF_MEMORY && error.message().contains("shared memory")
     })
 }
 
-/// What an operator does about it, where the code says as much.
+/// Returns advice for the operator, if the error code allows any.
 fn hint(code: &str, message: &str) -> &'static str {
     match code {
-        "28P01" => ": look at the URL's user and password",
-        // pg_hba.conf wants TLS, or does not know this host.
+        "28P01" => ": check the URL's user and password",
+        // pg_hba.conf requires TLS, or has no entry for this host.
         "28000" if message.contains("no encryption") => {
-            ": it may take connections with TLS only: put ?sslmode=require, or better verify-full, behind the URL"
+            ": it may accept only TLS connections: append ?sslmode=require, or better verify-full, to the URL"
         }
-        "28000" => ": look at the URL's user, and at the database server's pg_hba.conf",
-        "3D000" => ": make it with CREATE DATABASE, or correct the URL",
+        "28000" => ": check the URL's user and the database server's pg_hba.conf",
+        "3D000" => ": create it with CREATE DATABASE, or correct the URL",
         "53300" => {
             ": lower storage.postgres.connections, or raise the database server's max_connections"
         }
         OUT_OF_MEMORY if message.contains("shared memory") => {
-            ": raise the database server's max_locks_per_transaction, of which `meerkatctl doctor` says more"
+            ": raise the database server's max_locks_per_transaction; run `meerkatctl doctor` for details"
         }
         "42501" => ": make the URL's user the owner of the tables",
         _ => "",

@@ -1,7 +1,7 @@
-//! A URL that names several hosts, as libpq takes it: `postgres://USER:PASSWORD@HOST:PORT,HOST:PORT/DATABASE`. That
-//! one of them counts which can be written; after a failover it is another one.
+//! Multi-host URLs in libpq syntax: `postgres://USER:PASSWORD@HOST:PORT,HOST:PORT/DATABASE`.
+//! Meerkat connects to the writable primary, which changes after a failover.
 
-/// One URL for each host.
+/// Returns one URL for each host.
 pub fn split(url: &str) -> Vec<String> {
     let Some((scheme, rest)) = url.split_once("://") else {
         return vec![url.to_owned()];
@@ -23,7 +23,7 @@ mod tests {
     use super::split;
 
     #[test]
-    fn each_host_has_a_url() {
+    fn multi_host_url_is_split_by_host() {
         assert_eq!(
             split("postgres://u:p@a:1/d?x=y"),
             ["postgres://u:p@a:1/d?x=y"]

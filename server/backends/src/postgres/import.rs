@@ -1,5 +1,6 @@
-//! Takes everything of another store, page by page. Each page is one transaction, with how far it got, so
-//! that a copy that was cut off goes on where it was. No server serves the database until it is done.
+//! Imports all data of another store, page by page. Each page is one transaction that also records
+//! the progress, so an interrupted copy can resume. No node serves the database until the copy is
+//! complete.
 
 use meerkat_storage::StoreError;
 use sqlx::postgres::PgConnection;
@@ -30,7 +31,7 @@ CREATE TABLE meerkat_copy (
 )";
 
 impl Import {
-    /// Begins, or goes on with what was begun from the same source.
+    /// Starts a copy, or resumes an unfinished copy from the same source.
     pub async fn open(options: &Options, source: &str) -> Result<(Import, Progress), StoreError> {
         let connection = connect::connect(options).await.map_err(Opening::error)?;
         let connection = schema::migrate(connection, &options.named)
@@ -63,7 +64,7 @@ impl Import {
             .await?;
             if !is_empty {
                 return refuse(format!(
-                    "{place} is not empty: copy into a database that no server has served"
+                    "{place} is not empty: copy into a database that no server has used"
                 ));
             }
             let mut transaction = self.connection.begin().await?;
@@ -123,7 +124,7 @@ impl Import {
             .map_err(|error| self.options.named.error(&error))
     }
 
-    /// With the places that they have already.
+    /// Imports outbox rows with their existing positions.
     pub async fn outbox(&mut self, page: Outgoing) -> Result<(), StoreError> {
         for (place, first, written, events, content) in page.rows {
             let put = sqlx::query(
@@ -143,9 +144,9 @@ impl Import {
         Ok(())
     }
 
-    /// With the number that it has already.
+    /// Imports the catalogue rows of a cold file with its existing number.
     pub async fn cold(&mut self, page: ColdRows) -> Result<(), StoreError> {
-        // It notes nothing: what is there already is passed over.
+        // No progress is recorded, because existing rows are skipped.
         let note = sqlx::query("SELECT 1");
         let written = write_rows(&mut self.connection, &page.rows, note).await;
         written.map_err(|error| self.options.named.error(&error))
@@ -164,7 +165,7 @@ impl Import {
             .map_err(|error| self.options.named.error(&error))
     }
 
-    /// The same sums as on the other side (`sqlite/export.rs`).
+    /// Computes the same checksums as the export (`sqlite/export.rs`).
     pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
         let mut sums = Vec::new();
         for (table, sql) in SUMS
@@ -181,7 +182,8 @@ impl Import {
         Ok(sums)
     }
 
-    /// Messages, bytes and entries: what was read, and what is there.
+    /// Returns the totals of messages, bytes and entries, first as read from the source and then as
+    /// stored.
     pub async fn message_sums(&mut self) -> Result<([i64; 3], [i64; 3]), StoreError> {
         let sums: Result<(Vec<i64>, Vec<i64>), sqlx::Error> = sqlx::query_as(
             "SELECT ARRAY[messages, bytes, entries], ARRAY[
@@ -197,7 +199,8 @@ impl Import {
         Ok((three(read), three(there)))
     }
 
-    /// No number that was ever given is given again; servers may serve it now.
+    /// Advances the sequences so that no number is reused, and releases the database for use by
+    /// nodes.
     pub async fn finish(mut self, last_account: u64, last_message: u64) -> Result<(), StoreError> {
         let named = self.options.named.clone();
         let finish = async {

@@ -1,4 +1,4 @@
-//! The outcome of a commit whose reply was lost (delivery: unanswered-commit).
+//! Determines the outcome of a commit whose reply was lost (delivery: unanswered-commit).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,8 +12,8 @@ use super::connect::Opening;
 use super::primary::history::Commit;
 use super::primary::{Backend, Primary};
 
-/// A caller is told that the outcome is unknown this long after the commit was sent; but the lookup gets at least
-/// `SHORTEST_LOOKUP`, also after a commit that timed out.
+/// The time after sending a commit at which it is reported as in doubt. The lookup always gets at
+/// least `SHORTEST_LOOKUP`, even after a commit that timed out.
 const DOUBT: Duration = Duration::from_secs(5);
 const SHORTEST_LOOKUP: Duration = Duration::from_secs(2);
 /// An in-doubt commit is looked up for at most this long.
@@ -21,18 +21,19 @@ pub const LOOKUP_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
 const RETRY_EVERY: Duration = Duration::from_millis(100);
 
 pub struct Settled {
-    /// The commit's first message id, or 0 if it has none. `None`: it was not committed, and never will be.
+    /// The commit's first message id, or 0 if it has none. `None` if it was not committed and never
+    /// will be.
     pub first_id: Option<i64>,
     pub connection: PgConnection,
     pub backend: Backend,
 }
 
-/// When to report a commit that was sent at that time as in doubt.
+/// Returns the time at which to report a commit sent at `sent` as in doubt.
 pub fn deadline(sent: Instant) -> Instant {
     (sent + DOUBT).max(Instant::now() + SHORTEST_LOOKUP)
 }
 
-/// Tries until the database answers. The caller sets the limit.
+/// Retries the lookup until the database responds. The caller sets the time limit.
 pub async fn settle(primary: &Primary, commit: Commit) -> Settled {
     loop {
         match try_to_settle(primary, commit).await {
@@ -43,7 +44,7 @@ pub async fn settle(primary: &Primary, commit: Commit) -> Settled {
     }
 }
 
-/// Resolves the doubt about a write other than a save.
+/// Resolves an in-doubt write other than a message save.
 pub async fn resolve(primary: Arc<Primary>, commit: Commit, resolver: Resolver) {
     if let Ok(settled) = timeout(LOOKUP_LIMIT, settle(&primary, commit)).await {
         tracing::info!(
@@ -58,7 +59,8 @@ pub async fn resolve(primary: Arc<Primary>, commit: Commit, resolver: Resolver) 
     }
 }
 
-/// The lookup is a write itself, so that a commit that it finds has also reached the synchronous standbys.
+/// Looks up the outcome once. The lookup is itself a write, so a commit that it finds has also
+/// reached the synchronous standbys.
 async fn try_to_settle(primary: &Primary, commit: Commit) -> Result<Settled, StoreError> {
     let options = &primary.options;
     primary.check_writable().await?;

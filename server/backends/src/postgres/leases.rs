@@ -1,4 +1,4 @@
-//! Leases: rows that the servers of one database take from each other. The time is the database's.
+//! Job leases: rows for which the nodes of one database compete. Expiry uses the database's clock.
 
 use std::time::Duration;
 
@@ -47,7 +47,7 @@ impl Leases for Postgres {
     }
 }
 
-/// To be called first in each transaction of a job: it fails where the lease is not held any more.
+/// Fails if the lease is no longer held. Call this first in each transaction of a job.
 pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), Failure> {
     let check = sqlx::query("SELECT meerkat_check_lease($1, $2)");
     check
@@ -58,7 +58,7 @@ pub async fn check(connection: &mut PgConnection, lease: &Lease) -> Result<(), F
     Ok(())
 }
 
-/// Those that are held now, for an operator.
+/// Returns the unexpired leases, for the operator.
 pub async fn held(connection: &mut PgConnection) -> Result<Vec<Held>, sqlx::Error> {
     let rows: Vec<(String, String, i64, i64, i64)> = sqlx::query_as(
         "SELECT job, holder, epoch, (extract(epoch FROM since) * 1000)::bigint,

@@ -1,16 +1,17 @@
-//! Whether the database's table of locks is large enough for all parts of messages. What pages open is bounded (`spans.rs`);
-//! what deletes messages opens all parts.
+//! Checks that PostgreSQL's lock table is large enough for all message partitions. Page queries
+//! open a bounded number of partitions (`spans.rs`), but deletions open all of them.
 
 use sqlx::postgres::PgConnection;
 
-/// A part is three tables with five indexes, each of which is locked.
+/// The locks per partition: three tables and five indexes.
 const OF_A_PART: u64 = 8;
-/// So many connections may open all parts at the same time: those that delete what was taken, purged or left behind.
+/// The number of connections that may open all partitions at once: those that delete acknowledged,
+/// purged or orphaned messages.
 const AT_ONCE: u64 = 4;
-/// What an operator sets is a multiple of this, PostgreSQL's own value.
+/// PostgreSQL's default for `max_locks_per_transaction`. The recommended value is a multiple of it.
 const USUAL: u64 = 64;
 
-/// Of what the table has room for, half is others'.
+/// The inputs for sizing the lock table. Half of the table is reserved for other uses.
 pub struct Locks {
     parts: u64,
     of_a_connection: u64,
@@ -34,7 +35,7 @@ impl Locks {
         })
     }
 
-    /// What is wrong, and what to do about it; nothing where there is room enough.
+    /// Returns the problem and advice, or `None` if the lock table is large enough.
     pub fn too_few(&self) -> Option<(String, String)> {
         let (room, wanted) = (
             self.of_a_connection * self.connections,
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn years_of_months_want_more_locks_than_there_are_by_default() {
+    fn twenty_years_of_partitions_exceed_the_default_lock_table() {
         let after = |years: u64| Locks {
             parts: 12 * years + 3,
             of_a_connection: 64,

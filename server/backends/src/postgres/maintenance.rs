@@ -1,5 +1,6 @@
-//! Background work of a store: writing acknowledgements, deleting the messages of removed accounts, and indexing words.
-//! Each has a task of its own, so that none can starve another (delivery: no-stall).
+//! Background tasks of the store: writing acknowledgements, deleting the messages of removed
+//! accounts, and updating the full-text index. Each is a separate task, so that none can starve
+//! another (delivery: no-stall).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,20 +14,23 @@ use super::pool::Pool;
 use super::text;
 use super::write_state::{Pair, WriteState};
 
-/// How many acknowledgements go into one statement.
+/// The maximum number of acknowledgements per statement.
 const ACKS: usize = 2048;
-/// How long an acknowledgement waits for others; and how long all wait after an error.
+/// The delay for batching acknowledgements.
 const ACKS_WAIT: Duration = Duration::from_millis(100);
+/// The retry delay after a failure to write acknowledgements.
 const AFTER_ERROR: Duration = Duration::from_millis(500);
-/// How often removed accounts are swept.
+/// The interval between sweeps of removed accounts.
 const SWEEP_EVERY: Duration = Duration::from_secs(10);
-/// How often words are indexed. A search in between indexes what is missing.
+/// The interval between full-text index updates. A search in between first indexes the missing
+/// messages.
 const TEXT_EVERY: Duration = Duration::from_secs(2);
-/// The pause between two batches of a long job, in which others get its locks.
+/// The pause between two batches of a long job, during which others can take its locks.
 const BETWEEN_BATCHES: Duration = Duration::from_millis(10);
 /// Entries deleted in one transaction.
 const SWEPT: i32 = 512;
-/// How long closing may take to write the remaining acknowledgements. Their messages come again, as after a crash.
+/// The time limit for flushing acknowledgements on close. Messages whose acknowledgement is lost
+/// are redelivered, as after a crash.
 const LAST_WRITES: Duration = Duration::from_secs(5);
 
 pub struct Maintenance {
@@ -36,7 +40,7 @@ pub struct Maintenance {
 }
 
 impl Maintenance {
-    /// `due` is notified when there are acknowledgements to write.
+    /// Starts the tasks. `due` is notified when there are acknowledgements to write.
     pub fn start(pool: Arc<Pool>, write_state: Arc<WriteState>, due: Arc<Notify>) -> Maintenance {
         let (mut tasks, closing) = (JoinSet::new(), watch::Sender::new(false));
         tasks.spawn(write_acks(
@@ -103,7 +107,7 @@ async fn write_batch_of_acks(pool: &Pool, write_state: &WriteState) -> Result<()
     let pairs: Vec<Pair> = write_state.acks(ACKS);
     let owners: Vec<i64> = pairs.iter().map(|(owner, _)| owner.0 as i64).collect();
     let ids: Vec<i64> = pairs.iter().map(|(_, id)| id.0 as i64).collect();
-    // The statement is idempotent, so that a lost reply does no harm.
+    // The statement is idempotent, so a lost reply is harmless.
     let take = "SELECT 1 FROM meerkat_take($1, $2)";
     pool.all(|| sqlx::query_as::<_, (i32,)>(take).bind(&owners).bind(&ids))
         .await?;
@@ -126,7 +130,8 @@ async fn index_words(pool: Arc<Pool>) {
     }
 }
 
-/// One node at a time deletes the messages of one removed account, once no save can be under way that saw the account.
+/// Deletes the messages of removed accounts. Only one node works on an account at a time, and only
+/// after every save that saw the account has ended.
 async fn sweep(pool: Arc<Pool>) {
     const FORGET: &str = "SELECT meerkat_forget(number, $1) FROM (
             SELECT number FROM account_removed WHERE removed < now() - interval '1 minute'
@@ -156,7 +161,7 @@ async fn sweep(pool: Arc<Pool>) {
     }
 }
 
-/// Deletes the commit records of nodes that are long gone.
+/// Deletes commit records that are older than seven days.
 async fn forget_commits(pool: &Pool) -> Result<(), StoreError> {
     let forget = "DELETE FROM committed WHERE time < now() - interval '7 days' RETURNING number";
     pool.all(|| sqlx::query_as::<_, (i64,)>(forget))

@@ -1,15 +1,20 @@
-//! Months that were not made in time. What came without one is in `rest`, and `rest` is to become a part that ends
-//! somewhere. PostgreSQL reads the whole table for that, while nobody can save, unless a CHECK constraint says already what
-//! it looks for (its manual, "Table Partitioning", on ATTACH PARTITION). So it is read before, while others go on:
+//! Recovery when monthly partitions were not created in time.
+//!
+//! Messages without a partition for their month are in `rest`, which must become a bounded
+//! partition. To attach it, PostgreSQL scans the whole table and blocks all saves, unless a CHECK
+//! constraint already proves the bounds (PostgreSQL manual, "Table Partitioning", on ATTACH
+//! PARTITION). The constraint is therefore validated first, without blocking writes:
 //!
 //! ```text
-//!   [ 2026_10 | rest ...................     1. nothing may come into `rest` from the month after next on
-//!   [ 2026_10 | rest ............. )         2. nothing of that is in it: it is read through, however long it takes
-//!   [ 2026_10 | 2026_12 .......... | rest    3. the part takes its place, in a moment
+//!   [ 2026_10 | rest ...................     1. constrain `rest` to ids before the month after
+//! next
+//!   [ 2026_10 | rest ............. )         2. validate the constraint, however long it takes
+//!   [ 2026_10 | 2026_12 .......... | rest    3. attach it as a partition, under a brief lock
 //! ```
 //!
-//! While 1 stands, nothing can be saved from the month after next on. So it is taken back where 2 or 3 fails, and whoever
-//! comes later begins with taking it back.
+//! While the constraint of step 1 exists, nothing can be saved from the month after next on. It is
+//! therefore dropped if step 2 or 3 fails, and every attempt starts by dropping any leftover
+//! constraint.
 
 use std::time::Duration;
 
@@ -23,14 +28,16 @@ use super::partitions::{ATTEMPTS, PAUSE};
 use super::pool::Pool;
 
 const TABLES: [&str; 3] = ["message", "archive", "message_text"];
-/// Where `rest` begins, if something is in it, where its part is to end, and its name.
+/// If `rest` is not empty, selects its first id, and the upper bound and name of the partition that
+/// it becomes.
 const REST: &str =
     "SELECT first, (meerkat_month(meerkat_now(), 2)).first, (meerkat_month(meerkat_now(), 0)).name
     FROM part WHERE name = 'rest' AND EXISTS (SELECT FROM message_rest)";
-/// How long `rest` may be read. (What is left then is read once more a little later.)
+/// The time limit for validating `rest`. An unfinished validation is retried later.
 const READING: Duration = Duration::from_secs(60 * 60);
 
-/// Makes a part of what came without a month; its name, where there was something and nobody else is about it.
+/// Turns `rest` into a bounded partition and returns its name. Returns `None` if `rest` is empty or
+/// another node is converting it.
 pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
     let (limit, named) = (pool.options.statement_limit, pool.named());
     let mut taken = pool.take().await?;
@@ -46,7 +53,7 @@ pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
         }
         Err(error) => named.error(&error),
     };
-    // With the connection goes whatever it was about.
+    // Closing the connection aborts whatever it was doing.
     drop(taken);
     let mut taken = pool.take().await?;
     take_back(&mut taken.connection, limit)
@@ -56,7 +63,8 @@ pub async fn make_part(pool: &Pool) -> Result<Option<String>, StoreError> {
     Err(error)
 }
 
-/// A lease may be over before `rest` is read: the lock is held as long as the connection.
+/// Runs the steps under a session-level advisory lock, because a lease could expire during the
+/// validation.
 async fn alone(
     connection: &mut PgConnection,
     limit: Duration,
@@ -86,7 +94,7 @@ struct Part {
     behind: i64,
 }
 
-/// The first step.
+/// Step 1: adds the constraint without validating it.
 async fn begin(
     connection: &mut PgConnection,
     limit: Duration,
@@ -111,7 +119,7 @@ async fn begin(
     }))
 }
 
-/// The second and the third.
+/// Steps 2 and 3: validates the constraint and attaches the partition.
 async fn end(
     connection: &mut PgConnection,
     part: &Part,
@@ -144,7 +152,7 @@ async fn end(
              ALTER TABLE {table}_{name} DROP CONSTRAINT meerkat_ends;\n"
         )
     };
-    // A server of before makes months in a way of its own: then this was done already.
+    // A node of an earlier release creates partitions differently, and may have done this already.
     let changes = format!(
         "DO $$ BEGIN
              PERFORM pg_advisory_xact_lock(19819, 3);
@@ -160,7 +168,7 @@ async fn end(
     in_a_moment(connection, &changes, limit).await
 }
 
-/// Takes back what the first step did, where that is still there.
+/// Drops the constraints of step 1, if they still exist.
 async fn take_back(connection: &mut PgConnection, limit: Duration) -> Result<(), sqlx::Error> {
     let left = "SELECT conrelid::regclass::text FROM pg_constraint WHERE conname = 'meerkat_ends'
          AND connamespace = current_schema()::regnamespace";
@@ -173,7 +181,8 @@ async fn take_back(connection: &mut PgConnection, limit: Duration) -> Result<(),
     Ok(())
 }
 
-/// What needs a table to itself gives up rather than let others wait for long, and is tried again.
+/// Runs a statement that needs an exclusive lock. It times out quickly and retries, so that it does
+/// not block others for long.
 async fn in_a_moment(
     connection: &mut PgConnection,
     sql: &str,

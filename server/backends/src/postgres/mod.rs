@@ -1,13 +1,13 @@
-//! Everything durable in a PostgreSQL database, for one server or for several that share it.
+//! The PostgreSQL store, for one node or for several that share a database.
 //!
-//! One task saves messages (`writer`): it gathers what senders ask for and commits it in one statement,
-//! which takes the one lock over ids, so that they increase in commit order whoever commits. Other writes are
-//! a transaction each, on connections of a bounded pool; so are reads. Nothing that another server
-//! may have changed is answered from memory: `write_state` holds only what this one took and has not written yet,
-//! and counts that are hints.
+//! One task saves messages (`writer`). It batches the requests and commits them in one statement,
+//! which takes the global id lock, so ids increase in commit order across all nodes. Each other
+//! write is a transaction on a bounded connection pool, which reads also use. Nothing that another
+//! node may have changed is served from memory: `write_state` holds only this node's unwritten
+//! acknowledgements, and counts that are hints.
 //!
-//! A commit whose answer was lost is looked up before anything else goes on (`settle`, `writer`). `primary` follows
-//! the database through failovers.
+//! If the reply to a commit is lost, its outcome is looked up before the next save
+//! (`in_doubt_commit`, `writer`). `primary` follows the database through failovers.
 
 mod apply;
 mod archive;
@@ -69,29 +69,30 @@ use spans::Spans;
 use write_state::WriteState;
 use writer::{Job, Saving, Writer};
 
-/// How long a start waits at most between two attempts to reach its database.
+/// The maximum delay between connection attempts at startup.
 const RETRY_AT_MOST: Duration = Duration::from_secs(5);
 
+/// The store backed by a PostgreSQL database. It is shut down by `Store::close`.
 pub struct Postgres {
     jobs: mpsc::Sender<Job>,
-    /// For the bytes of drafts on their way.
+    /// Limits the total bytes of queued messages.
     room: Arc<Semaphore>,
     waiting_bytes: usize,
     pool: Arc<Pool>,
     pubsub: SqlPubsub<Arc<Pool>>,
     changes: Changes,
-    /// Shared with the maintenance and with the writer.
+    /// Shared with the maintenance tasks and the writer.
     write_state: Arc<WriteState>,
-    /// Tells the maintenance that something was taken.
+    /// Notifies the maintenance task of new acknowledgements.
     due: Arc<Notify>,
     spans: Spans,
-    /// Whether archives can be searched by words.
+    /// Whether full-text search of archives is enabled.
     full_text: bool,
 }
 
 impl Postgres {
-    /// Opens the database, and adds to its schema what this version needs. Waits for a database that is late; an error
-    /// is one that waiting does not cure, as a sentence for the operator.
+    /// Opens the database and applies pending additive migrations. Retries while the database is
+    /// temporarily unavailable, so an error is permanent. Its message is meant for the operator.
     pub fn open(options: Options) -> StoreFut<'static, Postgres> {
         Box::pin(Postgres::open_when_there(options))
     }
@@ -99,10 +100,10 @@ impl Postgres {
     async fn open_when_there(options: Options) -> Result<Postgres, StoreError> {
         let mut pause = Duration::from_millis(200);
         loop {
-            // It is large, and done once.
+            // Boxed because the future is large and is needed only at startup.
             match Box::pin(Postgres::open_now(options.clone())).await {
                 Err(Opening::Late(error) | Opening::Busy(error)) => {
-                    tracing::warn!(%error, retry_in = ?pause, "The database is not there yet: waiting for it");
+                    tracing::warn!(%error, retry_in = ?pause, "waiting for the database to become available");
                     tokio::time::sleep(pause).await;
                     pause = (pause * 2).min(RETRY_AT_MOST);
                 }
@@ -127,9 +128,9 @@ impl Postgres {
         let full_text = options.full_text;
         let of_text = text::set_up(&mut connection, full_text).await;
         of_text.map_err(|error| Opening::of(error, &options.named))?;
-        // It is tried again by the job; until then there is a part for what comes.
+        // The daily job retries. Until then, new messages go to the partition `rest`.
         if let Err(error) = partitions::make_months(&pool).await {
-            tracing::warn!(%error, "the tables of the months to come are not made yet");
+            tracing::warn!(%error, "failed to create the partitions for the coming months");
         }
         let spans = Spans::default();
         spans.read(&pool).await;
@@ -193,7 +194,8 @@ impl Postgres {
         answered.await.map_err(|_| StoreError::closed())?
     }
 
-    /// Refused when too much waits already: a database that is too slow must not fill the memory.
+    /// Queues a job for the writer. Fails if the queue is full, so that a slow database cannot
+    /// exhaust memory.
     fn hand_over(&self, job: Job) -> Result<(), StoreError> {
         self.jobs.try_send(job).map_err(|error| match error {
             TrySendError::Full(_) => self.pool.named().crowded(Crowded::Writes),
@@ -298,7 +300,7 @@ impl Store for Postgres {
     fn close<'a>(&'a self) -> Fut<'a, ()> {
         Box::pin(async {
             let (done, closed) = oneshot::channel();
-            // Either fails only where it is closed already.
+            // Either call fails only if the store is already closed.
             let _ = self.jobs.send(Job::Close { done }).await;
             let _ = closed.await;
         })

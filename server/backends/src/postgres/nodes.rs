@@ -22,13 +22,14 @@ impl Nodes for Postgres {
 
     fn begin_cluster<'a>(&'a self, identity: &'a str, by: u32) -> StoreFut<'a, ClusterRow> {
         Box::pin(async move {
-            // Whose row was committed first stands. One that lost the race finds it with its next look.
+            // The first row committed wins. A node that loses the race reads the winner's row
+            // below.
             let sql = "INSERT INTO cluster (one, identity, begun_by, begun) VALUES (true, $1, $2, clock_timestamp())
                  ON CONFLICT (one) DO NOTHING RETURNING identity";
             let by = number(by)?;
             let query = || sqlx::query_as(sql).bind(identity).bind(by);
             self.pool.one::<(String,)>(query).await?;
-            let gone = || StoreError::Damaged("the cluster's row went as it was made".to_owned());
+            let gone = || StoreError::Damaged("the cluster row disappeared right after it was created".to_owned());
             self.cluster().await?.ok_or_else(gone)
         })
     }
@@ -40,7 +41,7 @@ impl Nodes for Postgres {
         by: u32,
     ) -> StoreFut<'a, bool> {
         Box::pin(async move {
-            // One statement: no other node is in while another identity stands.
+            // One statement, so that no other node remains a member under the new identity.
             let sql = "WITH anew AS (
                      UPDATE cluster SET identity = $2, begun_by = $3, begun = clock_timestamp()
                      WHERE identity IN ($1, $2) RETURNING identity),
@@ -63,7 +64,7 @@ impl Nodes for Postgres {
             };
             let row: Option<(i32,)> = self.pool.one(query).await?;
             let id = row.and_then(|(id,)| u32::try_from(id).ok());
-            id.ok_or_else(|| StoreError::Damaged("the database drew no id for a node".to_owned()))
+            id.ok_or_else(|| StoreError::Damaged("the database did not allocate a node id".to_owned()))
         })
     }
 

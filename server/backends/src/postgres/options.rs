@@ -1,4 +1,4 @@
-//! Where the database is, and the limits of its use.
+//! Connection settings and limits for PostgreSQL.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -14,28 +14,36 @@ use super::{hosts, tls_files};
 
 /// The configuration key of the URL.
 const KEY: &str = "storage.postgres.url";
-/// Statements that a connection keeps prepared; there are fewer in all.
+/// The size of each connection's prepared statement cache. It exceeds the number of distinct
+/// statements.
 const PREPARED: usize = 200;
 
+/// The settings of the PostgreSQL store.
 #[derive(Clone)]
 pub struct Options {
-    /// One for each host that the URL names; never empty.
+    /// One entry for each host in the URL; never empty.
     pub(super) hosts: Vec<PgConnectOptions>,
+    /// The database's description for error messages, and the metrics observer.
     pub named: Named,
-    /// This node's name, for an operator who looks into the database.
+    /// This node's name, for operators who inspect the database.
     pub node: String,
-    /// The size of the pool. The writer and the monitor of each host have a connection of their own.
+    /// The size of the pool. The writer and the monitor of each host use additional connections.
     pub connections: usize,
+    /// The timeout for getting a connection from the pool.
     pub acquire_limit: Duration,
+    /// The timeout for opening and configuring a connection.
     pub connect_limit: Duration,
+    /// The timeout for one statement, and for an idle transaction.
     pub statement_limit: Duration,
     /// A connection that was idle for this long is pinged before use: firewalls and load balancers drop idle connections
     /// silently.
     pub silence_limit: Duration,
-    /// How many writes and saves may be queued, and how many bytes of stanzas. Further ones are refused.
+    /// The maximum number of queued writes and saves. Further requests are rejected.
     pub waiting_writes: usize,
+    /// The maximum total size of queued stanzas. Further saves are rejected.
     pub waiting_bytes: usize,
-    /// Admits events to the outbox. `None`: there is no event stream, and none are written.
+    /// Admits events to the outbox. If `None`, no event stream is configured and no events are
+    /// written.
     pub outbox: Option<Arc<Gate>>,
     /// Whether archives have full-text search.
     pub full_text: bool,
@@ -44,16 +52,18 @@ pub struct Options {
 }
 
 impl Options {
-    /// `url` may hold a password, which no error message repeats.
+    /// Parses `url` and applies the default limits. Error messages never include the URL's
+    /// password.
     pub fn new(url: &str) -> Result<Options, StoreError> {
         let one = |url: &String| -> Result<PgConnectOptions, StoreError> {
             let connect: PgConnectOptions = url.parse().map_err(|_| not_understood())?;
             let connect = connect
                 .application_name("meerkat")
                 .statement_cache_capacity(PREPARED);
-            // PgBouncer refuses this parameter, and we read numbers as such.
+            // PgBouncer rejects this parameter, and it is unnecessary because numbers are read in
+            // binary form.
             let connect = connect.extra_float_digits(None);
-            // Parsing leaves an IPv6 address in the brackets that only a URL has.
+            // Parsing leaves the URL's brackets around an IPv6 address.
             let host = connect
                 .get_host()
                 .trim_start_matches('[')
@@ -92,7 +102,7 @@ impl Options {
         })
     }
 
-    /// `HOST:PORT` of one of the hosts.
+    /// Returns `HOST:PORT` of the host with this index.
     pub(super) fn address(&self, host: usize) -> String {
         address(&self.hosts[host])
     }
@@ -104,7 +114,7 @@ fn address(host: &PgConnectOptions) -> String {
 
 fn not_understood() -> StoreError {
     StoreError::Unavailable(format!(
-        "{KEY} is not understood: it is to be as postgres://USER:PASSWORD@HOST:PORT/DATABASE, and odd characters of \
-         the password in percent encoding"
+        "{KEY} is invalid: use postgres://USER:PASSWORD@HOST:PORT/DATABASE, and percent-encode special characters in \
+         the password"
     ))
 }

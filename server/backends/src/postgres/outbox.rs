@@ -1,4 +1,5 @@
-//! The outbox in the database. Rows of messages come with them (`batch`), one of an account with its write.
+//! The event outbox table. Message events are written with their messages (`batch`), and account
+//! events in the transaction of their write.
 
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
@@ -35,14 +36,14 @@ const DISCARD: &str = "WITH oldest AS (
     )
     SELECT count(*), coalesce(sum(events), 0)::bigint, coalesce(sum(bytes), 0)::bigint FROM gone";
 
-/// What the event stream learns of a write.
+/// Returns the outbox row for a write, if it produces an event.
 pub fn event(write: &Write) -> Option<PackedRow> {
     let mut packer = Packer::default();
     packer.account(&AccountEvent::of(write, now())?);
     packer.finish().pop()
 }
 
-/// Inside the write's transaction, which holds the account.
+/// Inserts a row. Must run in the write's transaction, which holds the account lock.
 pub async fn put(connection: &mut PgConnection, row: &PackedRow) -> Result<(), sqlx::Error> {
     let put = sqlx::query("INSERT INTO outbox (first, events, content) VALUES (0, $1, $2)");
     put.bind(row.events as i32)
@@ -52,7 +53,7 @@ pub async fn put(connection: &mut PgConnection, row: &PackedRow) -> Result<(), s
         .map(|_| ())
 }
 
-/// A write is done, or is not.
+/// Updates the outbox gate with the outcome of a write.
 pub fn committed(
     options: &Options,
     told: Option<PackedRow>,

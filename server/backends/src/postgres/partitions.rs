@@ -1,16 +1,18 @@
-//! The parts of `message`, `archive` and `message_text`, each a range of ids and so of time, most of them a month:
-//! made ahead, so that a new one is never waited for, and dropped when nobody keeps it any more.
+//! The partitions of `message`, `archive` and `message_text`. Each covers a range of ids, and thus
+//! of time, usually one month. They are created in advance, so that no save waits for one, and
+//! dropped when no domain retains their messages.
 //!
 //! ```text
 //!   [ kept | 2025_11 | 2025_12 | ... | this month | the next two | rest ]      ids ->
 //!     |      |                                                      |
-//!     |      the next one to be dropped                             empty, unless months were not made in time
-//!     what still waits of the months that were dropped
+//!     |      the next one to be dropped                             empty, unless a month is missing
+//!     offline messages from dropped months
 //! ```
 //!
-//! There is no gap and no default: so any message can be saved, and the database knows the parts' order. What
-//! locks whole tables is done in a transaction of its own, by functions of the schema and by `late.rs`, and gives up rather
-//! than let others wait for long.
+//! The ranges have no gaps and there is no default partition, so any message can be saved and the
+//! planner can rely on the partitions' order. Operations that lock whole tables run in separate
+//! transactions, in the schema's functions and in `missed_partitions.rs`. They time out rather than
+//! block others for long.
 
 use std::time::Duration;
 
@@ -21,21 +23,24 @@ use meerkat_storage::{Lease, StoreError};
 use super::pool::Pool;
 use super::{Postgres, missed_partitions};
 
-/// How often it is tried to get the tables to oneself for a moment, and how long others have them meanwhile.
+/// The number of attempts to lock the tables exclusively.
 pub const ATTEMPTS: u32 = 10;
+/// The pause between those attempts, during which others can use the tables.
 pub const PAUSE: Duration = Duration::from_millis(700);
-/// Rows that are looked at in one statement.
+/// The number of rows checked per statement.
 const SLICE: i64 = 20_000;
 
-/// The oldest part, and whether no domain keeps anything that came before a time (in milliseconds since 1970) at which
-/// the part was over. Never this month or what is behind it, whatever the time is that is asked for.
+/// Selects the oldest partition, and whether it is past the retention of every domain: it ended by
+/// $1 (milliseconds since the Unix epoch), and no account is outside the domains $2. Never selects
+/// the current month or a later one, whatever $1 is.
 const OLDEST: &str = "SELECT name, first, behind, behind <= $1::bigint << 20
         AND NOT EXISTS (SELECT FROM account WHERE domain <> ALL ($2))
     FROM part WHERE name NOT IN ('kept', 'rest') AND behind <= (SELECT first FROM meerkat_month(meerkat_now(), 0))
     ORDER BY first LIMIT 1";
-/// Is nothing of it in an archive?
+/// Selects whether an id range has no archive entries.
 const UNARCHIVED: &str = "SELECT NOT EXISTS (SELECT FROM archive WHERE id >= $1 AND id < $2)";
-/// The last of the next messages, and whether one of them came at $3 or later.
+/// Selects the last id of the next batch of messages, and whether any of them has a time of $3 or
+/// later.
 const YOUNG: &str =
     "SELECT max(id), bool_or(time >= 'epoch'::timestamptz + $3::bigint * interval '1 millisecond')
     FROM (SELECT id, time FROM message WHERE id > $1 AND id < $2 ORDER BY id LIMIT $4) AS slice";
@@ -56,11 +61,12 @@ impl Postgres {
             made,
             ..Tended::default()
         };
-        // That may have taken longer than the lease lasts: what is to be dropped is so another day.
+        // The conversion may have outlasted the lease, so partitions are dropped in the next daily
+        // run.
         if was_late {
             return Ok(tended);
         }
-        // Times of ids end in the year 2248.
+        // Ids can encode times up to the year 2248.
         let before = keep
             .before
             .map_or(-1, |before| before.min((i64::MAX >> 20) as Millis) as i64);
@@ -74,7 +80,7 @@ impl Postgres {
             if is_old && !goes {
                 tracing::warn!(
                     part = name,
-                    "old messages are not dropped: some of the same part are younger"
+                    "did not drop an expired partition: it contains newer messages"
                 );
             }
             if !goes {
@@ -93,8 +99,8 @@ impl Postgres {
         }
     }
 
-    /// Is there a message below this id that came at that time or later? Clocks may be wrong, and ids that were
-    /// copied from elsewhere are no times.
+    /// Returns whether a message below the id `behind` has a time of `before` or later. Clocks may
+    /// be wrong, and imported ids do not encode times.
     async fn has_young(&self, behind: i64, before: i64) -> Result<bool, StoreError> {
         let mut last = -1;
         loop {
@@ -114,7 +120,8 @@ impl Postgres {
         }
     }
 
-    /// Drops the oldest part; how many of its messages stay because they wait.
+    /// Drops the oldest partition. Returns the number of its messages that are kept because they
+    /// are still in an offline queue.
     pub(super) async fn drop_part(&self, name: &str, lease: &Lease) -> Result<u64, StoreError> {
         let (job, epoch) = (lease.job.name(), lease.epoch as i64);
         let loosen = "SELECT meerkat_loosen_part($1, $2, $3)";
@@ -140,8 +147,9 @@ impl Postgres {
     }
 }
 
-/// Makes the months that are missing; whoever starts does it, and the job. Doing it twice does no harm, so that it
-/// needs no lease. Where something came without a month, that has to become a part first, for which no start waits.
+/// Creates the missing monthly partitions, at startup and in the daily job. It is idempotent, so it
+/// needs no lease. It does nothing while `rest` has messages: `rest` must be converted first, and
+/// startup does not wait for that.
 pub async fn make_months(pool: &Pool) -> Result<Vec<String>, StoreError> {
     let mut attempt = 1;
     loop {

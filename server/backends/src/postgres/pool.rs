@@ -1,7 +1,8 @@
-//! A bounded number of connections, each made when it is first needed.
+//! A bounded connection pool. Connections are opened on demand.
 //!
-//! One is given back only by who has finished with it. If it is dropped instead, in the middle of
-//! a statement or after an error, it is closed: no other statement ever reads an answer that was not its own.
+//! A connection returns to the pool only when its user explicitly gives it back. If it is dropped
+//! instead, during a statement or after an error, it is closed, so no statement ever reads the
+//! reply to another.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use super::failure::{Meaning, Named, meaning};
 use super::primary::{Backend, Primary};
 use super::{Options, connect};
 
-/// A read is begun anew so often when its connection turns out to be dead.
+/// The maximum number of attempts for a read whose connection turns out to be dead.
 const ATTEMPTS: usize = 3;
 
 pub type Query<'q, T> = sqlx::query::QueryAs<'q, sqlx::Postgres, T, PgArguments>;
@@ -25,7 +26,7 @@ pub struct Pool {
     pub options: Arc<Options>,
     pub primary: Arc<Primary>,
     places: Arc<Semaphore>,
-    /// The one used last is used first, so that the others may be closed by the server.
+    /// Last in, first out, so that the server can close surplus idle connections.
     idle: Mutex<Vec<Idle>>,
 }
 
@@ -36,7 +37,7 @@ struct Idle {
     _counted: InState,
 }
 
-/// A connection out of the pool, and its place in it.
+/// A checked-out connection and its pool permit.
 pub struct Taken {
     pub connection: PgConnection,
     pub backend: Backend,
@@ -126,13 +127,14 @@ impl Pool {
         drop(taken.place);
     }
 
-    /// One connection was found dead: the idle ones will have died of the same.
+    /// Closes the idle connections after one was found dead, since they probably failed for the
+    /// same reason.
     pub fn forget_idle(&self) {
         self.idle.lock().clear();
         self.primary.report_lost_connection();
     }
 
-    /// The rows of one statement, which is asked again where nothing but the connection failed.
+    /// Returns all rows of a statement. Retries after a lost connection or a transient error.
     pub async fn all<'q, T>(&self, query: impl Fn() -> Query<'q, T>) -> Result<Vec<T>, StoreError>
     where
         T: Send + Unpin + for<'r> FromRow<'r, PgRow>,
@@ -194,7 +196,7 @@ impl Pool {
         Ok(self.all(query).await?.into_iter().next())
     }
 
-    /// Whoever still has a connection may finish with it.
+    /// Closes the pool. Connections that are checked out remain usable.
     pub fn close(&self) {
         self.places.close();
         self.idle.lock().clear();

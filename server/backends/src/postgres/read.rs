@@ -1,5 +1,5 @@
-//! Reading: each read is one prepared statement on one connection, hence of one moment; but for messages, which lie in parts
-//! (`spans.rs`), and come in the order of their ids.
+//! Reads. Each read is one prepared statement on one connection, and so sees one snapshot. Messages
+//! are the exception: they are read in id order, a few partitions at a time (`spans.rs`).
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use super::Postgres;
 use super::archive::message_of;
 use super::rows::*;
 
-/// How often an owner's messages are read while what was taken of them is being deleted.
+/// The maximum number of attempts to read an offline queue while its acknowledged messages are
+/// being deleted.
 const ATTEMPTS: usize = 10;
 
 impl Users for Postgres {
@@ -32,7 +33,8 @@ impl Users for Postgres {
 
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
         Box::pin(async move {
-            // Who asks for an account that is not there waits for some other account's secrets to be read.
+            // For an unknown account, read another account's credentials, so that the timing is the
+            // same.
             let sql = "WITH asked (number, known, banned) AS (
                            SELECT number, true, banned IS NOT NULL FROM account WHERE jid = $1
                            UNION ALL SELECT (SELECT min(owner) FROM secret), false, false
@@ -100,7 +102,7 @@ impl Users for Postgres {
 
     fn shared_secret<'a>(&'a self, name: &'a str, proposed: Vec<u8>) -> StoreFut<'a, Vec<u8>> {
         Box::pin(async move {
-            // The one that was committed first stands, whichever node proposed it.
+            // The first committed value wins, whichever node proposed it.
             let share =
                 "INSERT INTO shared_secret (name, value) VALUES ($1, $2) ON CONFLICT DO NOTHING
                          RETURNING value";
@@ -240,7 +242,8 @@ impl OfflineQueue for Postgres {
                 if !left.is_empty() {
                     return Ok(left);
                 }
-                // All of them were taken meanwhile; an empty page would say that there is nothing more.
+                // All of them were acknowledged meanwhile. An empty page would signal the end of
+                // the queue.
                 after = last;
             }
         })
@@ -419,7 +422,7 @@ impl Postgres {
             "SELECT min(id), max(id) FROM (SELECT id FROM waiting WHERE {WAITS} ORDER BY id LIMIT $3) AS next"
         );
         loop {
-            // Where nothing waits, no part of the messages is opened.
+            // If the queue is empty, no message partition is opened.
             let query = || {
                 let query = sqlx::query_as(AssertSqlSafe(range.as_str()));
                 query
@@ -438,7 +441,7 @@ impl Postgres {
             if !rows.is_empty() {
                 return Ok(rows);
             }
-            // Another server has just deleted them. An empty page would say that there is nothing more.
+            // Another node has just deleted them. An empty page would signal the end of the queue.
             after = last;
         }
     }
@@ -476,7 +479,8 @@ impl Postgres {
     }
 }
 
-/// What waits for $1 behind $2 and is not among $4. The entries of an account that went are still there for a while.
+/// Matches the offline entries of $1 after the id $2 that are not in $4. It checks the account,
+/// because a removed account's entries remain for a while.
 const WAITS: &str = "waiting.owner = $1 AND waiting.id > $2 AND NOT waiting.id = ANY ($4)
     AND EXISTS (SELECT FROM account WHERE number = $1)";
 
@@ -484,7 +488,7 @@ pub fn bounded(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
 }
 
-/// The account beside each of its items, or alone.
+/// Selects the account's roster version with each item, or in a single row if the roster is empty.
 const ROSTER: &str =
     "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, contact, name, groups, subscription,
@@ -492,7 +496,8 @@ const ROSTER: &str =
     FROM account LEFT JOIN roster ON owner = number AND changed >= $2
     WHERE number = $1 ORDER BY contact";
 
-/// The account beside each change behind a version; a removal is a row that is not listed.
+/// Selects the account's roster version with each change after a version. A removal is a row that
+/// is not listed.
 const ROSTER_SINCE: &str =
     "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, c.*

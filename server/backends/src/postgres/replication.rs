@@ -23,8 +23,9 @@ pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Err
     Ok(finding(&names, &commit, standbys, is_rds))
 }
 
-/// How many of the connected standbys `synchronous_standby_names` lists, or 0 if they are fewer than it requires. Without
-/// the role `pg_monitor` a user sees a standby's name, but not its state.
+/// Returns the number of connected standbys that `synchronous_standby_names` lists, or 0 if they
+/// are fewer than it requires. Without the role `pg_monitor`, a user sees a standby's name but not
+/// its state.
 fn synchronous_standbys(setting: &str, connected: &[String]) -> usize {
     let (method, list) = setting.split_once('(').unwrap_or(("", setting));
     let required = method

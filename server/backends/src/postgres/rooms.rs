@@ -1,4 +1,5 @@
-//! Rooms in PostgreSQL. A claim is two statements for any number of rooms: a node that dies leaves thousands.
+//! MUC rooms in PostgreSQL. Claiming any number of rooms takes two statements, because a failed
+//! node can leave thousands.
 
 use std::collections::HashMap;
 
@@ -25,7 +26,7 @@ impl RoomStore for Postgres {
     fn claim_rooms<'a>(&'a self, rooms: &'a [BareJid]) -> StoreFut<'a, Vec<ClaimedRoom>> {
         Box::pin(async move {
             let jids: Vec<&str> = rooms.iter().map(BareJid::as_str).collect();
-            // A claim whose answer was lost may be made again.
+            // A claim whose reply was lost can safely be repeated.
             let epochs: Vec<(i64, String, i64)> =
                 self.pool.all(|| sqlx::query_as(CLAIM).bind(&jids)).await?;
             let mut claimed = HashMap::new();

@@ -1,4 +1,4 @@
-//! Rows as the database gives them, and what they are to the server.
+//! Database row types and their conversion to storage types.
 
 use bytes::Bytes;
 use meerkat_storage::*;
@@ -22,8 +22,8 @@ pub type ItemRow = (
 );
 /// number, jid, created, banned.
 pub type AccountRow = (i64, String, i64, Option<String>);
-/// known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key, saslprep_server_key: an account may
-/// have none.
+/// known, banned, hash, salt, iterations, stored_key, server_key, saslprep_stored_key,
+/// saslprep_server_key. An account may have no credentials.
 pub type SecretRow = (
     bool,
     bool,
@@ -61,12 +61,12 @@ pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
 
 pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
     BareJid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
     Jid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn account(
@@ -83,7 +83,7 @@ pub fn account(
 }
 
 pub fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
-    let garbled = || named.damaged("a password's secret is garbled");
+    let garbled = || named.damaged("stored SCRAM credentials are corrupt");
     let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
         row
     else {
@@ -114,7 +114,7 @@ pub fn saved((id, time, archived, stanza): SavedRow) -> Saved {
     }
 }
 
-/// An account's roster version beside one of its contacts, or beside none.
+/// An account's roster version with at most one contact.
 pub struct RosterRow {
     version: RosterVersion,
     pub forgotten: i64,
@@ -163,7 +163,7 @@ impl<'r> FromRow<'r, PgRow> for RosterRow {
     }
 }
 
-/// An account beside what its roster has of one contact.
+/// An account with its roster row for one contact.
 pub struct SideRow {
     pub number: i64,
     pub jid: String,

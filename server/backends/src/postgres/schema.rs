@@ -1,5 +1,6 @@
-//! The schema: embedded, numbered, and only ever added to (`backends/sql/migrations.rs` says how). One of many nodes that start at
-//! once changes it, under a lock, a transaction for each step; the others find it done.
+//! Schema migrations: embedded, numbered and append-only (see `sql/migrations.rs`). If several
+//! nodes start at once, one migrates under a lock, with one transaction per migration, and the
+//! others find the work done.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use super::connect::Opening;
 use super::failure::{Named, postgres};
 use crate::sql::migrations::{RELEASED, Step, Steps, refuse_newer};
 
-/// The schema. What was released is never changed.
+/// The migrations. A released migration is never changed.
 pub static STEPS: Steps = Steps {
     released: [
         include_str!("migrations/0001.sql"),
@@ -53,10 +54,10 @@ pub static STEPS: Steps = Steps {
     ],
 };
 
-/// The schema from which on messages lie in parts.
+/// The first schema version with partitioned messages.
 pub const PARTS: u32 = 4;
 
-/// Which version a database has. One row; step 10 adds to it.
+/// The single-row table that holds the schema version. Migration 10 adds columns to it.
 const VERSION_TABLE: &str = "\
 CREATE TABLE meerkat_schema (
     one boolean PRIMARY KEY CHECK (one),
@@ -65,13 +66,14 @@ CREATE TABLE meerkat_schema (
 );
 ";
 
-/// Servers that work wait behind whoever waits for a table: rather than keep them waiting, a step lets them pass, and
-/// tries again.
+/// The lock timeout for migrations. Running nodes queue behind a migration that waits for a table
+/// lock, so the migration times out quickly and retries.
 const LOCK_WAIT: &str = "SET LOCAL lock_timeout = '500ms'";
 const LOCK_ATTEMPTS: u32 = 20;
 const LOCK_PAUSE: Duration = Duration::from_millis(500);
 
-/// `priv/pgsql.sql`: the newest schema, for `psql`. A database made with it is one of ours.
+/// Returns the contents of `priv/pgsql.sql`: the newest schema, for `psql`. Meerkat accepts a
+/// database created with it.
 pub fn pgsql() -> String {
     let mut sql = String::from(
         "-- Meerkat's schema for PostgreSQL 13 and newer: psql -v ON_ERROR_STOP=1 -f pgsql.sql DATABASE\n\
@@ -88,7 +90,8 @@ pub fn pgsql() -> String {
     sql
 }
 
-/// Of a new database, which begins finished.
+/// Returns the statement that records the version of a new database, whose schema starts out
+/// finished.
 fn first_version() -> String {
     let newest = STEPS.newest();
     format!(
@@ -96,9 +99,9 @@ fn first_version() -> String {
     )
 }
 
-/// How far a database's schema is. It is left as it is.
+/// Reads the schema versions without changing anything.
 pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
-    // Not `to_regclass`: it may answer from what the session looked up before it waited for the lock.
+    // `to_regclass` could return a result that the session cached before it waited for the lock.
     let there: bool = sqlx::query_scalar(
         "SELECT EXISTS (SELECT FROM pg_class WHERE relname = 'meerkat_schema' AND pg_table_is_visible(oid))",
     )
@@ -107,7 +110,7 @@ pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::E
     if !there {
         return Ok(STEPS.status(0, 0));
     }
-    // As JSON, since before step 10 there is no such column.
+    // Read through JSON, because the column does not exist before migration 10.
     let sql =
         "SELECT version, (to_jsonb(meerkat_schema) ->> 'prepared')::integer FROM meerkat_schema";
     let row: Option<(i32, Option<i32>)> = sqlx::query_as(sql).fetch_optional(connection).await?;
@@ -115,8 +118,8 @@ pub async fn look(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::E
     Ok(STEPS.status(version.into(), prepared.unwrap_or(version).into()))
 }
 
-/// Makes the tables of a new database, and the additive part of each step that an older one has not. Refuses one that a
-/// newer Meerkat finished.
+/// Creates the tables of a new database, or applies the additive part of each pending migration.
+/// Rejects a schema that a newer Meerkat has finished.
 pub async fn migrate(mut connection: PgConnection, named: &Named) -> Result<PgConnection, Opening> {
     let error = |error: sqlx::Error| Opening::of(error, named);
     let mut schema = look(&mut connection).await.map_err(error)?;
@@ -134,7 +137,7 @@ pub async fn migrate(mut connection: PgConnection, named: &Named) -> Result<PgCo
     Ok(connection)
 }
 
-/// A transaction in which nobody else changes the schema, and how far that is.
+/// Starts a transaction that holds the schema lock, and reads the schema versions.
 async fn alone(
     connection: &mut PgConnection,
 ) -> Result<(Transaction<'_, Postgres>, SchemaStatus), sqlx::Error> {
@@ -152,11 +155,12 @@ async fn alone(
     Ok((transaction, schema))
 }
 
-/// Makes a new database whole; brings one of before the first release to that. Another node may have done so meanwhile.
+/// Creates the whole schema in a new database, or upgrades a pre-release database to the first
+/// release's schema. Another node may have done so meanwhile.
 async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
     let (mut transaction, found) = alone(connection).await?;
     if found.version >= RELEASED {
-        // Not by dropping it: the others wait for the lock.
+        // Roll back explicitly rather than on drop, because other nodes wait for the lock.
         transaction.rollback().await?;
         return Ok(found);
     }
@@ -179,18 +183,19 @@ async fn make(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error
     }
     let schema = look(&mut transaction).await?;
     transaction.commit().await?;
-    tracing::info!(version = schema.version, "The database has its new schema");
+    tracing::info!(version = schema.version, "initialised the database schema");
     Ok(schema)
 }
 
-/// The two parts of a step.
+/// The two phases of a migration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part {
     Adds,
     Finish,
 }
 
-/// This part of the next step that lacks it, unless another server was quicker. Gives how far the schema is then.
+/// Applies this phase of the next migration that lacks it, unless another node already has. Returns
+/// the resulting schema versions.
 pub async fn change(
     connection: &mut PgConnection,
     part: Part,
@@ -220,7 +225,8 @@ async fn try_to_change(
         transaction.rollback().await?;
         return Ok(found);
     };
-    // Now, and not with the connection's next statement: others wait for what it holds.
+    // Roll back immediately rather than with the connection's next statement, because others wait
+    // for its locks.
     if let Err(error) = apply(&mut transaction, part, version, step).await {
         transaction.rollback().await?;
         return Err(error);
@@ -233,7 +239,7 @@ async fn try_to_change(
             "the database is prepared for this version's schema"
         ),
         Part::Finish => {
-            tracing::info!(version, "the schema is finished: older servers are refused")
+            tracing::info!(version, "the schema is finished: older releases can no longer use the database")
         }
     }
     Ok(schema)
@@ -266,7 +272,7 @@ async fn apply(
     Ok(())
 }
 
-/// Whether it failed only because others use the tables now.
+/// Returns whether the migration failed only because other sessions are using the tables.
 fn is_in_the_way(error: &sqlx::Error) -> bool {
     postgres(error).is_some_and(|error| matches!(error.code(), LOCK_TIMEOUT | DEADLOCK_DETECTED))
 }
@@ -275,7 +281,7 @@ fn is_in_the_way(error: &sqlx::Error) -> bool {
 const LOCK_TIMEOUT: &str = "55P03";
 const DEADLOCK_DETECTED: &str = "40P01";
 
-/// Is a copy into the database under way, or was it cut off?
+/// Returns whether a copy into the database is running or was interrupted.
 pub async fn is_copy_unfinished(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     sqlx::query_scalar(
         "SELECT EXISTS (SELECT FROM pg_class WHERE relname = 'meerkat_copy' AND pg_table_is_visible(oid))",
@@ -284,7 +290,8 @@ pub async fn is_copy_unfinished(connection: &mut PgConnection) -> Result<bool, s
     .await
 }
 
-/// A server that served half a copy would make accounts with numbers that are still to come.
+/// Rejects a database with an unfinished copy. A node that used it would assign account numbers
+/// that are still to be copied.
 pub async fn refuse_unfinished_copy(
     connection: &mut PgConnection,
     named: &Named,
@@ -296,8 +303,8 @@ pub async fn refuse_unfinished_copy(
         return Ok(());
     }
     Err(Opening::Never(StoreError::Unavailable(format!(
-        "{} has an unfinished copy of another store: run `meerkatctl db copy` again, which goes on with it, or \
-         begin anew with an empty database",
+        "{} has an unfinished copy of another store: run `meerkatctl db copy` again to resume it, or \
+         start over with an empty database",
         named.place
     ))))
 }
@@ -310,18 +317,18 @@ fn refused(error: sqlx::Error, named: &Named) -> Opening {
         .map(|error| error.message().to_owned())
         .unwrap_or_default();
     match &*code {
-        // Such a table, or such a function, is there already.
+        // The table, function or object already exists.
         "42P07" | "42723" | "42710" => Opening::Never(StoreError::Unavailable(format!(
             "{} holds tables of another program ({said}): give storage.postgres.url a database of its own",
             named.place
         ))),
         "42501" => Opening::Never(StoreError::Unavailable(format!(
-            "in {} this user may not make tables ({said}): GRANT CREATE ON SCHEMA public, or make it the owner",
+            "in {} this user may not create tables ({said}): GRANT CREATE ON SCHEMA public, or make it the owner",
             named.place
         ))),
-        // A starting server tries again.
+        // A starting node retries.
         LOCK_TIMEOUT | DEADLOCK_DETECTED => Opening::Late(StoreError::Unavailable(format!(
-            "the schema of {} has to wait for somebody who uses its tables for long, as a backup does ({said})",
+            "the schema migration of {} is blocked by a long-running session that uses its tables, such as a backup ({said})",
             named.place
         ))),
         _ => Opening::of(error, named),

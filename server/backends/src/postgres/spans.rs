@@ -1,7 +1,10 @@
-//! Which parts a statement opens. PostgreSQL locks every part that a statement may read, and its indexes, before it reads
-//! anything, and the table of these locks is one for all connections (`max_locks_per_transaction`): after years of months a
-//! few dozen readers would fill it. So what is read in the order of ids is read in spans of a few parts, as far as it is
-//! wanted, and the span stands in the statement's text, where it counts when the statement is planned.
+//! Limits the partitions that a statement opens.
+//!
+//! Before it reads anything, PostgreSQL locks every partition that a statement may read, and its
+//! indexes. All connections share one lock table (`max_locks_per_transaction`), so after years of
+//! monthly partitions a few dozen readers would fill it. Reads in id order therefore proceed in
+//! spans of a few partitions, only as far as needed. The span is a literal in the statement's text,
+//! so that it applies at planning time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,10 +15,11 @@ use tokio::time::Instant;
 
 use super::pool::Pool;
 
-/// So many parts are opened at a time. The newest ones are three months to come and a few that are over: most of what is
-/// asked for.
+/// The number of partitions per span. The newest span covers three future partitions and a few past
+/// months, which satisfies most queries.
 const PARTS: usize = 8;
-/// Other servers make and drop parts. What is known of them decides how much is opened, and not what is found.
+/// The lifetime of the cached partition bounds. Other nodes create and drop partitions, but stale
+/// bounds affect only how many are opened, never the results.
 const KNOWN_FOR: Duration = Duration::from_secs(60 * 60);
 
 #[derive(Default)]
@@ -23,21 +27,22 @@ pub struct Spans(Mutex<Option<Known>>);
 
 #[derive(Clone)]
 struct Known {
-    /// The first id of each part, in order.
+    /// The first id of each partition, in order.
     firsts: Arc<[i64]>,
     since: Instant,
 }
 
-/// A range of ids, where parts begin.
+/// A range of ids that is aligned with partition bounds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Span {
     pub first: i64,
-    /// The first id behind it.
+    /// The exclusive upper bound.
     pub behind: i64,
 }
 
 impl Spans {
-    /// The spans with ids behind `after` and before `before`, in the order in which they are to be read.
+    /// Returns the spans that contain ids between `after` and `before` (both exclusive), in reading
+    /// order.
     pub async fn between(&self, pool: &Pool, (after, before): (i64, i64), end: End) -> Vec<Span> {
         cut(&self.firsts(pool).await, (after, before), end)
     }
@@ -54,7 +59,8 @@ impl Spans {
         }
     }
 
-    /// Whoever asks for messages is told that the database is away, if it is.
+    /// Reloads the partition bounds. Errors are ignored, because the message query that follows
+    /// reports an unavailable database.
     pub async fn read(&self, pool: &Pool) -> Option<Arc<[i64]>> {
         let read = || sqlx::query_as("SELECT first FROM part ORDER BY first");
         let rows: Vec<(i64,)> = pool.all(read).await.ok()?;
@@ -67,9 +73,10 @@ impl Spans {
     }
 }
 
-/// Spans begin at the same parts whatever is asked for, so that there are few statements to be prepared.
+/// Splits a range into spans. Span bounds do not depend on the range, so few distinct statements
+/// need preparing.
 fn cut(firsts: &[i64], (after, before): (i64, i64), end: End) -> Vec<Span> {
-    // Ids begin with 0, and whatever is not known of parts, every id is in a span.
+    // Ids start at 0. Every id is in a span, even if the partition bounds are unknown.
     let starts: Vec<i64> = std::iter::once(0)
         .chain(firsts.iter().copied().filter(|first| *first > 0))
         .collect();
@@ -96,7 +103,7 @@ impl Span {
         behind: i64::MAX,
     };
 
-    /// The condition that an id is in it. The newest one has no end.
+    /// Returns the SQL condition that `id` is in this span. The newest span has no upper bound.
     pub fn has(&self, id: &str) -> String {
         match self.behind {
             i64::MAX => format!("{id} >= {}", self.first),
@@ -118,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn spans_have_a_few_parts_each_and_leave_no_gap() {
+    fn spans_group_partitions_without_gaps() {
         let all = (-1, i64::MAX);
         assert_eq!(
             spans(20, all, End::Newest),
@@ -131,13 +138,13 @@ mod tests {
         assert_eq!(
             spans(0, all, End::Newest),
             [(0, i64::MAX)],
-            "nothing is known of parts"
+            "the partition bounds are unknown"
         );
         assert_eq!(spans(3, all, End::Newest), [(0, i64::MAX)]);
     }
 
     #[test]
-    fn spans_that_have_nothing_of_the_range_are_not_read() {
+    fn spans_outside_the_range_are_skipped() {
         assert_eq!(spans(20, (50, 60), End::Oldest), [(40, 120)]);
         assert_eq!(spans(20, (39, 41), End::Newest), [(40, 120)]);
         assert_eq!(spans(20, (38, 41), End::Newest), [(40, 120), (0, 40)]);

@@ -1,9 +1,10 @@
-//! Full-text search of archives (XEP-0431), where it is switched on: the words of archived messages in
-//! `message_text`, filled behind the commits, from the oldest message on. When it is switched off they are
-//! deleted, since nothing would keep them true.
+//! Optional full-text search of archives (XEP-0431). The table `message_text` holds the words of
+//! archived messages, and is filled asynchronously, oldest message first. Disabling the feature
+//! empties the table, since nothing would keep it up to date.
 //!
-//! The numbers of a message's owners are among its words, so that an index finds what is of the owner who
-//! asks. The servers of one database fill it one after the other, and have to agree whether it is on.
+//! The account numbers of a message's owners are indexed as words, so that the index restricts a
+//! search to the requesting account. The nodes of one database take turns filling the table, and
+//! must agree on whether the feature is enabled.
 
 use meerkat_storage::archive::words;
 use meerkat_storage::{AccountNumber, StoreError};
@@ -14,16 +15,17 @@ use xmpp_core::{Stanza, ns};
 use super::Postgres;
 use super::pool::Pool;
 
-/// Messages that are taken in by one transaction.
+/// The number of messages indexed per transaction.
 const SLICE: i64 = 256;
-/// How many slices a search waits for.
+/// The maximum number of batches that a search waits for.
 const SLICES: usize = 16;
-/// What of a message is indexed: a row of words may have a mebibyte, and a word 2 046 bytes.
+/// The limits on indexed text per message and per word. PostgreSQL allows 1 MiB per `tsvector` and
+/// 2,046 bytes per word.
 const INDEXED_BYTES: usize = 256 << 10;
 const WORD_CHARS: usize = 250;
 
-/// The messages behind $1, with those of their owners in whose archives they are. They are not deleted before
-/// their words are there to be deleted with them.
+/// Selects the messages after $1, each with the owners that archive it. The rows are locked, so
+/// that a message is not deleted before its index row exists and can be deleted with it.
 const READ: &str = "SELECT message.id, CASE WHEN owners IS NOT NULL THEN stanza END, ARRAY(
         SELECT archive.owner FROM unnest(message.owners) AS o (account)
         JOIN archive ON archive.owner = o.account AND archive.id = message.id)
@@ -32,7 +34,8 @@ const PUT: &str = "INSERT INTO message_text (id, words)
     SELECT id, array_to_tsvector(string_to_array(words, ' ')) FROM unnest($1::bigint[], $2::text[]) AS t (id, words)
     ON CONFLICT (id) DO NOTHING";
 
-/// Begins, goes on, or ends.
+/// Enables indexing, or disables it and empties the index. Does nothing if the state already
+/// matches.
 pub async fn set_up(connection: &mut PgConnection, on: bool) -> Result<(), sqlx::Error> {
     let sql = match on {
         true => "INSERT INTO text_progress (one, indexed) VALUES (true, -1) ON CONFLICT DO NOTHING",
@@ -48,16 +51,16 @@ pub async fn set_up(connection: &mut PgConnection, on: bool) -> Result<(), sqlx:
     sqlx::raw_sql(sql).execute(connection).await.map(|_| ())
 }
 
-/// What a message's words are compared with. Nothing, where there are no words to look for.
+/// Returns the `tsquery` for a search, or `None` if the text has no words.
 pub fn lexemes(owner: AccountNumber, text: &str) -> Option<String> {
-    // They are letters and digits, so that a quotation mark cannot be among them.
+    // Words consist of letters and digits, so they cannot contain a quotation mark.
     let words: Vec<String> = words(text)
         .map(|word| format!("'{}' & ", cut(&word)))
         .collect();
     (!words.is_empty()).then(|| format!("{}'@{}'", words.concat(), owner.0))
 }
 
-/// Takes in what is behind, a slice; false when there is no more.
+/// Indexes one batch of messages. Returns false if no more are pending.
 pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
     let mut taken = pool.take().await?;
     let filling = fill_slice(&mut taken.connection);
@@ -70,17 +73,17 @@ pub async fn fill(pool: &Pool) -> Result<bool, StoreError> {
             pool.give_back(taken);
             Ok(more)
         }
-        // The connection goes with its transaction.
+        // Dropping the connection aborts its transaction.
         Err(error) => Err(pool.named().error(&error)),
     }
 }
 
 impl Postgres {
-    /// Lets what was saved be found by its words, before somebody looks for them. What is behind by more than
-    /// that, as when this was just switched on, is found later.
+    /// Indexes recently saved messages before a search, up to `SLICES` batches. A larger backlog,
+    /// as just after enabling the feature, becomes searchable later.
     pub(super) async fn catch_up_text(&self) -> Result<(), StoreError> {
         if !self.full_text {
-            let why = "archives are searched by words only with modules.mam.full_text";
+            let why = "full-text search of archives requires modules.mam.full_text";
             return Err(StoreError::Unavailable(why.to_owned()));
         }
         for _ in 0..SLICES {
@@ -94,7 +97,7 @@ impl Postgres {
 
 async fn fill_slice(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     let mut transaction: Transaction<'_, Database> = connection.begin().await?;
-    // Servers do it one after the other.
+    // The row lock makes nodes take turns.
     let read = sqlx::query_scalar("SELECT indexed FROM text_progress FOR UPDATE");
     let indexed: Option<i64> = read.fetch_optional(&mut *transaction).await?;
     let read = sqlx::query_as(READ)
@@ -123,7 +126,8 @@ async fn fill_slice(connection: &mut PgConnection) -> Result<bool, sqlx::Error> 
     Ok(more)
 }
 
-/// The words of all bodies, which differ in language, and the owners. Nothing, where there are none of either.
+/// Returns the words of all bodies (one per language), followed by the owners. Returns `None` if
+/// there are no words or no owners.
 fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
     if owners.is_empty() {
         return None;
@@ -162,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_looked_for_cannot_be_more_than_words() {
+    fn search_text_cannot_inject_query_operators() {
         let one = |text| lexemes(AccountNumber(7), text);
         assert_eq!(
             one("Wherefore art"),
@@ -173,12 +177,12 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_no_longer_than_the_index_takes() {
+    fn long_words_are_truncated_to_the_index_limit() {
         let long = "\u{10400}".repeat(600);
         assert_eq!(cut(&long).len(), 4 * WORD_CHARS);
         let stanza = format!("<message><body>{long} a</body></message>");
         let text = text(stanza.as_bytes(), &[3]).expect("words");
-        // A capital, whose small stanza is as long.
+        // The character is a capital letter whose lower-case form has the same length.
         assert_eq!(
             text.split(' ')
                 .map(|word| word.chars().count())
@@ -188,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_of_what_is_in_no_archive_is_kept() {
+    fn only_bodies_of_archived_messages_are_indexed() {
         assert_eq!(text(b"<message><body>a</body></message>", &[]), None);
         assert_eq!(text(b"<message><subject>a</subject></message>", &[3]), None);
     }

@@ -46,7 +46,8 @@ pub fn repair(mut options: PgConnectOptions, url: &str) -> Result<PgConnectOptio
     Ok(options)
 }
 
-/// `None`: the file is missing or empty, or sqlx reads it correctly.
+/// Returns the cleaned text of a file, or `None` if the file is missing or empty, or sqlx reads it
+/// correctly.
 fn repaired(
     url: &Url,
     names: &[&str],

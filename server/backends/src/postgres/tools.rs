@@ -1,4 +1,4 @@
-//! What an operator asks of the database without a server, or beside one.
+//! Operator commands for PostgreSQL. They work whether or not a server is running.
 
 use meerkat_storage::{Finish, Lineage, SchemaStatus, StoreError};
 use sqlx::Connection;
@@ -12,6 +12,7 @@ use super::{Options, leases, schema, upgrade};
 use crate::maintenance::status::{Accepted, Status};
 use crate::sql::migrations::RELEASED;
 
+/// Returns the database's schema versions, size, row counts, running nodes and leases.
 pub async fn status(options: &Options) -> Result<Status, StoreError> {
     let mut connection = connect::connect(options).await.map_err(Opening::error)?;
     let error = |error: sqlx::Error| options.named.error(&error);
@@ -80,10 +81,11 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     })
 }
 
-/// The schemas from which on there are leases, and words.
+/// The first schema versions with leases and with the full-text index.
 const LEASES: u32 = 3;
 const WORDS: u32 = 4;
 
+/// Creates the schema, or applies the additive part of each pending migration.
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
     let connection = connect::connect(options).await.map_err(Opening::error)?;
     schema::migrate(connection, &options.named)
@@ -92,7 +94,7 @@ pub async fn migrate(options: &Options) -> Result<(), StoreError> {
         .map_err(Opening::error)
 }
 
-/// Finishes the schema. Refused while an older server uses the database.
+/// Finishes the schema upgrade. Fails while a node of an older release uses the database.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
     upgrade::finish(options, Finish::Now).await.map(|_| ())
 }
@@ -133,6 +135,7 @@ pub async fn accept(options: &Options) -> Result<Accepted, StoreError> {
     })
 }
 
+/// Returns the schema versions without counting any rows.
 pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError> {
     let mut connection = connect::connect(options).await.map_err(Opening::error)?;
     schema::look(&mut connection)
@@ -140,7 +143,7 @@ pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError
         .map_err(|error| options.named.error(&error))
 }
 
-/// Everything that contradicts itself, as of one moment, however many servers write meanwhile.
+/// Returns all inconsistencies in one snapshot of the database. Nodes may keep writing meanwhile.
 pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     let mut connection = connect::connect(options).await.map_err(Opening::error)?;
     let error = |error: sqlx::Error| options.named.error(&error);
@@ -160,7 +163,7 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
             findings.extend(locks);
             Ok(findings)
         }
-        // It takes the locks of all months itself.
+        // The check itself locks all partitions.
         Err(found) if is_out_of_locks(&found) && locks.is_some() => Ok(locks.into_iter().collect()),
         Err(found) => Err(error(found)),
     }
@@ -192,6 +195,7 @@ async fn find(connection: &mut PgConnection) -> Result<Vec<String>, sqlx::Error>
     Ok(findings)
 }
 
+/// The PostgreSQL settings that must not be `off`, each with the consequence.
 pub const SETTINGS: [(&str, &str); 2] = [
     (
         "fsync",
@@ -203,48 +207,48 @@ pub const SETTINGS: [(&str, &str); 2] = [
     ),
 ];
 
-/// Each counts what should not be.
+/// The consistency checks: a description, and a query that counts the offending rows.
 const CONTRADICTIONS: [(&str, &str); 10] = [
     (
-        "messages that nobody needs any more",
+        "messages that no entry refers to",
         "SELECT count(*) FROM message WHERE NOT EXISTS (SELECT FROM waiting WHERE waiting.id = message.id)
          AND NOT EXISTS (SELECT FROM archive WHERE archive.id = message.id)",
     ),
     (
-        "entries whose message is gone",
+        "entries whose message is missing",
         "SELECT count(*) FROM (SELECT id FROM waiting UNION ALL SELECT id FROM archive) AS entry
          WHERE NOT EXISTS (SELECT FROM message WHERE message.id = entry.id)",
     ),
     (
-        "entries of accounts that are gone, and that nobody will delete",
+        "entries of removed accounts that are not scheduled for deletion",
         "SELECT count(*) FROM (SELECT owner FROM waiting UNION ALL SELECT owner FROM archive) AS entry
          WHERE NOT EXISTS (SELECT FROM account WHERE number = owner)
          AND NOT EXISTS (SELECT FROM account_removed WHERE number = owner)",
     ),
     (
-        "messages with several entries that do not know their owners",
+        "messages whose list of owners does not match their entries",
         "SELECT count(*) FROM message JOIN waiting USING (id)
          WHERE (bond = 0) <> (owners IS NULL) OR NOT coalesce(owner = ANY (owners), true)",
     ),
     (
-        "messages with an id that will be given again",
+        "messages with an id that will be reused",
         "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)",
     ),
     (
-        "accounts with a number that will be given again",
+        "accounts with a number that will be reused",
         "SELECT count(*) FROM account WHERE number > (SELECT last_value FROM account_number_seq)",
     ),
     (
-        "messages whose month was not made in time: a server makes it within a day, if its user may make tables",
+        "messages whose monthly partition was not created in time: a node creates it within a day, if its user may create tables",
         "SELECT count(*) FROM message_rest",
     ),
     (
-        "months to come that are not made: a server makes them within a day, if its user may make tables",
+        "future monthly partitions that are missing: a node creates them within a day, if its user may create tables",
         "SELECT count(*) FROM generate_series(1, 2) AS ahead
          WHERE (SELECT first FROM part WHERE name = 'rest') <= (SELECT first FROM meerkat_month(meerkat_now(), ahead))",
     ),
     (
-        "words of messages that are gone",
+        "full-text index rows whose message is missing",
         "SELECT count(*) FROM message_text WHERE NOT EXISTS (SELECT FROM message WHERE message.id = message_text.id)",
     ),
     (

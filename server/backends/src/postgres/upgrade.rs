@@ -1,4 +1,5 @@
-//! Servers of several releases on one database: which are there, and when nothing is left that an older one needs.
+//! Rolling upgrades: tracks which releases use the database, and decides when the schema can be
+//! finished.
 
 use std::time::Duration;
 
@@ -13,7 +14,8 @@ use super::schema::{self, Part, STEPS};
 use super::{Options, Postgres};
 use crate::sql::migrations::RELEASED;
 
-/// A server notes every five seconds that it can write. One that did not for so long has gone.
+/// A node counts as stopped after this long without a commit. Running nodes commit a probe every
+/// five seconds.
 const GONE_AFTER: Duration = Duration::from_secs(20);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
@@ -23,7 +25,7 @@ impl Upgrade for Postgres {
             let sql = "SELECT version, prepared FROM meerkat_schema";
             let row: Option<(i32, i32)> = self.pool.one(|| sqlx::query_as(sql)).await?;
             let (version, prepared) =
-                row.ok_or_else(|| self.pool.named().damaged("no schema is noted"))?;
+                row.ok_or_else(|| self.pool.named().damaged("no schema version is recorded"))?;
             Ok(schema::STEPS.status(version.into(), prepared.into()))
         })
     }
@@ -33,7 +35,8 @@ impl Upgrade for Postgres {
     }
 }
 
-/// On a connection of its own: it may take longer than any other statement.
+/// Finishes the schema upgrade. Uses a dedicated connection, because it may take longer than any
+/// other statement.
 pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, StoreError> {
     let named = &options.named;
     let error = |error: sqlx::Error| named.error(&error);
@@ -58,9 +61,10 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
     Ok(schema)
 }
 
-/// Notes what this start of a server knows, before it writes anything else.
+/// Records the newest schema that this node supports, before the node writes anything else.
 pub async fn register(connection: &mut PgConnection, boot: i64) -> Result<(), sqlx::Error> {
-    // While there is no server, nobody finds out what does not work yet.
+    // Restart the waiting period after downtime, because problems of the new release surface only
+    // while a node runs.
     let since = "UPDATE meerkat_schema SET since = clock_timestamp()
          WHERE version < prepared AND NOT EXISTS (SELECT FROM committed WHERE time > now() - interval '1 hour')";
     sqlx::query(since).execute(&mut *connection).await?;
@@ -71,17 +75,18 @@ pub async fn register(connection: &mut PgConnection, boot: i64) -> Result<(), sq
         .bind(newest)
         .execute(&mut *connection)
         .await?;
-    // Notes of commits are kept for seven days.
+    // Commit records are kept for seven days.
     let forget = "DELETE FROM server_start AS old WHERE started < now() - interval '8 days'
          AND NOT EXISTS (SELECT FROM committed WHERE committed.boot = old.boot)";
     sqlx::query(forget).execute(connection).await.map(|_| ())
 }
 
-/// One start of a server: boot, host, which step it knows, and when it was there last, in milliseconds since 1970.
+/// One start of a node: boot id, host, newest supported schema, and time last seen in milliseconds
+/// since the Unix epoch.
 type Start = (i64, String, i32, i64);
 
-/// The servers that are there. `$1`: who has been silent for so many seconds is not. `$2`: what a server knows that is of
-/// before `server_start`.
+/// Selects the running nodes. `$1` is the number of seconds without a commit after which a node
+/// counts as stopped. `$2` is the schema version assumed for releases that predate `server_start`.
 const SERVERS: &str =
     "SELECT boot, node, coalesce(knows, $2), (extract(epoch FROM max(time)) * 1000)::bigint
     FROM committed LEFT JOIN server_start USING (boot)
@@ -95,7 +100,8 @@ async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error
     starts.fetch_all(connection).await
 }
 
-/// For an operator. Nothing where this user may not read it: tables that were made since he was given his rights.
+/// Returns the running nodes, for the operator. Returns none if the user may not read the tables,
+/// which happens if they were created after its privileges were granted.
 pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, sqlx::Error> {
     let may_read = "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT')
          AND has_table_privilege('committed', 'SELECT'), false)";
@@ -113,7 +119,8 @@ pub async fn servers(connection: &mut PgConnection) -> Result<Vec<SeenServer>, s
     Ok(starts(connection).await?.into_iter().map(seen).collect())
 }
 
-/// Whoever has only just stopped is waited for. Refused as soon as an older server is seen to live.
+/// Waits until recently stopped nodes of older releases count as stopped. Fails as soon as such a
+/// node proves to be running.
 async fn until_older_are_gone(
     connection: &mut PgConnection,
     named: &Named,
@@ -130,7 +137,7 @@ async fn until_older_are_gone(
         let first = first.get_or_insert_with(|| older.clone());
         if let Some((_, node, knows, _)) = older.iter().find(|start| !first.contains(start)) {
             return Err(StoreError::Conflict(format!(
-                "{} is in use by an older Meerkat on {node}, which knows schemas up to {knows}: upgrade or stop it first",
+                "{} is in use by an older Meerkat on {node}, which supports schemas up to {knows}: upgrade or stop it first",
                 named.place
             )));
         }
@@ -138,7 +145,7 @@ async fn until_older_are_gone(
     }
 }
 
-/// Has every server that was there for so long known what this one does?
+/// Returns whether all nodes have supported this release's schema for at least `time`.
 async fn is_new_for(connection: &mut PgConnection, time: Duration) -> Result<bool, sqlx::Error> {
     let since = new_since(connection).await?;
     let now: i64 =
@@ -150,7 +157,8 @@ async fn is_new_for(connection: &mut PgConnection, time: Duration) -> Result<boo
     }))
 }
 
-/// From when on every server has known what this one does. `None`: that is not prepared yet.
+/// Returns the time since which all nodes have supported this release's schema, or `None` if that
+/// schema is not prepared yet.
 pub async fn new_since(connection: &mut PgConnection) -> Result<Option<Millis>, sqlx::Error> {
     let sql = "SELECT (extract(epoch FROM greatest(since, (
              SELECT max(time) FROM committed LEFT JOIN server_start USING (boot) WHERE coalesce(knows, $2) < $1

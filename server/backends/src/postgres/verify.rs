@@ -1,6 +1,7 @@
-//! A look at every message and every entry, in slices by key: nobody waits for it, and no statement is long. Each
-//! sees one moment, and an entry goes in one transaction with the message that nobody else needs, so that what is
-//! deleted meanwhile is not taken for a fault. What comes meanwhile is not looked at.
+//! Verifies every message and entry in batches by key, so that no statement is long and no writer
+//! is blocked. Each statement sees one snapshot, and a message is deleted in the same transaction
+//! as its last entry, so concurrent deletions are not reported as errors. Messages saved during the
+//! run are not checked.
 
 use meerkat_storage::archive::DISORDER;
 use meerkat_storage::*;
@@ -10,10 +11,12 @@ use super::Postgres;
 
 const MESSAGES_SLICE: i64 = 500;
 const ENTRIES_SLICE: i64 = 5_000;
-/// What waits has no index by message: so it is asked for the messages of one owner so many at once.
+/// The batch size for checking single-entry messages. It is large because the offline queue has no
+/// index by message id.
 const ALONE: usize = 100_000;
 
-/// The messages behind $1 up to $2: time, stanza, whether it has but one entry, or else whether it has any.
+/// Selects the messages after $1 up to $2: id, time, stanza, whether it is a single-entry message,
+/// and otherwise whether it has any entry.
 pub const MESSAGES: &str =
     "SELECT id, (extract(epoch FROM time) * 1000)::bigint, stanza, owners IS NULL,
         EXISTS (SELECT FROM unnest(owners) AS o (account)
@@ -21,12 +24,13 @@ pub const MESSAGES: &str =
         OR EXISTS (SELECT FROM unnest(owners) AS o (account)
             JOIN waiting ON waiting.owner = o.account AND waiting.id = message.id)
     FROM message WHERE id > $1 AND id <= $2 ORDER BY id LIMIT $3";
-/// How many of these messages for one owner nobody waits for.
+/// Counts the given single-entry messages that have no offline queue entry.
 const FORSAKEN: &str =
     "WITH waits AS MATERIALIZED (SELECT id FROM waiting WHERE bond = 0 AND id BETWEEN $2 AND $3)
     SELECT count(*) FROM unnest($1::bigint[]) AS alone (id) JOIN message USING (id)
     WHERE NOT EXISTS (SELECT FROM waits WHERE waits.id = alone.id)";
-/// The entries behind ($1, $2): owner, id, whether the message is there, and whether it knows the owner.
+/// Selects the entries after ($1, $2): owner, id, whether the message exists, and whether it lists
+/// the owner.
 pub const ARCHIVED: &str = "SELECT archive.owner, archive.id, message.id IS NOT NULL,
         coalesce(archive.owner = ANY (message.owners), false)
     FROM archive LEFT JOIN LATERAL (SELECT id, owners FROM message WHERE id = archive.id OFFSET 0) AS message ON true
@@ -54,7 +58,7 @@ impl Postgres {
             .look_at_entries(ARCHIVED, newest, &mut verified)
             .await?;
         verified.waiting = self.look_at_entries(WAITING, newest, &mut verified).await?;
-        // With an id that was not given yet; it would be given a second time.
+        // An id above the sequence would be assigned a second time.
         let early = "SELECT count(*) FROM message WHERE id > (SELECT last_value FROM message_id)";
         let early: Option<(i64,)> = self.pool.one(|| sqlx::query_as(early)).await?;
         verified.wrong_ids = early.map_or(0, |row| row.0 as u64);
@@ -99,7 +103,7 @@ impl Postgres {
         Ok(())
     }
 
-    /// How many of these messages, in the order of their ids, nobody waits for.
+    /// Counts the messages of `alone`, which is sorted by id, that have no offline queue entry.
     async fn forsaken(&self, alone: &[i64]) -> Result<u64, StoreError> {
         let (Some(first), Some(last)) = (alone.first(), alone.last()) else {
             return Ok(0);
@@ -109,7 +113,7 @@ impl Postgres {
         Ok(row.map_or(0, |row| row.0 as u64))
     }
 
-    /// How many there are.
+    /// Checks the entries that `sql` selects, and returns their number.
     async fn look_at_entries(
         &self,
         sql: &'static str,

@@ -1,8 +1,8 @@
-//! This server's knowledge beside the database: acknowledgements that are not written yet, and how many messages wait
-//! for whom.
+//! This node's in-memory state of the offline queues: unwritten acknowledgements, and cached queue
+//! lengths.
 //!
-//! Other servers write to the same database. So a count is a hint, and is asked for anew before long; what
-//! waits is never answered from here. The one lock is held for moments.
+//! Other nodes write to the same database, so a count is only a hint and expires quickly. The
+//! queued messages themselves are never served from here. The lock is held only briefly.
 
 use std::collections::{BTreeSet, HashMap};
 use std::num::NonZeroUsize;
@@ -13,10 +13,11 @@ use meerkat_storage::{AccountNumber, MessageId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// How many acknowledgements may wait for the database. One more is forgotten: then a message may be given a second
-/// time, which is what happens anyway when the database is gone.
+/// The maximum number of unwritten acknowledgements. Further ones are dropped, so their messages
+/// may be delivered again, as happens anyway when the database is unavailable.
 const WAITING_ACKS: usize = 65_536;
-/// How many owners' counts are remembered, and for how long: what other servers saved shows then.
+/// The number of cached counts, and their lifetime. Messages that other nodes saved are counted
+/// after it expires.
 const COUNTS: NonZeroUsize = NonZeroUsize::new(65_536).unwrap();
 const COUNT_FOR: Duration = Duration::from_secs(1);
 
@@ -28,33 +29,33 @@ struct Inner {
     acks: HashMap<AccountNumber, BTreeSet<MessageId>, ahash::RandomState>,
     acks_len: usize,
     counts: LruCache<AccountNumber, Count>,
-    /// Owners whose messages are being read at this moment.
+    /// The owners whose queues are currently being read.
     readings: HashMap<AccountNumber, Changes, ahash::RandomState>,
 }
 
-/// How many waited, without those that were taken, at some moment.
+/// A cached queue length, excluding acknowledged messages.
 struct Count {
     count: u64,
     until: Instant,
 }
 
-/// Changes of an owner's messages while somebody read them.
+/// The changes to an owner's queue during a read.
 #[derive(Default)]
 struct Changes {
     readers: usize,
-    /// Anything that changes a count.
+    /// Incremented by everything that changes the count.
     any: u64,
-    /// Takings that the database has, and that are no longer in `acknowledgements`.
+    /// Acknowledgements that were written to the database, and removed from `acks`.
     deleted: BTreeSet<MessageId>,
-    /// There were more of them.
+    /// `deleted` has overflowed.
     is_incomplete: bool,
 }
 
-/// A reading of an owner's messages, from before it is asked of the database until after.
+/// A guard that spans a database read of an owner's queue.
 pub struct Reading<'a> {
     write_state: &'a WriteState,
     owner: AccountNumber,
-    /// `Changes::any`.
+    /// The value of `Changes::any` at the start.
     before: u64,
     taken: BTreeSet<MessageId>,
 }
@@ -71,7 +72,7 @@ impl Default for WriteState {
 }
 
 impl WriteState {
-    /// True when this is the first of what is to be written.
+    /// Queues an acknowledgement. Returns true if no others were waiting to be written.
     pub fn take(&self, owner: AccountNumber, id: MessageId) -> bool {
         let mut inner = self.0.lock();
         if inner.acks_len >= WAITING_ACKS {
@@ -80,13 +81,14 @@ impl WriteState {
         let first = inner.acks_len == 0;
         let new = inner.acks.entry(owner).or_default().insert(id);
         inner.acks_len += usize::from(new);
-        // Whether it waited at all the database knows.
+        // Only the database can determine whether the message was in the queue at all.
         inner.counts.pop(&owner);
         inner.changed(owner);
         first && new
     }
 
-    /// A message was saved that waits for this owner, if it is `certain` that there is such an owner.
+    /// Counts a new message in the owner's queue. Unless the owner is `certain` to exist,
+    /// invalidates the count instead.
     pub fn saved(&self, owner: AccountNumber, certain: bool) {
         let mut inner = self.0.lock();
         match inner.counts.peek_mut(&owner) {
@@ -104,7 +106,7 @@ impl WriteState {
         inner.changed(owner);
     }
 
-    /// The count, where it was read a moment ago.
+    /// Returns the cached count, unless it has expired.
     pub fn count(&self, owner: AccountNumber) -> Option<u64> {
         let mut inner = self.0.lock();
         let count = inner.counts.get(&owner)?;
@@ -125,8 +127,8 @@ impl WriteState {
         }
     }
 
-    /// Some of the acknowledgements, in an order that all servers have, so that they do not wait for each other
-    /// in a circle.
+    /// Returns up to `limit` acknowledgements. They are sorted, so that all nodes lock rows in the
+    /// same order and do not deadlock.
     pub fn acks(&self, limit: usize) -> Vec<Pair> {
         let inner = self.0.lock();
         let pairs = inner
@@ -138,7 +140,7 @@ impl WriteState {
         pairs
     }
 
-    /// The database has these acknowledgements.
+    /// Removes acknowledgements that were written to the database.
     pub fn deleted(&self, pairs: &[Pair]) {
         let mut inner = self.0.lock();
         for (owner, id) in pairs {
@@ -174,13 +176,14 @@ impl Inner {
 }
 
 impl Reading<'_> {
-    /// Messages acknowledged before: the database may say so by the time it is read, or not yet.
+    /// Returns the messages acknowledged before the read began. The database may or may not reflect
+    /// them yet.
     pub fn taken(&self) -> &BTreeSet<MessageId> {
         &self.taken
     }
 
-    /// Messages acknowledged by now, though the database may have learned of it meanwhile. None: that is more than is
-    /// known.
+    /// Returns the messages acknowledged so far, including those written to the database during the
+    /// read. Returns `None` if there were too many to track.
     pub fn end(self) -> Option<BTreeSet<MessageId>> {
         let inner = self.write_state.0.lock();
         let mut taken = inner.acks.get(&self.owner).cloned().unwrap_or_default();
@@ -193,7 +196,8 @@ impl Reading<'_> {
         Some(taken)
     }
 
-    /// So many wait, without those that were taken before. False when that is out of date already.
+    /// Caches `count`, which excludes the messages acknowledged before the read. Returns false if
+    /// it is already out of date.
     pub fn learn(self, count: u64) -> bool {
         let mut inner = self.write_state.0.lock();
         let current = inner
@@ -236,7 +240,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_count_is_a_hint_for_a_moment() {
+    async fn cached_count_expires_and_is_invalidated_by_acks() {
         let write_state = WriteState::default();
         assert_eq!(write_state.count(JULIET), None);
         assert!(learn(&write_state, 3));
@@ -250,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_count_read_while_messages_came_is_not_remembered() {
+    fn count_read_during_a_save_is_not_cached() {
         let write_state = WriteState::default();
         let reading = write_state.begin(JULIET);
         write_state.saved(JULIET, true);
@@ -260,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_deleted_while_somebody_reads_is_known_to_be_taken() {
+    fn acks_written_during_a_read_are_still_reported() {
         let write_state = WriteState::default();
         assert!(write_state.take(JULIET, MessageId(1)));
         let reading = write_state.begin(JULIET);
@@ -282,7 +286,7 @@ mod tests {
         assert_eq!(
             write_state.begin(JULIET).end(),
             Some(BTreeSet::new()),
-            "the database knows all of it"
+            "all acknowledgements are written"
         );
     }
 

@@ -1,14 +1,15 @@
-//! The one task that saves messages.
+//! The task that saves all of this node's messages.
 //!
-//! It awaits one save, drains the rest, and commits them together in one statement, while the next ones gather. A commit
-//! without a reply is looked up before anything else is committed, and is never undone (delivery: unanswered-commit).
+//! It awaits one save, drains the queue, and commits the batch in one statement while the next
+//! saves accumulate. A commit without a reply is looked up before anything else is committed, and
+//! is never undone (delivery: unanswered-commit).
 //!
 //! ```text
 //!             +-> committed: ids                      +-> committed: ids
-//!   commit ---+-> aborted: again, or an error         |
-//!             +-> no reply -------------> look up ----+-> aborted: again
-//!                                                     +-> no answer in time: in doubt, and resolved when the
-//!                                                         database is back; other saves are refused until then
+//!   commit ---+-> aborted: retry, or an error         |
+//!             +-> no reply -------------> look up ----+-> aborted: retry
+//!                                                     +-> timeout: in doubt until the database
+//!                                                         is back; other saves fail until then
 //! ```
 
 use std::ops::Range;
@@ -33,17 +34,20 @@ use super::primary::history::Commit;
 use super::primary::{Backend, Monitors, Primary};
 use super::write_state::WriteState;
 
-/// A commit has at most so many saves, messages or bytes of stanzas, and one save more.
+/// The limits on saves, messages and stanza bytes per commit. The last save may exceed them.
 const COMMIT_JOBS: usize = 512;
 const COMMIT_ROWS: usize = 512;
 const COMMIT_BYTES: usize = 1 << 20;
-/// A commit is attempted this often: after a deadlock, or when its connection died.
+/// The maximum number of attempts for a commit. Commits are retried after a deadlock or a lost
+/// connection.
 const ATTEMPTS: u32 = 8;
-/// The database refuses a request that takes longer to reach it. This ends before a commit is reported as in doubt.
+/// The database rejects a request that takes longer than this to arrive. This expires before a
+/// commit is reported as in doubt.
 const ARRIVAL_MILLIS: i64 = 3_000;
-/// While a commit takes longer, the node is not ready.
+/// The node is not ready while a commit takes longer than this.
 const OVERDUE: Duration = Duration::from_secs(2);
-/// A probe fits on a disk that messages do not fit on, so that it fails this long after a save found the disk full.
+/// The time for which probes fail after a save found the disk full. A probe is small enough to
+/// succeed where messages do not fit.
 const FULL_FOR: Duration = Duration::from_secs(5);
 
 pub enum Job {
@@ -55,10 +59,10 @@ pub struct Saving {
     /// Empty for a probe, which commits like any other save.
     pub drafts: Vec<Draft>,
     pub fence: Option<Fence>,
-    /// No attempt starts later; the answer is `None` then.
+    /// No attempt starts after this time. The result is then `None`.
     pub deadline: Option<Instant>,
     pub answer: oneshot::Sender<Result<Option<Vec<MessageId>>, StoreError>>,
-    /// The bytes of the drafts, given back when they are committed.
+    /// Permits for the bytes of the drafts, released when they are committed.
     pub room: OwnedSemaphorePermit,
 }
 
@@ -72,9 +76,9 @@ pub struct Writer {
     connection: Option<(PgConnection, Backend)>,
     jobs: mpsc::Receiver<Job>,
     write_state: Arc<WriteState>,
-    /// Why and when the latest commit failed, if it did.
+    /// The error and time of the latest commit, if it failed.
     failed: Option<(StoreError, Instant)>,
-    /// Is notified when the store is closed.
+    /// Notified when the store is closed.
     closer: Option<oneshot::Sender<()>>,
 }
 
@@ -149,7 +153,8 @@ impl Writer {
         }
     }
 
-    /// The first message after a quiet time, and all after it, would wait for a connection that a firewall has dropped.
+    /// Pings the idle connection. Otherwise the next message, and all after it, could wait on a
+    /// connection that a firewall has dropped.
     async fn keep_alive(&mut self) {
         if let Some((connection, _)) = &mut self.connection
             && !connect::answers(connection).await
@@ -180,13 +185,13 @@ impl Writer {
         savings
     }
 
-    /// Saves that are queued already are still committed.
+    /// Stops accepting jobs. Saves that are already queued are still committed.
     fn begin_closing(&mut self, done: oneshot::Sender<()>) {
         self.jobs.close();
         self.closer.get_or_insert(done);
     }
 
-    /// Commits all or nothing, and answers.
+    /// Commits the saves atomically and sends each caller its result.
     async fn commit(&mut self, mut savings: Vec<Saving>) {
         self.refuse_unadmitted(&mut savings);
         let (begun, mut attempts) = (Instant::now(), 0);
@@ -244,7 +249,7 @@ impl Writer {
             .for_each(|saving| saving.finish(Err(error.clone())));
     }
 
-    /// Answers the saves for which the outbox has no room, and probes while the disk is full.
+    /// Rejects saves while the outbox is full, and probes while the disk is full.
     fn refuse_unadmitted(&self, savings: &mut Vec<Saving>) {
         let options = &self.primary.options;
         if let Some((error @ StoreError::Full(_), since)) = &self.failed
@@ -302,7 +307,7 @@ impl Writer {
         let saved = primary
             .supervise(backend, options.statement_limit, saving)
             .await;
-        // A probe acknowledges nothing, so that its loss is no rollback.
+        // A probe acknowledges nothing, so losing it is not a rollback.
         let record = || {
             if batch.is_empty() {
                 primary.record_probe(commit);
@@ -422,7 +427,7 @@ impl Writer {
         self.last_id = ids.end as i64 - 1;
         if self.failed.take().is_some() {
             self.primary.set_commit_failed(false);
-            tracing::info!("The store can be written again");
+            tracing::info!("the store is writable again");
         }
         ids
     }
@@ -432,7 +437,7 @@ impl Writer {
         watch.operated(Operation::PostgresSave, begun.elapsed(), false);
         watch.failed(error);
         if self.failed.as_ref().is_none_or(|(last, _)| last != error) {
-            tracing::error!(%error, "The store cannot be written");
+            tracing::error!(%error, "failed to write to the store");
         }
         self.failed = Some((error.clone(), Instant::now()));
         self.primary.set_commit_failed(true);
@@ -450,7 +455,7 @@ impl Saving {
     }
 }
 
-/// For records that have no time of their own.
+/// Returns the current time, for records without a timestamp of their own.
 pub fn now() -> Millis {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)

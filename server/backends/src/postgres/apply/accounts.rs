@@ -1,4 +1,4 @@
-//! Accounts: made, banned, removed with all they own.
+//! Account writes: creation, credentials, bans, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{AccountNumber, RosterLimits, StoreError, Written};
@@ -10,7 +10,7 @@ use super::roster::Parties;
 use crate::postgres::failure::{Failure, Named};
 use crate::postgres::rows::contact;
 
-/// Holds the account until the transaction's end. Refuses where there is none.
+/// Locks the account until the transaction ends. Fails if it does not exist.
 pub async fn lock_jid(
     connection: &mut PgConnection,
     jid: &BareJid,
@@ -31,7 +31,8 @@ pub async fn create(
     time: Millis,
     roster_epoch: u64,
 ) -> Result<Written, Failure> {
-    // Two who ask at the same time: the second waits for the first, and then finds its account.
+    // Of two concurrent requests, the second waits for the first and then finds that the account
+    // exists.
     let number: Option<i64> = sqlx::query_scalar(
         "INSERT INTO account (jid, domain, created, roster_epoch)
          SELECT $1, $2, 'epoch'::timestamptz + $3 * interval '1 millisecond', $4
@@ -143,14 +144,15 @@ pub async fn set_last_logout(
     }
 }
 
-/// What the account owns goes with it, by its foreign keys; its messages go a little later, in slices,
-/// and nobody can reach them meanwhile.
+/// Removes an account. Its data is deleted through foreign keys. Its messages are deleted shortly
+/// afterwards in batches, and are inaccessible until then.
 pub async fn remove(
     connection: &mut PgConnection,
     named: &Named,
     jid: BareJid,
 ) -> Result<Written, Failure> {
-    // It and its contacts, in order. Who becomes a contact meanwhile waits, for the account is among them.
+    // Lock the account and its contacts in order. A concurrent subscription waits, because the
+    // account itself is locked.
     sqlx::query(
         "SELECT number FROM account
          WHERE jid = $1 OR jid IN (SELECT contact FROM roster WHERE owner = (SELECT number FROM account WHERE jid = $1))

@@ -1,4 +1,4 @@
-//! The catalogue of the cold archive: written.
+//! Writes to the cold archive's catalogue.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
@@ -34,7 +34,8 @@ pub async fn apply(connection: &mut PgConnection, change: ColdChange) -> Result<
     Ok(Written::Done)
 }
 
-/// The account goes: nothing of it counts any more, and its files are to be written anew.
+/// Removes a deleted account from the catalogue, and marks its files as stale so that they are
+/// rewritten.
 pub async fn forget(
     connection: &mut PgConnection,
     owner: AccountNumber,
@@ -78,8 +79,9 @@ async fn add(
             .collect::<Vec<i64>>()
     };
     let (owners, firsts) = (column(|part| part.owner.0), column(|part| part.first.0));
-    // Whoever drops something of an archive, or an account, holds the account. So it was before, and then an
-    // owner's first entry is not there any more, for the oldest go first; or it will see the part.
+    // Purges and account removals lock the account. Either one ran before this, and the owner's
+    // first entry is missing because the oldest are deleted first, or it runs afterwards and sees
+    // the new part.
     let held = sqlx::query(
         "SELECT FROM account WHERE number = ANY ($1) ORDER BY number FOR NO KEY UPDATE",
     );

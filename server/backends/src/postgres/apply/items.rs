@@ -1,4 +1,4 @@
-//! Block lists and collections of values.
+//! Writes to block lists and key-value collections, and archive purges.
 
 use std::collections::BTreeSet;
 
@@ -128,7 +128,7 @@ pub async fn remove(
     Ok(Written::Done)
 }
 
-/// Refuses unless the item has this value.
+/// Fails unless the item has the expected value.
 pub async fn expect(
     connection: &mut PgConnection,
     owner: AccountNumber,
@@ -160,10 +160,10 @@ pub async fn set_shared(
     limit: u32,
 ) -> Result<Written, Failure> {
     check_key(key)?;
-    // Nobody owns these, so that there is no account to hold.
+    // Shared items have no account row to lock.
     let hold = sqlx::query("SELECT pg_advisory_xact_lock(19820, hashtext($1))").bind(collection);
     hold.execute(&mut *connection).await?;
-    // A replaced value is a new one: it goes to the end of the line.
+    // A replaced value counts as the newest for eviction.
     let set = sqlx::query(
         "INSERT INTO shared_item (collection, key, value) VALUES ($1, $2, $3)
          ON CONFLICT (collection, key) DO UPDATE SET value = $3, place = excluded.place",
@@ -213,7 +213,8 @@ pub async fn swap_shared(
     }
 }
 
-/// An account's oldest entries, up to the first that is not older than $3 (in milliseconds since 1970).
+/// Selects an account's oldest entries, up to the first that is not older than $3 (milliseconds
+/// since the Unix epoch).
 const OLDEST: &str = "WITH oldest AS MATERIALIZED (
         SELECT archive.id, time FROM archive
         CROSS JOIN LATERAL (SELECT time FROM message WHERE id = archive.id OFFSET 0) AS message
@@ -224,14 +225,14 @@ const OLDEST: &str = "WITH oldest AS MATERIALIZED (
         9223372036854775807
     )";
 
-/// Drops the oldest entries of an archive, each with its message where nothing else needs that.
+/// Deletes the oldest entries of an archive, and their messages unless other entries refer to them.
 pub async fn purge(
     connection: &mut PgConnection,
     owner: AccountNumber,
     before: Millis,
     limit: u32,
 ) -> Result<Written, Failure> {
-    // Times have an end (9999-12-31).
+    // Clamp to the latest supported time (9999-12-31).
     let before = i64::try_from(before)
         .unwrap_or(i64::MAX)
         .min(253_402_300_799_999);
@@ -242,8 +243,9 @@ pub async fn purge(
         .bind(before)
         .fetch_all(&mut *connection)
         .await?;
-    // Two who drop the last two entries of a message must not both leave it to the other; and what waits
-    // has its message for itself from now on.
+    // Lock the messages, so that two concurrent deletions of a message's last two entries do not
+    // both keep the message. An offline queue entry becomes responsible for its message once the
+    // archive entry is deleted.
     for sql in [
         "SELECT FROM message WHERE id = ANY ($2) AND $1 IS NOT NULL ORDER BY id FOR UPDATE",
         "UPDATE waiting SET bond = 1 WHERE owner = $1 AND id = ANY ($2) AND bond = 2",

@@ -1,4 +1,4 @@
-//! Changes of saved messages.
+//! Updates of saved messages.
 
 use meerkat_storage::{MessageId, Written};
 use sqlx::postgres::PgConnection;

@@ -1,8 +1,8 @@
-//! Writes other than messages: each is a transaction of its own, and many go on at the same time, on this
-//! server and on others.
+//! Writes other than message saves. Each is a separate transaction, and many run concurrently on
+//! this node and on others.
 //!
-//! Whoever changes what an account owns holds the account's row, so that the functions below it read
-//! and then write as if they were alone. Accounts are locked in the order of their numbers.
+//! A transaction that changes an account's data first locks the account's row, so the functions
+//! below can read and then write without races. Accounts are locked in the order of their numbers.
 
 mod accounts;
 mod cold;
@@ -31,12 +31,14 @@ use super::primary::history::Commit;
 use super::{Options, in_doubt_commit, leases, outbox};
 use crate::sql::pubsub;
 
-/// A write is begun so often before it is given up: after a deadlock, or when its connection died.
+/// The maximum number of attempts for a write. Writes are retried after a deadlock or a lost
+/// connection.
 const ATTEMPTS: u32 = 5;
-/// How long one write may take: some are many statements.
+/// The time limit of one write, as a multiple of the statement timeout. Some writes need many
+/// statements.
 const STATEMENTS: u32 = 6;
-/// Writes are refused while this many are in doubt. Each holds backends outside the pool: one that waits for a synchronous
-/// standby outlives its connection.
+/// Writes are rejected while this many are in doubt. Each occupies PostgreSQL backends outside the
+/// pool, because a backend that waits for a synchronous standby outlives its connection.
 const IN_DOUBT: usize = 4;
 
 pub struct Changes(Arc<Inner>);
@@ -44,17 +46,18 @@ pub struct Changes(Arc<Inner>);
 struct Inner {
     pool: Arc<Pool>,
     options: Arc<Options>,
-    /// The last commit of each slot of the table `committed`: one slot for each write that may be under way.
+    /// The last commit of each slot in the table `committed`. There is one slot per concurrent
+    /// write.
     slots: Mutex<Vec<Commit>>,
     next_slot: AtomicI32,
     waiting: Arc<Semaphore>,
-    /// One task for each write that is in doubt. They end with the store.
+    /// One task for each in-doubt write. The tasks stop when the store is dropped.
     lookups: Mutex<JoinSet<()>>,
 }
 
 impl Changes {
     pub fn new(pool: Arc<Pool>, boot: i64, options: Arc<Options>) -> Changes {
-        // Slot 0 is that of messages.
+        // Slot 0 is reserved for message saves.
         let slots = (1..=options.connections.max(1) as i32).map(|slot| Commit {
             boot,
             slot,
@@ -75,7 +78,7 @@ impl Changes {
         }))
     }
 
-    /// Goes on to its end even when nobody waits for it any more.
+    /// Runs a write. It runs to completion even if the caller is cancelled.
     pub async fn write(&self, write: Write) -> Result<Written, StoreError> {
         let place = self.0.place()?;
         let inner = self.0.clone();
@@ -86,7 +89,7 @@ impl Changes {
         written.await.map_err(|_| StoreError::closed())?
     }
 
-    /// Those under way, and those that wait for a connection.
+    /// Returns the number of writes that are running or waiting for a connection.
     pub fn waiting(&self) -> usize {
         self.0
             .options
@@ -107,7 +110,7 @@ impl Inner {
         let (begun, told) = (Instant::now(), outbox::event(&write));
         let outcome = self.try_write(write).await;
         let (watch, took) = (&self.options.named.watch, begun.elapsed());
-        // A write that is refused because it contradicts the data is no failure of the database.
+        // A write that conflicts with the data is not a database failure.
         let well = matches!(
             outcome,
             Ok(_) | Err(StoreError::Conflict(_) | StoreError::Full(_))
@@ -189,7 +192,8 @@ impl Inner {
         lookups.len()
     }
 
-    /// One attempt: what was written, or why it was refused; an error when the attempt failed.
+    /// Makes one attempt. The inner result is the outcome or rejection of the write; the outer
+    /// error means that the attempt failed.
     async fn attempt(
         &self,
         taken: &mut Taken,
@@ -270,8 +274,8 @@ impl Inner {
             Ok(written) => return Ok(Ok((written, transaction))),
             Err(failure) => failure,
         };
-        // Now, and not with the connection's next statement: others wait for what it holds. Where the
-        // connection is dead the server does it.
+        // Roll back immediately rather than with the connection's next statement, because others
+        // wait for its locks. If the connection is dead, the server rolls back.
         let ended = transaction.rollback().await;
         match failure {
             Failure::Refused(error) => ended.map(|()| Err(error)),
@@ -313,16 +317,16 @@ impl Inner {
     }
 }
 
-/// An attempt that came to nothing.
+/// A failed attempt.
 struct Failed {
-    /// Its connection is of no use any more.
+    /// The connection is unusable.
     lost: bool,
     /// Another attempt may succeed.
     again: bool,
     error: StoreError,
 }
 
-/// What is done under a lease comes without it, once that is checked.
+/// Applies a write. The caller has already checked and unwrapped any lease.
 async fn apply(
     connection: &mut PgConnection,
     named: &Named,
@@ -454,7 +458,7 @@ async fn apply(
     }
 }
 
-/// Holds the account until the transaction's end. Refuses where it is gone.
+/// Locks the account until the transaction ends. Fails if it does not exist.
 async fn lock(connection: &mut PgConnection, owner: AccountNumber) -> Result<(), Failure> {
     let found: Option<i64> =
         sqlx::query_scalar("SELECT number FROM account WHERE number = $1 FOR NO KEY UPDATE")

@@ -1,4 +1,4 @@
-//! The writes of rooms, each under the room's epoch.
+//! MUC room writes, each fenced by the room's epoch.
 
 use meerkat_storage::{AccountNumber, Fence, ItemChange, RoomWrite, StoreError, Written};
 use sqlx::postgres::PgConnection;
@@ -45,7 +45,7 @@ pub async fn apply(
     Ok(Written::Done)
 }
 
-/// A claim waits for the transaction's end.
+/// Checks the fence and locks the room, so that a new claim waits until the transaction ends.
 async fn lock(connection: &mut PgConnection, fence: Fence) -> Result<(), Failure> {
     let lock =
         sqlx::query("SELECT FROM account WHERE number = $1 AND epoch = $2 FOR NO KEY UPDATE");

@@ -1,7 +1,8 @@
-//! Rosters: one side's items, and what a subscription does to two of them.
+//! Roster writes: changes to one account's items, and subscription changes, which affect two
+//! rosters.
 //!
-//! Most of a roster concerns no change: both sides are read by one statement, with the one row that each has of the other,
-//! and written back by one statement each.
+//! A change never loads a whole roster. One statement reads both accounts with the row that each
+//! has for the other, and one statement per account writes them back.
 
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
 use meerkat_storage::subscription::{Home, Pair, Party, Side};
@@ -16,13 +17,13 @@ use super::lock;
 use crate::postgres::failure::{Failure, Named};
 use crate::postgres::rows::SideRow;
 
-/// Two accounts, and what each has of the other.
+/// Selects two accounts, each with its roster row for the other.
 const SIDES: &str = "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, contact, name, groups, subscription,
         ask, approved, request, listed, changed, number, jid
     FROM account LEFT JOIN roster ON owner = number AND contact = CASE WHEN jid = $1 THEN $2 ELSE $1 END
     WHERE jid IN ($1, $2)";
-/// An account, and what it has of a contact.
+/// Selects an account with its roster row for one contact.
 const SIDE: &str =
     "SELECT roster_epoch # (SELECT generation FROM lineage WHERE one) AS roster_epoch,
         roster_counter, roster_forgotten, contact, name, groups, subscription,
@@ -30,7 +31,8 @@ const SIDE: &str =
     FROM account LEFT JOIN roster ON owner = number AND contact = $2
     WHERE number = $1";
 
-/// Writes a contact's row. $1 the owner, $2 the counter of the push, if there was one.
+/// Writes a contact's row. $1 is the owner, and $2 the version counter of the roster push, if there
+/// was one.
 macro_rules! put_item {
     ($before:literal) => {
         concat!(
@@ -44,7 +46,7 @@ macro_rules! put_item {
     };
 }
 
-/// What no client sees.
+/// Writes a change that is invisible to clients, and so has no roster push.
 const PUT: &str = put_item!("");
 const PUT_PUSHED: &str = put_item!(
     "WITH counted AS (UPDATE account SET roster_counter = $2 WHERE number = $1),
@@ -52,7 +54,7 @@ const PUT_PUSHED: &str = put_item!(
      "
 );
 
-/// An account with what its roster has of one contact.
+/// An account with its roster item for one contact.
 struct Own {
     number: AccountNumber,
     jid: String,
@@ -60,7 +62,7 @@ struct Own {
     item: Option<RosterItem>,
 }
 
-/// A client's roster set.
+/// Applies a client's roster set.
 pub async fn set(
     connection: &mut PgConnection,
     named: &Named,
@@ -87,7 +89,7 @@ pub async fn set(
     .await
 }
 
-/// The operator's hand.
+/// Writes a roster item on behalf of the operator.
 pub async fn put(
     connection: &mut PgConnection,
     named: &Named,
@@ -138,11 +140,11 @@ pub async fn remove(
     Ok(written)
 }
 
-/// The local sides of a subscription, from the database and back to it.
+/// Loads and saves the local sides of a subscription.
 pub struct Parties<'a> {
     connection: &'a mut PgConnection,
     named: &'a Named,
-    /// Those who are here.
+    /// The parties that have a local account.
     owners: SmallVec<[(BareJid, AccountNumber); 2]>,
 }
 
@@ -155,7 +157,7 @@ impl<'a> Parties<'a> {
         }
     }
 
-    /// `true` beside an address says that its domain is ours.
+    /// Locks and loads both parties. The flag beside each JID is true if its domain is local.
     pub async fn pair(
         &mut self,
         from: (BareJid, bool),
@@ -170,7 +172,8 @@ impl<'a> Parties<'a> {
             .bind(local)
             .execute(&mut *self.connection)
             .await?;
-        // A statement of its own: it sees what was committed by those for whom the one before it waited.
+        // A separate statement, so that it sees the commits of the transactions that the previous
+        // statement waited for.
         let rows = sqlx::query_as(SIDES)
             .bind(from.0.as_str())
             .bind(to.0.as_str());
@@ -179,7 +182,7 @@ impl<'a> Parties<'a> {
             .into_iter()
             .map(|row| own(row, self.named))
             .collect::<Result<_, _>>()?;
-        // `from` may get an item more, and `to` a request.
+        // `from` may gain an item, and `to` a request.
         let from_home = self
             .home(
                 &sides,
@@ -280,7 +283,8 @@ async fn write_side(
     Ok(())
 }
 
-/// With a version, the change is one that was pushed, and the account's roster has that version from now on.
+/// Writes a roster item. If `version` is given, the change was pushed, and the roster advances to
+/// that version.
 async fn write_item(
     connection: &mut PgConnection,
     owner: AccountNumber,
@@ -303,7 +307,8 @@ async fn write_item(
     Ok(())
 }
 
-/// The newest removals are remembered; of the one before them, only that it is not.
+/// Records a removal for roster versioning. Only the newest are kept; `roster_forgotten` holds the
+/// version of the last one discarded.
 async fn remember_removal(
     connection: &mut PgConnection,
     owner: AccountNumber,
@@ -342,7 +347,7 @@ async fn remember_removal(
     Ok(())
 }
 
-/// The account is held from here on. Refuses where it is gone.
+/// Locks the account and loads its item for `contact`. Fails if the account does not exist.
 async fn side(
     connection: &mut PgConnection,
     named: &Named,
@@ -371,7 +376,7 @@ fn own(row: SideRow, named: &Named) -> Result<Own, StoreError> {
     })
 }
 
-/// How many items the owner's roster lists, and how many requests it keeps beside them.
+/// Returns the numbers of listed roster items and of stored requests from unlisted contacts.
 async fn counts(
     connection: &mut PgConnection,
     owner: AccountNumber,

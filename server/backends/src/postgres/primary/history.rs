@@ -1,4 +1,5 @@
-//! Which history a database holds: its lineage, and whether it still has the commits that this node acknowledged.
+//! Identifies a database's history: its lineage, and whether it still has the commits that this
+//! node acknowledged.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{Lineage, Mismatch, StoreError};
@@ -11,9 +12,10 @@ use crate::postgres::connect::{self, Opening, Server, Session};
 use crate::postgres::writer::now;
 use crate::postgres::{Options, schema};
 
-/// The schema from which on a database has a lineage.
+/// The first schema version with a lineage.
 pub const LINEAGE: u32 = 15;
-/// Rows of `committed` are deleted after seven days, so that an older commit proves nothing by its absence.
+/// The age up to which a commit is checked. Rows of `committed` are deleted after seven days, so
+/// the absence of an older commit proves nothing.
 const RECORDED_FOR: Millis = 6 * 24 * 60 * 60 * 1000;
 
 const INSPECT: &str = "SELECT accepted, generation, coalesce(instance = meerkat_instance($1), false),
@@ -29,19 +31,20 @@ const INSPECT: &str = "SELECT accepted, generation, coalesce(instance = meerkat_
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Commit {
     pub boot: i64,
-    /// 0 for messages.
+    /// 0 for message saves.
     pub slot: i32,
     pub number: i64,
 }
 
-/// This node's last commits, each with its time. A replica applies commits in their order, so that it has lost one of
-/// these if it has lost any.
+/// This node's last commits, each with its time. A replica applies commits in order, so if it has
+/// lost any commit, it has lost one of these.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct LastCommits {
     /// The last save and the last other write.
     acknowledged: [Option<(Commit, Millis)>; 2],
-    /// Its loss is no rollback, but lets an idle node recognise an outdated copy.
+    /// The last readiness probe. Losing it is not a rollback, but lets an idle node recognise an
+    /// outdated copy.
     #[serde(skip)]
     probe: Option<(Commit, Millis)>,
 }
@@ -51,12 +54,12 @@ pub struct Inspection {
     pub lineage: Lineage,
     /// The generation belongs to this run of this server. Otherwise a new one must start before anything is written.
     pub is_adopted: bool,
-    /// It lacks a commit that this node acknowledged.
+    /// The database lacks a commit that this node acknowledged.
     pub has_lost_commits: bool,
-    /// It lacks any commit of this node, be it only a probe.
+    /// The database lacks a commit of this node, even if only a probe.
     is_behind: bool,
     pub is_read_only: bool,
-    /// Milliseconds since 1970.
+    /// Milliseconds since the Unix epoch.
     pub time: i64,
 }
 
@@ -114,8 +117,8 @@ pub async fn inspect(
     })
 }
 
-/// The first writable primary, of any schema version, that continues what this node knows. The inner error is the refusal
-/// of the first one.
+/// Returns the first writable primary, of any schema version, that continues this node's known
+/// lineage. The inner error is the reason why the first primary was rejected.
 pub async fn find_acceptable(
     options: &Options,
     state: &State,
@@ -156,8 +159,11 @@ async fn verify(
 }
 
 impl Inspection {
-    /// `is_same_host`: this node has last used the host that was inspected. There a database may have been restored in
-    /// place. On another host, only a promotion explains missing commits, and it starts a new timeline.
+    /// Checks that the database continues `known`.
+    ///
+    /// `is_same_host` is true if this node last used the inspected host, where the database may
+    /// have been restored in place. On another host, only a promotion explains missing commits, and
+    /// a promotion starts a new timeline.
     pub fn continues(&self, known: &Lineage, is_same_host: bool) -> Result<(), Mismatch> {
         if *known == Lineage::default() {
             return Ok(());
@@ -178,7 +184,8 @@ pub async fn adopt(
     has_lost_commits: bool,
 ) -> Result<u64, sqlx::Error> {
     let mut transaction = connection.begin().await?;
-    // Reads must not wait for a synchronous standby. Any later commit that is replicated brings this one with it.
+    // Reads must not wait for a synchronous standby. Replicating any later commit also replicates
+    // this one.
     sqlx::raw_sql("SET LOCAL synchronous_commit = local")
         .execute(&mut *transaction)
         .await?;
@@ -192,7 +199,8 @@ pub async fn adopt(
     Ok(generation as u64)
 }
 
-/// Makes this database supersede every other one that a node knows, and returns its new lineage.
+/// Makes this database supersede every other one that the nodes have used, and returns its new
+/// lineage.
 pub async fn accept(
     connection: &mut PgConnection,
     server: Server,

@@ -1,8 +1,10 @@
-//! The primary that this node uses, through failovers and broken connections (docs/development/design/failover.md).
+//! Tracks the primary that this node uses, across failovers and broken connections
+//! (docs/development/design/failover.md).
 //!
-//! One task for each host of the URL (`monitor`) keeps a connection to it and decides which host is the *target*. All
-//! other connections lead to the target, and belong to an *epoch*: when the epoch ends they are dropped, whatever they
-//! are doing. While there is no target, callers get an error at once.
+//! One task per host in the URL (`monitor`) keeps a connection to that host and decides which host
+//! is the *target*. All other connections go to the target and belong to an *epoch*. When the epoch
+//! ends they are dropped, even during a statement. While there is no target, callers get an error
+//! immediately.
 
 pub mod history;
 mod monitor;
@@ -29,10 +31,10 @@ use history::{Commit, LastCommits};
 use stalls::{STALL, Stalls};
 pub use state_file::State;
 
-/// How often a running statement checks whether its connection is still valid.
+/// The interval at which a running statement checks that its connection is still valid.
 const CHECK_EVERY: Duration = Duration::from_millis(250);
-/// Connections to the target that may fail in a row before it counts as unreachable. A few terminated backends do not make
-/// an outage.
+/// The number of consecutive connection failures after which the target counts as unreachable. A
+/// few terminated backends are not an outage.
 const ATTEMPTS: u32 = 8;
 
 pub struct Primary {
@@ -43,21 +45,22 @@ pub struct Primary {
     commits: Mutex<LastCommits>,
     lineage: watch::Sender<Lineage>,
     generation: watch::Sender<u64>,
-    /// The target's clock in milliseconds since 1970, and when it was queried.
+    /// The target's clock in milliseconds since the Unix epoch, and when it was queried.
     clock: Mutex<(i64, Instant)>,
     /// The host of the latest target.
     last_host: Mutex<Option<usize>>,
-    /// Held by the monitor that changes the target. It has the reason why each host was last rejected.
+    /// Held by the monitor that changes the target. Contains the reason why each host was last
+    /// rejected.
     selecting: tokio::sync::Mutex<Vec<Option<selection::Rejection>>>,
     stalls: Stalls,
-    /// Has the monitors poll now.
+    /// Makes the monitors poll immediately.
     poll_now: Notify,
 }
 
 #[derive(Clone, PartialEq)]
 struct Status {
     target: TargetState,
-    /// The target has not answered its monitor for some time.
+    /// The target has not responded to its monitor for some time.
     is_silent: bool,
     /// The writer has been waiting for one commit for some time.
     is_commit_overdue: bool,
@@ -90,11 +93,12 @@ pub struct Backend {
     epoch: u64,
 }
 
-/// The monitors, which end when this is dropped.
+/// The monitor tasks, which stop when this is dropped.
 pub type Monitors = JoinSet<()>;
 
 impl Primary {
-    /// `session` leads to a primary that has the current schema, and `state` is what this node knew before.
+    /// Selects the first target and starts the monitors. `session` is connected to a primary with
+    /// the current schema, and `state` is this node's saved state.
     pub async fn start(
         options: Arc<Options>,
         state: State,
@@ -133,14 +137,14 @@ impl Primary {
         Ok((primary, monitors))
     }
 
-    /// A new connection to the target.
+    /// Opens a new connection to the target.
     pub async fn connect(&self) -> Result<(PgConnection, Backend), Opening> {
         let mut attempts = ATTEMPTS;
         loop {
             let (target, began) = (self.target().await.map_err(Opening::Late)?, Instant::now());
             let failure = tokio::select! {
                 opened = connect::open(&self.options, target.host) => match opened {
-                    // One name may lead to another server by now.
+                    // The host name may meanwhile resolve to another server.
                     Ok(session) if session.server == Some(target.server) => {
                         return Ok((session.connection, Backend { pid: session.pid, epoch: target.epoch }));
                     }
@@ -151,7 +155,7 @@ impl Primary {
             };
             self.poll_now.notify_waiters();
             attempts -= 1;
-            // A connection that was terminated at once, or a failover that is over, deserves another attempt.
+            // Retry if the connection was terminated immediately, or if a failover has completed.
             let may_succeed =
                 began.elapsed() < Duration::from_secs(1) || self.epoch() != target.epoch;
             if attempts == 0 || !may_succeed || !matches!(failure, Opening::Late(_)) {
@@ -204,8 +208,9 @@ impl Primary {
         backend.epoch == self.epoch()
     }
 
-    /// To be called before a commit is acknowledged. Fails as a lost connection does if the node has left that primary
-    /// meanwhile: the commit only counts if the new primary has it.
+    /// Records a commit. Call this before acknowledging it. Fails like a lost connection if the
+    /// node has left that primary meanwhile, because the commit counts only if the new primary has
+    /// it.
     pub fn record_commit(&self, backend: Backend, commit: Commit) -> Result<(), sqlx::Error> {
         let mut commits = self.commits.lock();
         if !self.is_current(backend) {
@@ -219,7 +224,7 @@ impl Primary {
         self.commits.lock().record_probe(commit);
     }
 
-    /// A connection was lost, and the target may be too.
+    /// Triggers a poll, because a lost connection may mean that the target is down.
     pub fn report_lost_connection(&self) {
         self.poll_now.notify_waiters();
     }
@@ -245,7 +250,8 @@ impl Primary {
         )
     }
 
-    /// The target's time in milliseconds since 1970. The estimate is never too early.
+    /// Estimates the target's time in milliseconds since the Unix epoch. The estimate is never too
+    /// early.
     pub fn database_time(&self) -> i64 {
         let (time, queried) = *self.clock.lock();
         time + queried.elapsed().as_millis() as i64
@@ -267,7 +273,7 @@ impl Primary {
             .await;
         let place = &self.options.named.place;
         StoreError::Unavailable(match status.is_ok_and(|status| status.is_silent) {
-            true => format!("{place} does not answer"),
+            true => format!("{place} does not respond"),
             false => {
                 format!(
                     "{place} does not complete a commit: check its locks and its synchronous standbys"

@@ -1,4 +1,4 @@
-//! The task that watches one host of the URL, over a connection of its own.
+//! The task that monitors one host of the URL over a dedicated connection.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,18 +12,19 @@ use super::{ATTEMPTS, Primary};
 use crate::postgres::connect::{self, Opening, Session};
 use crate::postgres::failure::{Meaning, meaning};
 
-/// How often a host is polled while there is a target, and while there is none. Requested polls keep the shorter pause.
+/// The poll interval while there is a target.
 const POLL_EVERY: Duration = Duration::from_secs(1);
+/// The poll interval while there is no target, and the minimum pause before a requested poll.
 const SEARCH_EVERY: Duration = Duration::from_millis(200);
-/// When a poll or an attempt to connect takes this long, another connection is tried beside it.
+/// When a poll or a connection attempt takes this long, another connection is tried in parallel.
 const SILENCE: Duration = Duration::from_millis(750);
 /// When a poll of the target takes this long, the node is not ready.
 const UNRESPONSIVE: Duration = Duration::from_secs(2);
 
-/// The end of one poll.
+/// The outcome of one poll.
 enum Polled {
     Answered(Box<Session>, Result<Observation, sqlx::Error>),
-    /// The connection stayed silent while a new one got through.
+    /// The connection did not respond, but a new one succeeded.
     Overtaken(Box<Session>),
     Unreachable(Opening),
 }
@@ -41,7 +42,7 @@ pub async fn run(primary: Arc<Primary>, host: usize, session: Option<Session>) {
     }
 }
 
-/// Polls the host and acts on the result. Returns the connection for the next time, if it is still good.
+/// Polls the host and acts on the result. Returns the connection if it can be reused.
 async fn check(
     primary: &Primary,
     host: usize,
@@ -56,7 +57,8 @@ async fn check(
         match polled {
             Polled::Answered(mut session, Ok(observation)) => {
                 primary.set_silent(host, false);
-                // `ALTER DATABASE ... RESET default_transaction_read_only` only reaches new connections.
+                // `ALTER DATABASE ... RESET default_transaction_read_only` affects only new
+                // connections.
                 let is_reusable = !matches!(&observation, Observation::Primary(_, found, _) if found.is_read_only);
                 let selected = primary.select(&mut session, observation).await;
                 return (selected.is_ok() && is_reusable).then_some(session);
@@ -76,7 +78,7 @@ async fn check(
                 failure = Some(error);
                 break;
             }
-            // The host is up, and the connections that exist may well work.
+            // The host is up, and existing connections may still work.
             Polled::Unreachable(Opening::Busy(_) | Opening::Never(_))
                 if primary.is_target(host) =>
             {
@@ -102,7 +104,8 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
             Err(failure) => return Polled::Unreachable(failure),
         },
     };
-    // A slow server answers the poll before it completes a handshake; a dead path answers only the handshake.
+    // A slow server replies to the poll before it completes a handshake. If the old connection's
+    // network path is dead, only the handshake succeeds.
     let replacement = async {
         sleep(SILENCE).await;
         match connect_eagerly(primary, host).await {
@@ -119,8 +122,8 @@ async fn poll(primary: &Primary, host: usize, session: Option<Box<Session>>) -> 
     Polled::Answered(session, observed)
 }
 
-/// Starts attempts at intervals and returns the first result: packets to a silent host get no reply, while its name or
-/// address may lead to a new primary at any moment.
+/// Starts connection attempts at intervals and returns the first result. An attempt to an
+/// unresponsive host hangs, while its name or address may point to a new primary at any moment.
 async fn connect_eagerly(primary: &Primary, host: usize) -> Result<Box<Session>, Opening> {
     let mut attempts = FuturesUnordered::new();
     let mut retries = if primary.is_target(host) {

@@ -1,4 +1,4 @@
-//! Which host becomes the target, given what the monitors observe (delivery: one-database).
+//! Selects the target host from the monitors' observations (delivery: one-database).
 
 use meerkat_storage::{Lineage, Mismatch, StoreError};
 use tokio::time::Instant;
@@ -11,11 +11,11 @@ use crate::postgres::failure::{Meaning, meaning};
 /// The result of one poll.
 pub enum Observation {
     Standby,
-    /// With the time at which the poll was sent.
+    /// Includes the time at which the poll was sent.
     Primary(Server, Inspection, Instant),
 }
 
-/// Why a host is not the target. The later variant tells an operator more.
+/// The reason why a host is not the target. Later variants are more informative for the operator.
 #[derive(Clone, PartialEq)]
 pub enum Rejection {
     Unreachable(StoreError),
@@ -61,7 +61,8 @@ impl Primary {
         })
     }
 
-    /// Keeps, takes or leaves the observed host as the target. After an error its connection is unusable.
+    /// Keeps, selects or rejects the observed host as the target. After an error, the session's
+    /// connection is unusable.
     pub(super) async fn select(
         &self,
         session: &mut Session,
@@ -111,7 +112,8 @@ impl Primary {
         }
     }
 
-    /// The epoch has ended, so that the list of acknowledged commits is complete.
+    /// Makes the session's host the target. The epoch must have ended, so that the list of
+    /// acknowledged commits is complete.
     async fn switch_to(
         &self,
         session: &mut Session,
@@ -125,7 +127,8 @@ impl Primary {
         let (address, mut generation) =
             (self.options.address(session.host), found.lineage.generation);
         if found.is_read_only {
-            // Nothing can be written, so that no identifier can be reused before it is adopted.
+            // Nothing can be written, so no identifier can be reused before the database is
+            // adopted.
             generation = generation.max(known.generation);
         } else if !found.is_adopted || found.has_lost_commits {
             let connection = &mut session.connection;
@@ -148,7 +151,7 @@ impl Primary {
         };
         let mut outcome = Ok(());
         self.lineage.send_if_modified(|newest| {
-            // Another node may have announced a newer one meanwhile.
+            // Another node may have announced a newer lineage meanwhile.
             outcome = if *newest == known {
                 Ok(())
             } else {
@@ -218,14 +221,16 @@ impl Primary {
             Rejection::Refused(_) => 2,
         });
         let error = most_telling.map_or(error, |(host, why)| self.error_of(host, why));
-        // While a new lineage is awaited, the host that has no rejection may be about to become the target.
+        // While switching to a new lineage, a host without a rejection may be about to become the
+        // target.
         let is_switching = self.status.borrow().target == TargetState::Switching;
         if !is_switching || rejections.iter().all(Option::is_some) {
             self.end_epoch(TargetState::Down(error));
         }
     }
 
-    /// The path to the host was dead, so that the other connections are likely dead too.
+    /// Drops all connections to the host if it is the target. One network path to it was dead, so
+    /// the other connections are probably dead too.
     pub(super) fn drop_connections_to(&self, host: usize) {
         if self.is_target(host) {
             tracing::warn!(

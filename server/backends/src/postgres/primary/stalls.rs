@@ -1,10 +1,12 @@
-//! Backends that wait for a client that will never speak again (delivery: no-stall).
+//! Terminates PostgreSQL backends that wait for a dead client (delivery: no-stall).
 //!
-//! No timeout of PostgreSQL covers a backend that has executed a statement and waits for the rest of its request, and it
-//! holds its locks meanwhile. So a node whose statement is slow has its monitor terminate such backends: its own, which
-//! shows that the connection is half-open, and those that block any node. Terminating a backend that waits for its client
-//! is always safe: the client finds its connection lost, and looks up the outcome. A backend that waits for a
-//! synchronous standby is left alone, since its commit would become visible without being replicated.
+//! No PostgreSQL timeout covers a backend that has executed a statement and waits for the rest of
+//! its request, and such a backend keeps its locks. When a node's statement is slow, its monitor
+//! therefore terminates such backends: the node's own, which indicate a half-open connection, and
+//! those that block any node. Terminating a backend that waits for its client is always safe,
+//! because the client sees a lost connection and looks up the outcome. A backend that waits for a
+//! synchronous standby is never terminated, since its commit would become visible without being
+//! replicated.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -34,7 +36,7 @@ const TERMINATE: &str = "WITH own AS MATERIALIZED (
 #[derive(Default)]
 pub struct Stalls(Mutex<HashMap<i32, Arc<AtomicBool>>>);
 
-/// One slow statement, until this is dropped.
+/// Registers one slow statement until this is dropped.
 pub struct Report<'a> {
     stalls: &'a Stalls,
     pid: i32,
@@ -52,7 +54,7 @@ impl Stalls {
         }
     }
 
-    /// Does nothing unless a statement is slow.
+    /// Terminates stalled backends. Does nothing unless a statement is slow.
     pub async fn resolve(&self, connection: &mut PgConnection) -> Result<(), sqlx::Error> {
         let reported = self.0.lock().clone();
         if reported.is_empty() {

@@ -13,7 +13,8 @@ use super::Primary;
 use super::history::LastCommits;
 use crate::postgres::Options;
 
-/// After a crash, a rollback of less than this may go uncounted. It starts a new generation all the same.
+/// The save interval. After a crash, a rollback shorter than this may go uncounted, but it still
+/// starts a new generation.
 const SAVE_EVERY: Duration = Duration::from_secs(60);
 
 /// The content of the state file, in JSON.
@@ -24,7 +25,7 @@ pub struct State {
 }
 
 impl State {
-    /// The default if the node has no file yet.
+    /// Loads the state, or returns the default if the file does not exist yet.
     pub fn load(options: &Options) -> Result<State, StoreError> {
         let Some(file) = &options.state_file else {
             return Ok(State::default());
@@ -43,7 +44,7 @@ impl State {
 }
 
 impl Primary {
-    /// Saves the state whenever the lineage changes, and now and then.
+    /// Saves the state periodically and whenever the lineage changes.
     pub(super) async fn save_state_regularly(self: Arc<Self>) {
         let mut lineage = self.lineage.subscribe();
         loop {
@@ -52,7 +53,8 @@ impl Primary {
         }
     }
 
-    /// A failure is only logged: the other nodes still announce the lineage.
+    /// Saves the state. A failure is only logged, because the other nodes still announce the
+    /// lineage.
     pub async fn save_state(&self) {
         /// Writes share a temporary file, and one may outlive the task that started it.
         static WRITING: parking_lot::Mutex<()> = parking_lot::Mutex::new(());
