@@ -1,5 +1,5 @@
-//! The one statement that appends messages, however many: what varies is packed into two parameters, so
-//! that the statement is prepared once and each commit costs one call of the driver.
+//! Appends any number of messages with one statement. The variable data is packed into two
+//! parameters, so the statement is prepared once and each commit costs one driver call.
 //!
 //! ```text
 //! data     for each message   time (24 bytes of ISO 8601), owners, stanza
@@ -7,7 +7,7 @@
 //!          start in data, from 1 (31 bits) | length of owners (10 bits) | length of stanza (22 bits)
 //! ```
 //!
-//! The bounds of a draft keep its lengths within these bits: an owner takes at most 18 bytes.
+//! The limits on a draft keep its lengths within these bit widths. An owner takes at most 18 bytes.
 
 use std::fmt::Write;
 
@@ -22,7 +22,8 @@ use super::packed::{Pair, pack_owners, pack_pairs};
 
 const TIME_BYTES: usize = "2026-11-21T11:50:00.123Z".len();
 
-/// `OFFSET` keeps SQLite from flattening the subquery, after which it would parse each number anew for each of its six uses.
+/// `OFFSET` prevents SQLite from flattening the subquery, which would parse each number again for
+/// each of its six uses.
 macro_rules! append {
     () => {
         "INSERT INTO message (id, time, owners, stanza) SELECT
@@ -36,8 +37,8 @@ macro_rules! append {
 
 const APPEND: &str = append!();
 
-/// With a row for the outbox: still one call, and all or nothing. (After an error in the middle the writer
-/// throws its connection away, and the transaction with it.)
+/// Appends messages and one outbox row atomically, still in one call. After an error in the middle,
+/// the writer discards its connection, which aborts the transaction.
 const APPEND_WITH_EVENTS: &str = concat!(
     "BEGIN IMMEDIATE; ",
     append!(),
@@ -47,13 +48,14 @@ const APPEND_WITH_EVENTS: &str = concat!(
 const APPEND_EVENTS: &str =
     "INSERT INTO outbox (first, written, events, content) VALUES (?, ?, ?, ?)";
 
-/// Messages on their way into one commit.
+/// The messages of one commit.
 pub struct Batch {
     first: MessageId,
     count: u64,
     data: Vec<u8>,
     places: String,
-    /// The last message's time, and its text: most of a batch came within the same few milliseconds.
+    /// The last message's time and its formatted text. Most messages of a batch arrive within the
+    /// same few milliseconds.
     stamp: Option<(Millis, String)>,
 }
 
@@ -72,7 +74,8 @@ impl Batch {
         self.add(draft.time, &draft.owners, &draft.stanza)
     }
 
-    /// A row without owners: it goes with its part of the tail.
+    /// Adds a row that records acknowledgements. It has no owners, and is deleted when its part of
+    /// the tail is indexed.
     pub fn push_note(&mut self, time: Millis, taken: &[Pair]) -> MessageId {
         self.add(time, &[], &pack_pairs(taken))
     }
@@ -95,12 +98,12 @@ impl Batch {
         id
     }
 
-    /// The id of the message that comes behind this batch.
+    /// Returns the first id after this batch.
     pub fn end(&self) -> MessageId {
         MessageId(self.first.0 + self.count)
     }
 
-    /// Durable when this returns, unless it is part of a transaction.
+    /// Appends the batch. It is durable when this returns, unless it is part of a transaction.
     pub async fn append(mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
         if self.count == 0 {
             return Ok(());
@@ -110,12 +113,12 @@ impl Batch {
             .bind(self.first.0 as i64)
             .bind(self.data)
             .bind(self.places);
-        // One statement is done when its result is there. `execute` waits for the end of the results, too, for which the
-        // driver's thread wakes this one once more.
+        // A single statement is complete once its result arrives. `execute` would also wait for the
+        // end of the results, which costs another wake-up from the driver's thread.
         connection.fetch_many(append).try_next().await.map(drop)
     }
 
-    /// The same with what the event stream is to learn, outside of any transaction.
+    /// Appends the batch and its outbox rows atomically. Must not be called inside a transaction.
     pub async fn append_with_events(
         mut self,
         connection: &mut SqliteConnection,
@@ -152,7 +155,7 @@ impl Batch {
     }
 }
 
-/// Inside a transaction.
+/// Appends outbox rows. Must be called inside a transaction.
 pub async fn append_events(
     connection: &mut SqliteConnection,
     first: MessageId,

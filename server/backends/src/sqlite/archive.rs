@@ -1,8 +1,9 @@
-//! Reading archives: entries by owner, or by owner and the runs of a peer, and behind them the tail.
+//! MAM archive queries: entries by owner, or by owner and a peer's runs, followed by the unindexed
+//! tail.
 //!
-//! A page is a seek in an index and its rows, however deep it lies: nothing is counted or skipped.
-//! Times have no index: ids and times rise together, so that an id near a time is found by halving, and
-//! the rows from there on are compared exactly.
+//! A page is an index seek plus its rows, at any depth: nothing is counted or skipped. Times are
+//! not indexed. Ids increase with time, so a binary search finds an id near a given time, and rows
+//! from there on are compared exactly.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{DISORDER, End, Filter};
@@ -14,10 +15,10 @@ use super::apply::Change;
 use super::read::{SavedRow, saved};
 use super::text::matching;
 
-/// Before and behind all times, as text.
+/// Strings that sort before and after all timestamps.
 const EVER: (&str, &str) = ("", "~");
 
-/// The first id at or behind a time, by halving the ids; gaps are passed over.
+/// Selects the first id at or after a time, by binary search over the ids. Gaps are skipped.
 pub const FIRST_AT: &str = "WITH RECURSIVE search (low, high) AS (
         -- Each by itself: together they would be looked for in the whole table.
         SELECT coalesce((SELECT min(id) FROM message), 0), coalesce((SELECT max(id) FROM message), 0) + 1
@@ -31,8 +32,11 @@ pub const FIRST_AT: &str = "WITH RECURSIVE search (low, high) AS (
     )
     SELECT low FROM search WHERE low >= high";
 
-/// ?1 owner, ?2 and ?3 the ids between, ?4 and ?5 the first and last time, ?6 the least `sent`, ?7 limit.
-/// `$from`: where the entries come from, in this order: by itself SQLite would rather look through all of the owner's.
+/// Parameters: ?1 owner, ?2 and ?3 exclusive id bounds, ?4 and ?5 first and last time, ?6 minimum
+/// `sent`, ?7 limit.
+///
+/// `$from` is the source of the entries and fixes the join order. Otherwise SQLite would scan all
+/// of the owner's entries.
 macro_rules! entries {
     ($from:literal, $which:literal, $what:literal, $order:expr) => {
         concat!(
@@ -74,7 +78,8 @@ pub const OF_ALL: [&str; 3] = entries!(
     "archive", "archive.id > ?2 AND archive.id < ?3",
     Oldest "archive.id", Newest "archive.id DESC"
 );
-/// The runs that reach into what is asked for: the last that begins before it, and all that begin within.
+/// Uses the runs that overlap the requested range: the last that starts before it, and all that
+/// start within it.
 pub const OF_PEER: [&str; 3] = entries!(
     "run CROSS JOIN archive ON archive.id BETWEEN max(run.first, ?2 + 1) AND min(run.last, ?3 - 1)",
     "archive.peer = ?8 AND run.owner = ?1 AND run.peer = ?8 AND run.first < ?3 AND run.first >= coalesce(
@@ -91,7 +96,7 @@ pub const OF_BOTH: [&str; 3] = entries!(
     Oldest "archive.id", Newest "archive.id DESC"
 );
 
-/// How many there are needs no message, where no time is asked for.
+/// Counts without reading the messages, for a filter without a time range.
 pub const COUNT_ALL: &str = "SELECT count(*) FROM (SELECT 1 FROM archive
     WHERE archive.owner = ?1 AND archive.id > ?2 AND archive.id < ?3 AND sent >= ?6
     AND EXISTS (SELECT 1 FROM account WHERE number = ?1) LIMIT ?7)";
@@ -115,8 +120,8 @@ pub const OF_TAIL: [&str; 3] = [
     concat!("SELECT count(*) FROM (", tail!("1", ""), ")"),
 ];
 
-/// ?8 what matches, ?9 the peer and ?10 the ids, where they are asked for. The order of the tables is
-/// the order in which they are read: what matches comes in order of ids already.
+/// Parameters: ?8 the match expression, ?9 the optional peer, ?10 the optional ids. The tables are
+/// read in the order listed, because matches are already sorted by id.
 macro_rules! texts {
     ($what:literal, $order:literal) => {
         concat!(
@@ -146,12 +151,12 @@ pub const OF_TEXT: [&str; 3] = [
     concat!("SELECT count(*) FROM (", texts!("1", ""), ")"),
 ];
 
-/// Which ids of the tail match. ?1 ids, ?2 what matches, ?3 where the tail begins. The plus keeps SQLite from
-/// searching anew for each id.
+/// Selects the matching ids of the tail. ?1 ids, ?2 the match expression, ?3 the start of the tail.
+/// The unary plus prevents SQLite from repeating the search for each id.
 pub const TAIL_OF_TEXT: &str = "SELECT rowid FROM message_text
     WHERE message_text MATCH ?2 AND rowid > ?3 AND +rowid IN (SELECT value FROM json_each(?1))";
 
-/// Which of the three statements.
+/// The index into a set of three statements.
 #[derive(Clone, Copy)]
 enum Form {
     Oldest = 0,
@@ -159,7 +164,7 @@ enum Form {
     Count = 2,
 }
 
-/// What is asked for, as the statements take it.
+/// The query's bounds, as statement parameters.
 struct Bounds {
     after: i64,
     before: i64,
@@ -180,7 +185,7 @@ impl Archive for Sqlite {
             let (indexed, mut tail) = self.sources(owner, filter).await?;
             let bounds = self.bounds(filter, indexed, limit as u64).await?;
             if filter.start.is_none() && filter.end.is_none() {
-                // All of them match, so that no more than a page of them is asked for.
+                // All of them match, so only one page of them needs reading.
                 match end {
                     End::Oldest => tail.truncate(limit),
                     End::Newest => drop(tail.drain(..tail.len().saturating_sub(limit))),
@@ -190,7 +195,7 @@ impl Archive for Sqlite {
                 End::Oldest => self.entries(owner, filter, &bounds, Form::Oldest).await?,
                 End::Newest => self.tail(tail.clone(), &bounds, Form::Newest).await?,
             };
-            // What is still missing is at the other place; it comes behind in the order of reading.
+            // Fill the rest of the page from the other source, which comes next in reading order.
             let bounds = Bounds {
                 limit: bounds.limit - rows.len() as i64,
                 ..bounds
@@ -232,7 +237,8 @@ impl Archive for Sqlite {
 }
 
 impl Sqlite {
-    /// The id up to which entries are to be looked at, and what matches behind it, but for the times.
+    /// Returns the last indexed id, and the ids in the tail that match the filter apart from its
+    /// time range.
     async fn sources(
         &self,
         owner: AccountNumber,
@@ -371,7 +377,7 @@ impl Sqlite {
     }
 }
 
-/// What a statement gives: messages, or their number.
+/// A result row: a message or a count.
 trait Row: Send + Unpin + for<'r> sqlx::FromRow<'r, sqlx::sqlite::SqliteRow> {}
 impl Row for SavedRow {}
 impl Row for (i64,) {}

@@ -1,5 +1,5 @@
-//! A copy of the whole file as it is at one moment, beside whoever writes it; and what makes such a copy a server's file
-//! again.
+//! Takes a consistent copy of the database while it is in use, and prepares such a copy for use
+//! after a restore.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -21,9 +21,11 @@ use super::tools::read;
 use super::write_state::WriteState;
 use crate::sql::migrations::refuse_newer;
 
-/// So many ids are left out when a copy is put back: more than a server gives between a copy and the loss of its file.
+/// The number of ids skipped on restore. It exceeds what a server assigns between a backup and the
+/// loss of its database.
 const IDS_LEFT_OUT: i64 = 1 << 36;
-/// Likewise the numbers of accounts, PubSub nodes and cold files, and the positions of events.
+/// The corresponding gaps for the numbers of accounts, PubSub nodes and cold files, and for event
+/// positions.
 const NUMBERS_LEFT_OUT: i64 = 1 << 24;
 const EVENTS_LEFT_OUT: i64 = 1 << 32;
 const LEAVE_OUT_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
@@ -32,27 +34,27 @@ const LEAVE_OUT_NUMBERS: &str = "INSERT INTO sqlite_sequence (name, seq)
     UPDATE sqlite_sequence SET seq = seq + iif(name = 'outbox', ?, ?);
     UPDATE pubsub_node SET sequence = sequence + ?";
 
-/// A new file is synced whenever it has grown by so much.
+/// A new file is synced each time it has grown by this many bytes.
 pub const SYNC_BYTES: u64 = 4 << 20;
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
-/// Where files are that the database knows: NULL stands for the disk, under the file's own name.
+/// Selects the locations of uploads. NULL means on disk, under the file's own name.
 const UPLOADS: &str = "SELECT coalesce(blob, 'disk:' || name) FROM file WHERE stored";
 const COLD: &str = "SELECT place FROM cold_file";
 
-/// What a database needs beside itself.
+/// The locations of the files that a database refers to.
 pub struct Places {
     pub uploads: Vec<BlobPlace>,
     pub cold: Vec<BlobPlace>,
 }
 
-/// Copies everything that is committed into a new file. A reader is all that writers notice of it: meanwhile their log
-/// grows.
+/// Copies all committed data into a new file. It acts as a reader, so its only effect on writers is
+/// that the WAL grows meanwhile.
 pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     let target = std::path::absolute(to).unwrap_or_else(|_| to.to_owned());
     let target = target.to_str().ok_or_else(|| {
         StoreError::Unavailable(format!(
-            "{} is no UTF-8, as SQLite wants names: choose another",
+            "{} is not valid UTF-8, which SQLite requires: choose another path",
             to.display()
         ))
     })?;
@@ -70,14 +72,14 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
             () = sleep(LOOK_EVERY) => synced = sync_if_grown(to, synced).await?,
         }
     };
-    // But for damage it is the new file that something is wrong with.
+    // Except for corruption, errors concern the new file.
     let copied = copied
         .map_err(|error| named(if is_damage(&error) { &from.path } else { to }).error(&error));
     copied.map(drop)
 }
 
-/// Brings a growing file to the disk in small parts. All of it at once would take a second and more, in which no other commit
-/// gets there. Gives how much is there.
+/// Syncs a growing file incrementally, and returns the synced length. Syncing it all at once would
+/// block other commits for a second or more.
 async fn sync_if_grown(path: &Path, synced: u64) -> Result<u64, StoreError> {
     let sync = async {
         let file = File::open(path).await?;
@@ -89,14 +91,14 @@ async fn sync_if_grown(path: &Path, synced: u64) -> Result<u64, StoreError> {
     };
     match sync.await {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(synced),
-        // Only this time is it told: a later sync would succeed.
+        // The error is reported only once; a later sync would succeed.
         sync => {
             sync.map_err(|error| StoreError::Unavailable(format!("{}: {error}", path.display())))
         }
     }
 }
 
-/// Where the files are that belong to a database.
+/// Returns the locations of the files that the database refers to.
 pub async fn places(of: &Options) -> Result<Places, StoreError> {
     let named = Named::new(&of.path, of.watch.clone());
     let mut connection = read(of, &named).await?;
@@ -107,7 +109,7 @@ pub async fn places(of: &Options) -> Result<Places, StoreError> {
             .map_err(|error| named.error(&error))?;
         let parse = |place: &String| {
             BlobPlace::parse(place)
-                .ok_or_else(|| named.damaged(format!("{place} is no place of a file")))
+                .ok_or_else(|| named.damaged(format!("{place} is not a valid file location")))
         };
         places
             .iter()
@@ -134,11 +136,11 @@ pub async fn accounts(of: &Options) -> Result<u64, StoreError> {
         .map_err(|error| named.error(&error))
 }
 
-/// Is it a whole database that this version can use? The error says what else it is.
+/// Checks that the file is an intact Meerkat database that this release can use.
 pub async fn examine(copy: &Options) -> Result<(), StoreError> {
     let damaged = |why: &dyn std::fmt::Display| {
         StoreError::Unavailable(format!(
-            "{} is damaged, or no backup ({why}): take another",
+            "{} is damaged, or is not a backup ({why}): use another backup",
             copy.path.display()
         ))
     };
@@ -168,14 +170,14 @@ pub async fn examine(copy: &Options) -> Result<(), StoreError> {
     }
 }
 
-/// Makes a copy that nobody uses yet a server's file again. Clients remember ids of messages and versions of rosters that
-/// were given after the copy was made: none of them may come again and mean something else.
+/// Prepares a restored copy for use. Clients remember message ids and roster versions that were
+/// assigned after the backup, and none of these may be reused with another meaning.
 pub async fn revive(copy: &Path) -> Result<(), StoreError> {
     let options = Options::new(copy);
     let named = Named::new(copy, options.watch.clone());
     let error = |error: sqlx::Error| named.error(&error);
     let mut connection = open::open(&options, &named).await?;
-    // The next id is the one after `indexed`, where every message has its entries.
+    // Once every message is indexed, the next id is the one after `indexed`.
     let start = load(&mut connection, &named).await?;
     let write_state = Mutex::new(WriteState::new(start.tail));
     let mut maintenance = Maintenance::new(start.dead, start.removals, None, options.bulk_rows);
@@ -184,7 +186,7 @@ pub async fn revive(copy: &Path) -> Result<(), StoreError> {
         .await
         .map_err(error)?;
     let leave_out = sqlx::query("UPDATE progress SET indexed = ?");
-    // The same backup may be restored twice, and must then continue with other numbers.
+    // The same backup may be restored twice, and must continue with different numbers each time.
     let spread = rand::random_range(0..4096);
     let gap = |least: i64| least + (least >> 8) * spread;
     let last = start.next.0 as i64 + gap(IDS_LEFT_OUT);
@@ -203,6 +205,6 @@ pub async fn revive(copy: &Path) -> Result<(), StoreError> {
         .map_err(error)?;
     let renew = sqlx::query("UPDATE account SET roster_epoch = random()");
     renew.execute(&mut connection).await.map_err(error)?;
-    // With it the log goes into the file.
+    // Closing checkpoints the WAL into the file.
     connection.close().await.map_err(error)
 }

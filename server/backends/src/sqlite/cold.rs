@@ -1,6 +1,7 @@
-//! The catalogue of the cold archive: read; and what of the archives may go there.
+//! Reads of the cold archive's catalogue, and selection of the archived messages to move there.
 //!
-//! What is in files is deleted in slices, and its messages with it where nobody waits for them.
+//! Entries that are in cold files are deleted in batches, along with their messages unless these
+//! are still in an offline queue.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::End;
@@ -26,7 +27,7 @@ macro_rules! file {
 
 pub const MESSAGES: &str =
     "SELECT id, time, owners, stanza FROM message WHERE id > ? AND id < ? ORDER BY id LIMIT ?";
-/// Those of pairs of owner and message that are in the owner's archive.
+/// Selects those of the given (owner, message) pairs that are in the owner's archive.
 pub const ENTRIES: &str = "SELECT owner, id, peer, sent FROM archive
     WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))
     AND EXISTS (SELECT 1 FROM account WHERE number = owner)";
@@ -60,7 +61,7 @@ pub const FILES: [&str; 2] = [
     ),
 ];
 
-/// Messages whose entries one commit deletes: a few milliseconds.
+/// The number of messages whose entries one commit deletes. This takes a few milliseconds.
 const SLICE: u32 = 512;
 
 impl Catalogue for Sqlite {

@@ -1,7 +1,7 @@
-//! Deleting entries, each with its message where nothing else needs that.
+//! Deletes entries, and their messages unless other entries refer to them.
 //!
-//! What is to be deleted is read first, as one value: a driver's row for each would cost more than the
-//! deletion.
+//! The rows to delete are first read as one JSON value, because fetching a driver row for each
+//! would cost more than the deletion.
 
 use std::collections::HashSet;
 
@@ -14,7 +14,7 @@ use super::maintenance::json;
 use super::packed::{Owners, Pair, unpack_owners};
 use super::unindexed_tail::Entry;
 
-/// Deletes the entries of what was taken. Gives the pairs that were there.
+/// Deletes the offline entries of acknowledged messages. Returns the pairs that existed.
 pub async fn delete_taken(
     connection: &mut SqliteConnection,
     pairs: &[Pair],
@@ -41,7 +41,7 @@ pub async fn delete_taken(
         .collect())
 }
 
-/// Deletes some entries of an account that is gone; true when there were none left.
+/// Deletes one batch of a removed account's entries. Returns true if none were left.
 pub async fn delete_some_of(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -71,8 +71,8 @@ pub async fn delete_some_of(
     Ok(done)
 }
 
-/// Deletes the oldest entries of an account's archive, up to the first that is not older than that. Gives
-/// their number. Inside a transaction.
+/// Deletes the oldest entries of an account's archive, up to the first that is not older than
+/// `before`. Returns their number. Must be called inside a transaction.
 pub async fn purge(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -87,8 +87,8 @@ pub async fn purge(
     delete_oldest(connection, found).await
 }
 
-/// Deletes the entries that archives have of some messages up to an id; says which was the last that was looked at.
-/// Inside a transaction.
+/// Deletes the archive entries of up to `limit` messages in an id range, and reports the last id
+/// examined. Must be called inside a transaction.
 pub async fn clear_cold(
     connection: &mut SqliteConnection,
     after: MessageId,
@@ -114,7 +114,8 @@ pub async fn clear_cold(
     Ok(Written::Cleared { last, entries })
 }
 
-/// Deletes entries that are the oldest of their archives, and the runs that end with them. Gives their number.
+/// Deletes entries that are the oldest of their archives, and the runs that end with them. Returns
+/// the number of entries.
 async fn delete_oldest(
     connection: &mut SqliteConnection,
     entries: String,
@@ -134,7 +135,7 @@ async fn delete_oldest(
     Ok(found.len() as u64)
 }
 
-/// What is deleted from now on is overwritten, not only forgotten: a page that gets free too.
+/// Makes subsequent deletions overwrite their content, including freed pages.
 pub async fn secure_delete_on(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     sqlx::query("PRAGMA secure_delete = ON")
         .execute(connection)
@@ -142,7 +143,7 @@ pub async fn secure_delete_on(connection: &mut SqliteConnection) -> Result<(), s
         .map(|_| ())
 }
 
-/// From now on only what costs no write of its own.
+/// Makes subsequent deletions overwrite their content only if that needs no extra write.
 pub async fn secure_delete_fast(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     sqlx::query("PRAGMA secure_delete = FAST")
         .execute(connection)
@@ -150,7 +151,7 @@ pub async fn secure_delete_fast(connection: &mut SqliteConnection) -> Result<(),
         .map(|_| ())
 }
 
-/// ?1 owner, ?2 limit, ?3 a time. An entry whose message is not there goes too.
+/// ?1 owner, ?2 limit, ?3 cutoff time. Also selects entries whose message is missing.
 pub const OLDEST: &str = "WITH oldest AS MATERIALIZED (
         SELECT archive.id, coalesce(time, '') AS time FROM archive LEFT JOIN message ON message.id = archive.id
         WHERE owner = ?1 ORDER BY archive.id LIMIT ?2
@@ -158,10 +159,10 @@ pub const OLDEST: &str = "WITH oldest AS MATERIALIZED (
     SELECT json_group_array(json_array(?1, id, 0)) FROM oldest
     WHERE id < coalesce((SELECT min(id) FROM oldest WHERE time >= ?3), 9223372036854775807)";
 
-/// ?1 and ?2 between which ids, the second included, ?3 limit.
+/// ?1 exclusive lower id bound, ?2 inclusive upper id bound, ?3 limit.
 pub const ARCHIVED_OF: &str = "SELECT json_group_array(json_array(id, hex(owners))) FROM (
     SELECT id, owners FROM message WHERE id > ?1 AND id <= ?2 ORDER BY id LIMIT ?3)";
-/// The owners and peers of entries, and their runs up to an id.
+/// Selects the owners and peers of entries. `RUNS_OF_PAIRS` deletes their runs up to an id.
 pub const PAIRS_OF: &str = "SELECT json_group_array(DISTINCT json_array(owner, peer)) FROM archive
     WHERE (owner, id) IN (SELECT value ->> 0, value ->> 1 FROM json_each(?))";
 pub const RUNS_OF_PAIRS: &str = "DELETE FROM run
@@ -182,7 +183,7 @@ pub const FROM_ARCHIVE: &str =
 pub const FROM_MESSAGE: &str = "DELETE FROM message WHERE id IN (SELECT value FROM json_each(?))";
 pub const OWNERS_OF: &str = "SELECT json_group_array(json_array(id, hex(owners)))
     FROM message WHERE id IN (SELECT value FROM json_each(?))";
-/// Of pairs of owner and message, the messages that have such an entry.
+/// Selects the messages for which one of the given (owner, message) pairs has an entry.
 pub const NEEDED: &str = "SELECT json_group_array(DISTINCT value ->> 1) FROM json_each(?) AS pair
     WHERE EXISTS (SELECT 1 FROM waiting WHERE owner = value ->> 0 AND id = value ->> 1)
        OR EXISTS (SELECT 1 FROM archive WHERE owner = value ->> 0 AND id = value ->> 1)";
@@ -190,7 +191,8 @@ pub const NEEDED: &str = "SELECT json_group_array(DISTINCT value ->> 1) FROM jso
 /// Owner, message, and whether it has no other entry.
 type Found = (u64, u64, u8);
 
-/// Inside a transaction: an entry and its message go together.
+/// Deletes entries and their unreferenced messages. Must be called inside a transaction, so that
+/// both are deleted together.
 async fn delete(
     connection: &mut SqliteConnection,
     from: &'static str,
@@ -223,7 +225,7 @@ async fn delete(
     Ok(found)
 }
 
-/// Those of the messages for which some owner has an entry.
+/// Returns the messages for which some owner still has an entry.
 async fn needed(
     connection: &mut SqliteConnection,
     ids: &[u64],
@@ -244,7 +246,7 @@ async fn needed(
     parsed(&needed)
 }
 
-/// Garbled ones are nobody: `verify` counts them.
+/// Decodes a list of owners. A corrupt list counts as empty; `verify` reports it.
 fn owners_in(hex: &str) -> Owners {
     hex::decode(hex)
         .ok()
@@ -252,7 +254,7 @@ fn owners_in(hex: &str) -> Owners {
         .unwrap_or_default()
 }
 
-/// Written by SQLite from columns that are numbers and bytes.
+/// Parses JSON that SQLite built from numeric and binary columns.
 pub fn parsed<T: serde::de::DeserializeOwned>(json: &str) -> Result<T, sqlx::Error> {
     serde_json::from_str(json).map_err(|error| sqlx::Error::Decode(error.into()))
 }

@@ -1,9 +1,10 @@
-//! The entries of a bulk, put in by slices.
+//! Inserts the entries of a bulk, in batches.
 //!
-//! An archive is read by owner, and by owner and peer. For the latter there is no index: a tree of every entry once
-//! more would take as long to fill as the archive itself. A run says between which ids the entries with a
-//! peer lie, one for each owner and peer of a bulk; the entries between them are looked through. So runs of one
-//! owner and peer never overlap, and one that outlived its entries does no harm.
+//! An archive is read by owner, or by owner and peer. The latter has no index, because a second
+//! tree of all entries would take as long to fill as the archive itself. Instead, a *run* records
+//! the id range that contains an owner's entries with one peer, and a query scans that range. Each
+//! bulk adds one run per owner and peer, so the runs of an owner and peer never overlap. A run that
+//! outlives its entries is harmless.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -39,7 +40,8 @@ pub static INTO_ARCHIVE: LazyLock<Inserts<Entry, 4>> = LazyLock::new(|| Inserts 
     ),
 });
 
-/// A bulk that a crash cut off may come back shorter; then its runs begin as before, and end sooner.
+/// Upserts runs. A bulk interrupted by a crash may be redone shorter; its runs then have the same
+/// start and an earlier end.
 pub static INTO_RUNS: LazyLock<Inserts<Run, 4>> = LazyLock::new(|| Inserts {
     columns: |run| {
         [
@@ -56,7 +58,7 @@ pub static INTO_RUNS: LazyLock<Inserts<Run, 4>> = LazyLock::new(|| Inserts {
     ),
 });
 
-/// The first and the last entry of an owner with a peer in a bulk.
+/// The first and last entry of an owner with one peer within a bulk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Run {
     pub owner: AccountNumber,
@@ -65,7 +67,7 @@ pub struct Run {
     pub last: MessageId,
 }
 
-/// The runs of entries that come in order of owner and id.
+/// Returns the runs of entries that are sorted by owner and id.
 pub fn runs_of(entries: &[Entry]) -> Vec<Run> {
     let mut runs: BTreeMap<(u64, u64), Run> = BTreeMap::new();
     for Entry {
@@ -85,14 +87,16 @@ pub fn runs_of(entries: &[Entry]) -> Vec<Run> {
     runs.into_values().collect()
 }
 
-/// A statement for each size of a slice. Parameters take SQLite half the time of a JSON array's members.
+/// One insert statement per batch size. SQLite processes parameters in half the time of JSON array
+/// elements.
 pub struct Inserts<Row: 'static, const COLUMNS: usize> {
     columns: fn(&Row) -> [i64; COLUMNS],
     by_rows: Vec<(usize, String)>,
 }
 
 impl<Row: Copy, const COLUMNS: usize> Inserts<Row, COLUMNS> {
-    /// Puts in up to `at_most` of the rows behind those that are made. False when there was nothing left to make.
+    /// Inserts up to `at_most` rows after the first `made`, and advances `made`. Returns false if
+    /// no rows were left.
     pub async fn slice(
         &'static self,
         connection: &mut SqliteConnection,
@@ -113,7 +117,8 @@ impl<Row: Copy, const COLUMNS: usize> Inserts<Row, COLUMNS> {
             return Ok(false);
         };
         let mut insert = sqlx::query(sql.as_str());
-        // A statement that is larger than the slice gets its last row again, which changes nothing.
+        // If the statement is larger than the batch, pad it with the last row, which has no further
+        // effect.
         for row in slice.iter().chain(std::iter::repeat(last)).take(*size) {
             insert = (self.columns)(row)
                 .into_iter()
@@ -143,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_goes_from_the_first_entry_with_a_peer_to_the_last() {
+    fn run_spans_the_first_to_the_last_entry_with_a_peer() {
         let entry = |owner, id, peer| Entry {
             owner: AccountNumber(owner),
             id: MessageId(id),

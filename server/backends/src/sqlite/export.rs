@@ -1,7 +1,7 @@
-//! Everything in the file, in pages, for another store. The file is this reader's alone meanwhile.
+//! Exports the whole database in pages, for another store. The export holds the file's lock.
 //!
-//! Accounts come with all that they own, as JSON with binary values in hexadecimal; messages as drafts,
-//! with the entries that they still have.
+//! Accounts are exported with all their data, as JSON with binary values in hexadecimal. Messages
+//! are exported as drafts, with their remaining entries.
 
 use std::collections::{HashMap, HashSet};
 
@@ -20,18 +20,18 @@ use crate::maintenance::copy::{
     Accounts, ColdRows, Messages, Outgoing, PLAIN_TABLES, PlainTable, Rows, Sum,
 };
 
-/// Accounts and messages in one page.
+/// The page sizes for accounts, messages and plain tables.
 const ACCOUNTS: i64 = 20;
 const MESSAGES: i64 = 500;
 const PLAIN_ROWS: i64 = 200;
-/// Rows of the outbox in one page: each may have a megabyte.
+/// The number of outbox rows per page. Each may be a megabyte.
 const OUTBOX_ROWS: i64 = 8;
 
 pub struct Export {
     connection: SqliteConnection,
     named: Named,
     tail: UnindexedTail,
-    /// The newest id that was given.
+    /// The highest message id assigned.
     pub last_message: u64,
     _lock: Lock,
 }
@@ -41,7 +41,7 @@ impl Export {
         let named = Named::new(&options.path, options.watch.clone());
         if !options.path.exists() {
             return Err(StoreError::Unavailable(format!(
-                "{} is not there",
+                "{} does not exist",
                 options.path.display()
             )));
         }
@@ -65,7 +65,7 @@ impl Export {
         })
     }
 
-    /// The next accounts behind a number, with all that they own but messages.
+    /// Returns the next page of accounts after a number, with all their data except messages.
     pub async fn accounts(&mut self, after: u64) -> Result<Option<Accounts>, StoreError> {
         let error = |error: sqlx::Error| self.named.error(&error);
         let last: Option<i64> = sqlx::query_scalar(
@@ -89,7 +89,7 @@ impl Export {
         }))
     }
 
-    /// What belongs to no account.
+    /// Returns the rows that belong to no account.
     pub async fn shared(&mut self) -> Result<Vec<Rows>, StoreError> {
         let mut rows = Vec::new();
         for (table, sql) in SHARED {
@@ -104,7 +104,7 @@ impl Export {
         Ok(rows)
     }
 
-    /// The next messages behind an id; those that nobody needs any more are left out.
+    /// Returns the next page of messages after an id. Messages without entries are omitted.
     pub async fn messages(&mut self, after: u64) -> Result<Option<Messages>, StoreError> {
         let rows: Vec<(i64, String, Vec<u8>, Vec<u8>)> = sqlx::query_as(
             "SELECT id, time, owners, stanza FROM message WHERE id > ? AND owners <> x'' ORDER BY id LIMIT ?",
@@ -139,7 +139,7 @@ impl Export {
             };
             let time = parse_utc(&time);
             let time =
-                time.ok_or_else(|| self.named.damaged(format!("message {id} has no time")))?;
+                time.ok_or_else(|| self.named.damaged(format!("message {id} has an invalid time")))?;
             page.ids.push(id);
             page.drafts.push(Draft {
                 time,
@@ -150,7 +150,7 @@ impl Export {
         Ok(Some(page))
     }
 
-    /// The next rows of the outbox behind a place.
+    /// Returns the next page of outbox rows after a position.
     pub async fn outbox(&mut self, after: u64) -> Result<Option<Outgoing>, StoreError> {
         let rows: Vec<(i64, i64, String, i64, Vec<u8>)> = sqlx::query_as(
             "SELECT place, first, written, events, content FROM outbox WHERE place > ? ORDER BY place LIMIT ?",
@@ -166,7 +166,7 @@ impl Export {
             .map(|last| Outgoing { last, rows }))
     }
 
-    /// The next file of the cold archive behind a number.
+    /// Returns the next cold archive file after a number.
     pub async fn cold(&mut self, after: u64) -> Result<Option<ColdRows>, StoreError> {
         let next = sqlx::query_scalar("SELECT min(number) FROM cold_file WHERE number > ?")
             .bind(after as i64);
@@ -187,14 +187,14 @@ impl Export {
         }
         let rows = rows
             .try_into()
-            .map_err(|_| self.named.damaged("there is no cold file of that number"))?;
+            .map_err(|_| self.named.damaged("no cold file has that number"))?;
         Ok(Some(ColdRows {
             number: number as u64,
             rows,
         }))
     }
 
-    /// The next rows behind a row id, and the last one's.
+    /// Returns the next page of rows after a row id, and the last row id in it.
     pub async fn plain(
         &mut self,
         table: &PlainTable,
@@ -237,7 +237,7 @@ impl Export {
         }))
     }
 
-    /// The entries that are left of these messages.
+    /// Returns the remaining entries of these messages.
     async fn entries(
         &mut self,
         rows: &[(MessageId, Owners)],
@@ -307,7 +307,7 @@ impl Export {
         Ok(entries)
     }
 
-    /// How many rows, and a sum over what is in them, for what does not change on the way.
+    /// Returns the row count and checksum of each table that is copied unchanged.
     pub async fn sums(&mut self) -> Result<Vec<Sum>, StoreError> {
         let mut sums = Vec::new();
         for (table, sql) in SUMS
@@ -324,7 +324,8 @@ impl Export {
         Ok(sums)
     }
 
-    /// What no store takes any more: a sentence for each table that has some of it.
+    /// Returns a message for each table with rows that are omitted because their keys are too long
+    /// for any store.
     pub async fn left_out(&mut self) -> Result<Vec<String>, StoreError> {
         let mut lines = Vec::new();
         for (table, key) in LONG_KEYS {
@@ -343,7 +344,7 @@ impl Export {
         Ok(lines)
     }
 
-    /// The newest number of an account that was given, also of those that are gone.
+    /// Returns the highest account number ever assigned, including to removed accounts.
     pub async fn last_account(&mut self) -> Result<u64, StoreError> {
         let sql = "SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = 'account'";
         let last: Result<i64, _> = sqlx::query_scalar(sql)
@@ -354,7 +355,7 @@ impl Export {
     }
 }
 
-/// Tables whose keys clients make, and which had no bound before.
+/// The tables with client-chosen keys, whose length earlier versions did not limit.
 const LONG_KEYS: [(&str, &str); 3] = [("blocked", "jid"), ("item", "key"), ("shared_item", "key")];
 
 const OWNED: [(&str, &str); 7] = [
@@ -419,7 +420,7 @@ const COLD: [(&str, &str); 2] = [
 
 const SHARED: [(&str, &str); 4] = [
     ("cold_note", "SELECT json_group_array(json_object('place', place, 'due', due)) FROM cold_note"),
-    // Those that are nobody's any more: who forgot them would leave their blobs behind.
+    // Files without an owner. Omitting them would leave their blobs undeleted.
     (
         "file",
         "SELECT json_group_array(json_object('name', name, 'owner', owner, 'title', title,
@@ -437,7 +438,7 @@ const SHARED: [(&str, &str); 4] = [
     ),
 ];
 
-/// The same sums as on the other side (`postgres/import.rs`).
+/// The same checksums as in the import (`postgres/import.rs`).
 const SUMS: [(&str, &str); 13] = [
     (
         "cold_file",

@@ -1,15 +1,15 @@
-//! What SQLite says when something is wrong, as the server's four kinds of error.
+//! Maps SQLite errors to store errors.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use meerkat_storage::{Crowded, Operation, StoreError, StoreObserver, watched};
 
-/// Why a write of a commit did not happen.
+/// The reason why a write in a commit failed.
 pub enum Failure {
-    /// This write is refused, and nothing of it was done; others of the commit are not concerned.
+    /// This write was rejected and had no effect. The other writes of the commit are unaffected.
     Refused(StoreError),
-    /// The whole commit is off, and the connection with it.
+    /// The whole commit failed, and the connection is discarded.
     Broken(sqlx::Error),
 }
 
@@ -25,7 +25,7 @@ impl From<sqlx::Error> for Failure {
     }
 }
 
-/// The database's path, for sentences, and who counts them.
+/// The context for errors: the database's path, and the observer that counts them.
 #[derive(Debug, Clone)]
 pub struct Named {
     path: PathBuf,
@@ -48,15 +48,15 @@ impl Named {
         self.counted(self.damage(why))
     }
 
-    /// As many writes or bytes wait as may.
+    /// Counts and returns the error for a write queue that has reached its count or byte limit.
     pub fn crowded(&self, queue: Crowded) -> StoreError {
         self.watch.crowded(queue);
         self.counted(StoreError::Unavailable(
-            "more writes wait for the disk than may wait".to_owned(),
+            "database write queue is full".to_owned(),
         ))
     }
 
-    /// A read, which is counted and timed.
+    /// Runs a read, and records it in the metrics.
     pub async fn reading<T>(
         &self,
         read: impl Future<Output = Result<T, sqlx::Error>>,
@@ -80,10 +80,10 @@ impl Named {
             }
             _ => None,
         };
-        // An extended result code has the primary one in its lowest byte.
+        // The lowest byte of an extended result code is the primary code.
         match code.map(|code| code & 0xff) {
             Some(SQLITE_FULL) => StoreError::Full(format!(
-                "there is no room left for {file}: free space on its disk, or raise its limit ({error})"
+                "no disk space is left for {file}: free space on its disk, or raise its limit ({error})"
             )),
             Some(SQLITE_CORRUPT | SQLITE_NOTADB) => self.damage(error),
             Some(SQLITE_BUSY | SQLITE_LOCKED) => {
@@ -98,7 +98,7 @@ impl Named {
             Some(SQLITE_TOOBIG) => {
                 StoreError::Full(format!("a value is too large for {file} ({error})"))
             }
-            Some(SQLITE_CONSTRAINT) => StoreError::Conflict(format!("{file} refuses it ({error})")),
+            Some(SQLITE_CONSTRAINT) => StoreError::Conflict(format!("{file} rejected the write ({error})")),
             Some(_) | None => StoreError::Unavailable(format!("{file} cannot be used ({error})")),
         }
     }
@@ -106,13 +106,13 @@ impl Named {
     fn damage(&self, why: impl std::fmt::Display) -> StoreError {
         let file = self.path.display();
         StoreError::Damaged(format!(
-            "{file}: {why}. Stop the server, and put a backup in its place or salvage what can be read \
+            "{file}: {why}; stop the server, then restore a backup or salvage what can be read \
              with: sqlite3 {file} .recover"
         ))
     }
 }
 
-/// Is what the file has no database, or not a whole one?
+/// Returns whether the file is corrupt or not a database.
 pub fn is_damage(error: &sqlx::Error) -> bool {
     let code = error
         .as_database_error()

@@ -1,4 +1,4 @@
-//! Rows of uploaded files: read.
+//! Reads of the metadata of uploaded files.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::*;
@@ -71,7 +71,7 @@ impl Files for Sqlite {
         })
     }
 
-    /// Each of the three has its index.
+    /// Each of the three conditions has its own index.
     fn files_due<'a>(&'a self, now: Millis, limit: usize) -> StoreFut<'a, Vec<String>> {
         Box::pin(async move {
             let sql = "SELECT name FROM file WHERE expires <= ?1

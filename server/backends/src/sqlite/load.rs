@@ -1,4 +1,4 @@
-//! What a start reads: how far the work had come, and the tail.
+//! Loads the state at startup: the progress of maintenance, and the unindexed tail.
 
 use std::collections::HashSet;
 
@@ -9,7 +9,7 @@ use super::failure::Named;
 use super::packed::{Owners, Range, unpack_owners, unpack_pairs, unpack_ranges};
 use super::unindexed_tail::{Entry, Row, UnindexedTail};
 
-/// Where the writer goes on.
+/// The state from which the writer resumes.
 pub struct Start {
     pub tail: UnindexedTail,
     pub next: MessageId,
@@ -17,8 +17,8 @@ pub struct Start {
     pub removals: Vec<AccountNumber>,
 }
 
-/// A bulk was perhaps cut off while its entries were made: those past the indexed id are deleted, and
-/// made again later.
+/// The batch size for deleting entries beyond the indexed id. Such entries are left by an
+/// interrupted bulk, and are re-created later.
 const CHUNK: usize = 512;
 
 pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<Start, StoreError> {
@@ -40,7 +40,7 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
         let owners = unpack_owners(owners)
             .ok_or_else(|| named.damaged(format!("message {id} has no owners")))?;
         let noted =
-            unpack_pairs(note).ok_or_else(|| named.damaged(format!("message {id} is no note")))?;
+            unpack_pairs(note).ok_or_else(|| named.damaged(format!("message {id} is not a valid acknowledgement record")))?;
         owned.push((MessageId(*id as u64), owners));
         taken.extend(noted);
     }
@@ -63,7 +63,7 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
     Ok(Start {
         tail,
         next: MessageId(next),
-        dead: unpack_ranges(&dead).ok_or_else(|| named.damaged("the table progress is garbled"))?,
+        dead: unpack_ranges(&dead).ok_or_else(|| named.damaged("the table progress is corrupt"))?,
         removals: removals
             .into_iter()
             .map(|number| AccountNumber(number as u64))
@@ -71,7 +71,7 @@ pub async fn load(connection: &mut SqliteConnection, named: &Named) -> Result<St
     })
 }
 
-/// Id, owners, the note where it is one, and how long the stanza is.
+/// Id, owners, the acknowledgement note if the row is one, and the stanza's length.
 type Stored = (i64, Vec<u8>, Vec<u8>, i64);
 
 async fn rows_past(

@@ -1,7 +1,7 @@
-//! When accounts logged out, which is written for many at once.
+//! Batched writes of the accounts' last logout times.
 //!
-//! Nobody waits for it, and clients go by the hundred: a transaction and a sync for each would be a third of what their
-//! logins cost.
+//! No client waits for this write, and clients disconnect by the hundred. A transaction and a sync
+//! for each logout would cost a third as much as a login.
 
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
@@ -15,12 +15,12 @@ use xmpp_core::date::format_utc;
 use super::delete::parsed;
 use super::writer::Answer;
 
-/// One waits for others for so long, if any were written so lately.
+/// The minimum interval between two batches.
 const INTERVAL: Duration = Duration::from_millis(20);
-/// So many are written at once.
+/// The batch size that triggers a write before the interval has passed.
 const MOST: usize = 512;
 
-/// Of a JSON array of `[account, time, status]`.
+/// Updates accounts from a JSON array of `[account, time, status]`.
 pub const SET: &str = "UPDATE account SET last_logout = value ->> 1, last_status = value ->> 2
     FROM json_each(?) WHERE number = value ->> 0";
 pub const GONE: &str = "SELECT json_group_array(value ->> 0) FROM json_each(?)
@@ -32,7 +32,7 @@ pub struct Logout {
     pub status: String,
 }
 
-/// Those that wait, and who is to be told that they are written.
+/// The pending logouts, each with the channel for its result.
 #[derive(Default)]
 pub struct Logouts {
     waiting: Vec<(Logout, Answer<Written>)>,
@@ -44,7 +44,7 @@ impl Logouts {
         self.waiting.push((logout, answer));
     }
 
-    /// When those that wait are to be written.
+    /// Returns the time at which the pending logouts are due to be written.
     pub fn due(&self) -> Option<Instant> {
         if self.waiting.is_empty() {
             return None;
@@ -60,12 +60,12 @@ impl Logouts {
     }
 }
 
-/// Gives the accounts that are gone.
+/// Writes the logouts, and returns the accounts that no longer exist.
 pub async fn write(
     connection: &mut SqliteConnection,
     logouts: &[Logout],
 ) -> Result<HashSet<AccountNumber>, sqlx::Error> {
-    // Of each account the latest counts.
+    // Only the latest logout of each account counts.
     let latest: BTreeMap<u64, (String, &str)> = logouts
         .iter()
         .map(|logout| {

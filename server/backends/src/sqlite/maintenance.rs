@@ -1,5 +1,6 @@
-//! The work behind the commits: entries for the tail, rows that nobody needs, acknowledgements, accounts that are
-//! gone. It is done in slices, each a transaction of about two milliseconds between two commits.
+//! Background maintenance: indexing the tail, deleting unreferenced rows and the data of removed
+//! accounts, and updating the full-text index. It runs between commits in *slices*, each a
+//! transaction of about two milliseconds.
 
 use std::collections::VecDeque;
 use std::fmt::Write;
@@ -15,33 +16,34 @@ use super::text;
 use super::unindexed_tail::{Bulk, Entry, UnindexedTail};
 use super::write_state::WriteState;
 
-/// A bulk is due sooner than by its rows, when they have so many bytes of stanzas, which a start has to look through.
+/// The stanza bytes in the tail that make a bulk due regardless of its row count, because startup
+/// has to scan the tail.
 const BULK_BYTES: usize = 16 << 20;
-/// A tail of so many bulks is too long: senders wait for several slices then.
+/// The tail length, in bulks, at which backpressure applies: senders then wait for several slices.
 const LONG_TAIL: usize = 4;
-/// How many slices of text a search waits for.
+/// The maximum number of full-text slices that a search waits for.
 const TEXT_SLICES: usize = 16;
 const SLICE_TIME: Duration = Duration::from_millis(2);
-/// The rows of a slice, adapted to its time by halving and doubling. With fewer, the disk's own latency would be most of
-/// it.
+/// The range of rows per slice. The size is halved or doubled to match `SLICE_TIME`. With fewer
+/// rows, disk latency would dominate.
 pub const SLICE_ROWS: std::ops::RangeInclusive<usize> = 128..=1024;
 
 pub struct Maintenance {
     filling: Option<Filling>,
-    /// Still to be deleted; they are in `progress.dead` until the last is.
+    /// The id ranges still to be deleted. They stay in `progress.dead` until the last is done.
     dead: VecDeque<Range>,
     removals: VecDeque<AccountNumber>,
     slice_rows: usize,
     bulk_rows: usize,
-    /// There is no room left: what is dead in the tail is to go, however little it is.
+    /// The disk is full, so dead rows in the tail must be deleted however few they are.
     pub pressed: bool,
-    /// The tail up to here is to get its entries, however short it is.
+    /// The tail must be indexed up to this id, however short it is.
     wanted: MessageId,
-    /// Messages up to here can be found by their words, where that is switched on.
+    /// The last id in the full-text index, or `None` if full-text search is disabled.
     text: Option<MessageId>,
 }
 
-/// A bulk, and how much of it is made.
+/// A bulk, and the progress of inserting it.
 struct Filling {
     bulk: Bulk,
     runs: Vec<Run>,
@@ -74,13 +76,14 @@ impl Maintenance {
         }
     }
 
-    /// An account went. What it left in the tail goes too, and not only when the tail is long.
+    /// Schedules the deletion of a removed account's data, including its rows in the tail, however
+    /// short that is.
     pub fn removed(&mut self, owner: AccountNumber, tail: &UnindexedTail) {
         self.removals.push_back(owner);
         self.wanted = tail.newest();
     }
 
-    /// Makes the entries of the whole tail, at once: for what looks at entries only, and comes rarely.
+    /// Indexes the whole tail at once, for rare operations that read only entries.
     pub async fn index_all(
         &mut self,
         connection: &mut SqliteConnection,
@@ -93,7 +96,7 @@ impl Maintenance {
         Ok(())
     }
 
-    /// Is there a slice to do?
+    /// Returns whether a slice is due.
     pub fn waiting(&self, tail: &UnindexedTail) -> bool {
         self.filling.is_some()
             || !self.dead.is_empty()
@@ -106,8 +109,8 @@ impl Maintenance {
         self.text.is_some_and(|indexed| indexed < tail.newest())
     }
 
-    /// Lets what was saved be found by its words, before somebody looks for them. What is behind by more
-    /// than that, as when this was just switched on, is found later.
+    /// Indexes recently saved messages before a search, up to `TEXT_SLICES` slices. A larger
+    /// backlog, as just after enabling the feature, becomes searchable later.
     pub async fn catch_up_text(
         &mut self,
         connection: &mut SqliteConnection,
@@ -146,7 +149,7 @@ impl Maintenance {
         tail.len() >= LONG_TAIL * self.bulk_rows || tail.bytes() >= LONG_TAIL * BULK_BYTES
     }
 
-    /// Does one slice. After an error it is to be done again: every step can be repeated.
+    /// Runs one slice. Every step is idempotent, so it can be retried after an error.
     pub async fn slice(
         &mut self,
         connection: &mut SqliteConnection,
@@ -161,7 +164,7 @@ impl Maintenance {
         } else if self.filling.is_some() || self.bulk_is_due(write_state.lock().tail()) {
             self.fill(connection, write_state).await?;
         } else if let Some(owner) = self.removals.front().copied() {
-            // Behind the bulk, which may have made entries for the owner.
+            // After the bulk, which may have created entries for the owner.
             if delete_some_of(connection, owner, self.slice_rows).await? {
                 self.removals.pop_front();
                 secure_delete_fast(connection).await?;
@@ -251,7 +254,7 @@ impl Maintenance {
         if made {
             return Ok(());
         }
-        // The rest of the bulk before stays to be swept.
+        // The previous bulk's remaining ranges still have to be deleted.
         let dead: Vec<Range> = self.dead.iter().chain(&bulk.dead).copied().collect();
         sqlx::query("UPDATE progress SET indexed = ?, dead = ?")
             .bind(bulk.end.0 as i64)
@@ -265,7 +268,7 @@ impl Maintenance {
     }
 }
 
-/// Entries as `[[owner,id,flag,peer],...]`.
+/// Encodes entries as `[[owner,id,flag,peer],...]`.
 pub fn json(entries: impl Iterator<Item = Entry>) -> String {
     let mut text = String::from("[");
     for entry in entries {

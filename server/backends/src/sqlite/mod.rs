@@ -1,12 +1,12 @@
-//! Everything durable in one SQLite file, for one server.
+//! The SQLite store: one file, used by a single server.
 //!
-//! One task writes: it gathers what senders ask for, commits it at once, and does its maintenance between two
-//! commits. Messages are appended to a table by id and nothing else; what waits for whom is known from
-//! the tail in memory until entries are made in bulk (`tail`, `maintenance`). Reads have connections of their
-//! own and see what is committed.
+//! One task performs all writes. It batches the requests into one commit, and runs maintenance
+//! between commits. Saving a message only appends a row to a table keyed by id. Until its entries
+//! are created in bulk, the in-memory tail tracks which accounts it is pending for
+//! (`unindexed_tail`, `maintenance`). Reads use separate connections and see committed data.
 //!
-//! Nothing here is asked twice by the driver's threads: each statement costs a hop to one, so that a
-//! commit of messages is one statement (`append`).
+//! Each statement costs a round trip to one of the driver's threads, so statements are kept few: a
+//! commit of messages is a single statement (`append`).
 
 mod append;
 mod apply;
@@ -68,19 +68,21 @@ use wal::Log;
 use write_state::WriteState;
 use writer::{Job, Saving, Writer};
 
-/// A sync and what surrounds it costs as much as routing ten messages.
+/// The minimum interval between commits under load. A sync and its overhead cost as much as routing
+/// ten messages.
 const COMMIT_INTERVAL: Duration = Duration::from_millis(3);
 
+/// The store backed by an SQLite file. It holds the file's lock until it is closed.
 pub struct Sqlite {
     jobs: mpsc::Sender<Job>,
-    /// For the bytes of drafts on their way.
+    /// Limits the total bytes of queued messages.
     room: Arc<Semaphore>,
     waiting_bytes: usize,
     readers: Arc<Readers>,
     pubsub: SqlPubsub<PubsubReader>,
-    /// Shared with the writer. A plain lock: no section of it waits for anything.
+    /// Shared with the writer. A synchronous mutex, because nothing waits while holding it.
     write_state: Arc<Mutex<WriteState>>,
-    /// Tells the writer that something was taken.
+    /// Notifies the writer of new acknowledgements.
     due: Arc<Notify>,
     named: Named,
     /// Shared with the writer.
@@ -90,7 +92,7 @@ pub struct Sqlite {
 }
 
 impl Sqlite {
-    /// Opens the database, or makes it. The error is a sentence for the operator.
+    /// Opens or creates the database. The error's message is meant for the operator.
     pub fn open(options: Options) -> StoreFut<'static, Sqlite> {
         Box::pin(Sqlite::open_now(options))
     }
@@ -164,7 +166,8 @@ impl Sqlite {
         answered.await.map_err(|_| StoreError::closed())?
     }
 
-    /// Refused when too much waits already: a disk that is too slow must not fill the memory.
+    /// Queues a job for the writer. Fails if the queue is full, so that a slow disk cannot exhaust
+    /// memory.
     fn hand_over(&self, job: Job) -> Result<(), StoreError> {
         self.jobs.try_send(job).map_err(|error| match error {
             TrySendError::Full(_) => self.named.crowded(Crowded::Writes),
@@ -277,7 +280,7 @@ impl Store for Sqlite {
     fn close<'a>(&'a self) -> Fut<'a, ()> {
         Box::pin(async {
             let (answer, answered) = oneshot::channel();
-            // Either fails only where it is closed already.
+            // Either call fails only if the store is already closed.
             let _ = self.jobs.send(Job::Close { answer }).await;
             let _ = answered.await;
         })

@@ -1,6 +1,7 @@
-//! Whether a database file lies on a disk that other machines may have, too. SQLite's log works for processes of one machine
-//! only (https://www.sqlite.org/wal.html), and many such disks keep their locks to each machine: a container that moves to
-//! another machine while the old one still ends would have two servers write one file.
+//! Detects a database file on a network file system. SQLite's WAL works only for processes on one
+//! machine (https://www.sqlite.org/wal.html), and many such file systems keep locks local to each
+//! machine. If a container moved to another machine while the old instance was still shutting down,
+//! two servers would write one file.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -13,10 +14,11 @@ const KINDS: [&str; 15] = [
     "nfs4", "orangefs", "smb3", "smbfs",
 ];
 
-/// What a program serves may come from anywhere. These do not: a container's own layers.
+/// FUSE file systems that are known to be local, such as a container's own layers. Any other may be
+/// remote.
 const OF_THIS_MACHINE: [&str; 1] = ["fuse.fuse-overlayfs"];
 
-/// The kind of file system, if it is one of a network. It is known on Linux alone.
+/// Returns the file system type if it is a network file system. Detection works only on Linux.
 pub fn network_file_system(file: &Path) -> Option<String> {
     let nearest = file.ancestors().find_map(|path| fs::metadata(path).ok());
     let device = nearest.or_else(|| fs::metadata(".").ok())?.dev();
@@ -26,7 +28,8 @@ pub fn network_file_system(file: &Path) -> Option<String> {
     )
 }
 
-/// Of the device that is mounted so (proc_pid_mountinfo(5)): the third field is the device, and the kind follows a dash.
+/// Looks up a device's file system type in mountinfo (proc_pid_mountinfo(5)): the third field is
+/// the device, and the type follows a dash.
 fn kind(mounts: &str, device: &str) -> Option<String> {
     let mounted = mounts
         .lines()
@@ -52,7 +55,7 @@ mod tests {
 ";
 
     #[test]
-    fn disks_of_a_network_are_told_from_those_of_this_machine() {
+    fn network_file_systems_are_distinguished_from_local_ones() {
         let kinds = [
             ("254:0", None),
             ("0:31", Some("nfs4")),
@@ -70,8 +73,8 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_is_to_be_made_has_its_folder_s_disk() {
-        let folder = tempfile::tempdir().expect("a folder");
+    fn missing_file_has_the_file_system_of_its_directory() {
+        let folder = tempfile::tempdir().expect("a directory");
         let file = folder.path().join("not/there/meerkat.db");
         assert_eq!(
             network_file_system(&file),

@@ -1,5 +1,5 @@
-//! Opening the file: one server at a time, nobody else reads it, its schema is ours and not newer than
-//! we know, and it is not damaged.
+//! Opens the database file. Ensures that only one server uses it, that other users cannot read it,
+//! that it is a Meerkat database with a supported schema, and that it is not corrupt.
 
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io::{Read, Seek, Write};
@@ -19,38 +19,42 @@ use super::plan_once::plan_once;
 use super::schema::{self, APPLICATION_ID};
 use super::wal::LONG;
 
-/// Up to this size the whole file is checked at start, which takes a fraction of a second.
+/// Files up to this size are checked completely at startup, which takes a fraction of a second.
 const CHECKED_BYTES: u64 = 64 << 20;
 const PAGE_BYTES: u64 = 4096;
 
-/// Where the database is, and its bounds.
+/// The location and limits of the SQLite database.
 #[derive(Debug, Clone)]
 pub struct Options {
+    /// The path of the database file.
     pub path: PathBuf,
-    /// The file grows no further. `None`: as far as its disk goes.
+    /// The maximum file size. If `None`, only the disk limits it.
     pub max_bytes: Option<u64>,
-    /// It may be made on a disk that other machines may have, too.
+    /// Whether the database may be created on a network file system.
     pub network_disk: bool,
-    /// How long a write waits while another process has the file locked.
+    /// The time for which a write waits while another process has the file locked.
     pub lock_wait: Duration,
-    /// How many writes and savings may wait for their commit, and how many bytes of stanzas. What comes
-    /// then is refused.
+    /// The maximum number of queued writes and saves. Further requests are rejected.
     pub waiting_writes: usize,
+    /// The maximum total size of queued stanzas. Further saves are rejected.
     pub waiting_bytes: usize,
-    /// Connections that read at the same time.
+    /// The maximum number of concurrent read connections.
     pub readers: u32,
-    /// Whether archives can be searched by words.
+    /// Whether full-text search of archives is enabled.
     pub full_text: bool,
-    /// Lets events into the outbox. `None`: there is no event stream, and none are written.
+    /// Admits events to the outbox. If `None`, no event stream is configured and no events are
+    /// written.
     pub outbox: Option<Arc<Gate>>,
-    /// Messages get their entries so many at once, and are the tail until then. The more, the more entries of one
-    /// owner go onto one page of the file: an archived message cost 26 us with 2 048, and 15 with 8 192.
+    /// The number of messages whose entries are created together. Until then they form the tail. A
+    /// larger bulk puts more of an owner's entries on each page written: an archived message cost
+    /// 26 us with 2,048, and 15 us with 8,192.
     pub bulk_rows: usize,
-    /// Who is told how it goes.
+    /// Receives the store's metrics.
     pub watch: Arc<dyn StoreObserver>,
 }
 
 impl Options {
+    /// Returns the default options for a database at `path`.
     pub fn new(path: impl Into<PathBuf>) -> Options {
         Options {
             path: path.into(),
@@ -67,7 +71,7 @@ impl Options {
         }
     }
 
-    /// A connection for writing.
+    /// Opens a connection for writing.
     pub async fn connect(&self) -> Result<SqliteConnection, sqlx::Error> {
         let mut options = SqliteConnectOptions::new()
             .filename(&self.path)
@@ -76,9 +80,10 @@ impl Options {
             .busy_timeout(self.lock_wait)
             .pragma("cell_size_check", "ON")
             .pragma("secure_delete", "FAST")
-            // KiB. Entries go onto pages all over the file, which are written again and again.
+            // In KiB. Entries go to pages all over the file, which are rewritten repeatedly.
             .pragma("cache_size", "-16000")
-            // Of whoever has no other rule for it, as the server's writer has.
+            // Applies to connections that do not manage checkpoints themselves, as the server's
+            // writer does.
             .pragma("wal_autocheckpoint", LONG.to_string())
             .pragma("journal_size_limit", "67108864");
         if let Some(bytes) = self.max_bytes {
@@ -89,7 +94,7 @@ impl Options {
         Ok(connection)
     }
 
-    /// A connection for looking at the file, beside whoever has it open.
+    /// Opens a read-only connection. This works while a server is using the file.
     pub async fn connect_to_read(&self) -> Result<SqliteConnection, sqlx::Error> {
         let options = SqliteConnectOptions::new()
             .filename(&self.path)
@@ -103,29 +108,29 @@ impl Options {
     }
 }
 
-/// The file is ours alone for as long as this lives. (An advisory lock on a file beside it: SQLite's own
-/// locks let several processes in.)
-pub struct Lock(#[expect(dead_code, reason = "dropping it is its use")] File);
+/// Exclusive use of the database until this is dropped. It is an advisory lock on a separate file,
+/// because SQLite's own locks admit several processes.
+pub struct Lock(#[expect(dead_code, reason = "held only to be dropped")] File);
 
 pub fn lock(path: &Path) -> Result<Lock, StoreError> {
     lock_or_advise(
         path,
-        "stop that one, or give this one another storage.sqlite.path",
+        "stop that process, or use another storage.sqlite.path",
     )
 }
 
-/// For a command that cannot run beside a server.
+/// Takes the lock for a command that cannot run while a server is using the database.
 pub fn lock_for_tool(path: &Path) -> Result<Lock, StoreError> {
     lock_or_advise(
         path,
-        "stop that one (`meerkatctl stop`, or its service or container), then run this command again",
+        "stop that process (`meerkatctl stop`, or its service or container), then run this command again",
     )
 }
 
 fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
     let beside = suffixed(path, ".lock");
     let cannot = |error: std::io::Error| {
-        StoreError::Unavailable(format!("{} cannot be made: {error}", beside.display()))
+        StoreError::Unavailable(format!("failed to create {}: {error}", beside.display()))
     };
     if let Some(folder) = path
         .parent()
@@ -155,12 +160,12 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
                 _ => "another process".to_owned(),
             };
             return Err(StoreError::Unavailable(format!(
-                "{holder} serves {} already, and a database file serves one server: {advice}",
+                "{holder} is already using {}, and only one server can use a database file: {advice}",
                 path.display()
             )));
         }
     }
-    // The number is for the sentence above; without it the lock is as good.
+    // The process id is only for the message above. The lock works without it.
     let _ = file
         .set_len(0)
         .and_then(|()| file.rewind())
@@ -168,7 +173,7 @@ fn lock_or_advise(path: &Path, advice: &str) -> Result<Lock, StoreError> {
     Ok(Lock(file))
 }
 
-/// A database that is ours, whole, and has what this version needs.
+/// Opens the database, checks that it is an intact Meerkat database, and migrates its schema.
 pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, StoreError> {
     let path = &options.path;
     check_disk(options)?;
@@ -187,7 +192,8 @@ pub async fn open(options: &Options, named: &Named) -> Result<SqliteConnection, 
     Ok(connection)
 }
 
-/// The kind of a network's disk on which the file must not be made, and whether it is there already.
+/// If the path is on a network file system that the options do not allow, returns its type and
+/// whether the database already exists.
 pub fn wrong_disk(options: &Options) -> Option<(String, bool)> {
     let kind = network_file_system(&options.path).filter(|_| !options.network_disk)?;
     Some((
@@ -196,26 +202,28 @@ pub fn wrong_disk(options: &Options) -> Option<(String, bool)> {
     ))
 }
 
-/// A database that is there already is opened wherever it is: its accounts wait for it.
+/// Refuses to create a database on a network file system. An existing one is opened with a warning,
+/// because its accounts depend on it.
 fn check_disk(options: &Options) -> Result<(), StoreError> {
     let path = options.path.display();
     let Some((kind, is_there)) = wrong_disk(options) else {
         return Ok(());
     };
-    let advice = "give storage.sqlite.path a disk of this machine, or use PostgreSQL (storage.main = \"postgres\")";
+    let advice = "put storage.sqlite.path on a local disk, or use PostgreSQL (storage.main = \"postgres\")";
     if is_there {
         tracing::warn!(
-            "{path} is on a network's disk ({kind}), where two servers that write it damage it: {advice}"
+            "{path} is on a network file system ({kind}), where two servers writing to it would corrupt it: {advice}"
         );
         return Ok(());
     }
     Err(StoreError::Unavailable(format!(
-        "{path} would be on a network's disk ({kind}), where SQLite cannot keep a second server from damaging it: \
-         {advice}; storage.sqlite.network_disk = true makes it there all the same"
+        "{path} would be on a network file system ({kind}), where SQLite cannot prevent a second server from corrupting it: \
+         {advice}; set storage.sqlite.network_disk = true to create it there anyway"
     )))
 }
 
-/// Creates the file if need be. What SQLite creates beside it gets its permissions.
+/// Creates the file if necessary and restricts it to its owner. SQLite's auxiliary files inherit
+/// its permissions.
 fn make_private(path: &Path) -> std::io::Result<()> {
     let file = OpenOptions::new()
         .read(true)
@@ -259,14 +267,14 @@ async fn check(
             "{path} is a database of another program: give storage.sqlite.path a file of its own"
         )));
     }
-    // A file system without shared memory leaves SQLite in its old mode, and says nothing.
+    // On a file system without shared memory, SQLite silently stays in its previous journal mode.
     let mode: String = sqlx::query_scalar("PRAGMA journal_mode")
         .fetch_one(&mut *connection)
         .await
         .map_err(error)?;
     if mode != "wal" {
         return Err(StoreError::Unavailable(format!(
-            "{} cannot have SQLite's write-ahead log on its disk: give storage.sqlite.path another",
+            "the file system of {} does not support SQLite's write-ahead log: move storage.sqlite.path to another",
             path.display()
         )));
     }
@@ -285,6 +293,7 @@ async fn check(
     Ok(())
 }
 
+/// Appends `suffix` to the file name, as in `meerkat.db-wal`.
 pub fn suffixed(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(suffix);

@@ -1,4 +1,5 @@
-//! The outbox in the file: written along with the messages, read by whoever tells the event stream.
+//! The event outbox table. Rows are written with the messages, and read by the relay to the event
+//! stream.
 
 use std::sync::Arc;
 
@@ -15,22 +16,22 @@ use super::failure::Failure;
 use super::open::Options;
 use super::read::millis;
 
-/// How large the oldest rows behind a place are: ?1 the place, ?2 how many.
+/// Selects the sizes of the oldest rows after a position: ?1 position, ?2 limit.
 pub const SIZES: &str = "SELECT json_group_array(json_array(place, size))
     FROM (SELECT place, length(content) AS size FROM outbox WHERE place > ?1 ORDER BY place LIMIT ?2)";
-/// Those behind ?1, up to ?2.
+/// Selects the rows after ?1, up to ?2.
 pub const ROWS: &str =
     "SELECT place, first, content FROM outbox WHERE place > ?1 AND place <= ?2 ORDER BY place";
 
 const SIZE: &str = "SELECT count(*), coalesce(sum(length(content)), 0), min(written) FROM outbox";
 
-/// Of a JSON array of places: rows, events and bytes that are there.
+/// Counts the existing rows, events and bytes for a JSON array of positions.
 pub const FOUND: &str =
     "SELECT count(*), coalesce(sum(events), 0), coalesce(sum(length(content)), 0)
     FROM outbox WHERE place IN (SELECT value FROM json_each(?))";
 pub const DELETE: &str = "DELETE FROM outbox WHERE place IN (SELECT value FROM json_each(?))";
 
-/// Of the oldest ?3 those that come to ?1 bytes, and those of before ?2.
+/// Selects, among the oldest ?3 rows, those that add up to ?1 bytes and those written before ?2.
 const TOO_MUCH: &str = "SELECT json_group_array(place) FROM (
         SELECT place, written, sum(size) OVER (ORDER BY place) - size AS older
         FROM (SELECT place, written, length(content) AS size FROM outbox ORDER BY place LIMIT ?3)
@@ -38,7 +39,7 @@ const TOO_MUCH: &str = "SELECT json_group_array(place) FROM (
 
 const OLDEST: &str = "SELECT written FROM outbox ORDER BY place LIMIT 1";
 
-/// The events of one commit, where there is an event stream.
+/// The events of one commit, if an event stream is configured.
 pub struct Events {
     gate: Option<Arc<Gate>>,
     packer: Packer,
@@ -68,7 +69,7 @@ impl Events {
         }
     }
 
-    /// What is to be written with the commit.
+    /// Returns the rows to write with the commit.
     pub fn finish(&mut self) -> Vec<PackedRow> {
         let rows = std::mem::take(&mut self.packer).finish();
         self.rows = rows.len() as u64;
@@ -76,7 +77,8 @@ impl Events {
         rows
     }
 
-    /// It is in the file, and what these say is deleted is not.
+    /// Updates the outbox gate after the commit: adds the new rows, and subtracts those that
+    /// `outcomes` report as deleted.
     pub fn committed(self, outcomes: &[Result<Written, StoreError>]) {
         let Some(gate) = self.gate else { return };
         gate.put(self.rows, self.bytes);
@@ -88,7 +90,7 @@ impl Events {
     }
 }
 
-/// At the start: how much is left of before.
+/// Initialises the outbox gate at startup from the rows that remain.
 pub async fn look(connection: &mut SqliteConnection, options: &Options) -> Result<(), sqlx::Error> {
     let Some(gate) = &options.outbox else {
         return Ok(());
@@ -103,7 +105,7 @@ pub async fn look(connection: &mut SqliteConnection, options: &Options) -> Resul
     Ok(())
 }
 
-/// Inside a transaction.
+/// Deletes delivered rows. Must be called inside a transaction.
 pub async fn confirm(
     connection: &mut SqliteConnection,
     places: &[OutboxPosition],
@@ -112,7 +114,7 @@ pub async fn confirm(
     delete(connection, &serde_json::json!(places).to_string()).await
 }
 
-/// Inside a transaction.
+/// Deletes the oldest rows by size or age. Must be called inside a transaction.
 pub async fn discard(
     connection: &mut SqliteConnection,
     bytes: u64,
@@ -191,7 +193,8 @@ impl Outbox for Sqlite {
                     oldest,
                 });
             };
-            // Nobody else writes: what is counted is so, and need not be looked for in a gigabyte of rows.
+            // This process is the only writer, so the gate's counts are exact and no table scan is
+            // needed.
             let oldest: Option<(String,)> = self.one(sqlx::query_as(OLDEST)).await?;
             let oldest = oldest
                 .map(|(time,)| millis(&time, &self.named))

@@ -1,11 +1,11 @@
-//! The small binary columns, all of unsigned numbers in LEB128: who owns a message, which ones were
-//! taken, which ids are dead.
+//! Encodes the small binary columns as unsigned LEB128 numbers: a message's owners, acknowledged
+//! messages (`taken`), and id ranges to delete (`dead`).
 //!
 //! ```text
-//! owners   for each owner   account << 3 | role       role: 1 waits, 2 archived, 4 sent;
-//!                          where archived, the other party's number in 8 bytes
+//! owners   for each owner   account << 3 | role       role: 1 offline, 2 archived, 4 sent;
+//!                          if archived, followed by the peer's hash in 8 bytes
 //! taken    for each pair    account, id
-//! dead     for each range   first - end of the range before, length
+//! dead     for each range   first - end of the previous range, length
 //! ```
 
 use meerkat_storage::leb128::{read_number, write_number};
@@ -13,7 +13,7 @@ use meerkat_storage::{AccountNumber, MessageId, Owner, RemoteJidHash, Role};
 use smallvec::SmallVec;
 
 pub type Owners = SmallVec<[Owner; 2]>;
-/// An owner, and a message that waits for it or did.
+/// An owner, and a message that is or was in its offline queue.
 pub type Pair = (AccountNumber, MessageId);
 /// First and last id.
 pub type Range = (u64, u64);
@@ -30,7 +30,8 @@ pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {
     }
 }
 
-/// `None` when these bytes are none that [`pack_owners`] wrote; likewise below.
+/// Decodes the output of [`pack_owners`]. Like the other decoders, returns `None` for malformed
+/// input.
 pub fn unpack_owners(mut bytes: &[u8]) -> Option<Owners> {
     let mut owners = Owners::new();
     while !bytes.is_empty() {
@@ -74,7 +75,7 @@ pub fn unpack_pairs(mut bytes: &[u8]) -> Option<Vec<Pair>> {
     Some(pairs)
 }
 
-/// The ranges in order, none touching the next.
+/// Encodes ranges, which must be sorted and must not touch.
 pub fn pack_ranges(ranges: &[Range]) -> Vec<u8> {
     let mut out = Vec::new();
     let mut end = 0;
@@ -102,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_packed_is_unpacked() {
+    fn packed_values_round_trip() {
         let roles = (0..8u64).map(|bits| Role {
             waits: bits & 1 != 0,
             archived: bits & 2 != 0,
@@ -138,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_or_endless_is_refused() {
+    fn truncated_or_overlong_input_is_rejected() {
         assert_eq!(unpack_owners(&[0x80]), None);
         assert_eq!(unpack_owners(&[2, 0, 0, 0, 0, 0, 0, 0]), None);
         assert_eq!(unpack_pairs(&[1]), None);

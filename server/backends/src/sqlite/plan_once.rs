@@ -1,7 +1,8 @@
-//! Statements are planned once, whatever values they are bound to.
+//! Makes SQLite plan each statement once, regardless of its bound values.
 //!
-//! The SQLite that is compiled in has STAT4, by which it parses and plans a statement anew for a value that its plan might
-//! depend on: a tenth of a login. There are no statistics in our file that a better plan could come of.
+//! The bundled SQLite has STAT4, which parses and plans a statement again whenever a bound value
+//! might affect the plan. That costs a tenth of a login. The database has no statistics that could
+//! yield a better plan.
 
 use std::ffi::c_int;
 use std::ptr;
@@ -29,7 +30,7 @@ pub async fn plan_once(connection: &mut SqliteConnection) -> Result<(), sqlx::Er
     match code {
         SQLITE_OK => Ok(()),
         code => Err(sqlx::Error::Protocol(format!(
-            "SQLite refuses to plan statements once (code {code})"
+            "failed to enable SQLite's query planner stability guarantee (code {code})"
         ))),
     }
 }

@@ -1,4 +1,4 @@
-//! The way in which SQLite runs the statements of `backends/sql/pubsub/mod.rs`.
+//! The SQLite dialect and executor for the statements in `sql/pubsub/mod.rs`.
 
 use std::sync::Arc;
 

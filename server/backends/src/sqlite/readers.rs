@@ -1,7 +1,7 @@
-//! Connections that read, made when they are needed and kept.
+//! A pool of read connections, which are opened on demand and kept.
 //!
-//! sqlx's own pool asks each connection that comes back whether its thread lives: one more way there and back, which costs
-//! as much as most reads do.
+//! sqlx's own pool pings each returned connection to check that its thread is alive. That extra
+//! round trip costs as much as most reads.
 
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
@@ -12,22 +12,23 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::open::Options;
 
-/// A read that waits longer for a connection fails.
+/// The timeout for getting a connection.
 const WAIT: Duration = Duration::from_secs(10);
 
 pub struct Readers {
     options: Options,
-    /// One for each connection that there may be. Closed with the store.
+    /// One permit per allowed connection. Closed with the store.
     permits: Semaphore,
-    /// Connections that nobody uses. The last one used is taken first: its cache is the likeliest to have the pages.
+    /// The idle connections. The most recently used is taken first, because its cache is the most
+    /// likely to have the pages.
     idle: Mutex<Vec<SqliteConnection>>,
 }
 
-/// A connection in use. It goes back when this is dropped, also in the middle of a read: the connection's thread ends that
-/// before it begins another.
+/// A checked-out connection. It returns to the pool on drop, even during a read, because the
+/// connection's thread finishes that read before it starts another.
 pub struct Reader<'a> {
     readers: &'a Readers,
-    /// `None` only while it is dropped, and after an error.
+    /// `None` only during drop and after an error.
     connection: Option<SqliteConnection>,
     _permit: SemaphorePermit<'a>,
 }
@@ -59,21 +60,22 @@ impl Readers {
         })
     }
 
-    /// Waits for who reads, and refuses everybody else.
+    /// Waits for running reads, rejects new ones, and closes the connections.
     pub async fn close(&self) {
         let all = self.permits.acquire_many(self.options.readers.max(1)).await;
         self.permits.close();
         drop(all);
         let idle = std::mem::take(&mut *self.idle.lock());
         for connection in idle {
-            // The file is not concerned: nothing was written here.
+            // An error cannot affect the file, because this connection wrote nothing.
             let _ = connection.close().await;
         }
     }
 }
 
 impl Reader<'_> {
-    /// The connection met an error: its thread may be gone, so that another connection takes its place.
+    /// Discards the connection after an error, because its thread may have exited. The pool opens a
+    /// replacement on demand.
     pub fn discard(mut self) {
         self.connection = None;
     }

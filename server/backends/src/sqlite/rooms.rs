@@ -1,4 +1,4 @@
-//! Rooms in SQLite. One server has the file, so that no fence is ever passed.
+//! MUC rooms in SQLite. Only one server uses the file, so a room's fence is never superseded.
 
 use meerkat_storage::*;
 use xmpp_core::BareJid;

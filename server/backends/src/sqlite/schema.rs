@@ -1,5 +1,5 @@
-//! The schema: embedded, numbered, and only ever added to (`backends/sql/migrations.rs` says how). A file has one server at a time;
-//! of which release it is may change with every start.
+//! Schema migrations: embedded, numbered and append-only (see `sql/migrations.rs`). Only one server
+//! uses the file at a time, but its release may change with every start.
 
 use std::path::Path;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use super::apply::Change;
 use super::failure::Named;
 use crate::sql::migrations::{Step, Steps, refuse_newer};
 
-/// The schema. What was released is never changed.
+/// The migrations. A released migration is never changed.
 pub static STEPS: Steps = Steps {
     released: [
         include_str!("migrations/0001.sql"),
@@ -55,10 +55,11 @@ pub static STEPS: Steps = Steps {
     ],
 };
 
-/// "MkDB": that the file is one of ours.
+/// "MkDB", which identifies a Meerkat database.
 pub const APPLICATION_ID: i64 = 0x4d6b_4442;
 
-/// `priv/sqlite.sql`: the newest schema, for `sqlite3`. A file made with it is one of ours.
+/// Returns the contents of `priv/sqlite.sql`: the newest schema, for `sqlite3`. Meerkat accepts a
+/// file created with it.
 pub fn schema() -> String {
     let mut sql = String::from(
         "-- Meerkat's schema for SQLite: sqlite3 meerkat.db <sqlite.sql\n\
@@ -70,7 +71,7 @@ pub fn schema() -> String {
     sql
 }
 
-/// Of a new file, which begins finished.
+/// Returns the statements that record the version of a new file, whose schema starts out finished.
 fn first_version() -> String {
     let newest = STEPS.newest();
     format!(
@@ -83,7 +84,7 @@ fn marks(version: u32) -> String {
     format!("PRAGMA application_id = {APPLICATION_ID}; PRAGMA user_version = {version}")
 }
 
-/// How far a file's schema is. It is left as it is.
+/// Reads the schema versions without changing anything.
 pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sqlx::Error> {
     let (version, has_steps): (i64, bool) = sqlx::query_as(
         "SELECT user_version, EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'meerkat_schema')
@@ -100,8 +101,8 @@ pub async fn look(connection: &mut SqliteConnection) -> Result<SchemaStatus, sql
     Ok(STEPS.status(version, prepared))
 }
 
-/// Makes the tables of a new file, and the additive part of each step that an older one has not. Refuses one that a newer
-/// Meerkat finished.
+/// Creates the tables of a new file, or applies the additive part of each pending migration.
+/// Rejects a schema that a newer Meerkat has finished.
 pub async fn migrate(
     connection: &mut SqliteConnection,
     path: &Path,
@@ -118,13 +119,13 @@ pub async fn migrate(
         change(connection, &whole, first_version())
             .await
             .map_err(error)?;
-        tracing::info!(path = %path.display(), version = newest, "The database has its schema");
+        tracing::info!(path = %path.display(), version = newest, "initialised the database schema");
     }
     for (version, sql) in STEPS.released_after(version).filter(|_| version > 0) {
         change(connection, &[sql], marks(version))
             .await
             .map_err(error)?;
-        tracing::info!(path = %path.display(), version, "The database has its new schema");
+        tracing::info!(path = %path.display(), version, "migrated the database schema");
     }
     let prepared = look(connection).await.map_err(error)?.prepared;
     for version in prepared + 1..=newest {
@@ -140,11 +141,11 @@ pub async fn migrate(
     register(connection).await.map_err(error)
 }
 
-/// As the file has times.
+/// SQL for the current time, in the database's timestamp format.
 const NOW: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
 const HOUR_AGO: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '-1 hour')";
 
-/// All of it or nothing.
+/// Runs `parts` and then `note` in one transaction.
 async fn change(
     connection: &mut SqliteConnection,
     parts: &[&str],
@@ -159,8 +160,9 @@ async fn change(
     transaction.commit().await
 }
 
-/// Who opens the file knows this. Where another had it since who did not, or nobody had it for an hour, the time begins
-/// anew after which it may be finished.
+/// Records the newest schema that this release supports. Restarts the waiting period before the
+/// schema may be finished if an older release has used the file meanwhile, or no server has used it
+/// for an hour.
 async fn register(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     let sql = format!(
         "UPDATE meerkat_schema SET knows = {newest}, probed = (SELECT probed FROM progress),
@@ -174,7 +176,7 @@ async fn register(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> 
         .map(|_| ())
 }
 
-/// Notes that the file can be written, and that whoever does so knows the steps.
+/// Records a write probe, and that it came from a release that supports two-phase migrations.
 pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     let sql = format!(
         "UPDATE progress SET probed = {NOW};
@@ -186,7 +188,8 @@ pub async fn probe(connection: &mut SqliteConnection) -> Result<(), sqlx::Error>
         .map(|_| ())
 }
 
-/// Finishes what is prepared, where it is time. Within the writer's transaction or on its own.
+/// Finishes the prepared migrations if they are due. Runs inside the writer's transaction or on its
+/// own.
 pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(), sqlx::Error> {
     let schema = look(connection).await?;
     if let Finish::After(time) = when
@@ -198,7 +201,7 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
         let Some(step) = STEPS.get(version) else {
             continue;
         };
-        // A savepoint, where there is a transaction.
+        // This is a savepoint if a transaction is already open.
         let mut transaction = connection.begin().await?;
         let finished = async {
             if !step.finish.is_empty() {
@@ -215,7 +218,7 @@ pub async fn finish(connection: &mut SqliteConnection, when: Finish) -> Result<(
             return Err(error);
         }
         transaction.commit().await?;
-        tracing::info!(version, "the schema is finished: older servers are refused");
+        tracing::info!(version, "the schema is finished: older releases can no longer use the database");
     }
     Ok(())
 }
@@ -228,7 +231,7 @@ async fn is_new_for(
     Ok(since.is_some_and(|since| u128::from(now.saturating_sub(since)) >= time.as_millis()))
 }
 
-/// From when on every server has known what is prepared.
+/// Returns the time since which every server to open the file has supported the prepared schema.
 pub async fn new_since(connection: &mut SqliteConnection) -> Result<Option<Millis>, sqlx::Error> {
     let since: String = sqlx::query_scalar("SELECT since FROM meerkat_schema")
         .fetch_one(connection)
@@ -242,7 +245,7 @@ impl Upgrade for Sqlite {
             let sql = "SELECT user_version, prepared FROM pragma_user_version, meerkat_schema";
             let row: Option<(i64, i64)> = self.one(sqlx::query_as(sql)).await?;
             let (version, prepared) =
-                row.ok_or_else(|| self.named.damaged("no schema is noted"))?;
+                row.ok_or_else(|| self.named.damaged("no schema version is recorded"))?;
             Ok(STEPS.status(version, prepared))
         })
     }

@@ -1,9 +1,9 @@
-//! Full-text search of archives (XEP-0431), where it is switched on: an FTS5 table with the bodies of
-//! archived messages, filled behind the commits. It is made when it is switched on, and filled from the
-//! oldest message on; when it is switched off it is dropped, since nothing would keep it true.
+//! Optional full-text search of archives (XEP-0431): an FTS5 table with the bodies of archived
+//! messages, filled asynchronously. Enabling the feature creates the table and fills it, oldest
+//! message first. Disabling it drops the table, since nothing would keep it up to date.
 //!
-//! The numbers of a message's owners are words of it too: what matches is then of the owner who asks, and
-//! not looked for among everybody's.
+//! The account numbers of a message's owners are indexed as words too, so that the index restricts
+//! a search to the requesting account.
 
 use meerkat_storage::archive::words;
 use meerkat_storage::{AccountNumber, MessageId, StoreError};
@@ -14,7 +14,7 @@ use super::delete::{secure_delete_fast, secure_delete_on};
 use super::failure::Named;
 use super::packed::{Owners, unpack_owners};
 
-/// What `secure-delete` leaves no trace of is the words of a deleted message.
+/// Creates the index. `secure-delete` ensures that a deleted message's words leave no trace in it.
 const ON: &str = "CREATE VIRTUAL TABLE IF NOT EXISTS message_text
         USING fts5(owned, body, tokenize = 'unicode61 remove_diacritics 2');
     INSERT INTO message_text (message_text, rank) VALUES ('secure-delete', 1);
@@ -33,7 +33,7 @@ pub const READ: &str =
 const PUT: &str = "INSERT INTO message_text (rowid, owned, body)
     SELECT value ->> 0, value ->> 1, value ->> 2 FROM json_each(?)";
 
-/// Makes or drops it. Gives how far it is filled, where it is on.
+/// Creates or drops the index. Returns the last indexed id if the feature is enabled.
 pub async fn set_up(
     connection: &mut SqliteConnection,
     on: bool,
@@ -41,7 +41,8 @@ pub async fn set_up(
 ) -> Result<Option<MessageId>, StoreError> {
     let error = |error: sqlx::Error| named.error(&error);
     if !on {
-        // The pages of a dropped table would keep its words, out of reach of whoever deletes a message later.
+        // The freed pages of a dropped table would keep its words, and deleting a message later
+        // would not remove them.
         secure_delete_on(connection).await.map_err(error)?;
     }
     let mut transaction = connection
@@ -63,8 +64,8 @@ pub async fn set_up(
     Ok(indexed)
 }
 
-/// Takes in some messages behind `after`, up to `newest`. Gives the last of them, or `newest` when there
-/// are no more.
+/// Indexes up to `rows` messages after `after`, up to `newest`. Returns the last id indexed, or
+/// `newest` if no more are pending.
 pub async fn fill(
     connection: &mut SqliteConnection,
     after: MessageId,
@@ -99,9 +100,10 @@ pub async fn fill(
     Ok(last)
 }
 
-/// What matches has all of the words, and this owner. Nothing, where there are no words.
+/// Returns the match expression for all of the words and this owner, or `None` if the text has no
+/// words.
 pub fn matching(owner: AccountNumber, text: &str) -> Option<String> {
-    // They are letters and digits, so that a quotation mark cannot be among them.
+    // Words consist of letters and digits, so they cannot contain a quotation mark.
     let words: Vec<String> = words(text).map(|word| format!("\"{word}\"")).collect();
     (!words.is_empty()).then(|| {
         format!(
@@ -112,7 +114,7 @@ pub fn matching(owner: AccountNumber, text: &str) -> Option<String> {
     })
 }
 
-/// The owners in whose archives it is.
+/// Returns the index words for the owners that archive the message.
 fn owned(owners: &Owners) -> Option<String> {
     let archived = owners.iter().filter(|owner| owner.role.archived);
     let words: Vec<String> = archived
@@ -121,7 +123,7 @@ fn owned(owners: &Owners) -> Option<String> {
     (!words.is_empty()).then(|| words.join(" "))
 }
 
-/// All bodies, which differ in language.
+/// Returns the text of all bodies (one per language).
 fn body(stanza: &[u8]) -> Option<String> {
     let stanza = Stanza::read(stanza).ok()?;
     let bodies = stanza

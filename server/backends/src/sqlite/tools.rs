@@ -1,4 +1,4 @@
-//! What an operator asks of the file without a server. A look at it is possible beside a server.
+//! Operator commands for SQLite. The read-only ones also work while a server is running.
 
 use meerkat_storage::{Finish, SchemaStatus, StoreError};
 use sqlx::{Connection, SqliteConnection};
@@ -23,7 +23,8 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     }
     let mut counts = (0, 0, 0);
     if schema.version > 0 {
-        // What is past the indexed id has its owners beside it. What was taken lately may count once more.
+        // Messages in the tail have no entries yet, so they are counted by row. Recently
+        // acknowledged ones may still be included.
         counts = sqlx::query_as::<_, (i64, i64, i64)>(
             "SELECT (SELECT count(*) FROM account WHERE domain <> 'meerkat.invalid'
                 AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')),
@@ -69,8 +70,9 @@ pub async fn status(options: &Options) -> Result<Status, StoreError> {
     })
 }
 
-/// A server writes secrets and its clock at its first start; these do not count. Sequences outlive their rows, so that the
-/// answer does not change when the last account is deleted.
+/// Returns whether the database has user data. The secrets and clock that a server writes at its
+/// first start do not count. Sequences outlive their rows, so the result does not change when the
+/// last account is deleted.
 pub async fn has_data(options: &Options) -> Result<bool, sqlx::Error> {
     let mut connection = options.connect_to_read().await?;
     let tables: i64 = sqlx::query_scalar("SELECT count(*) FROM sqlite_schema")
@@ -94,7 +96,7 @@ pub async fn migrate(options: &Options) -> Result<(), StoreError> {
     open::open(options, &named).await.map(|_| ())
 }
 
-/// Finishes the schema of a file that no server has.
+/// Finishes the schema upgrade. Fails if a server is using the file.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
     let _lock = open::lock_for_tool(&options.path)?;
@@ -112,7 +114,7 @@ pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError
         .map_err(|error| named.error(&error))
 }
 
-/// Everything that contradicts itself.
+/// Returns a description of each inconsistency.
 pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     let named = Named::new(&options.path, options.watch.clone());
     let mut connection = read(options, &named).await?;
@@ -145,7 +147,7 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
 pub(super) async fn read(options: &Options, named: &Named) -> Result<SqliteConnection, StoreError> {
     if !options.path.exists() {
         return Err(StoreError::Unavailable(format!(
-            "{} is not there: a server makes it at its first start, or `meerkatctl db migrate` does",
+            "{} does not exist: start the server or run `meerkatctl db migrate` to create it",
             options.path.display()
         )));
     }
@@ -155,16 +157,16 @@ pub(super) async fn read(options: &Options, named: &Named) -> Result<SqliteConne
         .map_err(|error| named.error(&error))
 }
 
-/// Each counts what should not be.
+/// The consistency checks: a description, and a query that counts the offending rows.
 const CONTRADICTIONS: [(&str, &str); 3] = [
-    ("rows that point to nothing", "SELECT count(*) FROM pragma_foreign_key_check"),
+    ("rows that violate a foreign key", "SELECT count(*) FROM pragma_foreign_key_check"),
     (
-        "entries whose message is gone",
+        "entries whose message is missing",
         "SELECT count(*) FROM (SELECT id FROM waiting UNION ALL SELECT id FROM archive)
          WHERE id NOT IN (SELECT id FROM message)",
     ),
     (
-        "entries of accounts that are gone, and that nobody will delete",
+        "entries of removed accounts that are not scheduled for deletion",
         "SELECT count(*) FROM (SELECT owner FROM waiting UNION ALL SELECT owner FROM archive)
          WHERE owner NOT IN (SELECT number FROM account) AND owner NOT IN (SELECT number FROM account_removed)",
     ),

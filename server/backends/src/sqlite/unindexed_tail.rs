@@ -1,7 +1,9 @@
-//! The tail: the messages past the last indexed id, and who of their owners still waits for them.
+//! The tail: the messages after the last indexed id, and the owners for which they are still
+//! pending.
 //!
-//! A message is appended to a table that nothing else indexes. Its entries are made later, in sorted
-//! bulk, and most never: what is taken while it is in the tail needs none, and its row goes in a range.
+//! A message is appended to a table without secondary indexes. Its entries are created later, in a
+//! sorted bulk, and most never are: a message that is acknowledged while in the tail needs no
+//! entry, and its row is deleted as part of a range.
 //!
 //! ```text
 //!          entries in `waiting` and `archive`      |  a bulk being filled  |  the rest
@@ -16,61 +18,66 @@ use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash};
 
 use super::packed::{Owners, Pair, Range};
 
-/// An account that went is remembered for so many messages: more than can be on their way to the store.
+/// The number of messages for which a removed account is remembered. It exceeds the number that can
+/// be in flight to the store.
 const REMEMBERED: u64 = 65_536;
 
 #[derive(Default)]
 pub struct UnindexedTail {
     indexed: MessageId,
-    /// Every row past `indexed`, with the owners that it is still for.
+    /// Every row after `indexed`, with its remaining owners.
     rows: VecDeque<Row>,
     bytes: usize,
-    /// Waiting messages of the tail, by owner, in order.
+    /// The tail's offline messages by owner, in order.
     waiting: HashMap<AccountNumber, VecDeque<MessageId>, ahash::RandomState>,
-    /// The end of the bulk whose entries are being made.
+    /// The last id of the bulk whose entries are being created.
     filling: MessageId,
-    /// Messages acknowledged after their bulk was read: their entries are made, and have to go again.
+    /// Messages acknowledged after their bulk was read. Their entries are created, and must then be
+    /// deleted.
     late: Vec<Pair>,
-    /// Accounts that went, and the newest id then: a draft made before names them for nothing.
+    /// Removed accounts, with the newest id at the time. They are dropped from drafts that were
+    /// created before the removal.
     removed: HashMap<AccountNumber, MessageId>,
 }
 
 pub struct Row {
     pub id: MessageId,
-    /// How long its stanza is.
+    /// The length of the stanza.
     pub bytes: usize,
     pub owners: Owners,
 }
 
-/// Where a message that an owner took was waiting.
+/// The location of an acknowledged message.
 #[derive(Debug, PartialEq, Eq)]
 pub enum AckedIn {
-    /// In the tail, where it waits no more.
+    /// In the tail, where it is no longer pending.
     Tail,
-    /// Among the entries, if at all.
+    /// Among the indexed entries, if anywhere.
     Entries,
     Nowhere,
 }
 
-/// The entries to be made for a part of the tail, each kind in order of owner and id.
+/// The entries to create for a part of the tail, each kind sorted by owner and id.
 #[derive(Debug, PartialEq, Eq, Default)]
 pub struct Bulk {
     pub end: MessageId,
     pub waiting: Vec<Entry>,
     pub archive: Vec<Entry>,
-    /// The rows that nobody needed when the bulk was read: they have no entries, and are to be deleted.
-    /// A range may run over ids that were never given. What is taken later has entries, and goes with
-    /// them: a row deleted before its entry would leave that behind in a crash.
+    /// The rows that had no owners left when the bulk was read. They have no entries, and are to be
+    /// deleted. A range may include ids that were never assigned. A message acknowledged later has
+    /// entries and is deleted with them, because deleting its row first could leave an orphaned
+    /// entry after a crash.
     pub dead: Vec<Range>,
 }
 
-/// `flag`: of a waiting message, that no other entry needs it; of an archived one, that it was sent.
+/// An offline queue or archive entry. For an offline entry, `flag` means that it is the message's
+/// only entry. For an archive entry, it means that the owner sent the message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Entry {
     pub owner: AccountNumber,
     pub id: MessageId,
     pub flag: bool,
-    /// Of an archived one.
+    /// Used only for archive entries.
     pub peer: RemoteJidHash,
 }
 
@@ -82,7 +89,7 @@ impl UnindexedTail {
         }
     }
 
-    /// A message was appended. The ids increase.
+    /// Adds an appended message. Ids must increase.
     pub fn push(&mut self, mut row: Row) {
         let removed = &self.removed;
         row.owners.retain(|owner| {
@@ -126,7 +133,7 @@ impl UnindexedTail {
         AckedIn::Tail
     }
 
-    /// Messages that wait for the owner after an id, and the id up to which entries are to be looked at.
+    /// Returns the last indexed id, and the owner's offline messages in the tail after `after`.
     pub fn waiting(
         &self,
         owner: AccountNumber,
@@ -140,7 +147,8 @@ impl UnindexedTail {
         )
     }
 
-    /// Matches of the owner's archive, but for the times, in order; and the id up to which entries are to be looked at.
+    /// Returns the last indexed id, and in order the owner's archived messages in the tail that
+    /// match the filter apart from its time range.
     pub fn archived(&self, owner: AccountNumber, filter: &Filter) -> (MessageId, Vec<MessageId>) {
         let first = filter
             .after
@@ -169,7 +177,8 @@ impl UnindexedTail {
         self.waiting.get(&owner).map_or(0, VecDeque::len)
     }
 
-    /// An account went. Entries of it that a bulk made already are for the caller to delete.
+    /// Drops a removed account from the tail. The caller must delete any entries that a bulk has
+    /// already created.
     pub fn remove_owner(&mut self, owner: AccountNumber) {
         let newest = self.newest();
         self.removed.insert(owner, newest);
@@ -195,7 +204,7 @@ impl UnindexedTail {
         self.bytes
     }
 
-    /// Reads the entries that the oldest `rows` of the tail need, so that they can be made.
+    /// Returns the entries to create for the oldest `rows` rows of the tail.
     pub fn read_bulk(&mut self, rows: usize) -> Bulk {
         let mut bulk = Bulk {
             end: self.indexed,
@@ -218,8 +227,8 @@ impl UnindexedTail {
         bulk
     }
 
-    /// The entries up to `end` are made: from now on they are what is looked at. Gives back what was
-    /// taken too late to keep them from being made.
+    /// Removes the rows up to `end`, whose entries now exist. Returns the acknowledgements that
+    /// came too late to prevent their entries.
     pub fn advance(&mut self, end: MessageId) -> Vec<Pair> {
         let made = self.rows.partition_point(|row| row.id <= end);
         let rows: Vec<Row> = self.rows.drain(..made).collect();
@@ -336,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_taken_in_the_tail_gets_no_entry_and_its_row_goes() {
+    fn message_acknowledged_in_the_tail_gets_no_entry_and_is_dead() {
         let mut tail = tail_of((1..=5).map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         assert_eq!(tail.count_waiting(JULIET), 5);
         for id in [1, 2, 4] {
@@ -366,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_taken_while_its_entries_are_made_is_given_back() {
+    fn acknowledgement_during_a_bulk_is_returned() {
         let mut tail = tail_of((1..=3).map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         let bulk = tail.read_bulk(2);
         assert_eq!(bulk.dead, []);
@@ -377,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archived_message_keeps_its_row_and_knows_its_other_entries() {
+    fn archived_message_keeps_its_row_and_only_sole_entries_are_flagged() {
         let mut tail = tail_of([
             (1, owners([(ROMEO, SENT), (JULIET, ARCHIVED)])),
             (2, owners([(ROMEO, Role::QUEUED), (JULIET, Role::QUEUED)])),
@@ -404,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_owner_leaves_nothing_and_gets_nothing() {
+    fn removed_owner_is_dropped_from_old_and_new_rows() {
         let mut tail = tail_of([
             (1, owners([(ROMEO, Role::QUEUED)])),
             (2, owners([(ROMEO, Role::QUEUED), (JULIET, Role::QUEUED)])),
@@ -415,14 +424,14 @@ mod tests {
         let bulk = tail.read_bulk(10);
         assert_eq!(bulk.waiting, [entry(JULIET, 2, true)]);
         assert_eq!(bulk.dead, [(1, 1), (3, 3)]);
-        // Indexed at once; a draft that was made before it went may come behind.
+        // The tail is indexed immediately, but a draft created before the removal may still arrive.
         tail.advance(bulk.end);
         tail.push(row(4, owners([(ROMEO, Role::QUEUED)])));
         assert_eq!(tail.count_waiting(ROMEO), 0);
     }
 
     #[test]
-    fn ranges_run_over_ids_that_were_never_given() {
+    fn dead_ranges_span_unassigned_ids() {
         let mut tail = tail_of([1, 5, 9].map(|id| (id, owners([(JULIET, Role::QUEUED)]))));
         for id in [1, 5, 9] {
             tail.take(JULIET, MessageId(id));

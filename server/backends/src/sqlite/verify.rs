@@ -1,5 +1,5 @@
-//! A look at every message and every entry. Each part is read in a transaction of its own, so that the log
-//! can be folded into the file meanwhile, and what is deleted with its entries is never seen half.
+//! Verifies every message and entry. Each batch is read in its own transaction, so that the WAL can
+//! be checkpointed meanwhile, and a message is never seen partly deleted.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::DISORDER;
@@ -33,7 +33,7 @@ type Entry = (i64, i64, i64, i64, Option<Vec<u8>>, bool);
 impl Sqlite {
     pub(super) async fn verify_all(&self) -> Result<Verified, StoreError> {
         let mut verified = Verified::default();
-        // What is made an entry meanwhile is counted with its message.
+        // Entries created during the run are counted through their messages.
         let indexed = self
             .one(sqlx::query_as(PROGRESS))
             .await?
@@ -59,7 +59,7 @@ impl Sqlite {
         Ok(verified)
     }
 
-    /// Gives ids and times; nothing behind the last.
+    /// Verifies one batch of messages. Returns their ids and times, or `None` after the last.
     async fn messages(
         &self,
         reading: &mut SqliteConnection,
@@ -131,12 +131,12 @@ impl Sqlite {
                 }
                 match &entry.4 {
                     None => verified.without_message += 1,
-                    // Garbled owners are counted with the message.
+                    // A corrupt owner list is counted with its message.
                     Some(owners) => {
                         let named = unpack_owners(owners).is_none_or(|owners| {
                             owners.iter().any(|owner| names(owner, &entry, statement))
                         });
-                        // Those of a bulk that is not all made have no run yet.
+                        // The entries of an unfinished bulk have no run yet.
                         verified.not_named += u64::from(!named || (!entry.5 && entry.1 <= counted));
                     }
                 }
@@ -145,7 +145,7 @@ impl Sqlite {
     }
 }
 
-/// Those of the messages that have an entry.
+/// Returns the messages that have an entry.
 async fn needed(
     reading: &mut SqliteConnection,
     messages: &[(Message, Option<Owners>)],

@@ -1,52 +1,58 @@
-//! The write-ahead log, and when it is folded into the file (a checkpoint, in SQLite's words).
+//! Checkpoints of the write-ahead log (WAL), which copy its pages into the database file.
 //!
-//! SQLite would do so within a commit, for which everybody would wait, and tell nobody when the disk fails at it. Here a
-//! connection of its own does most of it beside the commits:
+//! By default SQLite checkpoints within a commit, which blocks all writers and does not report disk
+//! errors. Here a dedicated connection does most of the work concurrently with the commits:
 //!
 //! ```text
-//! commits    ...............................|  |.......    the log begins anew with the next commit
-//! checkpoint            |----------------|--|              twice, as commits go on meanwhile
-//! the rest, by the writer                   |--|           what still came: between two commits there is no more
+//! commits    ...............................|  |.......    the log restarts with the next commit
+//! checkpoint            |----------------|--|              twice, because commits continue
+//! the rest, by the writer                   |--|           between two commits, so nothing is
+//! added
 //! ```
 //!
-//! That the disk failed must be known: what it did not take may be forgotten, though the next sync succeeds (PostgreSQL
-//! found this out for all, see its `data_sync_retry`), and the log is read up to its first hole. So after an error of the
-//! disk nothing is written until all of the log is in the file.
+//! Disk errors must be detected. The operating system may drop pages that it failed to write even
+//! though the next sync succeeds (see PostgreSQL's `data_sync_retry`), and recovery reads the log
+//! only up to its first hole. After an I/O error, nothing is therefore written until the whole log
+//! has been checkpointed.
 
 use sqlx::{Connection, SqliteConnection};
 use tokio::task::JoinHandle;
 
 use super::open::Options;
 
-/// From so many pages on it is folded. A page that was written several times meanwhile goes into the file once.
+/// The log size, in pages, that triggers a checkpoint. A page that was written several times
+/// meanwhile is copied only once.
 pub const LONG: i64 = 4000;
-/// The writer itself folds no more than this, which takes it hardly longer than two syncs.
+/// The maximum number of pages that the writer checkpoints itself, which takes little longer than
+/// two syncs.
 const REST: i64 = 400;
-/// Where checkpoints beside the commits do not keep up, commits wait: the log is not to grow without end.
+/// The log size at which commits wait because background checkpoints do not keep up. This bounds
+/// the log.
 const LONGEST: i64 = 4 * LONG;
 const PAGE_BYTES: usize = 4096;
-/// It is looked at after about so many pages: that is a statement more.
+/// The approximate number of pages between checks of the log size. Each check costs a statement.
 const LOOK_AFTER: usize = 500;
 // https://www.sqlite.org/rescode.html
 const SQLITE_IOERR: u32 = 10;
 
 #[derive(Default)]
 pub struct Log {
-    /// Pages that were written since it was looked at, about.
+    /// The estimated number of pages written since the last check.
     written: usize,
     may_have_a_hole: bool,
-    /// The checkpoint under way. It gives its connection back.
+    /// The running checkpoint, which returns its connection.
     checkpoint: Option<JoinHandle<Result<SqliteConnection, sqlx::Error>>>,
-    /// For the next checkpoint.
+    /// The connection kept for the next checkpoint.
     connection: Option<SqliteConnection>,
 }
 
-/// What a checkpoint answers: whether somebody was in its way, the log's pages, and how many of them are in the file.
+/// The result of a checkpoint: whether it was blocked, the pages in the log, and the pages
+/// checkpointed.
 type Checkpoint = (i64, i64, i64);
 
 impl Log {
     pub fn wrote(&mut self, bytes: usize) {
-        // Each commit changes a page of some index, too.
+        // Each commit also changes an index page.
         self.written += 2 + bytes / PAGE_BYTES;
     }
 
@@ -55,24 +61,25 @@ impl Log {
             .as_database_error()
             .and_then(|error| error.code()?.parse::<u32>().ok());
         if code.is_some_and(|code| code & 0xff == SQLITE_IOERR) && !self.may_have_a_hole {
-            tracing::warn!(%error, "the disk failed: nothing is written until the log is in the file");
+            tracing::warn!(%error, "disk I/O error: writes are suspended until the WAL is checkpointed");
             self.may_have_a_hole = true;
         }
     }
 
-    /// Prepares a connection that is going to write.
+    /// Prepares a connection for writing.
     pub async fn take(&mut self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
         sqlx::query("PRAGMA wal_autocheckpoint = 0")
             .execute(&mut *connection)
             .await?;
         if self.may_have_a_hole {
-            // Of two checkpoints at a time SQLite refuses the second. How the first ends makes no difference any more.
+            // SQLite rejects a second concurrent checkpoint. The result of the first no longer
+            // matters.
             let _ = self.checkpoint_ended().await;
             let (is_in_the_way, ..): Checkpoint = sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)")
                 .fetch_one(connection)
                 .await?;
             if is_in_the_way != 0 {
-                let why = "after an error of the disk its log must go into the file first, and is still being read";
+                let why = "the WAL must be checkpointed after a disk I/O error, but a reader is still using it";
                 return Err(sqlx::Error::Protocol(why.to_owned()));
             }
             self.may_have_a_hole = false;
@@ -80,8 +87,9 @@ impl Log {
         Ok(())
     }
 
-    /// Before a commit: did the disk fail a checkpoint? (What fails while the commit is on its way fails that, too: Linux
-    /// tells each open file of an error, since 4.13.)
+    /// Returns whether a disk error may have left a hole in the log. Call this before a commit. An
+    /// error during the commit fails the commit too, because Linux 4.13 and later report it to
+    /// every open file.
     pub async fn check_for_failure(&mut self) -> bool {
         if self
             .checkpoint
@@ -89,7 +97,7 @@ impl Log {
             .is_some_and(JoinHandle::is_finished)
             && let Err(error) = self.checkpoint_ended().await
         {
-            tracing::debug!(%error, "The log could not be folded into the file");
+            tracing::debug!(%error, "failed to checkpoint the WAL");
             self.failed(&error);
         }
         self.may_have_a_hole
@@ -104,13 +112,14 @@ impl Log {
         self.written >= pages
     }
 
-    /// Between two commits: begins a checkpoint, or does what one has left.
+    /// Starts a checkpoint if the log is long, or completes the remainder of one. Call this between
+    /// commits.
     pub async fn fold_if_long(
         &mut self,
         options: &Options,
         connection: &mut SqliteConnection,
     ) -> Result<(), sqlx::Error> {
-        // One that is still under way has not kept up.
+        // A checkpoint that is still running has not kept up, so wait for it.
         self.checkpoint_ended().await?;
         self.written = 0;
         let look = sqlx::query_as("PRAGMA wal_checkpoint(NOOP)").fetch_one(&mut *connection);
@@ -140,7 +149,8 @@ impl Log {
         Ok(())
     }
 
-    /// Before the writer closes the file, which is to be the last to do so.
+    /// Closes the checkpoint connection. Call this before the writer closes its own, which must be
+    /// the last.
     pub async fn close(&mut self) {
         let _ = self.checkpoint_ended().await;
         if let Some(connection) = self.connection.take() {
@@ -148,14 +158,14 @@ impl Log {
         }
     }
 
-    /// Waits for the checkpoint under way, if any.
+    /// Waits for the running checkpoint, if any.
     async fn checkpoint_ended(&mut self) -> Result<(), sqlx::Error> {
         let Some(checkpoint) = self.checkpoint.take() else {
             return Ok(());
         };
-        // It does not panic; where the runtime ends, so does the writer.
+        // The task does not panic, and if the runtime stops, so does the writer.
         self.connection = Some(checkpoint.await.map_err(|_| sqlx::Error::WorkerCrashed)??);
-        // The sooner the rest is looked at, the less it is.
+        // Check again soon, so that the remainder stays small.
         self.written = LOOK_AFTER;
         Ok(())
     }

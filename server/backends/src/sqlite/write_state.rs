@@ -1,5 +1,5 @@
-//! The store's knowledge without its file: the tail, acknowledgements that are not written yet, and how many messages
-//! wait for whom. The one lock over it is held for moments.
+//! The store's in-memory state: the tail, unwritten acknowledgements, and cached offline queue
+//! lengths. Its lock is held only briefly.
 
 use std::collections::{BTreeSet, HashMap};
 use std::num::NonZeroUsize;
@@ -11,32 +11,33 @@ use meerkat_storage::{AccountNumber, MessageId};
 use super::packed::Pair;
 use super::unindexed_tail::{AckedIn, Bulk, Row, UnindexedTail};
 
-/// How many acknowledgements may wait for the disk, of each kind. One more is forgotten: then a message may be
-/// given a second time, which is what happens anyway when the disk is gone.
+/// The maximum number of unwritten acknowledgements of each kind. Further ones are dropped, so
+/// their messages may be delivered again, as happens anyway when the disk fails.
 const WAITING_ACKS: usize = 65_536;
-/// How many owners' counts are remembered.
+/// The number of cached counts.
 const COUNTS: NonZeroUsize = NonZeroUsize::new(65_536).unwrap();
 
 pub struct WriteState {
     tail: UnindexedTail,
-    /// Taken of what is indexed: these entries are to be deleted.
+    /// Acknowledgements of indexed messages, whose entries are to be deleted.
     acks: HashMap<AccountNumber, BTreeSet<MessageId>, ahash::RandomState>,
     acks_len: usize,
-    /// Taken of the tail, for the note that keeps a restart from repeating them.
+    /// Acknowledgements of messages in the tail. They are written as a note, so that a restart does
+    /// not redeliver the messages.
     notes: Vec<Pair>,
-    /// How many entries an owner has in `waiting`, those of `acknowledgements` included.
+    /// The number of each owner's entries in `waiting`, including those in `acks`.
     counts: LruCache<AccountNumber, u64>,
-    /// Increases whenever entries are made or deleted: a count read meanwhile is of no use.
+    /// Increases whenever entries are created or deleted, which invalidates a concurrent count.
     changes: u64,
-    /// Some of `acknowledgements` are being deleted: a count may have them still, or not any more.
+    /// Some of `acks` are being deleted, so a count may or may not include them.
     deleting: bool,
 }
 
-/// The part of the file that is to be read for an owner's waiting messages.
+/// The parts of the database to read for an owner's offline messages.
 pub struct Sources {
-    /// Entries count up to here.
+    /// Entries are valid up to this id.
     pub indexed: MessageId,
-    /// Entries that were taken before; the file may say so by the time it is read, or not yet.
+    /// The entries acknowledged before the read. The database may or may not reflect them yet.
     pub taken: BTreeSet<MessageId>,
     pub tail: Vec<MessageId>,
 }
@@ -44,7 +45,8 @@ pub struct Sources {
 #[derive(Debug, PartialEq, Eq)]
 pub enum WaitingCount {
     Known(u64),
-    /// The owner's entries in the file are to be counted first, up to this id, and learnt with this state.
+    /// The caller must count the owner's entries up to `up_to`, and pass the result with `state` to
+    /// `learn_count`.
     CountFirst {
         state: u64,
         up_to: MessageId,
@@ -71,12 +73,12 @@ impl WriteState {
         }
     }
 
-    /// A message is in the file.
+    /// Records a committed message.
     pub fn saved(&mut self, row: Row) {
         self.tail.push(row);
     }
 
-    /// True when this is the first of what is to be written.
+    /// Queues an acknowledgement. Returns true if no others were waiting to be written.
     pub fn take(&mut self, owner: AccountNumber, id: MessageId) -> bool {
         let first = !self.has_acks_or_notes();
         match self.tail.take(owner, id) {
@@ -92,7 +94,7 @@ impl WriteState {
         self.acks_len += usize::from(new);
     }
 
-    /// Does the message, which was read from the file, still wait for the owner?
+    /// Returns whether a message that was read from the database is still pending for the owner.
     pub fn waits(&self, owner: AccountNumber, id: MessageId) -> bool {
         if id > self.tail.indexed() {
             return self.tail.waits(owner, id);
@@ -113,7 +115,7 @@ impl WriteState {
         self.tail.archived(owner, filter)
     }
 
-    /// How many messages wait for the owner.
+    /// Returns the length of the owner's offline queue, if it is cached.
     pub fn count_waiting(&mut self, owner: AccountNumber) -> WaitingCount {
         match self.counts.get(&owner).copied() {
             Some(entries) => WaitingCount::Known(self.add_up(owner, entries)),
@@ -124,7 +126,7 @@ impl WriteState {
         }
     }
 
-    /// The owner's entries were counted in this state.
+    /// Caches the number of the owner's entries, unless they have changed since `state`.
     pub fn learn_count(&mut self, owner: AccountNumber, entries: u64, state: u64) -> Counted {
         if state != self.changes || self.deleting {
             return Counted::About(self.add_up(owner, entries));
@@ -145,20 +147,22 @@ impl WriteState {
         self.changes += 1;
     }
 
-    /// Notes to go with the next commit; those of messages that are indexed now have become needless.
+    /// Takes the notes for the next commit. Notes for messages that have been indexed meanwhile are
+    /// dropped.
     pub fn notes(&mut self, limit: usize) -> Vec<Pair> {
         let indexed = self.tail.indexed();
         self.notes.retain(|(_, id)| *id > indexed);
         self.notes.drain(..self.notes.len().min(limit)).collect()
     }
 
-    /// The commit failed.
+    /// Re-queues notes after a failed commit.
     pub fn put_back_notes(&mut self, notes: Vec<Pair>) {
         self.notes.splice(..0, notes);
         self.notes.truncate(WAITING_ACKS);
     }
 
-    /// Some of the entries that are to be deleted, in order. `deleted` has to say what became of them.
+    /// Returns a sorted batch of entries to delete. The caller must report the outcome to
+    /// `deleted`.
     pub fn acks(&mut self, limit: usize) -> Vec<Pair> {
         let pairs = self
             .acks
@@ -170,7 +174,7 @@ impl WriteState {
         pairs
     }
 
-    /// These of the acknowledgements are dealt with; `deleted` of them were there.
+    /// Marks the acknowledgements `pairs` as written. `deleted` lists those whose entries existed.
     pub fn deleted(&mut self, pairs: &[Pair], deleted: &[Pair]) {
         for (owner, id) in pairs {
             let Some(ids) = self.acks.get_mut(owner) else {
@@ -190,7 +194,7 @@ impl WriteState {
         self.changes += 1;
     }
 
-    /// The bulk's entries are in the file, and count from now on.
+    /// Records that the bulk's entries are in the database, and are authoritative from here on.
     pub fn indexed(&mut self, bulk: &Bulk) {
         for entry in &bulk.waiting {
             if let Some(count) = self.counts.peek_mut(&entry.owner) {
@@ -252,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_count_stays_right_while_messages_are_saved_indexed_and_taken() {
+    fn count_stays_correct_through_saving_indexing_and_acknowledging() {
         let mut write_state = with_messages(4);
         let state = state_to_count_in(&mut write_state);
         assert_eq!(
@@ -277,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_taking_of_nothing_is_not_counted_once_the_file_has_said_so() {
+    fn ack_without_an_entry_does_not_change_the_count() {
         let mut write_state = with_messages(2);
         let bulk = write_state.tail().read_bulk(2);
         write_state.indexed(&bulk);
@@ -297,7 +301,7 @@ mod tests {
         let acks = write_state.acks(10);
         assert_eq!(acks.len(), 2);
         write_state.deleted(&acks, &[(JULIET, MessageId(1))]);
-        // Taken a second time, after it was deleted.
+        // Acknowledged a second time, after it was deleted.
         write_state.take(JULIET, MessageId(1));
         let again = write_state.acks(10);
         write_state.deleted(&again, &[]);
@@ -305,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_count_read_while_entries_changed_is_not_remembered() {
+    fn count_read_while_entries_change_is_not_cached() {
         let mut write_state = with_messages(2);
         let state = state_to_count_in(&mut write_state);
         let bulk = write_state.tail().read_bulk(2);
@@ -318,13 +322,14 @@ mod tests {
     }
 
     #[test]
-    fn a_count_read_while_takings_are_deleted_is_not_remembered() {
+    fn count_read_while_acks_are_written_is_not_cached() {
         let mut write_state = with_messages(4);
         let bulk = write_state.tail().read_bulk(4);
         write_state.indexed(&bulk);
         write_state.take(JULIET, MessageId(1));
         let acks = write_state.acks(10);
-        // The file has one less already, and the state in memory does not know it.
+        // The database already has one entry fewer, but the in-memory state does not reflect that
+        // yet.
         let state = state_to_count_in(&mut write_state);
         assert!(matches!(
             write_state.learn_count(JULIET, 3, state),
@@ -351,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn notes_of_what_is_indexed_are_needless() {
+    fn notes_for_indexed_messages_are_dropped() {
         let mut write_state = with_messages(3);
         let bulk = write_state.tail().read_bulk(2);
         write_state.take(JULIET, MessageId(1));

@@ -1,4 +1,4 @@
-//! Accounts: made, banned, removed with all they own.
+//! Account writes: creation, credentials, bans, and removal with all of an account's data.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::subscription::Effect;
@@ -122,8 +122,8 @@ pub async fn set_ban(
     }
 }
 
-/// What the account owns goes with it, by its foreign keys; its messages go a little later, in slices,
-/// and nobody can reach them meanwhile.
+/// Removes an account. Its data is deleted through foreign keys. Its messages are deleted shortly
+/// afterwards in batches, and are inaccessible until then.
 pub async fn remove(
     connection: &mut SqliteConnection,
     named: &Named,

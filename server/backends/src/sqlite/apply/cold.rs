@@ -1,4 +1,4 @@
-//! The catalogue of the cold archive: written.
+//! Writes to the cold archive's catalogue.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::{
@@ -38,7 +38,8 @@ pub async fn apply(
     Ok(Written::Done)
 }
 
-/// The account goes: nothing of it counts any more, and its files are to be written anew.
+/// Removes a deleted account from the catalogue, and marks its files as stale so that they are
+/// rewritten.
 pub async fn forget(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -88,7 +89,7 @@ async fn add(
         .iter()
         .map(|part| json!([part.owner.0, part.first.0, part.last.0, part.entries]));
     let rows = json!(rows.collect::<Vec<_>>()).to_string();
-    // An archive's oldest entries go first.
+    // Checking each owner's first entry is enough, because the oldest entries are deleted first.
     let stands: bool = sqlx::query_scalar(
         "SELECT ?2 > coalesce((SELECT max(last) FROM cold_file), -1) AND NOT EXISTS (
              SELECT 1 FROM json_each(?1) AS part

@@ -1,4 +1,4 @@
-//! Rows of uploaded files: written.
+//! Writes to the metadata of uploaded files.
 
 use meerkat_storage::{File, FileQuota, StoreError, Written};
 use sqlx::SqliteConnection;

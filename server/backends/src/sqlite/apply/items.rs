@@ -1,4 +1,4 @@
-//! Block lists and collections of values.
+//! Writes to block lists and key-value collections.
 
 use meerkat_storage::refusal::check_key;
 use meerkat_storage::{AccountNumber, StoreError, Written};
@@ -128,7 +128,7 @@ pub async fn remove(
     Ok(Written::Done)
 }
 
-/// Refuses unless the item has this value.
+/// Fails unless the item has the expected value.
 pub async fn expect(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -159,7 +159,7 @@ pub async fn set_shared(
     limit: u32,
 ) -> Result<Written, Failure> {
     check_key(key)?;
-    // A replaced value is a new one: it goes to the end of the line.
+    // A replaced value counts as the newest for eviction.
     let set =
         sqlx::query("INSERT OR REPLACE INTO shared_item (collection, key, value) VALUES (?, ?, ?)");
     set.bind(collection)

@@ -1,4 +1,4 @@
-//! Changes of saved messages.
+//! Updates of saved messages.
 
 use meerkat_storage::{MessageId, Written};
 use sqlx::SqliteConnection;
@@ -11,7 +11,7 @@ pub async fn replace(
     id: MessageId,
     stanza: &[u8],
 ) -> Result<Written, Failure> {
-    // The words are dropped by the trigger of a deletion.
+    // Delete and re-insert the row, because the delete trigger removes its words.
     let delete =
         sqlx::query_as("DELETE FROM message WHERE id = ? RETURNING time, owners").bind(id.0 as i64);
     let deleted: Vec<(String, Vec<u8>)> = delete.fetch_all(&mut *connection).await?;

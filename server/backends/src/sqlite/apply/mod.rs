@@ -1,7 +1,7 @@
-//! One write, applied inside the transaction of its commit.
+//! Applies writes inside the transaction of their commit.
 //!
-//! Each function reads and refuses before it changes anything: a refused write leaves the others of its
-//! commit alone, without a savepoint.
+//! Each function validates before it changes anything, so a rejected write does not affect the
+//! others in its commit, and no savepoint is needed.
 
 mod accounts;
 mod cold;
@@ -27,37 +27,37 @@ use super::writer::time;
 use crate::sql::pubsub;
 use sides::Sides;
 
-/// A write of the server, or one of the store's own.
+/// A write requested by the server, or an internal operation of the store.
 pub enum Change {
     Write(Box<Write>),
-    /// The secret that is there stands.
+    /// Stores a shared secret. An existing value wins.
     ShareSecret {
         name: String,
         proposed: Vec<u8>,
     },
-    /// Can anything be written?
+    /// Checks that the database is writable.
     Probe,
-    /// Somebody searches by words. It is done before the commit.
+    /// Updates the full-text index for a search. Runs before the commit.
     FindText,
-    /// Gives entries to what came before then, where it lies in the tail. It is done before the commit.
+    /// Indexes the tail's messages that are older than this time. Runs before the commit.
     IndexOld(Millis),
-    /// Deletes entries of archives that are in files, of so many messages.
+    /// Deletes the archive entries of up to `limit` messages that are in cold files.
     ClearCold {
         after: MessageId,
         up_to: MessageId,
         limit: u32,
     },
-    /// Ends the time in which an older server may have the file again.
+    /// Finishes the schema upgrade, after which older releases cannot open the file.
     FinishSchema(Finish),
 }
 
 impl Change {
-    /// Asks for what is done before the commit, and for nothing in it.
+    /// Returns whether the change only needs work before the commit, and has no effect within it.
     pub fn only_asks(&self) -> bool {
         matches!(self, Change::Probe | Change::FindText | Change::IndexOld(_))
     }
 
-    /// Up to which time what the tail has is to get entries.
+    /// Returns the time up to which the tail must be indexed before this change.
     pub fn looks_before(&self) -> Option<Millis> {
         match self {
             Change::IndexOld(before) => Some(*before),
@@ -65,7 +65,7 @@ impl Change {
         }
     }
 
-    /// The time before which it deletes from an archive, if it does.
+    /// Returns the cutoff time if the change purges an archive.
     pub fn purges_before(&self) -> Option<Millis> {
         match self {
             Change::Write(write) => match **write {
@@ -76,7 +76,7 @@ impl Change {
         }
     }
 
-    /// What the event stream learns of it, once it is done.
+    /// Returns the event to publish if the change succeeds.
     pub fn event(&self, now: Millis) -> Option<AccountEvent> {
         match self {
             Change::Write(write) => AccountEvent::of(write, now),
@@ -84,7 +84,7 @@ impl Change {
         }
     }
 
-    /// The two accounts of a subscription.
+    /// Returns the two parties if the change is a subscription.
     fn subscribes(&self) -> Option<[&BareJid; 2]> {
         match self {
             Change::Write(write) => match &**write {
@@ -100,7 +100,7 @@ impl Change {
     }
 }
 
-/// All changes of a commit, in their order. `removed` gets the accounts that go with it.
+/// Applies all changes of a commit in order, and adds the accounts that they remove to `removed`.
 pub async fn apply(
     connection: &mut SqliteConnection,
     named: &Named,
@@ -113,7 +113,7 @@ pub async fn apply(
     let mut changes = changes.into_iter();
     while let Some(change) = changes.next() {
         match change.subscribes() {
-            // Subscriptions that follow each other share what they read, and what they write.
+            // Consecutive subscriptions share their reads and writes.
             Some(first) if sides.is_empty() => {
                 let others = changes.as_slice().iter().map_while(Change::subscribes);
                 let pairs: Vec<[&BareJid; 2]> = std::iter::once(first).chain(others).collect();
@@ -138,7 +138,8 @@ pub async fn apply(
     Ok(outcomes)
 }
 
-/// `sides` has what a subscription concerns, and writes it back later.
+/// Applies one change. `sides` holds the rows that a subscription affects; the caller writes them
+/// back later.
 async fn apply_one(
     connection: &mut SqliteConnection,
     named: &Named,
@@ -164,7 +165,7 @@ async fn apply_one(
             schema::probe(connection).await?;
             Ok(Written::Done)
         }
-        // It takes back what it did where it fails: others of the commit are not concerned.
+        // It rolls itself back on failure, so the other writes of the commit are unaffected.
         Change::FinishSchema(when) => match schema::finish(connection, when).await {
             Ok(()) => Ok(Written::Done),
             Err(error) => Err(Failure::Refused(named.error(&error))),
@@ -172,7 +173,7 @@ async fn apply_one(
     }
 }
 
-/// What is done under a lease comes without it, once that is checked.
+/// Applies a write. The caller has already checked and unwrapped any lease.
 async fn apply_write(
     connection: &mut SqliteConnection,
     named: &Named,
@@ -325,7 +326,7 @@ async fn apply_write(
     }
 }
 
-/// Refuses for an owner whose account is gone.
+/// Fails if the account does not exist.
 async fn exists(connection: &mut SqliteConnection, owner: AccountNumber) -> Result<(), Failure> {
     let found: Option<i64> = sqlx::query_scalar("SELECT number FROM account WHERE number = ?")
         .bind(owner.0 as i64)

@@ -1,4 +1,4 @@
-//! The writes of rooms.
+//! MUC room writes.
 
 use meerkat_storage::{AccountNumber, ItemChange, RoomWrite, Written};
 use sqlx::SqliteConnection;

@@ -1,4 +1,4 @@
-//! Rosters: one side's items, and what a subscription does to two of them.
+//! Roster writes: changes to one account's items, and removals, which affect two rosters.
 
 use meerkat_storage::{AccountNumber, RosterItem, RosterLimits, StoreError, Written};
 use sqlx::SqliteConnection;
@@ -8,7 +8,7 @@ use super::sides::{Sides, counts};
 use crate::sqlite::failure::{Failure, Named};
 use crate::sqlite::read::contact as address;
 
-/// A client's roster set.
+/// Applies a client's roster set.
 pub async fn set(
     connection: &mut SqliteConnection,
     named: &Named,
@@ -28,7 +28,7 @@ pub async fn set(
     .await
 }
 
-/// The operator's hand.
+/// Writes a roster item on behalf of the operator.
 pub async fn put(
     connection: &mut SqliteConnection,
     named: &Named,
@@ -47,7 +47,7 @@ pub async fn put(
     .await
 }
 
-/// `item` makes the new item of what there is.
+/// Adds or updates a listed roster item. `item` builds the new item from the existing one.
 async fn list(
     connection: &mut SqliteConnection,
     named: &Named,

@@ -1,7 +1,8 @@
-//! What changes of rosters concern: accounts, and the one row that each of them has of the other.
+//! The working set of roster changes: the affected accounts, and the row that each has for the
+//! other.
 //!
-//! Each call of the driver costs more than the statement that it brings. So what all subscriptions of a commit concern is
-//! read by one statement, changed in memory, and written back by one.
+//! A driver call costs more than the statement that it runs. The rows for all subscriptions of a
+//! commit are therefore read by one statement, changed in memory, and written back by another.
 
 use std::fmt::Write;
 
@@ -15,10 +16,11 @@ use xmpp_core::BareJid;
 use crate::sqlite::failure::{Failure, Named};
 use crate::sqlite::read::item_of;
 
-/// So many rows are read or written by one statement.
+/// The maximum number of rows that one statement reads or writes.
 const ROWS: usize = 64;
 
-/// Behind the rows that are asked for: a number, an account's address and a contact's.
+/// The query that follows the table `asked`, whose rows are an index, an account's JID and a
+/// contact's JID.
 const SIDES: &str = " SELECT place, number, roster_epoch, roster_counter,
         EXISTS (SELECT 1 FROM roster_removed WHERE roster_removed.owner = number),
         name, groups, subscription, ask, approved, request, listed, changed
@@ -30,7 +32,8 @@ const OR_UPDATE: &str = " ON CONFLICT DO UPDATE SET name = excluded.name, groups
     subscription = excluded.subscription, ask = excluded.ask, approved = excluded.approved,
     request = excluded.request, listed = excluded.listed, changed = excluded.changed";
 
-/// Place, account, version, whether anything was ever removed, and the contact's cells where there is a row.
+/// Index, account, version, whether any removal is recorded, and the contact's columns if it has a
+/// row.
 type SideRow = (
     i64,
     i64,
@@ -57,15 +60,15 @@ pub struct Sides {
 struct Owner {
     number: AccountNumber,
     version: RosterVersion,
-    /// `roster_removed` has rows of it.
+    /// `roster_removed` has rows for this account.
     has_removed: bool,
     is_changed: bool,
 }
 
-/// What a roster has of a contact, or that it has nothing.
+/// A roster's item for one contact, or its absence.
 struct Row {
     item: Result<Option<RosterItem>, StoreError>,
-    /// The counter of the latest push.
+    /// The version counter of the latest roster push.
     changed: i64,
     was_listed: bool,
     is_changed: bool,
@@ -73,7 +76,7 @@ struct Row {
 }
 
 impl Sides {
-    /// What each of two accounts has of the other.
+    /// Loads, for each pair, the row that each account has for the other.
     pub async fn of(
         connection: &mut SqliteConnection,
         named: &Named,
@@ -161,7 +164,7 @@ impl Sides {
         self.owners.is_empty()
     }
 
-    /// Is there such an account?
+    /// Returns whether the account exists.
     pub fn has(&self, jid: &BareJid) -> bool {
         self.owners.contains_key(jid)
     }
@@ -175,7 +178,8 @@ impl Sides {
         row.map_or(Ok(None), |row| row.item.clone())
     }
 
-    /// `true` beside an address says that its domain is ours.
+    /// Returns both parties of a subscription. The flag beside each JID is true if its domain is
+    /// local.
     pub async fn pair(
         &mut self,
         connection: &mut SqliteConnection,
@@ -183,7 +187,7 @@ impl Sides {
         to: (BareJid, bool),
         limits: RosterLimits,
     ) -> Result<Pair, Failure> {
-        // `from` may get an item more, and `to` a request.
+        // `from` may gain an item, and `to` a request.
         let (items, requests) = (
             RosterLimits {
                 requests: u32::MAX,
@@ -227,14 +231,14 @@ impl Sides {
         let item = self.item(jid, contact)?;
         let (mut listed, mut requests) = (0, 0);
         if limits != RosterLimits::NONE && !item.as_ref().is_some_and(|item| item.listed) {
-            // What was changed before is to be counted, too.
+            // Flush earlier changes, so that they are counted too.
             self.write_back(connection).await?;
             (listed, requests) = counts(connection, number).await?;
         }
         Ok(Home::Here(Side::new(version, item, listed, requests)))
     }
 
-    /// The pair as a change has left it.
+    /// Stores the changed pair in the working set.
     pub fn put_back(&mut self, pair: Pair) {
         let contacts = [pair.to.jid.clone(), pair.from.jid.clone()];
         for (party, contact) in [pair.from, pair.to].into_iter().zip(contacts) {
@@ -258,7 +262,8 @@ impl Sides {
         }
     }
 
-    /// Puts an item into a roster, in the place of what that has of the contact. `Conflict` where the account is gone.
+    /// Adds an item to a roster, replacing any item for the same contact. Returns `Conflict` if the
+    /// account does not exist.
     pub fn put(&mut self, owner: &BareJid, item: RosterItem) -> Result<RosterVersion, StoreError> {
         let known = self.rows.get_mut(&(owner.clone(), item.contact.clone()));
         let (Some(owner), Some(row)) = (self.owners.get_mut(owner), known) else {
@@ -271,7 +276,7 @@ impl Sides {
         Ok(owner.version)
     }
 
-    /// Brings what was changed into the file.
+    /// Writes the changed rows to the database.
     pub async fn write_back(
         &mut self,
         connection: &mut SqliteConnection,
@@ -305,7 +310,7 @@ impl Sides {
             let is_pushed = std::mem::take(&mut row.is_pushed);
             let is_listed = matches!(&row.item, Ok(Some(item)) if item.listed);
             if is_pushed && owner.has_removed && is_listed && !row.was_listed {
-                // It is back.
+                // The contact was added again.
                 let forget =
                     sqlx::query("DELETE FROM roster_removed WHERE owner = ? AND contact = ?");
                 forget
@@ -364,7 +369,8 @@ async fn write_items(
     put.execute(connection).await.map(drop)
 }
 
-/// The newest removals are remembered; of the one before them, only that it is not.
+/// Records a removal for roster versioning. Only the newest are kept; `roster_forgotten` holds the
+/// version of the last one discarded.
 async fn remember_removal(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -403,7 +409,7 @@ async fn remember_removal(
     Ok(())
 }
 
-/// How many items the owner's roster lists, and how many requests it keeps beside them.
+/// Returns the numbers of listed roster items and of stored requests from unlisted contacts.
 pub async fn counts(
     connection: &mut SqliteConnection,
     owner: AccountNumber,
@@ -416,7 +422,7 @@ pub async fn counts(
     .await
 }
 
-/// The statement that reads so many.
+/// Builds the statement that reads `rows` rows.
 pub fn sides_of(rows: usize) -> String {
     let mut sql = String::from("WITH asked (place, jid, contact) AS (VALUES ");
     for place in 0..rows {
@@ -427,7 +433,8 @@ pub fn sides_of(rows: usize) -> String {
     sql + ")" + SIDES
 }
 
-/// In parts whose lengths are powers of two, so that few different statements are ever prepared.
+/// Splits into chunks whose lengths are powers of two, so that few distinct statements need
+/// preparing.
 fn parts<T>(mut rest: &[T]) -> impl Iterator<Item = &[T]> {
     std::iter::from_fn(move || {
         let len = 1 << rest.len().min(ROWS).checked_ilog2()?;

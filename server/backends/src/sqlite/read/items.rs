@@ -1,4 +1,4 @@
-//! Reading the items of accounts, and those that all share.
+//! Reads of per-account and shared key-value items.
 
 use bytes::Bytes;
 use meerkat_storage::{AccountNumber, Items, LoginItem, StoreFut};

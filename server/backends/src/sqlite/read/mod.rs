@@ -1,4 +1,4 @@
-//! Reading: each read is one statement on one of a few connections, and sees what was committed before.
+//! Reads. Each read is one statement on a pooled connection, and sees all earlier commits.
 
 mod items;
 
@@ -20,9 +20,10 @@ use super::packed::unpack_owners;
 use super::readers::Readers;
 use super::write_state::{Counted, WaitingCount};
 
-/// How often an owner's messages are counted while entries are made and deleted, until a count is exact.
+/// The maximum number of attempts to get an exact count of an offline queue while its entries are
+/// changing.
 const COUNT_ATTEMPTS: usize = 100;
-/// So long the store's writer is left to finish with them.
+/// The pause between those attempts, in which the writer can finish its changes.
 const COUNT_AGAIN: Duration = Duration::from_millis(5);
 
 impl Users for Sqlite {
@@ -34,7 +35,8 @@ impl Users for Sqlite {
         })
     }
 
-    /// For an account that does not exist somebody else's secrets are read, and thrown away.
+    /// For an unknown account, reads and discards another account's credentials, so that the timing
+    /// is the same.
     fn secrets<'a>(&'a self, jid: &'a BareJid) -> StoreFut<'a, Option<Secrets>> {
         Box::pin(async move {
             let sql = "WITH asked (number, known, banned) AS (
@@ -208,8 +210,9 @@ impl OfflineQueue for Sqlite {
     ) -> StoreFut<'a, Vec<Saved>> {
         Box::pin(async move {
             let sources = self.write_state.lock().waiting(owner, after, limit);
-            // What was taken and is not deleted yet is read for nothing. The entries of an account that
-            // went are still there for a while.
+            // Read extra rows, because acknowledged entries that are not deleted yet are filtered
+            // out. The query checks the account, because a removed account's entries remain for a
+            // while.
             let entries_limit = limit.saturating_add(sources.taken.len());
             let sql =
                 "SELECT waiting.id, time, stanza, owners,
@@ -227,7 +230,8 @@ impl OfflineQueue for Sqlite {
             let entries: Vec<WaitingRow> = self.all(query).await?;
             let saved_entry = |(id, time, stanza, owners, archived): WaitingRow| {
                 let message = saved((id, time, stanza, owners), owner, &self.named)?;
-                // It was, when it was saved; it may have been purged since.
+                // The owner list reflects the time of saving. The archive entry may have been
+                // purged since.
                 Ok(Saved {
                     archived,
                     ..message
@@ -255,7 +259,8 @@ impl OfflineQueue for Sqlite {
                 rows.retain(|message| waits(message.id));
             }
             if let (true, Some(last)) = (rows.is_empty(), last) {
-                // All of them were taken meanwhile; an empty page would say that there is nothing more.
+                // All of them were acknowledged meanwhile. An empty page would signal the end of
+                // the queue.
                 return self.waiting(owner, last, limit).await;
             }
             rows.truncate(limit);
@@ -329,7 +334,8 @@ impl Sqlite {
         Ok(row.map(|row| row.0))
     }
 
-    /// The roster's version, and the newest removal that is forgotten.
+    /// Returns the roster's version, and the version of the newest removal that is no longer
+    /// recorded.
     async fn version(
         &self,
         reading: &mut sqlx::SqliteConnection,
@@ -428,7 +434,7 @@ type SecretRow = (
 );
 /// Id, time, stanza, owners.
 pub type SavedRow = (i64, String, Vec<u8>, Vec<u8>);
-/// And whether it is in the archive.
+/// A `SavedRow`, and whether the message is in the archive.
 type WaitingRow = (i64, String, Vec<u8>, Vec<u8>, bool);
 
 pub fn item(row: ItemRow, named: &Named) -> Result<RosterItem, StoreError> {
@@ -454,7 +460,7 @@ pub fn item_of(
     };
     let groups = serde_json::from_str(&groups);
     let groups = groups
-        .map_err(|_| named.damaged(format!("the roster's groups of {contact} are garbled")))?;
+        .map_err(|_| named.damaged(format!("the roster groups of {contact} are corrupt")))?;
     let request = request.map(Bytes::from);
     Ok(RosterItem {
         contact,
@@ -470,12 +476,12 @@ pub fn item_of(
 
 pub fn contact(text: &str, named: &Named) -> Result<BareJid, StoreError> {
     BareJid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn full_jid(text: &str, named: &Named) -> Result<Jid, StoreError> {
     Jid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("the address {text:?} is none: {error}")))
+        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 fn account(
@@ -492,7 +498,7 @@ fn account(
 }
 
 fn secret(row: SecretRow, named: &Named) -> Result<ScramSecret, StoreError> {
-    let garbled = || named.damaged("a password's secret is garbled");
+    let garbled = || named.damaged("stored SCRAM credentials are corrupt");
     let (_, _, Some(hash), Some(salt), Some(iterations), Some(stored_key), Some(server_key), ..) =
         row
     else {
@@ -530,7 +536,7 @@ pub fn saved(row: SavedRow, owner: AccountNumber, named: &Named) -> Result<Saved
 }
 
 pub fn millis(text: &str, named: &Named) -> Result<Millis, StoreError> {
-    parse_utc(text).ok_or_else(|| named.damaged(format!("the time {text:?} is none")))
+    parse_utc(text).ok_or_else(|| named.damaged(format!("invalid time {text:?}")))
 }
 
 /// Returns all rows of a query.

@@ -1,4 +1,5 @@
-//! What the maintenance do to the file, and that a start goes on wherever a crash left them.
+//! Tests of the effects of maintenance on the file, and of recovery after a crash at any point of
+//! it.
 
 use super::*;
 use crate::sqlite::packed::{pack_pairs, pack_ranges};
@@ -6,7 +7,7 @@ use crate::sqlite::packed::{pack_pairs, pack_ranges};
 const BULK: usize = 2048;
 
 #[tokio::test]
-async fn what_is_taken_leaves_nothing_in_the_file() {
+async fn acknowledged_messages_are_deleted_from_the_file() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -19,7 +20,7 @@ async fn what_is_taken_leaves_nothing_in_the_file() {
         write_state.tail().len() < BULK && !write_state.has_acks_or_notes()
     })
     .await;
-    // The last bulk's rows are deleted in slices behind it.
+    // The last bulk's rows are deleted in the slices that follow it.
     for _ in 0..50 {
         store.health().await.expect("writes");
     }
@@ -36,7 +37,7 @@ async fn what_is_taken_leaves_nothing_in_the_file() {
 }
 
 #[tokio::test]
-async fn what_waits_and_is_taken_later_leaves_nothing_either() {
+async fn messages_acknowledged_after_indexing_are_deleted() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -58,13 +59,14 @@ async fn what_waits_and_is_taken_later_leaves_nothing_either() {
 }
 
 #[tokio::test]
-async fn a_bulk_that_was_cut_off_is_made_again_without_what_was_taken() {
+async fn interrupted_bulk_is_redone_without_acknowledged_messages() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     let ids = save(&store, romeo, 0..10).await;
     store.close().await;
-    // As after a crash: entries are made of a bulk that did not come to its end, and some of it was taken.
+    // Simulate a crash: an unfinished bulk has left entries, and some of its messages were
+    // acknowledged.
     let note: String = pack_pairs(&[(romeo, ids[1]), (romeo, ids[9])])
         .iter()
         .map(|byte| format!("{byte:02x}"))
@@ -99,7 +101,7 @@ async fn a_bulk_that_was_cut_off_is_made_again_without_what_was_taken() {
 }
 
 #[tokio::test]
-async fn rows_that_were_to_be_deleted_are_deleted_after_a_crash() {
+async fn pending_deletions_resume_after_a_crash() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -127,7 +129,7 @@ async fn rows_that_were_to_be_deleted_are_deleted_after_a_crash() {
 }
 
 #[tokio::test]
-async fn an_account_that_went_before_a_crash_is_cleared_away() {
+async fn account_removal_resumes_after_a_crash() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -145,12 +147,12 @@ async fn an_account_that_went_before_a_crash_is_cleared_away() {
         .expect("saves");
     save(&store, romeo, 0..BULK / 2).await;
     work_until(&store, |write_state| write_state.tail().len() < BULK).await;
-    let jid = BareJid::parse("romeo@example.com").expect("an address");
+    let jid = BareJid::parse("romeo@example.com").expect("a JID");
     store
         .write(Write::RemoveAccount { jid })
         .await
         .expect("removes");
-    // Nothing of it is deleted yet, unless by chance.
+    // Its messages are not deleted yet, except by chance.
     store.close().await;
 
     let store = place.open().await;
@@ -170,7 +172,7 @@ async fn an_account_that_went_before_a_crash_is_cleared_away() {
         0
     );
     assert_eq!(place.sql("SELECT count(*) FROM account_removed").await, 0);
-    // The tail's last rows wait for their bulk; of those behind it, Juliet's alone are left.
+    // The last rows are still in the tail. Of the indexed rows, only Juliet's remain.
     assert_eq!(
         place
             .sql("SELECT count(*) FROM message WHERE id <= (SELECT indexed FROM progress)")
@@ -180,7 +182,7 @@ async fn an_account_that_went_before_a_crash_is_cleared_away() {
 }
 
 #[tokio::test]
-async fn an_id_is_not_given_again_when_every_row_is_gone() {
+async fn ids_are_not_reused_after_all_rows_are_deleted() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;

@@ -1,4 +1,5 @@
-//! What is wrong is said, nothing that was acknowledged is lost, and it goes on when the cause is gone.
+//! Fault tests: errors are reported, nothing acknowledged is lost, and the store recovers once the
+//! cause is removed.
 
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use super::*;
 use crate::sqlite::open::suffixed;
 
 #[tokio::test]
-async fn a_file_that_another_process_has_locked() {
+async fn writes_fail_while_another_process_locks_the_file() {
     let place = TestFolder::new();
     let options = Options {
         lock_wait: Duration::from_millis(50),
@@ -32,7 +33,7 @@ async fn a_file_that_another_process_has_locked() {
             "{sentence}"
         );
     }
-    // Who only reads is not concerned.
+    // Reads are unaffected.
     assert_eq!(bodies(&store, romeo).await, [0, 1, 2]);
     holding.rollback().await.expect("unlocks");
 
@@ -42,7 +43,7 @@ async fn a_file_that_another_process_has_locked() {
 }
 
 #[tokio::test]
-async fn a_file_that_may_grow_no_more() {
+async fn full_file_rejects_saves_until_space_is_freed() {
     let place = TestFolder::new();
     let store = Sqlite::open(Options {
         max_bytes: Some(1 << 20),
@@ -63,36 +64,36 @@ async fn a_file_that_may_grow_no_more() {
         }
     };
     assert!(
-        sentence.contains("no room left") && sentence.contains("meerkat.db"),
+        sentence.contains("no disk space is left") && sentence.contains("meerkat.db"),
         "{sentence}"
     );
     assert!(ids.len() > 50, "{} messages fit", ids.len());
     assert_eq!(bodies(&store, romeo).await.len(), ids.len());
 
-    // What is taken makes room, in the same process.
+    // Acknowledgements free space without a restart.
     for id in &ids {
         store.acknowledged(romeo, *id);
     }
     let mut attempts = 0;
     while store.save(drafts(romeo, 0..1, 10_000)).await.is_err() {
         attempts += 1;
-        assert!(attempts < 10_000, "there is no room again");
+        assert!(attempts < 10_000, "no space was freed");
     }
     assert_eq!(bodies(&store, romeo).await, [0]);
     store.close().await;
     assert_eq!(bodies(&place.open().await, romeo).await, [0]);
 }
 
-/// A disk that the system turned read-only, as far as a file can play it.
+/// Simulates a disk that the system has remounted read-only.
 #[tokio::test]
-async fn a_file_that_nobody_may_write_for_a_while() {
+async fn store_recovers_after_the_file_was_read_only() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
     save(&store, romeo, 0..3).await;
     {
         let Some(_immutable) = Immutable::make(&place) else {
-            eprintln!("Files cannot be made immutable here; the other faults stand for this one.");
+            eprintln!("skipped: files cannot be made immutable here; other fault tests cover this path");
             return;
         };
         let mut kinds = Vec::new();
@@ -111,7 +112,8 @@ async fn a_file_that_nobody_may_write_for_a_while() {
     assert_eq!(bodies(&store, romeo).await, [0, 1, 2, 4]);
 }
 
-/// Ends with its value, so that the folder can be removed whatever the test does.
+/// Makes the files immutable until dropped, so that the directory can be removed whatever the test
+/// does.
 struct Immutable([std::path::PathBuf; 2]);
 
 impl Immutable {
@@ -137,7 +139,7 @@ impl Drop for Immutable {
 }
 
 #[tokio::test]
-async fn a_file_that_was_damaged_while_it_was_closed() {
+async fn corruption_is_detected_on_open() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -148,7 +150,7 @@ async fn a_file_that_was_damaged_while_it_was_closed() {
     store.close().await;
     damage(&place);
     let StoreError::Damaged(sentence) = place.refusal().await else {
-        panic!("another error")
+        panic!("unexpected error kind")
     };
     assert!(
         sentence.contains("meerkat.db") && sentence.contains(".recover"),
@@ -157,7 +159,7 @@ async fn a_file_that_was_damaged_while_it_was_closed() {
 }
 
 #[tokio::test]
-async fn a_file_that_is_damaged_while_it_is_read() {
+async fn corruption_is_detected_on_read() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;
@@ -173,25 +175,25 @@ async fn a_file_that_is_damaged_while_it_is_read() {
         panic!("{:?}", read.map(|read| read.len()))
     };
     assert!(sentence.contains("meerkat.db"), "{sentence}");
-    // What lies elsewhere in the file is still there.
+    // Data in other parts of the file is still readable.
     assert_eq!(store.count_accounts("example.com").await, Ok(1));
 }
 
-/// Most of the messages' pages.
+/// Overwrites most of the messages' pages.
 fn damage(place: &TestFolder) {
     use std::os::unix::fs::FileExt;
     let file = std::fs::OpenOptions::new()
         .write(true)
         .open(place.path())
         .expect("opens");
-    let length = file.metadata().expect("is there").len();
+    let length = file.metadata().expect("the file exists").len();
     let garbage = vec![0x5a; length as usize / 2];
     file.write_all_at(&garbage, length / 2).expect("writes");
 }
 
-/// The rollback of a refused write takes nothing else of its commit along.
+/// A rejected write does not roll back the other writes of its commit.
 #[tokio::test]
-async fn a_refused_write_does_not_touch_its_neighbours() {
+async fn rejected_write_does_not_affect_its_batch() {
     let place = TestFolder::new();
     let store = Arc::new(place.open().await);
     let romeo = account(&store, "romeo@example.com").await;
@@ -199,13 +201,13 @@ async fn a_refused_write_does_not_touch_its_neighbours() {
     for number in 0..200 {
         let store = store.clone();
         tasks.spawn(async move {
-            // Every other one exists.
+            // Every second account already exists.
             let name = if number % 2 == 0 {
                 "romeo".to_owned()
             } else {
                 format!("user{number}")
             };
-            let jid = BareJid::parse(&format!("{name}@example.com")).expect("an address");
+            let jid = BareJid::parse(&format!("{name}@example.com")).expect("a JID");
             let created = store
                 .write(Write::CreateAccount {
                     jid,
@@ -226,7 +228,7 @@ async fn a_refused_write_does_not_touch_its_neighbours() {
 }
 
 #[tokio::test]
-async fn a_disk_that_is_too_slow_does_not_fill_the_memory() {
+async fn write_queue_is_bounded() {
     let place = TestFolder::new();
     let seen = Arc::new(Seen::default());
     let bounds = Options {
@@ -240,7 +242,7 @@ async fn a_disk_that_is_too_slow_does_not_fill_the_memory() {
     };
     let store = Arc::new(Sqlite::open(options).await.expect("opens"));
     let romeo = account(&store, "romeo@example.com").await;
-    // None of them is waited for before all were asked.
+    // All requests are queued before any is awaited.
     let saving = |padding| store.save(drafts(romeo, 0..1, padding));
     let (outcomes, health) = tokio::join!(
         async { tokio::join!(saving(4000), saving(4000), saving(4000), saving(10)) },
@@ -255,7 +257,7 @@ async fn a_disk_that_is_too_slow_does_not_fill_the_memory() {
         );
     }
     assert_eq!(bodies(&store, romeo).await.len(), 3);
-    // Longer than all that may wait, it goes alone.
+    // A message larger than the byte limit is accepted on its own.
     store
         .save(drafts(romeo, 0..1, 20_000))
         .await
@@ -271,11 +273,12 @@ async fn a_disk_that_is_too_slow_does_not_fill_the_memory() {
             .all(|error| matches!(error, StoreError::Unavailable(_)))
     );
     assert_eq!(seen.failed.lock().len(), 3);
-    // The account, three messages together, and the last one; a question for its health is no write.
+    // The account, three messages together, and the last message. A health probe does not count as
+    // a write.
     assert_eq!(seen.committed.lock().as_slice(), [1, 3, 1]);
 }
 
-/// What a store tells of itself.
+/// Records what the store reports to its observer.
 #[derive(Debug, Default)]
 struct Seen {
     committed: Mutex<Vec<usize>>,

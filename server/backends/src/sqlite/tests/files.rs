@@ -1,4 +1,4 @@
-//! The file: private, of one server, ours, not newer than we are, and whole.
+//! Tests of opening the file: permissions, locking, application id, schema version and integrity.
 
 use std::os::unix::fs::PermissionsExt;
 
@@ -6,9 +6,9 @@ use super::*;
 use crate::sqlite::open::suffixed;
 
 #[tokio::test]
-async fn nobody_else_reads_it() {
+async fn files_are_readable_only_by_their_owner() {
     let place = TestFolder::new();
-    // One that was copied carelessly is made private again.
+    // A file that was copied with loose permissions is made private again.
     std::fs::write(place.path(), b"").expect("writes");
     std::fs::set_permissions(place.path(), std::fs::Permissions::from_mode(0o644)).expect("sets");
     let store = place.open().await;
@@ -16,7 +16,7 @@ async fn nobody_else_reads_it() {
     for suffix in ["", "-wal", "-shm", ".lock"] {
         let metadata = suffixed(&place.path(), suffix)
             .metadata()
-            .expect("it is there");
+            .expect("the file exists");
         assert_eq!(
             metadata.permissions().mode() & 0o777,
             0o600,
@@ -26,7 +26,7 @@ async fn nobody_else_reads_it() {
 }
 
 #[tokio::test]
-async fn a_folder_that_is_not_there_is_made() {
+async fn missing_directory_is_created() {
     let place = TestFolder::new();
     let path = place.folder.path().join("a/b/meerkat.db");
     Sqlite::open(Options::new(&path))
@@ -36,23 +36,23 @@ async fn a_folder_that_is_not_there_is_made() {
         .await;
     let mode = path
         .parent()
-        .expect("a folder")
+        .expect("a directory")
         .metadata()
-        .expect("it is there")
+        .expect("the directory exists")
         .permissions()
         .mode();
     assert_eq!(mode & 0o777, 0o700);
 }
 
 #[tokio::test]
-async fn it_serves_one_server_at_a_time() {
+async fn only_one_server_can_open_the_file() {
     let place = TestFolder::new();
     let store = place.open().await;
     let StoreError::Unavailable(sentence) = place.refusal().await else {
-        panic!("another error")
+        panic!("unexpected error kind")
     };
     assert!(
-        sentence.contains(&format!("process {} serves", std::process::id())),
+        sentence.contains(&format!("process {} is already using", std::process::id())),
         "{sentence}"
     );
     assert!(
@@ -64,12 +64,12 @@ async fn it_serves_one_server_at_a_time() {
 }
 
 #[tokio::test]
-async fn a_newer_schema_is_not_touched() {
+async fn newer_schema_is_rejected_and_unchanged() {
     let place = TestFolder::new();
     place.open().await.close().await;
     place.sql("PRAGMA user_version = 999").await;
     let StoreError::Unavailable(sentence) = place.refusal().await else {
-        panic!("another error")
+        panic!("unexpected error kind")
     };
     assert!(
         sentence.contains("schema 999") && sentence.contains("newer"),
@@ -79,7 +79,7 @@ async fn a_newer_schema_is_not_touched() {
 }
 
 #[tokio::test]
-async fn an_upgrade_that_is_cut_off_leaves_the_file_to_the_release_before() {
+async fn interrupted_upgrade_leaves_the_previous_schema() {
     let place = TestFolder::new();
     std::fs::write(place.path(), b"").expect("writes");
     let released = format!(
@@ -87,7 +87,7 @@ async fn an_upgrade_that_is_cut_off_leaves_the_file_to_the_release_before() {
         STEPS.released.concat()
     );
     place.sql(&released).await;
-    // Not one table more has room.
+    // There is no space for even one more table.
     let max_bytes = Some(place.sql("PRAGMA page_count").await as u64 * 4096);
     let refused = Sqlite::open(Options {
         max_bytes,
@@ -108,19 +108,19 @@ async fn an_upgrade_that_is_cut_off_leaves_the_file_to_the_release_before() {
 }
 
 #[tokio::test]
-async fn a_database_of_somebody_else_is_not_touched() {
+async fn foreign_database_is_rejected_and_unchanged() {
     let place = TestFolder::new();
     std::fs::write(place.path(), b"").expect("writes");
     place.sql("CREATE TABLE cookies (id)").await;
     let StoreError::Unavailable(sentence) = place.refusal().await else {
-        panic!("another error")
+        panic!("unexpected error kind")
     };
     assert!(sentence.contains("another program"), "{sentence}");
     assert_eq!(place.sql("SELECT count(*) FROM sqlite_schema").await, 1);
 }
 
 #[tokio::test]
-async fn what_is_no_database_is_said_to_be_damaged() {
+async fn non_database_file_is_reported_as_damaged() {
     let place = TestFolder::new();
     std::fs::write(
         place.path(),
@@ -128,7 +128,7 @@ async fn what_is_no_database_is_said_to_be_damaged() {
     )
     .expect("writes");
     let StoreError::Damaged(sentence) = place.refusal().await else {
-        panic!("another error")
+        panic!("unexpected error kind")
     };
     assert!(
         sentence.contains("meerkat.db") && sentence.contains("backup"),
@@ -137,7 +137,7 @@ async fn what_is_no_database_is_said_to_be_damaged() {
 }
 
 #[tokio::test]
-async fn times_are_utc_for_who_looks_into_the_file() {
+async fn times_are_stored_as_utc_text() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = account(&store, "romeo@example.com").await;

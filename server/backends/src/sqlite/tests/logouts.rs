@@ -1,9 +1,9 @@
-//! Logouts are written many at once, and each is answered for itself.
+//! Tests that logouts are written in batches, and that each gets its own result.
 
 use super::*;
 
 #[tokio::test]
-async fn those_that_log_out_together_are_each_noted() {
+async fn concurrent_logouts_are_batched_and_each_recorded() {
     let place = TestFolder::new();
     let seen = Arc::new(Commits::default());
     let options = Options {
@@ -24,7 +24,7 @@ async fn those_that_log_out_together_are_each_noted() {
             status: status.to_owned(),
         })
     };
-    // One of them twice.
+    // One account logs out twice.
     let first = log_out(owners[0], 1, "first");
     let twice = futures_util::future::join(
         log_out(owners[1], 2, "away"),
@@ -37,7 +37,7 @@ async fn those_that_log_out_together_are_each_noted() {
         (first, twice),
         (Ok(Written::Done), (Ok(Written::Done), Ok(Written::Done)))
     );
-    let (gone, there) = others.split_last().expect("the last one is gone");
+    let (gone, there) = others.split_last().expect("the result for the missing account");
     assert!(matches!(gone, Err(StoreError::Conflict(_))), "{gone:?}");
     assert!(
         there.iter().all(|outcome| *outcome == Ok(Written::Done)),
@@ -51,7 +51,7 @@ async fn those_that_log_out_together_are_each_noted() {
     assert_eq!(store.last_logout(owners[19]).await, noted(4, ""));
 }
 
-/// How many writes each commit had.
+/// Records the number of writes in each commit.
 #[derive(Debug, Default)]
 struct Commits(Mutex<Vec<usize>>);
 

@@ -1,4 +1,4 @@
-//! What only the SQLite store has: its file, what lies in it, and what a crash leaves there.
+//! Tests specific to the SQLite store: its file, the file's contents, and crash recovery.
 
 mod crashes;
 mod faults;
@@ -25,7 +25,7 @@ struct TestFolder {
 impl TestFolder {
     fn new() -> TestFolder {
         TestFolder {
-            folder: TempDir::new().expect("a folder"),
+            folder: TempDir::new().expect("a directory"),
         }
     }
 
@@ -45,7 +45,7 @@ impl TestFolder {
         .await
     }
 
-    /// The sentence that an operator reads.
+    /// Returns the error from opening the store, as an operator sees it.
     async fn refusal(&self) -> StoreError {
         self.try_open()
             .await
@@ -53,7 +53,7 @@ impl TestFolder {
             .expect("the store does not open")
     }
 
-    /// Looks into the file, or meddles with it.
+    /// Runs SQL directly on the file, and returns the first value or 0.
     async fn sql(&self, sql: &str) -> i64 {
         let mut connection = Options::new(self.path()).connect().await.expect("connects");
         let rows = sqlx::raw_sql(sqlx::AssertSqlSafe(sql))
@@ -68,7 +68,7 @@ impl TestFolder {
 }
 
 impl TestFolder {
-    /// The first column.
+    /// Runs a query, and returns its first column.
     async fn texts(&self, sql: &str) -> Vec<String> {
         let mut connection = Options::new(self.path()).connect().await.expect("connects");
         let texts = sqlx::query_scalar(sqlx::AssertSqlSafe(sql))
@@ -80,7 +80,7 @@ impl TestFolder {
 }
 
 async fn account(store: &Sqlite, jid: &str) -> AccountNumber {
-    let jid = BareJid::parse(jid).expect("an address");
+    let jid = BareJid::parse(jid).expect("a JID");
     match store
         .write(Write::CreateAccount {
             jid,
@@ -129,7 +129,8 @@ async fn bodies(store: &Sqlite, owner: AccountNumber) -> Vec<usize> {
     waiting.iter().map(text).collect()
 }
 
-/// Each probe is a commit, and behind each commit a slice of the maintenance is done.
+/// Drives maintenance until `done`. Each probe is a commit, and one maintenance slice runs after
+/// each commit.
 async fn work_until(store: &Sqlite, mut done: impl FnMut(&mut WriteState) -> bool) {
     for _ in 0..2000 {
         if done(&mut store.write_state.lock()) {
@@ -137,5 +138,5 @@ async fn work_until(store: &Sqlite, mut done: impl FnMut(&mut WriteState) -> boo
         }
         store.health().await.expect("the store writes");
     }
-    panic!("the maintenance comes to no end");
+    panic!("maintenance did not finish");
 }

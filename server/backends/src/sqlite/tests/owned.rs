@@ -1,4 +1,4 @@
-//! What an account owns goes with it: from every table, and from the file's bytes.
+//! Tests that removing an account deletes its data from every table and from the file's bytes.
 
 use meerkat_storage::archive::{End, Filter};
 use meerkat_storage::pubsub::*;
@@ -7,12 +7,12 @@ use xmpp_core::{BareJid, Jid};
 
 use super::*;
 
-/// Every table with something that belongs to an account, and the column that says whose it is. **A new
-/// table is to be entered here or below**, and what fills it in `furnish`.
+/// Every table with per-account data, and the column that identifies the account. **Add each new
+/// table here or to `NOBODYS`**, and populate it in `furnish`.
 const OWNED: [(&str, &str); 15] = [
     ("pubsub_node", "account"),
     ("pubsub_usage", "account"),
-    // Each account has one node, which hence has its number.
+    // Each account has one PubSub node, which therefore has the same number.
     ("pubsub_item", "node"),
     ("pubsub_entity", "node"),
     ("account", "number"),
@@ -25,11 +25,11 @@ const OWNED: [(&str, &str); 15] = [
     ("archive", "owner"),
     ("cold_part", "owner"),
     ("run", "owner"),
-    // Until its blob is gone the row stays, as nobody's.
+    // The row stays, without an owner, until its blob is deleted.
     ("file", "owner"),
 ];
-/// Tables in which nothing belongs to an account. (A message belongs to whoever has an entry for it; the outbox is
-/// on its way out, and drains.)
+/// The tables without per-account data. A message belongs to the accounts that have entries for it,
+/// and the outbox drains by itself.
 const NOBODYS: [&str; 9] = [
     "progress",
     "account_removed",
@@ -46,14 +46,14 @@ const ROMEO: &str = "romeo.of.verona@montague.example";
 const JULIET: &str = "juliet@capulet.example";
 
 fn bare(jid: &str) -> BareJid {
-    BareJid::parse(jid).expect("an address")
+    BareJid::parse(jid).expect("a JID")
 }
 
 async fn done(store: &Sqlite, write: Write) -> Written {
     store.write(write).await.expect("the store writes")
 }
 
-/// A row of the account in every table.
+/// Creates an account with a row in every table.
 async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
     let secret = ScramSecret::derive(ScramHash::Sha256, "pencil", b"0123456789abcdef", 1)
         .expect("a password");
@@ -101,7 +101,7 @@ async fn furnish(store: &Sqlite, jid: &str, contact: &str) -> AccountNumber {
         },
     )
     .await;
-    let jids = vec![Jid::parse("tybalt@elsewhere.example").expect("an address")];
+    let jids = vec![Jid::parse("tybalt@elsewhere.example").expect("a JID")];
     done(
         store,
         Write::Block {
@@ -197,7 +197,7 @@ fn owner(account: AccountNumber, role: Role) -> Owner {
     }
 }
 
-/// One of each kind, before and behind the border of what is indexed.
+/// Saves one message of each kind, both in the indexed range and in the tail.
 async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
     for part in ["early", "late"] {
         let own = [owner(romeo, RECEIVED)];
@@ -233,7 +233,7 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
             store.save(part.to_vec()).await.expect("saves");
         }
         if part == "early" {
-            // A purge of what is older than everything makes the entries.
+            // A purge forces the tail to be indexed, even if it deletes nothing.
             store
                 .write(Write::PurgeArchive {
                     owner: romeo,
@@ -247,7 +247,7 @@ async fn talk(store: &Sqlite, romeo: AccountNumber, juliet: AccountNumber) {
     }
 }
 
-/// As if the oldest message of his archive were in a file.
+/// Records the oldest message of the owner's archive as being in a cold file.
 async fn file_away(store: &Sqlite, owner: AccountNumber) {
     let oldest = store
         .archived(owner, &Filter::default(), End::Oldest, 1)
@@ -278,7 +278,7 @@ async fn file_away(store: &Sqlite, owner: AccountNumber) {
 }
 
 #[tokio::test]
-async fn every_table_is_known_to_be_somebodys_or_nobodys() {
+async fn account_removal_covers_every_table() {
     let place = TestFolder::new();
     let store = place.open().await;
     let romeo = furnish(&store, ROMEO, JULIET).await;
@@ -291,7 +291,7 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
         let is_owned = OWNED.iter().any(|(owned, _)| owned == table);
         assert!(
             is_owned || NOBODYS.contains(&table.as_str()),
-            "whose is what is in the table {table}?"
+            "the table {table} is not classified as per-account or shared"
         );
         if !is_owned {
             let columns = format!("SELECT name FROM pragma_table_info('{table}')");
@@ -300,7 +300,7 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
                     .contains(&column.as_str());
                 assert!(
                     !is_address,
-                    "{table}.{column} says that the table belongs to accounts"
+                    "{table}.{column} suggests that the table belongs to accounts"
                 );
             }
         }
@@ -312,7 +312,7 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
     for (table, column) in OWNED {
         assert!(
             place.sql(&rows(table, column)).await > 0,
-            "nothing of Romeo's in {table}: the test is blind there"
+            "Romeo has no rows in {table}, so the test does not cover it"
         );
     }
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
@@ -324,11 +324,11 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
             "Romeo left something in {table}"
         );
     }
-    // What the file has of him is to leave it.
+    // The cold file is marked for rewriting without his messages.
     assert_eq!(place.sql("SELECT stale FROM cold_file").await, 1);
     let left = "SELECT count(*) FROM account_removed";
     assert_eq!(place.sql(left).await, 0);
-    // Juliet has lost nothing, and hers are the only places where he is still named.
+    // Juliet has lost nothing, and his JID remains only in her data.
     let hers = store
         .archived(juliet, &Filter::default(), End::Oldest, 99)
         .await
@@ -372,9 +372,9 @@ async fn every_table_is_known_to_be_somebodys_or_nobodys() {
     }
 }
 
-/// With nobody who knew him there is no trace of his address in the bytes of the file.
+/// If no other account refers to a removed account, its JID appears nowhere in the file's bytes.
 #[tokio::test]
-async fn no_byte_of_a_hermit_is_left() {
+async fn removed_account_without_contacts_leaves_no_bytes() {
     let place = TestFolder::new();
     let store = place.open().await;
     let juliet = furnish(&store, JULIET, "nurse@elsewhere.example").await;
@@ -395,7 +395,7 @@ async fn no_byte_of_a_hermit_is_left() {
         files
             .iter()
             .any(|file| memchr(&bytes(file), ROMEO.as_bytes()) > 0),
-        "the test is blind"
+        "the JID must be in the file before the removal"
     );
     done(&store, Write::RemoveAccount { jid: bare(ROMEO) }).await;
     finish(&store).await;
@@ -409,14 +409,14 @@ async fn no_byte_of_a_hermit_is_left() {
     }
 }
 
-/// Until the slices behind a removal are done.
+/// Runs the maintenance slices that follow a removal.
 async fn finish(store: &Sqlite) {
     for _ in 0..200 {
         store.health().await.expect("the store writes");
     }
 }
 
-/// How often it is there.
+/// Counts the occurrences of `what`.
 fn memchr(bytes: &[u8], what: &[u8]) -> usize {
     bytes
         .windows(what.len())

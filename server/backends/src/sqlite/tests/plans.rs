@@ -1,4 +1,4 @@
-//! How SQLite goes about each statement of archives and rosters: by an index, and never through a whole table.
+//! Tests that the archive and roster statements use indexes, and never scan a whole table.
 
 use sqlx::Row;
 
@@ -11,7 +11,7 @@ const BY_RUN: &str = "SEARCH run USING PRIMARY KEY (owner=? AND peer=? AND first
 const OF_RUN: &str = "SEARCH archive USING PRIMARY KEY (owner=? AND id>? AND id<?)";
 const MESSAGE: &str = "SEARCH message USING INTEGER PRIMARY KEY (rowid=?)";
 
-/// Each statement, and steps that its plan must have.
+/// Returns each statement with the steps that its plan must contain.
 fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
     let mut all = vec![
         (
@@ -153,7 +153,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
 }
 
 #[tokio::test]
-async fn every_statement_goes_by_an_index() {
+async fn every_statement_uses_an_index() {
     let place = TestFolder::new();
     place.open().await.close().await;
     let mut connection = Options::new(place.path())
@@ -166,7 +166,7 @@ async fn every_statement_goes_by_an_index() {
         &Named::new(&place.path(), Arc::new(Unwatched)),
     )
     .await
-    .expect("is made");
+    .expect("creates the full-text index");
     let tables = ["message", "archive", "run", "waiting", "account", "roster"];
     for (sql, steps) in statements() {
         let explain = format!("EXPLAIN QUERY PLAN {sql}");

@@ -1,4 +1,5 @@
-//! A restored backup reuses no number of the time that was lost (delivery: unique-identifiers).
+//! Tests that a restored backup reuses no number assigned after the backup
+//! (delivery: unique-identifiers).
 
 use meerkat_storage::pubsub::{NodeChange, NodeRef, PubsubUsage, PubsubWrite, StoredConfig};
 
@@ -8,7 +9,7 @@ use super::*;
 async fn take_numbers(folder: &TestFolder, name: &str) -> (u64, u64) {
     let (store, jid) = (
         folder.open().await,
-        BareJid::new(Some(name), "example.com").expect("an address"),
+        BareJid::new(Some(name), "example.com").expect("a JID"),
     );
     let create = Write::CreateAccount {
         jid: jid.clone(),

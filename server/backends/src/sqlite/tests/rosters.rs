@@ -1,5 +1,5 @@
-//! What a change of a roster costs, in steps of SQLite's own: they are the same each time, and each row that is looked at is
-//! some of them.
+//! Measures roster changes in SQLite virtual machine steps, which are deterministic and increase
+//! with each row examined.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -17,7 +17,8 @@ const FILL: &str = "INSERT INTO account (jid, domain, created, roster_epoch)
     SELECT account.number, 'contact' || numbers.number || '@example.com', '', '[]', 'both', 0, 0, 1, numbers.number
     FROM account, numbers";
 
-/// A request and its approval, between two accounts that have so many contacts each.
+/// Counts the steps of a subscription request and its approval, between two accounts with
+/// `contacts` contacts each.
 async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
     let place = TestFolder::new();
     place.open().await.close().await;
@@ -44,7 +45,7 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
         (romeo, Verb::Subscribe, juliet),
         (juliet, Verb::Subscribed, romeo),
     ] {
-        let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("an address"));
+        let [from, to] = [from, to].map(|jid| BareJid::parse(jid).expect("a JID"));
         let (from_is_local, to_is_local, stanza) = (true, true, Bytes::from_static(b"<presence/>"));
         let write = Write::Subscribe {
             from,
@@ -72,10 +73,10 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
 }
 
 #[tokio::test]
-async fn a_subscription_costs_the_same_whatever_the_roster() {
+async fn subscription_cost_is_independent_of_roster_size() {
     let few = steps(20, RosterLimits::NONE).await;
     assert_eq!(steps(2_000, RosterLimits::NONE).await, few);
-    // Only near a bound each row is looked at, which shows here.
+    // Rows are counted only near a limit, which this measurement must detect.
     let limits = RosterLimits {
         items: 3_000,
         requests: 1_000,

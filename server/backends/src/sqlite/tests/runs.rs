@@ -1,4 +1,4 @@
-//! Archives by peer: what a search through runs finds is what a look at every entry finds.
+//! Tests that a query by peer through runs returns the same as a scan of all entries.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{End, Filter};
@@ -9,7 +9,8 @@ const OWNERS: u64 = 3;
 const PEERS: u64 = 6;
 const NOON: Millis = 1_795_261_800_000;
 
-/// Who owns the message, and with whom: some peers are met all the time, some once in a bulk, some for a while only.
+/// Returns the owner and peer of message `n`. Some peers occur throughout, some once per bulk, and
+/// some only for a while.
 fn entry(n: u64) -> (u64, RemoteJidHash) {
     let peer = match n {
         _ if n.is_multiple_of(61) => 4,
@@ -49,7 +50,7 @@ impl TestFolder {
     }
 }
 
-/// The numbers of the messages that are found.
+/// Returns the numbers of the matching messages.
 async fn found(
     store: &Sqlite,
     owner: AccountNumber,
@@ -122,7 +123,7 @@ async fn compare(store: &Sqlite, accounts: &[AccountNumber], there: std::ops::Ra
 }
 
 #[tokio::test]
-async fn a_search_by_peer_finds_what_there_is_with_bulks_of_any_length_and_after_a_crash() {
+async fn query_by_peer_is_complete_for_any_bulk_size_and_after_a_crash() {
     let place = TestFolder::new();
     let store = place.open_with_bulks_of(64).await;
     let mut accounts = Vec::new();
@@ -141,7 +142,8 @@ async fn a_search_by_peer_finds_what_there_is_with_bulks_of_any_length_and_after
         "runs are fewer than entries"
     );
 
-    // A bulk of all that is left was made but for its end, which a crash took away; it comes back shorter.
+    // Simulate a crash just before a bulk of all remaining rows completed. It is redone as a
+    // shorter bulk.
     let indexed = place.sql("SELECT indexed FROM progress").await;
     let store = place.open_with_bulks_of(400).await;
     store
@@ -173,7 +175,7 @@ async fn a_search_by_peer_finds_what_there_is_with_bulks_of_any_length_and_after
         place.sql("SELECT count(*) FROM run WHERE last < 501").await,
         0
     );
-    // And the other way round: an entry that no run leads to is a fault.
+    // Conversely, an entry that no run covers is an error.
     place.sql("DELETE FROM run WHERE first > 700").await;
     assert_ne!(
         place

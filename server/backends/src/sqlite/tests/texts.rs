@@ -1,4 +1,4 @@
-//! Search by words: what is found is what a store without an index finds.
+//! Tests that full-text search returns the same as a store without an index.
 
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{End, Filter};
@@ -171,13 +171,13 @@ async fn compare(store: &Sqlite, plain: &Memory, owner: AccountNumber) {
 }
 
 #[tokio::test]
-async fn what_is_found_is_what_has_the_words() {
+async fn full_text_search_matches_the_memory_store() {
     let place = TestFolder::new();
     let (store, plain) = (place.open_searchable(true).await, Memory::new());
     let mut owners = Vec::new();
     for jid in ["romeo@example.com", "juliet@example.com"] {
         let owner = account(&store, jid).await;
-        let jid = BareJid::parse(jid).expect("an address");
+        let jid = BareJid::parse(jid).expect("a JID");
         let same = plain
             .write(Write::CreateAccount {
                 jid,
@@ -210,7 +210,7 @@ async fn what_is_found_is_what_has_the_words() {
     }
     compare(&store, &plain, romeo).await;
     store.close().await;
-    // Switched off, and on again after a while: it is made anew.
+    // Disabling and re-enabling the feature rebuilds the index.
     let store = place.open_searchable(false).await;
     let tables = "SELECT count(*) FROM sqlite_schema WHERE name LIKE '%text%'";
     assert_eq!(place.sql(tables).await, 0);
@@ -219,9 +219,9 @@ async fn what_is_found_is_what_has_the_words() {
     for owner in [romeo, juliet] {
         compare(&store, &plain, owner).await;
     }
-    // Nothing of it outlives its message.
+    // No indexed word outlives its message.
     for jid in ["romeo@example.com", "juliet@example.com"] {
-        let jid = BareJid::parse(jid).expect("an address");
+        let jid = BareJid::parse(jid).expect("a JID");
         store
             .write(Write::RemoveAccount { jid })
             .await

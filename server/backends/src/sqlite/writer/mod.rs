@@ -1,8 +1,8 @@
-//! The one task that writes; `writer/work.rs` is what it does between two commits.
+//! The task that performs all writes. `writer/work.rs` contains its work between commits.
 //!
-//! It awaits one job, drains the rest, and commits them together; then one slice of its maintenance, while
-//! the next jobs gather. After an error it throws its connection away and begins with a new one, so that
-//! nothing but the cause of the error has to go.
+//! It awaits one job, drains the queue, and commits the batch. It then runs one maintenance slice
+//! while the next jobs accumulate. After an error it replaces its connection, so it recovers as
+//! soon as the cause is removed.
 
 mod work;
 
@@ -34,16 +34,17 @@ use super::unindexed_tail::Row;
 use super::wal::Log;
 use super::write_state::WriteState;
 
-/// A commit has at most so many jobs, messages or bytes of stanzas, and one job more.
+/// The limits on jobs, messages and stanza bytes per commit. The last job may exceed them.
 const COMMIT_JOBS: usize = 512;
 const COMMIT_ROWS: usize = 512;
 const COMMIT_BYTES: usize = 1 << 20;
-/// How many acknowledgements go into one note, or are deleted in one transaction.
+/// The maximum number of acknowledgements in one note, or deleted in one transaction.
 const ACKS: usize = 512;
-/// With so many messages a note always goes.
+/// A commit with at least this many messages always includes a note of pending acknowledgements.
 const NOTE_ROWS: usize = 16;
-/// How long an acknowledgement waits for others, if no commit comes along; and maintenance after an error.
+/// The delay for batching acknowledgements if no commit includes them.
 const ACKS_WAIT: Duration = Duration::from_millis(100);
+/// The pause in maintenance after an error.
 const AFTER_ERROR: Duration = Duration::from_millis(500);
 
 pub const OLDEST_OF_TAIL: &str =
@@ -61,7 +62,7 @@ pub enum Job {
         logout: Logout,
         answer: Answer<Written>,
     },
-    /// Writes what is noted in memory.
+    /// Writes the logouts and acknowledgements that are pending in memory.
     Flush {
         answer: Answer<()>,
     },
@@ -73,35 +74,35 @@ pub enum Job {
 pub struct Saving {
     pub drafts: Vec<Draft>,
     pub answer: Answer<Vec<MessageId>>,
-    /// The bytes of the drafts, given back when they are committed.
+    /// Permits for the bytes of the drafts, released when they are committed.
     pub room: OwnedSemaphorePermit,
 }
 
 pub struct Writer {
     pub options: Options,
     pub named: Named,
-    /// `None` after an error, until it is made anew.
+    /// `None` after an error, until it is reopened.
     pub connection: Option<SqliteConnection>,
     pub readers: Arc<Readers>,
     pub jobs: mpsc::Receiver<Job>,
     pub state: Arc<Mutex<WriteState>>,
     pub due: Arc<Notify>,
-    /// The id of the next message. It never goes back: not after an error, not by deletion (the rows past
-    /// the indexed id are never deleted, and a start goes on behind both).
+    /// The id of the next message. It never decreases, even after an error or a deletion: rows
+    /// after the indexed id are never deleted, and a restart continues after both.
     pub next: MessageId,
     pub maintenance: Maintenance,
     pub log: Log,
     pub logouts: Logouts,
     pub acks_at: Option<Instant>,
-    /// Why the latest commit failed, if it did.
+    /// The error of the latest commit, if it failed.
     pub failed: Option<StoreError>,
-    /// Maintenance failed: none until then.
+    /// The time until which maintenance is paused after a failure.
     pub pause: Option<Instant>,
-    /// Until the file is closed.
+    /// Held until the file is closed.
     pub lock: Option<Lock>,
 }
 
-/// What one commit is made of.
+/// The jobs of one commit.
 #[derive(Default)]
 struct Gathered {
     savings: Vec<Saving>,
@@ -116,14 +117,14 @@ enum Next {
     Job(Job),
     /// Work between commits is due.
     Maintenance,
-    /// The store is gone.
+    /// The store was dropped.
     Closed,
 }
 
 impl Writer {
     pub async fn run(mut self) {
         let mut close = None;
-        // One for all its life: each that is made anew, and is due sooner than all others, wakes the runtime.
+        // Reuse one timer, because each new timer that is due before all others wakes the runtime.
         let mut timer = pin!(sleep_until(Instant::now()));
         while close.is_none() {
             match self.next(timer.as_mut()).await {
@@ -146,7 +147,7 @@ impl Writer {
                 self.write_logouts().await;
             }
             if let Err(error) = self.work().await {
-                tracing::debug!(%error, "The store's maintenance has to wait");
+                tracing::debug!(%error, "store maintenance failed and will be retried");
                 self.log.failed(&error);
                 self.connection = None;
                 self.pause = Some(Instant::now() + AFTER_ERROR);
@@ -173,7 +174,7 @@ impl Writer {
             (acks, _) => acks,
         };
         let wake = wake.into_iter().chain(self.logouts.due()).min();
-        // It may come too soon, when nothing is due yet.
+        // The timer may fire early, when nothing is due yet.
         if let Some(wake) = wake
             && (timer.is_elapsed() || wake < timer.deadline())
         {
@@ -220,7 +221,7 @@ impl Writer {
         gathered
     }
 
-    /// Commits all or nothing, and answers.
+    /// Commits the jobs atomically and sends each caller its result.
     async fn commit(&mut self, gathered: Gathered) {
         let Gathered {
             savings,
@@ -238,14 +239,14 @@ impl Writer {
             rows.push(Row { id, bytes, owners });
         }
         let notes = self.add_note(&mut batch, &mut rows);
-        // Whatever becomes of the commit, its ids are not given again.
+        // The ids are never reused, even if the commit fails.
         self.next = batch.end();
         if rows.is_empty() && changes.is_empty() {
             return savings
                 .into_iter()
                 .for_each(|saving| answer_with(saving.answer, Ok(Vec::new())));
         }
-        // That it can be written at all is asked every few seconds, and counts for nothing.
+        // Health probes arrive every few seconds, and do not count as writes.
         let asked = changes.iter().filter(|change| change.only_asks()).count();
         let (writes, begun) = (rows.len() + changes.len() - asked, Instant::now());
         let mut removed = Vec::new();
@@ -293,7 +294,7 @@ impl Writer {
             .for_each(|(answer, outcome)| answer_with(answer, outcome));
     }
 
-    /// Without those for which the outbox has no room; they are answered.
+    /// Returns the saves, or rejects them all if the outbox is full.
     fn admitted(&self, savings: Vec<Saving>) -> Vec<Saving> {
         let refused = self
             .options
@@ -311,8 +312,9 @@ impl Writer {
         Vec::new()
     }
 
-    /// Acknowledgements of messages of the tail go along with the next ones, in a row that ends with the tail's part; where messages come
-    /// one by one not with each of them, or half of the rows would be such notes.
+    /// Adds a note of the tail's acknowledgements to the batch. The note is a row that is deleted
+    /// when its part of the tail is indexed. When messages arrive one at a time, not every commit
+    /// gets a note, or half of the rows would be notes.
     fn add_note(&mut self, batch: &mut Batch, rows: &mut Vec<Row>) -> Vec<Pair> {
         let soon = Instant::now() + ACKS_WAIT / 2;
         let goes_along = rows.len() >= NOTE_ROWS || self.acks_at.is_some_and(|at| at <= soon);
@@ -379,8 +381,8 @@ impl Writer {
         Ok(outcomes)
     }
 
-    /// A purge looks at entries. What is that old and has none yet lies in the tail of a server where
-    /// little happens.
+    /// Indexes the tail if it has messages older than `before`. A purge sees only entries, and on a
+    /// quiet server old messages may still be in the tail.
     async fn index_what_is_old(&mut self, before: Millis) -> Result<(), sqlx::Error> {
         let indexed = self.state.lock().tail().indexed();
         let write_state = self.state.clone();
@@ -398,7 +400,7 @@ impl Writer {
         Ok(())
     }
 
-    /// The rows are in the file, and these accounts are not.
+    /// Updates the in-memory state with the committed rows and the removed accounts.
     fn record_committed(&mut self, rows: Vec<Row>, removed: &[AccountNumber]) {
         let mut write_state = self.state.lock();
         for owner in removed {
@@ -423,12 +425,12 @@ impl Writer {
         Ok(self.connection.insert(connection))
     }
 
-    /// A commit failed.
+    /// Records a failed commit and discards the connection.
     fn record_failure(&mut self, error: &sqlx::Error) -> StoreError {
         self.log.failed(error);
         let error = self.named.error(error);
         if self.failed.as_ref() != Some(&error) {
-            tracing::error!(%error, "The store cannot be written");
+            tracing::error!(%error, "failed to write to the store");
         }
         self.maintenance.pressed = matches!(error, StoreError::Full(_));
         self.failed = Some(error.clone());
@@ -438,24 +440,24 @@ impl Writer {
 
     fn record_success(&mut self) {
         if self.failed.take().is_some() {
-            tracing::info!("The store can be written again");
+            tracing::info!("the store is writable again");
         }
         self.maintenance.pressed = false;
     }
 
-    /// Commits what was asked before the end, writes the acknowledgements, and folds the log into the file.
+    /// Commits the queued jobs, writes the acknowledgements, and checkpoints the WAL.
     async fn finish(&mut self) {
         self.jobs.close();
         while let Ok(job) = self.jobs.try_recv() {
             let gathered = self.gather(job);
             self.commit(gathered).await;
         }
-        // What cannot be written is delivered once more, as after a crash.
+        // Messages whose acknowledgements cannot be written are redelivered, as after a crash.
         let _ = self.write_noted().await;
         self.readers.close().await;
         self.log.close().await;
         if let Some(mut connection) = self.connection.take() {
-            // Both are for order's sake: a start would do the same.
+            // Both calls are only for tidiness; the next start would do the same.
             let _ = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)")
                 .execute(&mut connection)
                 .await;
@@ -465,7 +467,7 @@ impl Writer {
     }
 }
 
-/// Who asked may be gone.
+/// Sends a result. The caller may have been cancelled.
 fn answer_with<T>(answer: Answer<T>, outcome: Result<T, StoreError>) {
     let _ = answer.send(outcome);
 }

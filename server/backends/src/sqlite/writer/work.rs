@@ -1,4 +1,4 @@
-//! What the writer does between two commits: messages that were taken, logouts, and a slice of the maintenance.
+//! The writer's work between commits: acknowledgements, logouts, and a maintenance slice.
 
 use std::time::Duration;
 
@@ -9,18 +9,20 @@ use super::{ACKS, ACKS_WAIT, AFTER_ERROR, Gathered, Writer, answer_with};
 use crate::sqlite::delete::delete_taken;
 use crate::sqlite::logouts;
 
-/// What a slice of the maintenance adds to the log, about: entries go onto pages all over the file.
+/// The estimated WAL growth per maintenance slice. Entries go to pages all over the file.
 const SLICE_BYTES: usize = 512 << 10;
-/// Likewise a logout: accounts lie many to a page, and those that log out together anywhere.
+/// The estimated WAL growth per logout. A page holds many accounts, but those that log out together
+/// are scattered.
 const LOGOUT_BYTES: usize = 2 << 10;
 
-/// Whether a transaction is on the disk when it returns, or with the next one that is durable.
+/// Makes each transaction durable when it returns.
 const DURABLE: &str = "PRAGMA synchronous = FULL";
+/// Makes a transaction durable only with the next durable one.
 const WITHOUT_WAITING: &str = "PRAGMA synchronous = NORMAL";
 
 impl Writer {
-    /// Between two commits: acknowledgements that are due, and a slice of the maintenance; more where the tail grows
-    /// faster than that.
+    /// Writes the acknowledgements that are due and runs a maintenance slice, or several if the
+    /// tail grows faster than that.
     pub(super) async fn work(&mut self) -> Result<(), sqlx::Error> {
         if self.pause.is_some_and(|pause| Instant::now() < pause) {
             return Ok(());
@@ -42,9 +44,9 @@ impl Writer {
         if !maintenance && !self.acks_are_due() {
             return Ok(());
         }
-        // None of this need be on the disk at once: whatever of it a crash takes away is done again, and the log
-        // keeps the order, so that the next message's commit brings it there. After an error the connection, and
-        // this setting with it, is thrown away.
+        // None of this needs to be durable immediately: work lost in a crash is redone, and the WAL
+        // preserves order, so the next message's commit makes it durable. After an error, the
+        // connection is discarded along with this setting.
         self.set(WITHOUT_WAITING).await?;
         if self.acks_are_due() {
             self.write_acks().await?;
@@ -105,7 +107,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Logouts and acknowledgements, all that there are. No message is committed meanwhile, so that they come to an end.
+    /// Writes all pending logouts and acknowledgements. No message is committed meanwhile, so this
+    /// terminates.
     pub(super) async fn write_noted(&mut self) -> Result<(), StoreError> {
         self.write_logouts().await;
         self.acks_at = Some(Instant::now());
@@ -114,7 +117,7 @@ impl Writer {
                 return Err(self.record_failure(&error));
             }
         }
-        // They wait for another try where a commit failed.
+        // After a failed commit, they remain queued for a retry.
         match &self.failed {
             Some(error) if self.acks_at.is_some() => Err(error.clone()),
             _ => Ok(()),
