@@ -6,8 +6,7 @@
 //! PARTITION). The constraint is therefore validated first, without blocking writes:
 //!
 //! ```text
-//!   [ 2026_10 | rest ...................     1. constrain `rest` to ids before the month after
-//! next
+//!   [ 2026_10 | rest ...................     1. constrain `rest` to end with next month
 //!   [ 2026_10 | rest ............. )         2. validate the constraint, however long it takes
 //!   [ 2026_10 | 2026_12 .......... | rest    3. attach it as a partition, under a brief lock
 //! ```

@@ -6,8 +6,7 @@
 //! ```text
 //! commits    ...............................|  |.......    the log restarts with the next commit
 //! checkpoint            |----------------|--|              twice, because commits continue
-//! the rest, by the writer                   |--|           between two commits, so nothing is
-//! added
+//! the rest, by the writer                   |--|           between commits, so none are added
 //! ```
 //!
 //! Disk errors must be detected. The operating system may drop pages that it failed to write even

@@ -31,8 +31,7 @@ pub async fn create(
     time: Millis,
     roster_epoch: u64,
 ) -> Result<Written, Failure> {
-    // Of two concurrent requests, the second waits for the first and then finds that the account
-    // exists.
+    // If two requests race, the second waits for the first and then finds that the account exists.
     let number: Option<i64> = sqlx::query_scalar(
         "INSERT INTO account (jid, domain, created, roster_epoch)
          SELECT $1, $2, 'epoch'::timestamptz + $3 * interval '1 millisecond', $4
