@@ -1,8 +1,8 @@
-//! Changes of accounts, and who learns of them: roster pushes, subscription presence, presence that
-//! appears or goes with a subscription.
+//! Account changes and their notifications: roster pushes, subscription stanzas, and the presence
+//! that a subscription change shows or hides.
 //!
-//! A change is stored, then what is remembered of the accounts is renewed, then everybody is told, and
-//! only then the client that asked for it is answered.
+//! A change is first stored, then the cached accounts are refreshed, then the notifications are
+//! sent. Only then does the requesting client get its reply.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,29 +20,31 @@ use crate::account_locks::{AccountGuard, AccountLocks};
 use crate::peers::{Audience, MissedPushes, PeerMessage, Step};
 use crate::session::{Delivery, Pushed, Session, Wants};
 
-/// The order of changes of accounts, and of telling them.
+/// State that orders account changes and their notifications.
 #[derive(Default)]
 pub struct AccountChanges {
-    /// One change of an account at a time.
+    /// Serializes the changes of each account.
     locks: AccountLocks,
-    /// One refresh of an account's sessions at a time.
+    /// Serializes the refreshes of each account's sessions.
     refresh_locks: AccountLocks,
-    /// Counts pushes, for their ids.
+    /// Counter for the IDs of pushes.
     pushes: AtomicU64,
-    /// Accounts with sessions here that may not have been told of a change.
+    /// Accounts whose local sessions may have missed a push.
     pub(crate) missed_pushes: Arc<MissedPushes>,
 }
 
 impl Router {
-    /// Stores a change of rosters and tells everybody who is to know. `accounts`: whose rosters it
-    /// changes, the owner of a `Written::Item` first. The removal of an account changes those of all its
-    /// contacts besides.
+    /// Stores a roster change and sends all resulting notifications.
+    ///
+    /// `accounts` lists the owners of the affected rosters, with the owner of a `Written::Item`
+    /// first. Removing an account also changes the rosters of all its contacts.
     pub async fn change_rosters(
         self: &Arc<Self>,
         accounts: &[BareJid],
         write: Write,
     ) -> Result<Written, StoreError> {
-        // On whose rosters a removed account stands is known only once it is removed.
+        // Lock all accounts: the rosters that contain a removed account are known only after the
+        // removal.
         let whose = if matches!(write, Write::RemoveAccount { .. }) {
             &[]
         } else {
@@ -84,7 +86,8 @@ impl Router {
         Ok(written)
     }
 
-    /// A retry of a subscription that was committed changes nothing, and so notifies nobody.
+    /// Sends the notifications of an in-doubt change if it was committed. The client's retry would
+    /// change nothing, and so would send none.
     async fn apply_if_committed(self: Arc<Self>, doubt: Doubt, accounts: Vec<BareJid>) {
         let Some(Written::Effects(effects, standings)) = doubt.written().await else {
             return;
@@ -109,7 +112,7 @@ impl Router {
         self.apply(&accounts, &effects).await;
     }
 
-    /// Whether the subscription has not changed again, on another node.
+    /// Returns whether the subscription is unchanged. Another node may have changed it again.
     async fn still_stands(&self, standing: &Standing) -> Result<bool, StoreError> {
         let Some(owner) = self.store.account(&standing.owner).await? else {
             return Ok(false);
@@ -122,12 +125,14 @@ impl Router {
         Ok(item.map(|item| (item.subscription, item.ask)) == standing.item)
     }
 
-    /// Until it is dropped, no other change of these accounts is stored or told.
+    /// Locks these accounts. No other change of them is stored or announced until the guard is
+    /// dropped.
     pub async fn lock_accounts(&self, accounts: &[BareJid]) -> AccountGuard<'_> {
         self.account_changes.locks.take(accounts).await
     }
 
-    /// The consequences of a subscription, a removal from a roster or the removal of an account, in their order.
+    /// Applies, in order, the effects of a subscription change, a roster removal or an account
+    /// removal.
     pub async fn apply_effects(self: &Arc<Self>, effects: Vec<Effect>) {
         self.apply(&[], &effects).await;
     }
@@ -175,16 +180,17 @@ impl Router {
         }
     }
 
-    /// Gives an account's sessions what it is now, after a change of which this node may remember what was before it.
+    /// Reloads an account and updates its sessions, after a change that this node's cache may have
+    /// missed.
     pub async fn refresh_account(&self, account: &BareJid) {
         self.accounts.forget(account);
         self.refresh_sessions(account).await;
     }
 
-    /// Gives an account's sessions what it is now, after a change that was ended (`accounts::Change`): what is remembered
-    /// is right, and mostly there.
+    /// Updates an account's sessions after a `Change` has ended. The cache is then correct, and
+    /// usually has the account.
     async fn refresh_sessions(&self, account: &BareJid) {
-        // Of two at once the later one looks later, so that nobody is left with what was there before.
+        // Serialized, so that a concurrent refresh cannot overwrite newer data with older data.
         let _renewal = self
             .account_changes
             .refresh_locks
@@ -200,7 +206,7 @@ impl Router {
             .for_each(|session| session.set_info(info.clone()));
     }
 
-    /// Gives a session that was bound what its account is.
+    /// Loads the current account data into a newly bound session.
     pub async fn refresh_session(&self, session: &Session) {
         let account = session.jid.bare();
         let _turn = self.lock_accounts(std::slice::from_ref(&account)).await;
@@ -213,21 +219,22 @@ impl Router {
         session.set_info(info);
     }
 
-    /// None: it is gone, or the store cannot say, and then nobody is shown anything by mistake.
+    /// Returns the current account. Returns `None` if it was removed or the store fails, so that no
+    /// presence is disclosed by mistake.
     async fn info_now(&self, account: &BareJid) -> Option<Arc<AccountInfo>> {
         self.accounts
             .find(account)
             .get()
             .await
             .unwrap_or_else(|error| {
-                tracing::warn!(%account, %error, "an account that changed could not be read");
+                tracing::warn!(%account, %error, "failed to reload a changed account");
                 self.account_changes.missed_pushes.check_later(account);
                 None
             })
     }
 
-    /// A roster push to the owner's interested sessions, to each with an id of its own (RFC 6121
-    /// section 2.1.6). Nobody waits for an answer.
+    /// Sends a roster push, with a separate ID, to each of the owner's interested sessions
+    /// (RFC 6121 section 2.1.6). Replies are not awaited.
     fn push(&self, owner: &BareJid, item: &Element, version: RosterVersion) {
         self.modules().remote.iter().for_each(|(_, hook)| {
             hook.on_roster_push(owner, &|| push_payload(item, version), self)
@@ -237,7 +244,7 @@ impl Router {
         }
     }
 
-    /// An IQ of the account's own to those of its sessions that want to know of its changes.
+    /// Sends a roster or block list push to the account's interested sessions on all nodes.
     pub fn push_to_all(&self, owner: &BareJid, step: Step, payload: &Payload) {
         for node in self.nodes_of(owner) {
             self.send_or_queue(
@@ -252,7 +259,7 @@ impl Router {
         self.push_to_local(owner, step, payload);
     }
 
-    /// To those of this node.
+    /// Sends a push to the account's interested sessions on this node.
     pub(crate) fn push_to_local(&self, owner: &BareJid, step: Step, payload: &Payload) {
         for session in self.sessions_of(owner) {
             let push = || self.push_to(&session, payload.clone());
@@ -266,7 +273,7 @@ impl Router {
         }
     }
 
-    /// An IQ of the account's own to one of its sessions, which tells it of a change.
+    /// Builds a push: an IQ set from the account to one of its sessions.
     pub fn push_to(&self, session: &Session, payload: Payload) -> Arc<Delivery> {
         let id = format!(
             "push-{:x}",
@@ -278,8 +285,9 @@ impl Router {
         Arc::new(Delivery::new(Stanza { payload, ..iq }, self.now()))
     }
 
-    /// A request goes to available sessions, its answer and a cancellation to interested ones (RFC 6121
-    /// section 2.2). For another server it is saved, and waits.
+    /// Delivers a subscription stanza. A request goes to available sessions; its answer or a
+    /// cancellation goes to interested ones (RFC 6121 section 2.2). A stanza for a remote server is
+    /// saved and queued.
     async fn deliver_subscription(
         self: &Arc<Self>,
         from: &BareJid,
@@ -337,16 +345,17 @@ impl Router {
     }
 }
 
-/// `<query/>` of `jabber:iq:roster` with its version.
+/// Builds an empty `jabber:iq:roster` `<query/>` with this version.
 pub fn roster_element(version: RosterVersion) -> Element {
     Element::new("query", ns::ROSTER).attr("ver", version.to_string())
 }
 
+/// Builds the payload of a roster push for one item.
 pub fn push_payload(item: &Element, version: RosterVersion) -> Payload {
     Payload::from_element(&roster_element(version).child(item.clone()))
 }
 
-/// A roster item as a client sees it (RFC 6121 section 2.1.2).
+/// Builds the `<item/>` element of a roster item (RFC 6121 section 2.1.2).
 pub fn item_element(item: &RosterItem) -> Element {
     let groups = item
         .groups
@@ -361,14 +370,15 @@ pub fn item_element(item: &RosterItem) -> Element {
         .children(groups)
 }
 
+/// Builds the `<item/>` element that announces a contact's removal (RFC 6121 section 2.5.2).
 pub fn removed_element(contact: &BareJid) -> Element {
     Element::new("item", ns::ROSTER)
         .attr("jid", contact)
         .attr("subscription", "remove")
 }
 
-/// Presence of a subscription type always has bare addresses (RFC 6121 section 3.1.2). It is delivered as it was sent,
-/// unless the server generates it.
+/// Parses the subscription stanza as it was sent, or generates one if `sent` is `None`. It always
+/// has bare JIDs (RFC 6121 section 3.1.2).
 fn subscription_stanza(
     from: &BareJid,
     to: &BareJid,
@@ -378,7 +388,7 @@ fn subscription_stanza(
     if let Some(sent) = sent {
         return Stanza::read(sent)
             .inspect_err(
-                |error| tracing::error!(%from, %to, ?error, "a kept request cannot be read"),
+                |error| tracing::error!(%from, %to, ?error, "failed to parse a stored subscription request"),
             )
             .ok();
     }

@@ -1,12 +1,13 @@
-//! Turns: changes of one account's roster or block list are made and told one after the other, so that
-//! clients are pushed them in the order in which they were stored (RFC 6121 section 2.6.3).
+//! Per-account locks. Changes to an account's roster or block list are stored and announced one at
+//! a time, so that clients receive pushes in commit order (RFC 6121 section 2.6.3).
 
 use ahash::RandomState;
 use smallvec::SmallVec;
 use tokio::sync::{Mutex, MutexGuard};
 use xmpp_core::BareJid;
 
-/// Two accounts that share a place wait for each other, which costs a commit's time and nothing else.
+/// Number of lock stripes. Accounts that share a stripe block each other, but only for the duration
+/// of a commit.
 const PLACES: usize = 256;
 
 pub struct AccountLocks {
@@ -14,7 +15,7 @@ pub struct AccountLocks {
     hasher: RandomState,
 }
 
-/// Other changes of the same accounts wait while this is kept.
+/// Blocks other changes of the same accounts until it is dropped.
 pub struct AccountGuard<'a> {
     _kept: SmallVec<[MutexGuard<'a, ()>; 2]>,
 }
@@ -29,13 +30,13 @@ impl Default for AccountLocks {
 }
 
 impl AccountLocks {
-    /// Waits for the turn of these accounts, of all accounts where none is named.
+    /// Locks these accounts, or all accounts if the list is empty.
     pub async fn take(&self, accounts: &[BareJid]) -> AccountGuard<'_> {
         let mut wanted: SmallVec<[usize; 2]> = match accounts {
             [] => (0..PLACES).collect(),
             some => some.iter().map(|account| self.place(account)).collect(),
         };
-        // Always in the same order, so that nobody waits in a circle.
+        // Lock in a fixed order to avoid deadlocks.
         wanted.sort_unstable();
         wanted.dedup();
         let mut kept = SmallVec::with_capacity(wanted.len());

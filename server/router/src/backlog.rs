@@ -1,5 +1,5 @@
-//! The flush: what waits for an account is given to the first of its sessions that became willing
-//! (delivery: first-willing-session, nobody-left-waiting).
+//! Delivery of the backlog: an account's offline messages go to its first session that became
+//! available with non-negative priority (delivery: first-willing-session, nobody-left-waiting).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,12 +13,12 @@ use crate::account_cache::privacy::Traffic;
 use crate::peers::{PeerReply, PeerRequest};
 use crate::session::{Delivery, Put, Session};
 
-/// Messages read from the store at a time.
+/// Messages read from the store per page.
 const PAGE: usize = 64;
-/// How long a session waits that could not be given what waits for it.
+/// Delay before a failed read of the backlog is retried.
 const READ_AGAIN: Duration = Duration::from_secs(1);
 
-/// How long another node may take to say what its sessions hold.
+/// Timeout for another node to report its sessions' unacknowledged messages.
 const HELD: Duration = Duration::from_secs(1);
 
 /// A pass over an account's offline messages. It omits those that a session has received and not yet acknowledged
@@ -33,6 +33,8 @@ pub struct OfflineCursor {
 }
 
 impl OfflineCursor {
+    /// Starts a pass. Queries the other nodes for the messages that their sessions have not
+    /// acknowledged.
     pub async fn open(
         account: BareJid,
         owner: AccountNumber,
@@ -49,7 +51,7 @@ impl OfflineCursor {
         })
     }
 
-    /// `None` at the end. A page before that may be empty.
+    /// Returns the next page, or `None` at the end. An earlier page may be empty.
     pub async fn next_page(&mut self, router: &Router) -> Result<Option<Vec<Saved>>, StoreError> {
         if self.left == 0 {
             return Ok(None);
@@ -71,8 +73,8 @@ impl OfflineCursor {
 }
 
 impl Router {
-    /// Gives the session what waits for its account, in a task of its own that may wait for room in
-    /// the mailbox. A session that is being given it already looks once more.
+    /// Delivers the account's offline messages to the session, in a separate task that can wait for
+    /// mailbox space. If that task is already running, it makes another pass.
     pub fn give_backlog(self: &Arc<Self>, session: &Arc<Session>) {
         if !session.begin_backlog() {
             return;
@@ -80,8 +82,9 @@ impl Router {
         self.read_on(session);
     }
 
-    /// Ends what `Session::begin_backlog` began for a session that was about to become willing, so that
-    /// no message overtakes what waits: the account's first willing session is given that now.
+    /// Completes the `Session::begin_backlog` that keeps live messages from overtaking offline ones
+    /// while a session becomes available with non-negative priority. The account's first such
+    /// session is sent the backlog; any other is released.
     pub fn read_or_release_backlog(self: &Arc<Self>, session: &Arc<Session>, is_first: bool) {
         if is_first || !session.end_backlog() {
             self.read_on(session);
@@ -98,8 +101,9 @@ impl Router {
                     }
                     continue;
                 };
-                tracing::warn!(jid = %session.jid, %error, "what waits could not be read");
-                // Nobody is online and left waiting (delivery: nobody-left-waiting): the store may be back by then.
+                tracing::warn!(jid = %session.jid, %error, "failed to read offline messages");
+                // Retry, so that an online session is not left with undelivered messages
+                // (delivery: nobody-left-waiting).
                 session.suspend_backlog();
                 tokio::time::sleep(READ_AGAIN).await;
                 session.resume_backlog();
@@ -163,8 +167,9 @@ impl Router {
         }
     }
 
-    /// What the account's sessions on other nodes hold (delivery: first-willing-session). A node that does not say so in time may
-    /// be gone; what it holds comes twice rather than not at all.
+    /// Returns the messages that the account's sessions on other nodes have not acknowledged
+    /// (delivery: first-willing-session). A node that does not reply in time may be down, so its
+    /// messages are delivered again rather than lost.
     async fn unacknowledged_elsewhere(&self, account: &BareJid) -> HashSet<MessageId> {
         let nodes = self.nodes_of(account);
         if nodes.is_empty() {
@@ -186,13 +191,14 @@ impl Router {
         held.flatten().collect()
     }
 
-    /// A saved message as it is given later: with its id, and with the time at which it came
-    /// (XEP-0203; XEP-0160 section 3: `from` is the domain).
+    /// Prepares a saved message for late delivery: adds its stanza ID and a `<delay/>` with its
+    /// arrival time (XEP-0203), whose `from` is the domain (XEP-0160 section 3). Returns `None` if
+    /// the message cannot be parsed.
     pub fn queued_stanza(&self, session: &Session, waiting: &Saved) -> Option<Stanza> {
         let stanza = match Stanza::read(&waiting.stanza) {
             Ok(stanza) => stanza,
             Err(error) => {
-                tracing::error!(jid = %session.jid, id = waiting.id.0, ?error, "a saved message cannot be read");
+                tracing::error!(jid = %session.jid, id = waiting.id.0, ?error, "failed to parse a saved message");
                 return None;
             }
         };
@@ -205,7 +211,8 @@ impl Router {
     }
 }
 
-/// Adds `<delay/>` by the domain, unless it added one before (delivery: numbered-when-written).
+/// Adds a `<delay/>` from the domain, unless the stanza already has one from it
+/// (delivery: numbered-when-written).
 pub fn add_delay(stanza: &mut Stanza, domain: &str, time: u64) {
     let ours = |c: &xmpp_core::stanza::ChildRef<'_>| {
         c.name == "delay" && c.ns == ns::DELAY && c.element().attribute("from") == Some(domain)

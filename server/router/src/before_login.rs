@@ -1,4 +1,4 @@
-//! The one stanza that a client may send before it has authenticated: an IQ that registers an account
+//! The only stanza that a client may send before authentication: an in-band registration IQ
 //! (XEP-0077 section 3.1.1).
 
 use std::net::IpAddr;
@@ -11,8 +11,8 @@ use crate::hooks::{Registrant, RegistrationState};
 use crate::message::unavailable;
 
 impl Router {
-    /// The answer to a stanza on a stream to `domain` that is not authenticated. `None` for every
-    /// other stanza: the stream ends with `not-authorized` (XEP-0077 section 3.1).
+    /// Answers a registration IQ on an unauthenticated stream to `domain`. Returns `None` for any
+    /// other stanza, which ends the stream with `not-authorized` (XEP-0077 section 3.1).
     pub async fn answer_before_login(
         self: &Arc<Self>,
         stanza: &Stanza,
@@ -59,7 +59,7 @@ impl Router {
             }
             Err(error) => stanza.error_reply(&error)?,
         };
-        // The client has no address yet, whatever it said; the server has.
+        // The client has no JID yet, whatever it put in `from`.
         reply.to = None;
         reply.from = Jid::new(None, domain, None).ok();
         Some(reply)

@@ -1,6 +1,6 @@
-//! Delivery: a message is put into the mailboxes of those who are to get it, and the *delivered* hooks make their
-//! copies; where nobody is there the *offline* hooks are called. Synchronous: nothing here asks a store or waits for
-//! anybody.
+//! Delivery: puts a message into its recipients' mailboxes and calls the *delivered* hooks, which
+//! create carbons. If no session takes it, the *offline* hooks are called. This code is
+//! synchronous: it never queries a store or waits.
 
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ impl Router {
     /// Delivers a message that is saved or that needs no save.
     pub(crate) fn deliver(self: &Arc<Self>, routed: &RoutedStanza, to: &Jid) {
         let _fence = self.peers.fence.hold();
-        // What only the sender's archive keeps does not wait for its recipient.
+        // A message stored only in the sender's archive counts as unsaved for its recipient.
         let saved = routed.recipients().zip(routed.saved);
         let stanza = match (saved, &routed.recipient) {
             (Some((owner, id)), Some(recipient)) if self.shows_id(owner.role.archived) => {
@@ -32,7 +32,8 @@ impl Router {
         };
         let delivery = Delivery::saved(stanza, routed.time, saved.map(|(_, id)| id));
         let delivery = Arc::new(delivery.traced(routed.span.context()));
-        // Nobody is online and left waiting (delivery: nobody-left-waiting).
+        // Watch the account, so that a session that appears later reads its backlog
+        // (delivery: nobody-left-waiting).
         let entries = match saved {
             Some(_) => self.cluster.find_or_watch(&to.bare()),
             None => self.cluster.find(&to.bare()),
@@ -44,15 +45,16 @@ impl Router {
             let is_behind = given.is_empty() && first_willing(&entries).is_some();
             self.finish_delivery(routed, &delivery, given, &entries);
             if is_behind {
-                // All who are willing by the table are gone from this node.
+                // The session table is stale: the eligible sessions that it lists on this node have
+                // ended.
                 self.send_backlog_of(&to.bare());
             }
         }
     }
 
-    /// Delivers without a save to some of `entries`, which are the account's sessions as of now. Gives the
-    /// stanza back when nobody took it and it is of the kind that is queued: then it is to be saved now, and
-    /// the modules are called behind that.
+    /// Delivers an unsaved message to its targets among `entries`, the account's current sessions.
+    /// Returns the stanza if no session took it and it belongs in the offline queue. The caller
+    /// must then save it, and the hooks are called after that.
     pub(crate) fn deliver_unsaved(
         self: &Arc<Self>,
         routed: RoutedStanza,
@@ -71,8 +73,9 @@ impl Router {
         None
     }
 
-    /// Puts it into the mailboxes of this node; those of others are only named. A session that is gone by now is
-    /// passed over. What is saved waits for the next one that asks.
+    /// Puts a message into the mailboxes on this node, and returns all its recipients, including
+    /// those on other nodes. Sessions that have ended are skipped; a saved message stays queued for
+    /// the next session.
     fn fill_mailboxes(&self, delivery: &Arc<Delivery>, to: &Jid, entries: &[Entry]) -> AllGiven {
         let Targets::Sessions(targets) = targets(&delivery.stanza, to, entries) else {
             return AllGiven::new();
@@ -92,8 +95,9 @@ impl Router {
             .collect()
     }
 
-    /// Passes it on to other nodes and calls the modules. `entries` are the sessions of the address it went to.
-    /// False when nobody has it after all: no link took it.
+    /// Forwards a message to other nodes and calls the hooks. `entries` are the recipient's
+    /// sessions. Returns `false` if an unsaved message reached no session because no link accepted
+    /// it.
     fn finish_delivery(
         self: &Arc<Self>,
         routed: &RoutedStanza,
@@ -155,8 +159,9 @@ impl Router {
         true
     }
 
-    /// What is not saved, and is given to sessions of other nodes too, is theirs: what they take is not known here,
-    /// and a session that ends here without having taken it is nobody's loss.
+    /// Marks an unsaved message as acknowledged if sessions on other nodes also received it. Their
+    /// acknowledgements are not visible here, so a local session that ends without acknowledging it
+    /// must not treat it as lost.
     pub(crate) fn acknowledge_if_remote(
         &self,
         delivery: &Delivery,
@@ -167,8 +172,9 @@ impl Router {
         }
     }
 
-    /// A message that no session here gets, since it left by a route, or was refused or dropped after it was sent: for those
-    /// who copy what is sent (delivery: saved-first, blocked-before-saving).
+    /// Calls the *delivered* hooks, for the sender's carbons, on a message that no session
+    /// receives: it left by a route, or was rejected or dropped after it was sent
+    /// (delivery: saved-first, blocked-before-saving).
     pub(crate) fn copy_undelivered(self: &Arc<Self>, routed: &RoutedStanza) {
         if routed.stanza.kind == Kind::Message {
             let sender = routed.sent_by();
@@ -183,7 +189,8 @@ impl Router {
         }
     }
 
-    /// The server's own error to the sender of a message, which is a message too.
+    /// Calls the *delivered* hooks on the server's error reply to a message, which is itself a
+    /// message.
     pub(crate) fn copy_error(self: &Arc<Self>, session: &Arc<Session>, error: &Delivery) {
         if error.stanza.kind == Kind::Message {
             let account = session.jid.bare();
@@ -202,9 +209,9 @@ impl Router {
         }
     }
 
-    /// Those of all nodes.
+    /// Calls the *delivered* hooks on this node and on the other nodes concerned.
     fn call_delivered_hooks(self: &Arc<Self>, delivered: Delivered<'_>) {
-        // Copies are nobody's loss: a link that does not take them need not be known.
+        // Carbons are best effort, so a link that does not accept them is ignored.
         self.send_to_peers(&delivered);
         self.modules()
             .delivered
@@ -212,18 +219,18 @@ impl Router {
             .for_each(|(_, hook)| hook.on_delivered(&delivered, self));
     }
 
-    /// All those of its account.
+    /// Returns all sessions of the sender's account.
     pub(crate) fn sessions_of_sender(&self, sender: Option<(SessionId, &Jid)>) -> AccountSessions {
         sender.map_or_else(|| Arc::from([]), |(_, jid)| self.cluster.find(&jid.bare()))
     }
 
-    /// An account with an archive gets ids of what is in it, one without of everything that is saved for
-    /// it (delivery: one-stanza-id).
+    /// Returns whether a saved message is delivered with a stanza ID: only if it is archived, or
+    /// always if archives are disabled (delivery: one-stanza-id).
     pub(crate) fn shows_id(&self, archived: bool) -> bool {
         archived || !self.modules().has_archives
     }
 
-    /// The message with an account's own `<stanza-id/>`.
+    /// Returns a copy of the message with the account's `<stanza-id/>`.
     pub fn with_stanza_id(
         &self,
         stanza: &Stanza,

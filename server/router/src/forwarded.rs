@@ -1,8 +1,9 @@
-//! Stanzas inside stanzas (XEP-0297).
+//! Stanza Forwarding (XEP-0297).
 
 use xmpp_core::{Element, Payload, Stanza, date, ns};
 
-/// `<NAME xmlns=NAMESPACE><forwarded>STANZA</forwarded></NAME>`, for constants that need no escaping.
+/// Builds `<NAME xmlns=NAMESPACE><forwarded>STANZA</forwarded></NAME>`. `name` and `namespace` are
+/// not escaped.
 pub fn wrap(name: &'static str, namespace: &'static str, stanza: &Stanza) -> Payload {
     let mut xml = Vec::with_capacity(stanza.payload.len_bytes() + 400);
     for part in [
@@ -23,7 +24,7 @@ pub fn wrap(name: &'static str, namespace: &'static str, stanza: &Stanza) -> Pay
     payload
 }
 
-/// The stanza that [`wrap`] would have put there.
+/// Extracts a stanza that is wrapped as by [`wrap`].
 pub fn unwrap(name: &str, namespace: &str, outer: &Stanza) -> Option<Stanza> {
     outer
         .payload
@@ -33,7 +34,8 @@ pub fn unwrap(name: &str, namespace: &str, outer: &Stanza) -> Option<Stanza> {
         .find_map(as_stanza)
 }
 
-/// Libraries of components write an inner stanza in their stream's namespace as often as in that of clients.
+/// Converts an element to a stanza. Accepts the client and the component namespace, because
+/// component libraries use either for an inner stanza.
 pub fn as_stanza(element: &Element) -> Option<Stanza> {
     let content = [ns::CLIENT, ns::COMPONENT]
         .into_iter()
@@ -43,7 +45,7 @@ pub fn as_stanza(element: &Element) -> Option<Stanza> {
     Stanza::read(&xml).ok()
 }
 
-/// `<forwarded/>` with the time at which the stanza came.
+/// Builds a `<forwarded/>` with a `<delay/>` for the stanza's arrival time.
 pub fn with_delay(stanza: &Stanza, time: u64) -> Element {
     let mut xml = Vec::new();
     stanza.write_in(ns::CLIENT, &mut xml);

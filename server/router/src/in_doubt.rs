@@ -18,23 +18,26 @@ const IN_DOUBT: &str = "the outcome is unknown: the request may have been carrie
 const AFTER_BIND: Millis = 60 * 1000;
 /// A retry is recognised if its original is no older.
 pub const RETRY_MAX_AGE: Millis = 24 * 60 * 60 * 1000;
-/// No client gives up on a stream sooner.
+/// A session counts as stalled after this long. No client gives up on a stream sooner.
 const STALLED: Millis = 2_000;
 
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
-/// Stands for an outcome that is unknown. It is never sent: the router ends the sender's stream instead, without
-/// counting the stanza. It is a stanza error with a fixed text, since that is all that hooks and peer messages carry.
+/// Returns the marker for an unknown outcome. It is never sent: the router ends the sender's stream
+/// instead, without counting the stanza. It is a stanza error with a fixed text, because hooks and
+/// peer messages can carry nothing else.
 pub fn in_doubt() -> StanzaError {
     wait().with_text(IN_DOUBT)
 }
 
+/// Returns whether the error is the marker from [`in_doubt()`].
 pub fn is_in_doubt(error: &StanzaError) -> bool {
     error.text.as_deref() == Some(IN_DOUBT)
 }
 
-/// Equal for a message and its retry. `None` if the message has no id that is meant to be unique: clients reuse other ids
-/// for new messages. Clients add a `<delay/>` to a retry, and rooms add their ids to the original.
+/// Returns a hash that is equal for a message and its retry, or `None` if the message has no ID
+/// that is meant to be unique (clients reuse other IDs for new messages). It ignores the `<delay/>`
+/// that clients add to a retry, and the IDs that rooms add to the original.
 pub fn retry_fingerprint(stanza: &Stanza) -> Option<u64> {
     let mut hasher = HASHER.build_hasher();
     let origin = stanza.payload.get("origin-id", ns::STANZA_ID);
@@ -54,19 +57,19 @@ pub fn retry_fingerprint(stanza: &Stanza) -> Option<u64> {
     Some(hasher.finish())
 }
 
-/// With or without hyphens.
+/// Returns whether the ID is a UUID, with or without hyphens.
 fn is_uuid(id: &str) -> bool {
     matches!(id.len(), 32 | 36) && id.bytes().filter(u8::is_ascii_hexdigit).count() == 32
 }
 
 impl RoutedStanza {
-    /// Whether this may be a message that its sender already sent on an earlier stream.
+    /// Returns whether this may be a message that its sender already sent on an earlier stream.
     pub fn may_be_retry(&self) -> bool {
         let has_origin_id = || self.stanza.payload.has("origin-id", ns::STANZA_ID);
         let has_uuid = || self.stanza.id.as_deref().is_some_and(is_uuid);
         match &self.sender {
             _ if self.stanza.kind != Kind::Message => false,
-            // A script may use one id for ever, but it does not use stream management.
+            // A script may reuse one UUID for every message, but it does not use stream management.
             Sender::Session(session) => {
                 self.time.saturating_sub(session.opened) < AFTER_BIND
                     && (has_origin_id() || (session.inbound.is_managed() && has_uuid()))
@@ -78,7 +81,8 @@ impl RoutedStanza {
         }
     }
 
-    /// The answer to a stanza that the database could not be consulted for. If it is a retry, its original may be saved.
+    /// Returns the error for a stanza whose database lookup failed. If the stanza may be a retry,
+    /// the outcome is unknown, because its original may be saved.
     pub fn refusal_if_unchecked(&self) -> StanzaError {
         let is_managed = self
             .session()
@@ -119,6 +123,7 @@ impl Router {
         }
     }
 
+    /// Returns whether the session's last checkpoint is at least two seconds old.
     pub fn has_stalled(&self, session: &Session) -> bool {
         session
             .inbound
@@ -126,13 +131,15 @@ impl Router {
             .is_some_and(|age| age >= STALLED)
     }
 
-    /// Whether the session has stalled and its account has bound another one meanwhile. Its client has probably given up
-    /// and sent its unacknowledged messages there, so that handling them here would duplicate them.
+    /// Returns whether the session has stalled and its account has bound another one since. Its
+    /// client has probably given up and resent its unacknowledged messages there, so handling them
+    /// here would duplicate them.
     pub fn is_superseded(&self, session: &Session) -> bool {
         self.has_stalled(session) && !session.inbound.had_siblings(&self.siblings(session))
     }
 
-    /// Hashes of the addresses of the account's other sessions. One that is resumed on another node keeps its address.
+    /// Returns hashes of the JIDs of the account's other sessions. A session that is resumed on
+    /// another node keeps its JID.
     fn siblings(&self, session: &Session) -> Vec<u64> {
         let entries = self.cluster.find(&session.jid.bare());
         let others = entries.iter().filter(|entry| entry.session != session.id);
@@ -141,14 +148,15 @@ impl Router {
             .collect()
     }
 
-    /// Returns when the saves that were under way on this and on other nodes are visible or have failed, so that a read
+    /// Waits until the saves in flight on all nodes are visible or have failed, so that a read
     /// finds the original of a retry.
     pub async fn until_saves_settle(&self) -> Result<(), StoreError> {
         drop(self.committing.lock().await);
         self.store.barrier().await
     }
 
-    /// The original of a retry was saved, but the node that saved it may not have been able to deliver it.
+    /// Triggers delivery of the recipient's backlog. The original of a retry was saved, but the
+    /// node that saved it may have failed to deliver it.
     pub fn deliver_original(self: &Arc<Self>, recipient: &BareJid) {
         if self.is_served(recipient.domain()) {
             self.send_backlog_of(recipient);

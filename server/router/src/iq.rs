@@ -1,5 +1,5 @@
-//! IQs after the *received* hooks: answered for the server or an account, or passed to a session (RFC 6120 section
-//! 8.2.3, RFC 6121 section 8.5).
+//! IQ routing after the *received* hooks: an IQ is answered on behalf of the server or an account,
+//! or passed to a session (RFC 6120 section 8.2.3, RFC 6121 section 8.5).
 
 use std::sync::Arc;
 
@@ -41,6 +41,8 @@ impl Router {
         Handled::Now
     }
 
+    /// Sends the result or error of an IQ to its requester. May wait for space in the requester's
+    /// mailbox.
     pub async fn reply(self: &Arc<Self>, routed: &RoutedStanza, result: IqResult) {
         match result {
             Ok(element) => {
@@ -51,7 +53,8 @@ impl Router {
                     ..routed.stanza.result()
                 };
                 match &routed.sender {
-                    // What a session asked for may wait for room in its own mailbox; nobody else waits with it.
+                    // A reply may wait for space in the requester's own mailbox, which blocks no
+                    // other session.
                     Sender::Session(session) => {
                         let reply = Delivery::new(reply, self.now()).traced(routed.span.context());
                         session.put_waiting(Arc::new(reply)).await;
@@ -93,7 +96,8 @@ impl Router {
         self.apply_verdict(&routed, Verdict::Refuse(unavailable()))
     }
 
-    /// To a session of another node. False: nobody else will answer it.
+    /// Sends an IQ to a session on another node. Returns `false` if the caller must answer it with
+    /// an error.
     fn send_iq(
         &self,
         routed: &RoutedStanza,
@@ -109,20 +113,23 @@ impl Router {
             to: numbers,
             audience,
         };
-        // The answer to a remote asker does not pass this node, which hence cannot know that there was none.
+        // The reply to a remote requester does not pass through this node, so a missing reply
+        // cannot be detected here.
         if !is_request || self.is_from_remote(stanza) {
             return self.send_or_queue(to.node, &message);
         }
-        // More are remembered than may be.
+        // Too many IQs are already being tracked.
         if !self.peers.iqs.sent(to.node, stanza) {
             return false;
         }
-        // Where the node has gone meanwhile, somebody else may have answered by now.
+        // If the node has failed in the meantime, the IQ may already have been answered with an
+        // error.
         self.send_or_queue(to.node, &message) || !self.peers.iqs.give_up(stanza)
     }
 
-    /// Under the strict switch only those who see the account's presence may ask its sessions
-    /// (RFC 6121 section 8.5.3.1): all of them, or those that directed presence to the asker.
+    /// Returns which sessions the sender may query. With `strict_iq` (RFC 6121 section 8.5.3.1), a
+    /// presence subscriber may query all sessions, and any other sender only those that sent it
+    /// directed presence.
     fn who_may_be_asked(&self, routed: &RoutedStanza, to: &Jid) -> Option<Audience> {
         let domains = self.domains.load();
         if !domains
@@ -167,7 +174,7 @@ impl Router {
             (Target::Server(_), None) => host.server_iq.get(child.ns).map(|(_, hook)| hook),
             _ => host.account_iq.get(child.ns).map(|(_, hook)| hook),
         };
-        // Never silence (delivery: iq-always-answered).
+        // Always reply (delivery: iq-always-answered).
         let Some(hook) = hook else {
             return Answered::at_once(Err(unavailable()));
         };
@@ -193,7 +200,7 @@ impl Router {
     }
 }
 
-/// To a session of this node.
+/// Delivers an IQ to a session on this node. Returns whether the session took it.
 fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool {
     let may_ask = audience == Audience::All
         || routed
@@ -206,9 +213,9 @@ fn put_iq(routed: &RoutedStanza, session: &Session, audience: Audience) -> bool 
 
 struct Answered {
     result: IqResult,
-    /// What the module wants to do behind its answer.
+    /// Work that the module runs after the reply.
     behind: Option<Fut<'static, ()>>,
-    /// The answer itself, where it takes longer.
+    /// The reply itself, if the module deferred it.
     later: Option<Fut<'static, IqResult>>,
 }
 

@@ -1,8 +1,10 @@
-//! A stanza's way: *sent* hooks, its recipient, *received* hooks, the save, delivery with *delivered* hooks, or
-//! *offline* hooks.
+//! The stanza router. A stanza passes through the *sent* hooks, the recipient lookup, the
+//! *received* hooks and the save, and is then delivered with the *delivered* or the *offline*
+//! hooks.
 //!
-//! Read on in `message.rs`, `iq.rs` and `presence.rs` for what each kind does after the *received* hooks, in
-//! `commit.rs` for the save, in `deliver.rs` for what comes after it. The router calls hooks and knows no module.
+//! `message.rs`, `iq.rs` and `presence.rs` handle each kind of stanza after the *received* hooks,
+//! `commit/mod.rs` saves it, and `deliver.rs` delivers it. The router calls hooks, and depends on
+//! no module.
 
 pub mod account_cache;
 pub mod federation;
@@ -60,80 +62,95 @@ pub use service::Undecided;
 use session::{Delivery, End, Session, Sessions};
 pub use stanza_id::StanzaIds;
 
-/// Everything a stanza's way needs. Built once, in `node.rs`.
+/// The router of one node, with the state and services that routing needs. Built once, in
+/// `server/src/node/mod.rs`.
 pub struct Router {
+    /// The database.
     pub store: Arc<dyn Store>,
+    /// The session table, and the links to other nodes.
     pub cluster: Arc<dyn Cluster>,
     /// The sessions of this node.
     pub sessions: Sessions,
+    /// The account cache.
     pub accounts: Accounts,
+    /// The source of wall-clock time.
     pub clock: Clock,
+    /// The node's metrics.
     pub metrics: Arc<Metrics>,
+    /// Creates the tracing spans of stanzas.
     pub tracer: Tracer,
-    /// The served domains and how each of them is served. Replaced by a reload.
+    /// The served domains and their routing settings. Replaced on reload.
     pub domains: ArcSwap<Domains>,
-    /// Opaque ids for saved messages.
+    /// Encodes and decodes the opaque stanza IDs of saved messages.
     pub stanza_ids: StanzaIds,
-    /// IQs of the server's own that wait for an answer.
+    /// IQs sent by the server itself that await a reply.
     server_iqs: Arc<ServerIqs>,
-    /// The ways to other servers and to components.
+    /// The routes to remote servers and components.
     pub routes: Routes,
-    /// What this node knows of the others, and what is under way between them.
+    /// State about other nodes, and operations in flight between them and this node.
     pub peers: PeerState,
-    /// This node.
+    /// This node's ID.
     node: NodeId,
     account_changes: AccountChanges,
     modules: OnceLock<ModuleRegistry>,
-    /// To the committing task.
+    /// The queue of the commit task.
     commits: mpsc::Sender<Pending>,
-    /// Held by that task during a save.
+    /// Held by the commit task during a save.
     committing: tokio::sync::Mutex<()>,
-    /// The node has compared its database with the cluster's, or has no need to.
+    /// Whether the node has verified that it uses the cluster's database, or does not need to.
     is_database_agreed: watch::Sender<bool>,
 }
 
 /// The served domains, by name.
 #[derive(Debug, Default)]
 pub struct Domains {
+    /// The name of the default domain.
     pub default: String,
+    /// The enabled domains and their settings.
     pub by_name: HashMap<String, Domain>,
-    /// Domains of this server that are out of service.
+    /// The domains of this server that are disabled.
     pub disabled: HashSet<String>,
 }
 
 impl Domains {
+    /// Returns whether the domain belongs to this server but is disabled.
     pub fn is_disabled(&self, domain: &str) -> bool {
         self.disabled.contains(domain)
     }
 }
 
+/// The routing settings of a served domain.
 #[derive(Debug, Clone)]
 pub struct Domain {
+    /// When messages to this domain are saved.
     pub save: Save,
-    /// IQs to a full address only from those who may see its presence (RFC 6121 section 8.5.3.1
-    /// allows it; off by default, since it breaks file transfer and commands between strangers).
+    /// Accept IQs to a full JID only from entities that may see its presence (allowed by RFC 6121
+    /// section 8.5.3.1). Off by default, because it breaks file transfer and commands between
+    /// strangers.
     pub strict_iq: bool,
 }
 
-/// When a message that may wait is on disk (delivery: save-mode).
+/// When a message that is eligible for the offline queue is saved (delivery: save-mode).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Save {
     /// Before it is delivered.
     Always,
-    /// When nobody took it.
+    /// Only if no session takes it.
     UnlessDelivered,
 }
 
-/// What became of a submitted stanza.
+/// The state of a submitted stanza.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Handled {
-    /// Decided: `h` may count it.
+    /// The stanza is decided, and `h` may count it.
     Now,
-    /// On its way through a commit, which will count it.
+    /// The stanza is in the commit queue, which counts it later.
     AfterCommit,
 }
 
 impl Router {
+    /// Creates the router and spawns its background tasks, so it needs a Tokio runtime. Call
+    /// `set_modules` before routing any stanza.
     #[allow(clippy::too_many_arguments)]
     pub fn new(
         store: Arc<dyn Store>,
@@ -179,17 +196,17 @@ impl Router {
     /// Installs the modules' hooks. Called once, before the first connection.
     pub fn set_modules(&self, modules: ModuleRegistry) {
         if self.modules.set(modules).is_err() {
-            unreachable!("the modules are installed once, by node.rs");
+            unreachable!("modules are installed only once, at startup");
         }
     }
 
-    /// The services and components of a served domain: address and name.
+    /// Returns the address and name of each service and component of a served domain.
     pub fn services(&self, domain: &str) -> Vec<(String, Option<&'static str>)> {
         let services = self.modules().services.iter();
         let mut services: Vec<_> = services
             .map(|(label, service)| (format!("{label}.{domain}"), Some(service.name)))
             .collect();
-        // Of one that is a domain of its own that domain tells.
+        // Omit a service whose address is itself a served domain or a component.
         services.retain(|(address, _)| self.service(address).is_some());
         let config = self.routes.config.load();
         services.extend(
@@ -201,21 +218,24 @@ impl Router {
         services
     }
 
+    /// Returns the module registry. Panics if `set_modules` has not been called.
     pub fn modules(&self) -> &ModuleRegistry {
         self.modules
             .get()
-            .expect("node.rs installs the modules before it listens")
+            .expect("modules are installed before the node accepts connections")
     }
 
+    /// Returns the current time, in milliseconds since the Unix epoch.
     pub fn now(&self) -> Millis {
         self.clock.now()
     }
 
+    /// Returns whether this server hosts accounts for the domain. Excludes services and components.
     pub fn is_served(&self, domain: &str) -> bool {
         self.domains.load().by_name.contains_key(domain)
     }
 
-    /// A stanza of a client, its `from` already stamped with the session's full address.
+    /// Routes a stanza from a client. Its `from` must already be the session's full JID.
     pub async fn submit(self: &Arc<Self>, session: &Arc<Session>, stanza: Stanza) -> Handled {
         let came = Instant::now();
         let handled = self
@@ -232,8 +252,9 @@ impl Router {
         handled
     }
 
-    /// A stanza of the operator's: in the name of an account, as if one of its clients had sent it, or in that of a
-    /// domain. Returns when it is saved, passed on or refused (delivery: saved-first).
+    /// Routes a stanza from the operator, on behalf of a domain or of an account (as if one of its
+    /// clients had sent it). Returns when the stanza is saved, forwarded or rejected
+    /// (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
         match stanza
             .from
@@ -248,7 +269,7 @@ impl Router {
         }
     }
 
-    /// A stanza that comes to the server now.
+    /// Wraps a newly arrived stanza and starts its trace.
     fn begin(&self, stanza: Stanza, sender: Sender) -> RoutedStanza {
         let mut routed = RoutedStanza::new(stanza, sender, self.now());
         routed.span = self.tracer.root(&routed.stanza, routed.time);
@@ -268,7 +289,8 @@ impl Router {
             Ok(account) => routed.sender_account = account,
             Err(_) => return self.refuse(&routed, &routed.refusal_if_unchecked()),
         }
-        // The database lost the session's account, and the address was registered again (delivery: unique-identifiers).
+        // The database lost the session's account, and the JID was registered again
+        // (delivery: unique-identifiers).
         if let (Some(session), Some(account)) = (routed.session(), &routed.sender_account)
             && session.account != account.number
         {
@@ -279,7 +301,7 @@ impl Router {
             match hook.on_sent(&mut routed, self).get().await {
                 Verdict::Pass => {}
                 Verdict::Done | Verdict::Drop => return Handled::Now,
-                // It never left its sender: nobody gets a copy.
+                // Rejected before it left its sender, so no carbons are sent.
                 Verdict::Refuse(error) => return self.refuse(&routed, &error),
             }
         }
@@ -294,19 +316,20 @@ impl Router {
         self.receive(routed).await
     }
 
-    /// Stanzas that wait for the committing task.
+    /// Returns the number of stanzas in the commit queue.
     pub fn waiting_commits(&self) -> usize {
         commit::QUEUE - self.commits.capacity()
     }
 
-    /// A stanza of the server's own, in the name of its `from`: as if it had been sent, without the *sent* hooks.
+    /// Routes a stanza generated by the server on behalf of its `from`. Skips the *sent* hooks.
     pub async fn send(self: &Arc<Self>, stanza: Stanza) -> Handled {
         self.receive(self.begin(stanza, Sender::Server)).await
     }
 
-    /// Finds the recipient. For a served domain: *received* hooks, and then what its kind does.
+    /// Looks up the recipient. For a served domain, calls the *received* hooks and then dispatches
+    /// by stanza kind.
     async fn receive(self: &Arc<Self>, mut routed: RoutedStanza) -> Handled {
-        // RFC 6120 section 10.3: without `to` it is for the sender's own account.
+        // RFC 6120 section 10.3: a stanza without `to` is for the sender's own account.
         let to = match (&routed.stanza.to, &routed.stanza.from) {
             (Some(to), _) => to.clone(),
             (None, Some(from)) => from.to_bare(),
@@ -340,7 +363,7 @@ impl Router {
     fn apply_verdict(self: &Arc<Self>, routed: &RoutedStanza, verdict: Verdict) -> Handled {
         match verdict {
             Verdict::Refuse(error) => {
-                // What may be tried again was not sent yet.
+                // After a temporary error the stanza counts as not sent, so it gets no carbons.
                 if error.type_ != ErrorType::Wait {
                     self.copy_undelivered(routed);
                 }
@@ -350,8 +373,8 @@ impl Router {
         }
     }
 
-    /// Tells the sender. No error answers an error, an IQ result, groupchat or presence that is not
-    /// a subscription's (RFC 6120 section 8.3.1).
+    /// Sends an error to the sender. No error is sent in reply to an error, an IQ result,
+    /// groupchat, or presence other than a subscription (RFC 6120 section 8.3.1).
     fn refuse(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
         let RoutedStanza {
             sender,
@@ -383,12 +406,12 @@ impl Router {
         Handled::Now
     }
 
-    /// Of which node of a cluster this is the router.
+    /// Returns this node's ID.
     pub fn node(&self) -> NodeId {
         self.node
     }
 
-    /// The account's sessions on this node.
+    /// Returns the account's sessions on this node.
     pub fn sessions_of(&self, account: &BareJid) -> SmallVec<[Arc<Session>; 4]> {
         let entries = self.cluster.find(account);
         entries
@@ -397,7 +420,7 @@ impl Router {
             .collect()
     }
 
-    /// On which node the table has an available session of a full address.
+    /// Returns the node on which the session table has an available session with this full JID.
     pub fn shown_at(&self, jid: &Jid) -> Option<NodeId> {
         let entries = self.cluster.find(&jid.bare());
         let shown = entries
@@ -406,13 +429,15 @@ impl Router {
         shown.map(|entry| entry.session.node)
     }
 
-    /// Does another session, on another node, show itself under this one's address by now?
+    /// Returns whether a session on another node is now available under this session's JID, and
+    /// records that it is.
     pub fn record_if_shown_elsewhere(&self, session: &Session) -> bool {
         match self
             .shown_at(&session.jid)
             .filter(|node| *node != self.node)
         {
-            // Nobody is told here that this one goes, so the end of that one is to be told.
+            // Local sessions get no unavailable presence for this session, so they must get it when
+            // that one ends.
             Some(node) => {
                 self.peers.presence.set_node(&session.jid, node);
                 true
@@ -421,7 +446,7 @@ impl Router {
         }
     }
 
-    /// The session of a full address, if it is here.
+    /// Returns the session with this full JID, if it is on this node.
     pub fn session_at(&self, jid: &Jid) -> Option<Arc<Session>> {
         let entries = self.cluster.find(&jid.bare());
         let entry = entries.iter().find(|e| e.jid == *jid)?;
@@ -429,7 +454,7 @@ impl Router {
     }
 }
 
-/// Routes a stanza for a sender who waits until it is saved, passed on or refused.
+/// Routes a stanza, and waits until it is saved, forwarded or rejected.
 async fn until_handled<F: Future<Output = Handled>>(
     route: impl FnOnce(Sender) -> F,
 ) -> Result<(), StanzaError> {
@@ -438,13 +463,14 @@ async fn until_handled<F: Future<Output = Handled>>(
     refusal.recv().await.map_or(Ok(()), Err)
 }
 
-/// What a store's failure means to the sender: try again later (delivery: saved-first).
+/// Returns the temporary error (type `wait`) that a sender gets when the store fails
+/// (delivery: saved-first).
 pub fn wait() -> StanzaError {
     StanzaError::new(Condition::ResourceConstraint).with_type(ErrorType::Wait)
 }
 
-/// What a store's failure means to a client that asked for a read or a write of its own. What else
-/// `Conflict` and `Full` mean only the module knows.
+/// Maps a store error to the stanza error for a client's own read or write. A module that knows a
+/// more specific meaning of `Conflict` or `Full` must handle those itself.
 pub fn stanza_error(error: &StoreError) -> StanzaError {
     match error {
         StoreError::Unavailable(_) | StoreError::Damaged(_) | StoreError::Full(_) => wait(),
@@ -453,7 +479,7 @@ pub fn stanza_error(error: &StoreError) -> StanzaError {
     }
 }
 
-/// Is it a message's `type` that RFC 6121 section 5.2.2 treats as normal?
+/// Returns whether RFC 6121 section 5.2.2 treats this message type as `normal`.
 pub fn is_normal(type_: Type) -> bool {
     matches!(type_, Type::None | Type::Normal)
 }

@@ -1,5 +1,6 @@
-//! Messages after the *received* hooks: who gets them, by the rules of RFC 6121 section 8.5, and whether they are saved
-//! first (delivery: saved-first, handled-once, sender-order, save-mode).
+//! Message routing after the *received* hooks: which sessions receive a message
+//! (RFC 6121 section 8.5), and whether it is saved first
+//! (delivery: saved-first, handled-once, sender-order, save-mode).
 
 use std::sync::Arc;
 
@@ -11,16 +12,16 @@ use crate::commit::Pending;
 use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Handled, Router, Save, is_normal};
 
-/// Who gets a message, as things stand.
+/// The recipients of a message, according to the current session table.
 pub(crate) enum Targets<'a> {
     Sessions(SmallVec<[&'a Entry; 4]>),
-    /// Nobody who could take it: it waits, if it is of the kind that waits.
+    /// No session can take the message. It goes to the offline queue if it is eligible.
     Nobody,
     Refuse,
     Drop,
 }
 
-/// What is left to be done with a message.
+/// The remaining work for a message.
 enum Next {
     Done,
     Commit(RoutedStanza),
@@ -34,7 +35,7 @@ impl Router {
             return self.archive_for_sender(routed, verdict).await;
         }
         let Some(_) = routed.recipient else {
-            // RFC 6121 section 8.5.1: no such account. No error answers a headline or an error.
+            // RFC 6121 section 8.5.1: no such account. A headline or an error gets no error reply.
             let quiet = matches!(routed.stanza.type_, Type::Error | Type::Headline);
             let verdict = if quiet {
                 Verdict::Drop
@@ -52,7 +53,7 @@ impl Router {
         }
     }
 
-    /// Delivers a message that is not saved first, and says what is to be done with the others.
+    /// Delivers a message that need not be saved first. Otherwise returns what to do with it.
     fn deliver_or_decide(self: &Arc<Self>, routed: RoutedStanza, to: &Jid) -> Next {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(&to.bare());
@@ -78,8 +79,9 @@ impl Router {
             .map_or(Next::Done, Next::Commit)
     }
 
-    /// An archive's message is always saved first (delivery: save-mode). So is one for an account with sessions on
-    /// several nodes: what was taken on another one is known by its id alone.
+    /// Returns whether the message is saved before delivery (delivery: save-mode). An archived
+    /// message always is. So is a message for an account with sessions on several nodes, because
+    /// only its ID identifies it in another node's acknowledgements.
     fn saves_first(&self, routed: &RoutedStanza, to: &Jid, entries: &[Entry]) -> bool {
         if routed.owners.iter().any(|owner| owner.role.archived) {
             return true;
@@ -94,8 +96,8 @@ impl Router {
                 .any(|two| two[0].session.node != two[1].session.node)
     }
 
-    /// A message ends here, and its recipient never has it. What its sender's archive keeps is saved all
-    /// the same (delivery: saved-first), unless it is to be sent once more.
+    /// Finishes a message that its recipient will not receive. It is still saved in the sender's
+    /// archive (delivery: saved-first), unless the error is temporary and the sender will retry.
     pub(crate) async fn archive_for_sender(
         self: &Arc<Self>,
         mut routed: RoutedStanza,
@@ -113,9 +115,9 @@ impl Router {
         self.commit(Pending::for_sender_only(routed, verdict)).await
     }
 
-    /// Nobody is there for a message that is not queued. Its sender learns of it if it said something
-    /// (delivery: session-end), and hears nothing about a chat state. No session of its recipient gets a copy
-    /// of what is refused.
+    /// Handles a message that no session took and that is not queued. The sender gets an error if
+    /// the message has a body (delivery: session-end), but none for a chat state. The recipient's
+    /// sessions get no carbon of it.
     pub(crate) fn bounce_untaken(self: &Arc<Self>, routed: &RoutedStanza) -> Handled {
         self.copy_undelivered(routed);
         let says_something = routed.stanza.payload.has("body", xmpp_core::ns::CLIENT);
@@ -127,15 +129,15 @@ impl Router {
     }
 }
 
-/// RFC 6121 section 8.5.2.1.1 (bare address) and 8.5.3 (full address).
+/// Selects the recipient sessions by RFC 6121 sections 8.5.2.1.1 (bare JID) and 8.5.3 (full JID).
 pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Targets<'a> {
     let type_ = stanza.type_;
     if to.is_full() {
-        // Section 8.5.3.1: whatever its priority, also before its first presence.
+        // Section 8.5.3.1: deliver regardless of priority, even before initial presence.
         if let Some(entry) = entries.iter().find(|e| e.jid == *to) {
             return Targets::Sessions(SmallVec::from_slice(&[entry]));
         }
-        // Section 8.5.3.2.1: only chat goes on to the bare address.
+        // Section 8.5.3.2.1: only `chat` falls back to the bare JID.
         match type_ {
             Type::Chat => {}
             Type::Error => return Targets::Drop,
@@ -158,7 +160,8 @@ pub(crate) fn targets<'a>(stanza: &Stanza, to: &Jid, entries: &'a [Entry]) -> Ta
     }
 }
 
-/// The server itself has nothing to read messages with (RFC 6120 section 10.5.1).
+/// Returns the verdict for a message to the server itself, which handles none (RFC 6120
+/// section 10.5.1).
 fn to_the_server(type_: Type) -> Verdict {
     match is_normal(type_) || type_ == Type::Chat || type_ == Type::Groupchat {
         true => Verdict::Refuse(unavailable()),

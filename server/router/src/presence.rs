@@ -1,5 +1,6 @@
-//! Presence after the *received* hooks: what was directed at an account of ours. Broadcasts, probes and subscriptions
-//! are the modules' (`modules/presence/mod.rs`, `modules/subscription/mod.rs`).
+//! Presence routing after the *received* hooks: presence directed to a local account. Modules
+//! handle broadcasts, probes and subscriptions (`modules/src/presence/mod.rs`,
+//! `modules/src/subscription/mod.rs`).
 
 use std::sync::Arc;
 
@@ -14,7 +15,8 @@ use crate::{Handled, Router};
 impl Router {
     pub(crate) fn presence(self: &Arc<Self>, routed: RoutedStanza, to: Jid) -> Handled {
         let Some(account) = &routed.recipient else {
-            // RFC 6121 section 8.5.1, and presence to a domain of ours: silence.
+            // Silently drop presence to a nonexistent account (RFC 6121 section 8.5.1) or to a
+            // served domain.
             return Handled::Now;
         };
         if let (Sender::Remote(_), Some(from)) = (&routed.sender, &routed.stanza.from)
@@ -26,7 +28,8 @@ impl Router {
         }
         match routed.stanza.type_ {
             Type::None | Type::Unavailable | Type::Error if to.is_full() => {
-                // Section 8.5.3: to that session, also before its first presence; else silence.
+                // Section 8.5.3: deliver to that session, even before its initial presence. If
+                // there is none, drop silently.
                 let delivery = Arc::new(Delivery::new(routed.stanza, routed.time));
                 let _fence = self.peers.fence.hold();
                 let entries = self.cluster.find(&to.bare());
@@ -34,7 +37,7 @@ impl Router {
                 self.put_everywhere(&mut addressed, &delivery, |_| true, Audience::NotBlocking);
             }
             Type::None | Type::Unavailable => self.to_available(&to.bare(), routed.stanza),
-            // A subscription request leaves from the bare address, and so its error comes back to that.
+            // A subscription request is sent from the bare JID, so its error returns there.
             Type::Error if self.is_from_remote(&routed.stanza) => {
                 self.to_available(&to.bare(), routed.stanza)
             }
@@ -43,7 +46,8 @@ impl Router {
         Handled::Now
     }
 
-    /// `to` needs not be told of the session's end any more, to which it directed presence.
+    /// Removes `to` from the session's recipients of directed presence, so that it gets no
+    /// unavailable presence when the session ends.
     pub fn forget_directed(&self, session: &Jid, to: &Jid) {
         let _fence = self.peers.fence.hold();
         match self.locate_jid(session) {
@@ -59,8 +63,8 @@ impl Router {
         }
     }
 
-    /// Presence to every available session of an account, those of negative priority too, `to`
-    /// unchanged (RFC 6121 section 8.5.2.1.2).
+    /// Delivers presence to every available session of an account, including those with negative
+    /// priority. `to` is left unchanged (RFC 6121 section 8.5.2.1.2).
     pub fn to_available(&self, account: &BareJid, stanza: Stanza) {
         let _fence = self.peers.fence.hold();
         let entries = self.cluster.find(account);

@@ -1,8 +1,9 @@
-//! How presence is shown: what one session of an account says of itself, to the available sessions of
-//! other accounts and of its own. Neither side sees whom it blocks (XEP-0191), nor is it seen by them.
-//! Privacy lists (XEP-0016) can deny either direction.
+//! Presence broadcast: delivers a session's presence to the available sessions of its contacts and
+//! of its own account. A block (XEP-0191) hides presence in both directions, and privacy lists
+//! (XEP-0016) can deny either direction.
 //!
-//! Nothing here asks a store: each session carries what must be known of its account.
+//! A broadcast never queries the store, because each session carries the account data that it
+//! needs.
 
 use std::sync::Arc;
 
@@ -19,22 +20,25 @@ use crate::peers::{
 };
 use crate::session::{Delivery, Put, Session};
 
-/// Contacts whose presence is asked of another node at one time.
+/// Contacts per request for presence from another node.
 const ASKED_AT_ONCE: usize = 64;
 
-/// A presence stanza that goes to many, who share its payload.
+/// A presence stanza for many recipients, which share its payload.
 pub struct PresenceBroadcast<'a> {
+    /// The presence. Its `to` is set for each recipient.
     pub stanza: &'a Stanza,
-    /// Its sender: the full address of a resource, or the bare one of an account.
+    /// The sender: the full JID of a resource, or the bare JID of an account.
     pub from: &'a Jid,
-    /// The sender's account: whom it blocks is not shown anything.
+    /// The sender's account, whose block list and privacy lists filter the recipients. `None`
+    /// disables that filter.
     pub own: Option<&'a AccountInfo>,
+    /// When the presence is sent.
     pub time: Millis,
 }
 
 impl PresenceBroadcast<'_> {
-    /// To an account's available sessions, those of negative priority too, addressed to its bare
-    /// address (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3).
+    /// Sends the presence to an account's available sessions, including those with negative
+    /// priority, addressed to its bare JID (RFC 6121 sections 4.2.3, 4.4.3, 4.5.3).
     pub fn to_account(&self, to: &BareJid, router: &Router) {
         let _fence = router.peers.fence.hold();
         let mut elsewhere = RemoteSessions::default();
@@ -42,7 +46,7 @@ impl PresenceBroadcast<'_> {
         self.to_others(elsewhere, router);
     }
 
-    /// To those of this node for whom it is, and to nobody else.
+    /// Sends the presence only to the account's local sessions that `is_for` accepts.
     pub(crate) fn to_local_sessions(
         &self,
         to: &BareJid,
@@ -56,7 +60,7 @@ impl PresenceBroadcast<'_> {
         }
     }
 
-    /// To a contact on another server, or at a component.
+    /// Sends the presence to a contact on a remote server or a component.
     pub fn to_remote(&self, to: &BareJid, router: &Router) {
         if self.is_shown_to(&to.jid()) {
             router.notify_remote(Stanza {
@@ -66,7 +70,8 @@ impl PresenceBroadcast<'_> {
         }
     }
 
-    /// To those of this node, or by the account's route. Sessions of other nodes are added to `elsewhere`.
+    /// Sends the presence to the account's local sessions, or by its route if it is remote.
+    /// Sessions on other nodes are added to `elsewhere`.
     fn to_local_account(&self, to: &BareJid, router: &Router, elsewhere: &mut RemoteSessions) {
         if to.domain() != self.from.domain() && !router.is_served(to.domain()) {
             return self.to_remote(to, router);
@@ -81,7 +86,8 @@ impl PresenceBroadcast<'_> {
                 SessionLocation::Local(session) if self.is_for(&session) => {
                     let delivery = shared.get_or_insert_with(|| self.addressed(to.jid()));
                     session.put(delivery.clone());
-                    // It need not be told of the end once more.
+                    // Clear any directed presence, so that the session does not get unavailable
+                    // presence twice.
                     if self.stanza.type_ == Type::Unavailable {
                         router
                             .peers
@@ -97,12 +103,12 @@ impl PresenceBroadcast<'_> {
         }
     }
 
-    /// One peer message for each node. They are some of those who see the sender.
+    /// Sends one peer message per node, for a subset of the sender's viewers.
     fn to_others(&self, elsewhere: RemoteSessions, router: &Router) {
         self.post(elsewhere, false, router);
     }
 
-    /// They are all of them.
+    /// Sends one peer message per node, for all of the sender's viewers.
     fn all_to_others(&self, elsewhere: RemoteSessions, router: &Router) {
         self.post(elsewhere, self.stanza.type_ == Type::Unavailable, router);
     }
@@ -125,7 +131,7 @@ impl PresenceBroadcast<'_> {
         }
     }
 
-    /// To these sessions, as far as they are available.
+    /// Sends the presence to those of these sessions that are available.
     pub fn to_sessions(&self, sessions: &[SessionId], router: &Router) {
         let _fence = router.peers.fence.hold();
         let mut elsewhere = RemoteSessions::default();
@@ -169,8 +175,8 @@ impl PresenceBroadcast<'_> {
 }
 
 impl Router {
-    /// To everybody who sees the account's presence: contacts with a subscription, and its own available
-    /// sessions (RFC 6121 sections 4.2.2, 4.4.2, 4.5.2).
+    /// Broadcasts a session's presence to the account's subscribers and its own available sessions
+    /// (RFC 6121 sections 4.2.2, 4.4.2, 4.5.2).
     pub fn broadcast(&self, stanza: &Stanza, session: &Session, info: Option<&AccountInfo>) {
         if stanza.type_ != Type::Unavailable {
             self.peers.presence.set_local(&session.jid);
@@ -185,7 +191,7 @@ impl Router {
         let mut elsewhere = RemoteSessions::default();
         let contacts = info.into_iter().flat_map(|info| info.contacts().iter());
         for contact in contacts.filter(|contact| contact.subscription.from()) {
-            // An operator may have put anything into a roster.
+            // An operator may have added the account to its own roster.
             if !is_bare_of(&session.jid, &contact.jid) {
                 showing.to_local_account(&contact.jid, self, &mut elsewhere);
             }
@@ -194,7 +200,7 @@ impl Router {
         showing.all_to_others(elsewhere, self);
     }
 
-    /// As `broadcast`, to other nodes and other servers only.
+    /// Like `broadcast`, but only to other nodes and remote servers.
     pub(crate) fn broadcast_to_peers(
         &self,
         stanza: &Stanza,
@@ -233,7 +239,7 @@ impl Router {
         }
     }
 
-    /// The sessions of a node that see a session's presence.
+    /// Returns the sessions on `node` that may see a session's presence.
     pub(crate) fn viewers_on(
         &self,
         node: NodeId,
@@ -259,8 +265,8 @@ impl Router {
         viewers
     }
 
-    /// The current presence of each of the account's sessions, for those of another account (section
-    /// 3.1.5), or that they are gone from its sight (section 3.2.2).
+    /// Sends the current presence of each session of `from` to `to` (RFC 6121 section 3.1.5), or
+    /// unavailable presence if `available` is false (section 3.2.2).
     pub async fn show_all(&self, from: &BareJid, to: &BareJid, available: bool) {
         let nodes = self.nodes_of(from);
         if !nodes.is_empty() {
@@ -274,9 +280,9 @@ impl Router {
         self.show_all_local(from, to, available).await;
     }
 
-    /// Presence of the sessions of this node.
+    /// Like `show_all`, for the sessions of `from` on this node.
     pub(crate) async fn show_all_local(&self, from: &BareJid, to: &BareJid, available: bool) {
-        // An account that was removed meanwhile blocks nobody any more.
+        // An account that has been removed in the meantime has no block list.
         let own = self.accounts.find(from).get().await.ok().flatten();
         for session in self.sessions_of(from) {
             let _turn = session.presence_lock.lock();
@@ -301,8 +307,9 @@ impl Router {
         }
     }
 
-    /// The answer to a probe (sections 4.3.2 and 4.6.6): the whole presence of each of the account's resources; of one
-    /// that is named only that it is there, and who it directed presence to sees that too.
+    /// Returns the reply to a probe (RFC 6121 sections 4.3.2 and 4.6.6). For a bare JID, this is
+    /// the full presence of each resource. For a full JID it is only empty available presence,
+    /// which a recipient of directed presence also gets.
     pub async fn presences(&self, to: &Jid, prober: &Jid, subscribed: bool) -> Vec<Stanza> {
         let mut presences = self.local_presences(to, prober, subscribed);
         let nodes = self.nodes_of(&to.bare());
@@ -346,8 +353,8 @@ impl Router {
             .collect()
     }
 
-    /// The probes of a session that has become available (section 4.3): it is given the presence of the accounts'
-    /// resources, as far as they let it see them. Waits for room in its mailbox.
+    /// Probes the contacts for a session that has become available (RFC 6121 section 4.3), and
+    /// delivers the presence that it may see. Waits for space in its mailbox.
     pub async fn show_contacts(
         &self,
         contacts: &[BareJid],
@@ -364,7 +371,7 @@ impl Router {
         self.show_remote_contacts(contacts, viewer).await
     }
 
-    /// Asks a contact's server for its presence (section 4.3.1).
+    /// Sends a presence probe to a contact's server (RFC 6121 section 4.3.1).
     pub fn probe(&self, own: &AccountInfo, contact: &BareJid) {
         if !own.blocks(&contact.jid()) {
             self.notify_remote(
@@ -375,7 +382,7 @@ impl Router {
         }
     }
 
-    /// As far as they are on other nodes.
+    /// Like `show_contacts`, for the contacts' sessions on other nodes.
     pub(crate) async fn show_remote_contacts(&self, contacts: &[BareJid], viewer: &Session) -> Put {
         let mut elsewhere: SmallVec<[(NodeId, Vec<BareJid>); 2]> = SmallVec::new();
         for contact in contacts {
@@ -394,7 +401,8 @@ impl Router {
         }
         for (node, contacts) in elsewhere {
             for contacts in contacts.chunks(ASKED_AT_ONCE) {
-                // They come on the link before the answer does, and half a mailbox has room for them.
+                // The presence stanzas arrive on the link before the reply, and fit into half a
+                // mailbox.
                 if viewer.until_room().await == Put::Gone {
                     return Put::Gone;
                 }
@@ -432,7 +440,8 @@ impl Router {
         Put::Put
     }
 
-    /// A session's presence as a viewer sees it, if it may. Under `session.showing`.
+    /// Returns a session's presence, addressed to a viewer, if the viewer may see it. The caller
+    /// must hold `session.presence_lock`.
     pub(crate) fn shown_to(
         &self,
         session: &Session,
@@ -456,7 +465,7 @@ impl Router {
     }
 }
 
-/// That a resource is gone, in the words of its server.
+/// Builds server-generated unavailable presence for a resource.
 pub fn unavailable_from(jid: &Jid) -> Stanza {
     Stanza::presence(Type::Unavailable).with_from(jid.clone())
 }

@@ -1,5 +1,5 @@
-//! Room for messages that wait, counted exactly: a message on its way to the store has a place already,
-//! so that many at a time do not all find the same last one.
+//! Exact enforcement of the offline queue limit. A message reserves a slot before it is saved, so
+//! concurrent messages cannot all claim the last one.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -10,50 +10,54 @@ use meerkat_storage::{AccountNumber, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-/// An account is here as long as somebody asks for a place or has one: no more of them than there are
-/// messages on their way.
+/// The reserved slots of each account. An account has an entry only while a slot is requested or
+/// held, so the map is bounded by the messages in flight.
 #[derive(Default)]
 pub struct OfflineQuota {
-    /// Held for one look-up.
+    /// Locked only for one lookup.
     accounts: Mutex<HashMap<AccountNumber, Taken, RandomState>>,
 }
 
 #[derive(Default)]
 struct Taken {
-    /// Places of messages that the store does not count yet.
+    /// Slots of messages that the store does not count yet.
     places: u64,
-    /// The account that asks for one now.
+    /// Number of requests for a slot in progress.
     asking: u64,
-    /// Counts places that were given back: the store's count from before one is out of date.
+    /// Number of slots released so far. A store count that predates a release is stale.
     given_back: u64,
-    /// Told of that.
+    /// Notified when a slot is released.
     changed: Arc<Notify>,
 }
 
-/// A message's place. It is given back when the message was handled: then the store counts it, or it is not there.
+/// A message's slot in the queue. Drop it once the message is handled, when the store either counts
+/// the message or has not saved it.
 pub struct QuotaSlot {
     places: Arc<OfflineQuota>,
     owner: AccountNumber,
 }
 
-/// The outcome of a look at the places.
+/// The result of an attempt to reserve a slot.
 enum Outcome {
     Taken,
-    /// The store's count is older than the outcome of a message.
+    /// A slot was released after the store's count was read.
     OutOfDate,
-    /// Messages on their way have what is left.
+    /// Messages in flight hold all remaining slots.
     Uncertain,
 }
 
-/// Keeps an account while somebody asks.
+/// Keeps an account's entry alive during a request for a slot.
 struct Asking<'a> {
     places: &'a OfflineQuota,
     owner: AccountNumber,
 }
 
 impl OfflineQuota {
-    /// A place among `limit`, or `None` where as many messages wait. `count` says how many the store has. A message on
-    /// its way may come to nothing: whether the last places are free is known when it was handled.
+    /// Reserves a slot, or returns `None` if `limit` messages are already queued. `count` returns
+    /// the number in the store.
+    ///
+    /// If messages in flight hold the last slots, waits until they are handled, because they may
+    /// not be saved.
     pub async fn take<'a>(
         self: &Arc<Self>,
         owner: AccountNumber,
@@ -63,7 +67,7 @@ impl OfflineQuota {
         let asking = Asking::new(self, owner);
         loop {
             let (given_back, changed) = asking.look();
-            // Before the count is read: what changes behind that is not missed.
+            // Register before reading the count, so that no later release is missed.
             let changed = changed.notified_owned();
             tokio::pin!(changed);
             changed.as_mut().enable();

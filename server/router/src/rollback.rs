@@ -9,11 +9,12 @@ use crate::Router;
 use crate::federation::Signal;
 use crate::session::{End, Session};
 
-/// Sessions whose account is read at one time.
+/// Sessions whose accounts are loaded concurrently.
 const AT_ONCE: usize = 64;
 
 impl Router {
-    /// Reads everything again that the router keeps of the database. It is to be repeated after an error.
+    /// Reloads everything that the router caches from the database. The caller must retry after an
+    /// error.
     pub async fn reload_after_rollback(self: &Arc<Self>) -> Result<(), StoreError> {
         self.accounts.forget_all();
         for sessions in self.sessions.all().chunks(AT_ONCE) {

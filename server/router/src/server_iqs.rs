@@ -1,4 +1,4 @@
-//! IQs that the server itself sends, and their answers, which may come in on any node.
+//! IQs that the server itself sends, and their replies, which may arrive on any node.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -17,13 +17,13 @@ use crate::federation::WIRE_VERSION;
 use crate::peers::PeerMessage;
 use crate::session::{Delivery, Put, Session};
 
-/// Requests that may wait for an answer at one time.
+/// Maximum requests that await a reply.
 const LIMIT: usize = 65_536;
 const PATIENCE: Duration = Duration::from_secs(30);
-/// An id of the form `PREFIX NODE-NUMBER` names the node that waits for the answer.
+/// An ID of the form `PREFIX NODE-NUMBER` identifies the node that awaits the reply.
 const PREFIX: &str = "meerkat-iq-";
 
-/// The address that was asked, and the id.
+/// The recipient's JID, and the IQ's ID.
 type Key = (Jid, Arc<str>);
 
 #[derive(Default)]
@@ -32,7 +32,7 @@ pub(crate) struct ServerIqs {
     waiting: Mutex<HashMap<Key, oneshot::Sender<Stanza>>>,
 }
 
-/// Resolves to the answer. Nobody waits for that once this is dropped.
+/// A future for the reply to an IQ. Dropping it cancels the wait.
 pub struct ExpectedAnswer {
     iqs: Arc<ServerIqs>,
     key: Key,
@@ -54,7 +54,7 @@ impl ServerIqs {
         })
     }
 
-    /// Gives an answer to whoever waits for it on this node.
+    /// Completes the request on this node that awaits this reply, if any.
     pub(crate) fn answer(&self, stanza: &Stanza) {
         let key = stanza.from.clone().zip(stanza.id.clone());
         if let Some(waiting) = key.and_then(|key| self.waiting.lock().remove(&key)) {
@@ -64,12 +64,12 @@ impl ServerIqs {
 }
 
 impl ExpectedAnswer {
-    /// The id that the request is to have.
+    /// Returns the ID that the request must have.
     pub fn id(&self) -> &str {
         &self.key.1
     }
 
-    /// `None`: no answer within 30 seconds. An error is an answer.
+    /// Waits for the reply, which may be an error stanza. Returns `None` after 30 seconds.
     pub async fn in_time(self) -> Option<Stanza> {
         tokio::time::timeout(PATIENCE, self).await.ok().flatten()
     }
@@ -90,7 +90,8 @@ impl Drop for ExpectedAnswer {
 }
 
 impl Router {
-    /// Asks a client of this node. `None`: no answer in time, or it is gone.
+    /// Sends an IQ to a local client, and waits for the reply. Returns `None` on timeout, or if the
+    /// session has ended.
     pub async fn ask(
         self: &Arc<Self>,
         session: &Arc<Session>,
@@ -110,14 +111,18 @@ impl Router {
         }
     }
 
-    /// Sends an IQ get or set in the name of its `from`, on the way of everybody's, and waits for the answer.
+    /// Routes an IQ get or set on behalf of its `from`, like any other stanza, and waits for the
+    /// reply.
     pub async fn send_and_wait(self: &Arc<Self>, iq: Stanza) -> Option<Stanza> {
         let answer = self.expect_answer(iq.to.as_ref()?)?;
         Box::pin(self.send(iq.with_id(answer.id()))).await;
         answer.in_time().await
     }
 
-    /// `None`: too many requests wait. No process gives an id that an earlier one gave, whose answer may come late.
+    /// Allocates an ID for a request to `whom`, and starts waiting for the reply. Returns `None` if
+    /// too many requests are pending.
+    ///
+    /// IDs are unique across restarts, because a reply to an earlier process may arrive late.
     pub fn expect_answer(&self, whom: &Jid) -> Option<ExpectedAnswer> {
         self.server_iqs.expect(
             whom,
@@ -129,7 +134,8 @@ impl Router {
         )
     }
 
-    /// Brings the answer to a request of `expect_answer` to its node. False for every other stanza.
+    /// Passes the reply to an `expect_answer` request to the node that awaits it. Returns `false`
+    /// for any other stanza.
     pub(crate) fn take_answer(&self, stanza: &Stanza) -> bool {
         if stanza.kind != Kind::Iq || !matches!(stanza.type_, Type::Result | Type::Error) {
             return false;

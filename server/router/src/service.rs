@@ -1,4 +1,4 @@
-//! Services at `LABEL.DOMAIN`, and what the router does for one that takes whole stanzas.
+//! Services at `LABEL.DOMAIN`, and the router's support for those that handle whole stanzas.
 
 use std::sync::Arc;
 
@@ -21,7 +21,8 @@ use crate::{Handled, Router, in_doubt, until_handled, wait};
 pub struct Undecided(Box<RoutedStanza>);
 
 impl Undecided {
-    /// The service decides the stanzas of one lane in their order. `None`: its client will send it again.
+    /// Registers a stanza in a lane, within which the service decides stanzas in order. Returns
+    /// `None` if the client will resend the stanza.
     pub async fn begin(routed: RoutedStanza, lane: u32) -> Option<Undecided> {
         if let Some(session) = routed.session() {
             if !session.inbound.is_in_lane(lane) {
@@ -35,10 +36,12 @@ impl Undecided {
         Some(Undecided(Box::new(routed)))
     }
 
+    /// Returns the sender's session, if a local client sent the stanza.
     pub fn session(&self) -> Option<&Arc<Session>> {
         self.0.session()
     }
 
+    /// Completes the stanza, so that `h` counts it. The sender gets `refusal`, if there is one.
     pub fn decide(self, refusal: Option<StanzaError>, router: &Arc<Router>) {
         refusal.inspect(|error| _ = router.refuse(&self.0, error));
         if let Some(session) = self.0.session() {
@@ -49,15 +52,16 @@ impl Undecided {
 }
 
 impl Router {
-    /// The service that stands at an address, and its domain.
+    /// Returns the service at this domain name, and its parent domain.
     pub(crate) fn service<'a>(&self, name: &'a str) -> Option<(&Service, &'a str)> {
         let (label, domain) = name.split_once('.')?;
         let service = self.modules().services.get(label)?;
-        // A served domain or a component of that name goes before it.
+        // A served domain or a component with the same name overrides the service.
         (self.is_served(domain) && !self.is_served(name) && !self.is_component(name))
             .then_some((service, domain))
     }
 
+    /// Returns whether the domain is a MUC service of this server.
     pub fn has_rooms_at(&self, domain: &str) -> bool {
         self.service(domain)
             .is_some_and(|(service, _)| service.has_rooms)
@@ -94,7 +98,8 @@ impl Router {
         }
     }
 
-    /// A service has decided a stanza. Its sender's archive and other sessions get it as they get any.
+    /// Finishes a stanza that a service has decided. It is archived for its sender and copied to
+    /// the sender's other sessions like any other.
     pub async fn finish(
         self: &Arc<Self>,
         routed: RoutedStanza,
@@ -112,7 +117,7 @@ impl Router {
         }
     }
 
-    /// As [`Router::send`]. Returns when the stanza is saved, passed on or refused.
+    /// Like [`Router::send`], but returns only when the stanza is saved, forwarded or rejected.
     pub async fn send_until_handled(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
         Box::pin(until_handled(|sender| {
             self.receive(self.begin(stanza, sender))
@@ -120,8 +125,8 @@ impl Router {
         .await
     }
 
-    /// The *received* hooks and the save of a message for an account of ours, which the caller delivers. Gives it as the
-    /// account is to see it, and its id if it was saved.
+    /// Calls the *received* hooks and saves a message for a local account, leaving delivery to the
+    /// caller. Returns the message as the account must receive it, and its ID if it was saved.
     pub async fn save_for_recipient(
         self: &Arc<Self>,
         stanza: Stanza,
@@ -168,12 +173,13 @@ impl Router {
         }
     }
 
-    /// False: the link does not take it now. Rooms keep what they have to say, and need no retry queue.
+    /// Sends a message to the MUC service on another node. Returns `false` if the link does not
+    /// accept it. Rooms buffer their own messages, so the retry queue is not used.
     pub fn send_to_rooms(&self, node: NodeId, message: Bytes) -> bool {
         self.send_once(node, PeerMessage::Rooms(message))
     }
 
-    /// As [`Router::send_to_rooms`]. Events that are not taken are made up for by a read.
+    /// Like [`Router::send_to_rooms`], for PubSub. Lost events are recovered by reading the store.
     pub fn send_to_pubsub(&self, node: NodeId, message: Bytes) -> bool {
         self.cluster.version() >= WIRE_VERSION && self.send_once(node, PeerMessage::Pubsub(message))
     }

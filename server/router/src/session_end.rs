@@ -1,5 +1,5 @@
-//! A session's end, as the rest of the server sees it: the table, the modules, and what was left in
-//! its queues (delivery: session-end).
+//! Cleanup after a session has ended: the session table, the modules, and the stanzas left in its
+//! queues (delivery: session-end).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +16,8 @@ use crate::peers::{PeerRequest, SessionLocation};
 use crate::session::{Delivery, End, Session};
 
 impl Router {
-    /// Takes an ended session out of the world. `left`: what its client did not take, in order.
+    /// Removes an ended session and calls its hooks. `left` has the stanzas that its client did not
+    /// acknowledge, in order.
     pub async fn close_session(
         self: &Arc<Self>,
         session: &Arc<Session>,
@@ -44,13 +45,15 @@ impl Router {
                 self.save_or_bounce(&session.jid.bare(), delivery).await;
             }
         }
-        // A saved message waits again, and goes at once to the first willing session that is left.
+        // Saved messages are pending again, and go immediately to the first remaining eligible
+        // session.
         let account = session.jid.bare();
         let next = match closed {
             Ok(next) if next.is_some() || !saved_left => next,
-            // Another session has its address, and nobody says who is next. It may have been about to be given what waits.
+            // Another session has taken the JID, so the table names no successor. This session may
+            // have been about to receive the backlog.
             Err(ClusterError::Unknown) if !saved_left => self.first_willing(&account),
-            // The table may say later who is next: without a majority of nodes, or where it is behind.
+            // Without a quorum, or with a stale table, the successor may be known only later.
             Ok(_) | Err(_) => {
                 self.cluster.watch(&account);
                 self.first_willing(&account)
@@ -62,7 +65,7 @@ impl Router {
         }
     }
 
-    /// Ends a session, wherever it is, and waits so long until the world knows.
+    /// Ends a session on any node, and waits up to `limit` for its cleanup.
     pub async fn end_session(self: &Arc<Self>, session: SessionId, why: End, limit: Duration) {
         match self.locate(session) {
             SessionLocation::Local(session) => {
@@ -81,7 +84,8 @@ impl Router {
         }
     }
 
-    /// Nobody is there any more for messages that a session did not take.
+    /// Calls the *offline* hooks for unacknowledged saved messages when no eligible session
+    /// remains.
     fn is_with_nobody(self: &Arc<Self>, left: &[Arc<Delivery>]) {
         for delivery in left
             .iter()
@@ -94,13 +98,14 @@ impl Router {
         }
     }
 
-    /// The account's session that is given what waits, on whatever node: the table's order decides.
+    /// Returns the session that receives the account's backlog: the first, in the table's order and
+    /// on any node, that became available with non-negative priority.
     pub(crate) fn first_willing(&self, account: &BareJid) -> Option<SessionId> {
         first_willing(&self.cluster.find(account))
     }
 
-    /// Under `unless-delivered`: nobody took it, so it is saved now, and waits or goes to another
-    /// session of the account.
+    /// Saves a message that no session took under `unless-delivered`. It then goes to the offline
+    /// queue, or to another session of the account.
     pub(crate) async fn save_undelivered(self: &Arc<Self>, account: &BareJid, delivery: &Delivery) {
         let Ok(Some(recipient)) = self.accounts.find(account).get().await else {
             return;
@@ -111,7 +116,8 @@ impl Router {
                 .await;
         }
         let mut stanza = delivery.stanza.clone();
-        // Another session is given it at once, but it came long ago.
+        // Add `<delay/>` even if another session receives the message immediately, because it
+        // arrived earlier.
         add_delay(&mut stanza, account.domain(), delivery.time);
         let mut routed = RoutedStanza::new(stanza, Sender::Server, delivery.time);
         routed.span = self
@@ -120,11 +126,11 @@ impl Router {
             .span("requeue");
         routed.owners.push(Owner::queued(recipient.number));
         routed.recipient = Some(recipient);
-        // Not to the full address: that session is gone.
+        // Use the bare JID, because the addressed session has ended.
         self.commit(Pending::new(routed, account.jid())).await;
     }
 
-    /// An error to the sender of a stanza that was on its way.
+    /// Routes an error to the sender of a stanza that could not be delivered.
     pub async fn bounce(self: &Arc<Self>, stanza: &Stanza, error: &StanzaError) {
         if let Some(reply) = stanza.error_reply(error) {
             self.metrics.stanza_error(error.condition);

@@ -1,5 +1,6 @@
-//! The ids that clients see (XEP-0359): a keyed permutation of owner and internal id. It is opaque,
-//! the same wherever the message appears, and says nothing of how many messages there are.
+//! The stanza IDs that clients see (XEP-0359): a keyed permutation of the account number and the
+//! message ID. An ID is opaque, is the same wherever the message appears, and does not reveal the
+//! number of messages.
 
 use std::io::Write;
 
@@ -10,20 +11,23 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_storage::{AccountNumber, MessageId};
 use xmpp_core::{BareJid, ns};
 
+/// Encodes and decodes stanza IDs with AES-128.
 pub struct StanzaIds(Aes128);
 
 impl StanzaIds {
-    /// The key is shared by all nodes and outlives them: an id that was once given stays valid.
+    /// Creates the codec. The key must be persistent and shared by all nodes, so that issued IDs
+    /// stay valid.
     pub fn new(key: &[u8; 16]) -> StanzaIds {
         StanzaIds(Aes128::new(key.into()))
     }
 
-    /// 22 characters of URL-safe base64: one AES block over both numbers.
+    /// Encrypts both numbers as one AES block, and returns it as 22 characters of URL-safe base64.
     pub fn encode(&self, owner: AccountNumber, id: MessageId) -> String {
         URL_SAFE_NO_PAD.encode(self.block(owner, id))
     }
 
-    /// The message that an id means in this owner's archive; `None` for any other text.
+    /// Returns the message that an ID denotes in this account's archive, or `None` for any other
+    /// text.
     pub fn decode(&self, owner: AccountNumber, text: &str) -> Option<MessageId> {
         let bytes: [u8; 16] = URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok()?;
         let mut block = Block::<Aes128>::from(bytes);
@@ -32,7 +36,7 @@ impl StanzaIds {
         (of == owner.0).then_some(MessageId(id))
     }
 
-    /// `<stanza-id/>` by the owner, as canonical bytes.
+    /// Serializes the account's `<stanza-id/>` element as canonical bytes.
     pub fn element(&self, by: &BareJid, owner: AccountNumber, id: MessageId) -> Vec<u8> {
         let mut out = Vec::with_capacity(120);
         let mut encoded = [0; 22];
@@ -67,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_is_read_back_by_its_owner_only() {
+    fn id_decodes_only_for_its_own_account() {
         let ids = StanzaIds::new(&[7; 16]);
         let text = ids.encode(AccountNumber(3), MessageId(42));
         assert_eq!(text.len(), 22);

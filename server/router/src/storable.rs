@@ -1,16 +1,18 @@
-//! Which messages may wait for their recipient, and which an archive keeps (delivery: what-is-kept): a pure
-//! question of the message.
+//! Which messages are eligible for the offline queue and for the MAM archive
+//! (delivery: what-is-kept). Both depend only on the message itself.
 
 use xmpp_core::{Kind, Stanza, Type, ns};
 
-/// Jingle Message Initiation (XEP-0353), in both of its namespaces.
+/// The namespace of Jingle Message Initiation (XEP-0353), version 0.
 pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
+/// The namespace of Jingle Message Initiation (XEP-0353), version 1.
 pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
 /// MUC Mention Notifications (XEP-0452).
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 
-/// Every normal and chat message, but those marked `no-store` (XEP-0334 section 4.2) and those that
-/// say nothing: only chat states, a thread, an origin-id, hints.
+/// Returns whether a message is eligible for the offline queue. All normal and chat messages are,
+/// except those marked `no-store` (XEP-0334 section 4.2) and those that have only chat states, a
+/// thread, IDs or hints.
 pub fn is_queued(stanza: &Stanza) -> bool {
     let of_the_kind = stanza.kind == Kind::Message
         && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
@@ -20,7 +22,7 @@ pub fn is_queued(stanza: &Stanza) -> bool {
     stanza.payload.children().any(|child| {
         let says_nothing = match child.ns {
             ns::CHAT_STATES | ns::HINTS | ns::OCCUPANT_ID => true,
-            // The mark of a private message in a room.
+            // The empty marker of a private MUC message.
             ns::MUC_USER => child.raw().ends_with(b"/>"),
             ns::STANZA_ID => child.name == "origin-id" || child.name == "stanza-id",
             ns::CLIENT => child.name == "thread",
@@ -30,15 +32,15 @@ pub fn is_queued(stanza: &Stanza) -> bool {
     })
 }
 
-/// What an archive keeps: messages that somebody will want to read again, unless a hint says no
-/// (XEP-0313 section 6.1.1, XEP-0334 section 4).
+/// Returns whether a message is archived: a normal or chat message with content worth reading
+/// again, unless a hint forbids it (XEP-0313 section 6.1.1, XEP-0334 section 4).
 pub fn is_archived(stanza: &Stanza) -> bool {
     let of_the_kind = stanza.kind == Kind::Message
         && matches!(stanza.type_, Type::None | Type::Normal | Type::Chat);
     of_the_kind && is_worth_archiving(stanza)
 }
 
-/// The same, whatever its type.
+/// Like [`is_archived`], but ignores the message type.
 pub fn is_worth_archiving(stanza: &Stanza) -> bool {
     let is_forbidden =
         forbids_storing(stanza) || stanza.payload.has("no-permanent-store", ns::HINTS);
@@ -68,7 +70,8 @@ fn says_something(name: &str, of: &str) -> bool {
     }
 }
 
-/// `<no-store/>` keeps a message out of every store; `<no-permanent-store/>` only out of archives.
+/// Returns whether the message has `<no-store/>`, which forbids all storage.
+/// `<no-permanent-store/>` forbids only archiving.
 pub fn forbids_storing(stanza: &Stanza) -> bool {
     stanza.payload.has("no-store", ns::HINTS)
 }
@@ -90,7 +93,7 @@ mod tests {
     const NO_PERMANENT_STORE: &str = "<no-permanent-store xmlns='urn:xmpp:hints'/>";
 
     #[test]
-    fn every_normal_and_chat_message_that_says_something() {
+    fn normal_and_chat_messages_with_content_are_queued() {
         let says_something = [
             "<body>x</body>",
             "<subject>x</subject>",
@@ -98,7 +101,7 @@ mod tests {
             "<displayed xmlns='urn:xmpp:chat-markers:0' id='1'/>",
             "<encrypted xmlns='eu.siacs.conversations.axolotl'/>",
             "<reactions xmlns='urn:xmpp:reactions:0' id='1'/>",
-            // An extension may call its element as it likes.
+            // An extension may use any element name.
             "<thread xmlns='urn:example:weaving'/>",
             "<referenced-stanza xmlns='urn:xmpp:sid:0' id='1'/>",
         ];
@@ -128,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_archive_keeps() {
+    fn messages_with_lasting_content_are_archived() {
         let archived = |type_: &str, payload: &str| {
             let xml = format!("<message type='{type_}'>{payload}</message>");
             is_archived(&Stanza::read(xml.as_bytes()).expect("a message"))
@@ -174,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn what_says_nothing_does_not_wait() {
+    fn messages_without_content_are_not_queued() {
         for payload in [
             "",
             STATE,

@@ -1,26 +1,27 @@
-//! Whether the nodes use the cache that they share, and since when: what they agree on in the database, which all of them
-//! must reach anyway.
+//! The cluster-wide switch that enables the shared account cache. Nodes agree on its state through
+//! the database, which all of them must reach anyway.
 //!
-//! One value there is `on` (with an epoch, and which cache it is) or `off`. It is changed only by whoever names what it
-//! was, so that no change overwrites another.
+//! The stored value is either `on` (with an epoch and the cache's identity) or `off`. It is changed
+//! only by compare-and-swap, so concurrent changes cannot overwrite each other.
 //!
 //! ```text
-//!              a node could not tell the cache of a change;
-//!              it is another cache than it was
+//!              a node failed to invalidate an entry,
+//!              or the cache's identity changed
 //!     ON  ------------------------------------------------>  OFF --.
 //!   (epoch) <---------------------------------------------         | renewed by a node that
-//!              QUIET long nobody renewed it; the cache is  <-------' is still without the cache
-//!              cleared first, and the epoch is a new one
+//!              not renewed for QUIET; the cache is cleared <-------' still cannot reach the cache
+//!              first, and a new epoch starts
 //! ```
 //!
-//! * Each node reads it every `POLL`, and uses the cache only within `TRUST` of the beginning of a reading that said `on`.
-//! * So `SETTLE` after it was set to `off` nobody uses the cache any more.
-//! * Who set it to `off` knows that it stays so for `HOLD` from the beginning of that write: others wait `QUIET` from the
-//!   moment at which they first saw it.
-//! * No `on` follows another without `off` between them, for longer than `TRUST`: an epoch that was read within `TRUST` is
-//!   the only one that anybody can be using now.
+//! * Each node reads the value every `POLL`, and uses the cache only within `TRUST` of the start of
+//!   a read that returned `on`.
+//! * Therefore no node uses the cache `SETTLE` after the value was set to `off`.
+//! * The node that set it to `off` can rely on that state for `HOLD` from the start of its write,
+//!   because other nodes wait for `QUIET` from when they first read it.
+//! * Two `on` states are always separated by an `off` state that lasts longer than `TRUST`, so an
+//!   epoch read within `TRUST` is the only one that any node can be using.
 //!
-//! Only the rates of the nodes' clocks need to agree, and roughly.
+//! The nodes' clocks only need to run at roughly the same rate.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -45,25 +46,25 @@ pub struct CacheSwitch {
     store: Arc<dyn Store>,
     cache: Arc<dyn Cache>,
     seen: Mutex<Option<Seen>>,
-    /// That it is off, and stays so. Held while it is being seen to.
+    /// This node's hold on the `off` state. Locked while the hold is acquired or renewed.
     held: tokio::sync::Mutex<Option<Held>>,
 }
 
-/// When the cache is used, and which.
+/// A period in which the cache is enabled, and the identity of that cache.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Epoch {
     pub token: Token,
     pub identity: Identity,
 }
 
-/// The last reading.
+/// The result of the latest read of the switch.
 #[derive(Debug, Clone)]
 struct Seen {
     raw: Option<Bytes>,
     said: Said,
-    /// When the reading began.
+    /// When the read started.
     at: Instant,
-    /// When a reading first said just this.
+    /// When this exact value was first read.
     since: Instant,
 }
 
@@ -73,7 +74,7 @@ enum Said {
     Off,
 }
 
-/// It is off without a gap since `from`, and stays so until `until`.
+/// A hold: the switch has been off continuously since `from`, and stays off until `until`.
 #[derive(Debug, Clone, Copy)]
 struct Held {
     from: Instant,
@@ -81,7 +82,7 @@ struct Held {
     renewed: Instant,
 }
 
-/// Nobody has used the cache since then.
+/// Proof that no node uses the cache. Identifies the hold by its start time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SwitchedOff(Instant);
 
@@ -95,7 +96,7 @@ impl CacheSwitch {
         })
     }
 
-    /// The epoch, while the cache may be used.
+    /// Returns the current epoch, or `None` if the cache must not be used.
     pub fn epoch(&self) -> Option<Epoch> {
         match self.seen.lock().as_ref()? {
             Seen {
@@ -107,7 +108,7 @@ impl CacheSwitch {
         }
     }
 
-    /// Reads what holds now.
+    /// Reads the current epoch from the database.
     pub async fn epoch_now(&self) -> Result<Option<Epoch>, StoreError> {
         match self.read().await?.said {
             Said::On(epoch) => Ok(Some(epoch)),
@@ -115,8 +116,9 @@ impl CacheSwitch {
         }
     }
 
-    /// Sees to it that nobody uses the cache, and that it stays so for a while. What is committed between this and a
-    /// `still_holds` was hidden by no cache.
+    /// Disables the cache on all nodes for a while, and waits until that has taken effect. A change
+    /// committed between this call and a successful `still_holds` cannot be hidden by a stale
+    /// entry.
     pub async fn hold(&self) -> Result<SwitchedOff, StoreError> {
         let mut held = self.held.lock().await;
         let from = match *held {
@@ -128,7 +130,7 @@ impl CacheSwitch {
         Ok(SwitchedOff(from))
     }
 
-    /// Whether `hold` would have nothing to do.
+    /// Returns whether this node has a hold that `hold` would not need to renew.
     pub async fn holds(&self) -> bool {
         let held = self.held.lock().await;
         held.is_some_and(|held| Instant::now() + RENEW < held.until)
@@ -147,7 +149,7 @@ impl CacheSwitch {
                 continue;
             }
             let done = Instant::now();
-            // Where it was not held without a gap, it may have been on.
+            // If the previous hold has lapsed, the switch may have been on in between.
             let before = held.filter(|held| done < held.until);
             let from = before.map_or(done, |held| held.from);
             let renewed = Held {
@@ -160,13 +162,13 @@ impl CacheSwitch {
         }
     }
 
-    /// Looks at it again and again, for as long as there is an agreement.
+    /// Polls and maintains the switch until it is dropped.
     pub async fn keep(this: Arc<CacheSwitch>) {
         let weak = Arc::downgrade(&this);
         drop(this);
         while let Some(this) = weak.upgrade() {
             if let Err(error) = this.look_after().await {
-                tracing::debug!(%error, "whether the cache is used cannot be read now");
+                tracing::debug!(%error, "failed to poll the shared cache switch");
             }
             drop(this);
             tokio::time::sleep(POLL).await;
@@ -177,9 +179,9 @@ impl CacheSwitch {
         let seen = self.read().await?;
         let identity = self.cache.identity();
         match (seen.said, identity) {
-            // Nobody knows what became of what was in it.
+            // The cache was restarted or replaced, so its contents cannot be trusted.
             (Said::On(epoch), Some(identity)) if epoch.identity != identity => {
-                tracing::info!("the cache is another one than it was");
+                tracing::info!("shared cache was restarted or replaced, disabling it");
                 self.swap(seen.raw, encode(Said::Off)).await.map(drop)
             }
             (Said::On(_), _) => Ok(()),
@@ -187,13 +189,13 @@ impl CacheSwitch {
                 self.switch_on(seen.raw, identity).await
             }
             (Said::Off, Some(_)) if seen.raw.is_some() => Ok(()),
-            // The first node that there is.
+            // No value is stored yet: this is the first node.
             (Said::Off, Some(_)) => self.swap(None, encode(Said::Off)).await.map(drop),
             (Said::Off, None) => self.hold_on().await,
         }
     }
 
-    /// A node that holds and is still without the cache holds on.
+    /// Renews this node's hold, if it has one, while the cache is unreachable.
     async fn hold_on(&self) -> Result<(), StoreError> {
         let mut held = self.held.lock().await;
         match *held {
@@ -206,7 +208,7 @@ impl CacheSwitch {
 
     async fn switch_on(&self, raw: Option<Bytes>, identity: Identity) -> Result<(), StoreError> {
         if let Err(error) = self.cache.clear(identity).await {
-            tracing::debug!(%error, "the cache could not be cleared");
+            tracing::debug!(%error, "failed to clear the shared cache");
             return Ok(());
         }
         let epoch = Epoch {
@@ -214,7 +216,7 @@ impl CacheSwitch {
             identity,
         };
         if self.swap(raw, encode(Said::On(epoch))).await? {
-            tracing::info!("the cache is used");
+            tracing::info!("shared cache enabled");
         }
         Ok(())
     }
@@ -234,14 +236,14 @@ impl CacheSwitch {
             at,
             since,
         };
-        // Of two readings at one time the one that began last is the newer.
+        // Of two concurrent reads, the one that started later is newer.
         if last.as_ref().is_none_or(|last| last.at <= at) {
             *last = Some(seen.clone());
         }
         Ok(seen)
     }
 
-    /// Whether it was what was expected, and is now this.
+    /// Compares and swaps the stored value. Returns `false` if it was not `expected`.
     async fn swap(&self, expected: Option<Bytes>, value: Bytes) -> Result<bool, StoreError> {
         let (collection, key) = (COLLECTION.to_owned(), KEY.to_owned());
         match self
@@ -261,7 +263,7 @@ impl CacheSwitch {
     }
 }
 
-/// `on EPOCH IDENTITY` or `off NUMBER`. No two are alike.
+/// Encodes the state as `on EPOCH IDENTITY` or `off NUMBER`. Every encoded value is unique.
 fn encode(said: Said) -> Bytes {
     let text = match said {
         Said::On(epoch) => format!("on {:x} {:x}", epoch.token.0, epoch.identity.0),
@@ -270,7 +272,7 @@ fn encode(said: Said) -> Bytes {
     Bytes::from(text)
 }
 
-/// A state that is not understood is a newer server's, and means nothing good.
+/// Decodes the state. An unknown state was written by a newer release, and is treated as off.
 fn decode(raw: &[u8]) -> Option<Said> {
     let text = std::str::from_utf8(raw).ok()?;
     let mut words = text.split(' ');

@@ -1,5 +1,5 @@
-//! A change of accounts, from before its commit until everybody knows of it; and what it makes of the accounts, where the
-//! change itself says it.
+//! An account change, from before its commit until all caches are invalidated. Where the write's
+//! result describes the change, cached accounts are updated in place.
 
 use std::sync::Arc;
 
@@ -11,20 +11,21 @@ use xmpp_core::BareJid;
 use super::shared::Begun;
 use super::{AccountInfo, Accounts, Contact};
 
-/// A change of accounts that was begun, and is to be ended.
+/// An account change in progress. Finish it with `end`.
 #[must_use]
 pub struct Change<'a> {
     pub(super) accounts: &'a Accounts,
     pub(super) changed: Vec<BareJid>,
-    /// What this node remembered of each of them at the beginning.
+    /// This node's cached entry for each account in `changed` when the change began.
     pub(super) known: SmallVec<[Option<Arc<AccountInfo>>; 2]>,
     pub(super) begun: Option<Begun>,
     pub(super) is_ended: bool,
 }
 
 impl Change<'_> {
-    /// The same write without a limit that is far away: to hold one, a store counts every row of a roster. What is remembered
-    /// may lack what other nodes are changing just now, and half of a limit is more than that.
+    /// Removes limits that are far from being reached from a write, because the store counts every
+    /// row of a roster to enforce one. The cached count may miss concurrent changes on other nodes,
+    /// but half of the limit is enough margin for those.
     pub fn spare_counting(&self, mut write: Write) -> Write {
         let known = |jid: &BareJid| {
             let at = self.changed.iter().position(|changed| changed == jid)?;
@@ -57,8 +58,8 @@ impl Change<'_> {
         write
     }
 
-    /// When `written` is known, and before anybody is told of it. `more`: accounts of which only the commit knew that it
-    /// changes them.
+    /// Ends the change and invalidates all caches. Call it once `written` is known, and before the
+    /// change is announced. `more` lists further accounts that the commit turned out to change.
     pub async fn end(mut self, written: &Result<Written, StoreError>, more: &[BareJid]) {
         self.remember(written);
         more.iter().for_each(|jid| self.accounts.forget(jid));
@@ -72,8 +73,9 @@ impl Change<'_> {
         }
     }
 
-    /// What the accounts are now, where the change itself says it: their rosters are not read for one contact. Where nodes
-    /// share a cache, that one alone says what is still so.
+    /// Updates the local cache from the write's result where possible, so that a change to one
+    /// contact does not reload the roster. With a shared cache, entries are only invalidated,
+    /// because that cache alone decides what is current.
     fn remember(&mut self, written: &Result<Written, StoreError>) {
         let is_shared = self.begun.is_some();
         let mut known = std::mem::take(&mut self.known).into_iter();
@@ -97,7 +99,7 @@ impl Change<'_> {
         let Some(shared) = self.accounts.shared.clone() else {
             return;
         };
-        // What has no answer may still be committed.
+        // A write that got no reply may still be committed.
         if matches!(
             written,
             Err(StoreError::Unavailable(_) | StoreError::InDoubt(_))
@@ -105,7 +107,7 @@ impl Change<'_> {
             shared.unanswered(begun);
         } else {
             let more = more.to_vec();
-            // A task of its own: who waits for it may go away.
+            // Spawned, because the caller may be cancelled.
             let _ = tokio::spawn(async move { shared.end(begun, &more).await }).await;
         }
     }
@@ -113,7 +115,8 @@ impl Change<'_> {
 
 impl Drop for Change<'_> {
     fn drop(&mut self) {
-        // Where nobody ended it, the write may be under way, and the begun change keeps everybody from remembering.
+        // If the change was never ended, the write may still be in flight. The open change prevents
+        // all nodes from caching the accounts in the shared cache.
         if !self.is_ended {
             self.changed
                 .iter()
@@ -123,8 +126,8 @@ impl Drop for Change<'_> {
 }
 
 impl AccountInfo {
-    /// What a change of rosters has made of this account. `None`: it does not say, or something else has changed the roster
-    /// besides, and the account is to be read.
+    /// Applies the result of a roster write to this account. Returns `None` if the account must be
+    /// reloaded: the result is insufficient, or another write has also changed the roster.
     fn changed_by(&self, written: &Written) -> Option<AccountInfo> {
         // The members of roster groups are known only from the whole roster.
         if self
@@ -139,7 +142,8 @@ impl AccountInfo {
                 .iter()
                 .find(|standing| standing.owner == self.jid)?
                 .clone(),
-            // An operator's hand may have taken a request away, which the item does not say.
+            // An operator's write may have removed a subscription request, which the item does not
+            // show.
             Written::Item(item, _) if item.request.is_none() && self.requests > 0 => return None,
             Written::Item(item, version) => Standing::of_item(self.jid.clone(), item, *version),
             _ => return None,

@@ -1,36 +1,40 @@
-//! The contacts of an account, as far as presence and guards need them: sorted by address, in slices that the versions of a
-//! roster share. Who changes one contact copies its slice, and not the roster.
+//! An account's contacts, with only the data that presence and access checks need. They are sorted
+//! by JID and stored in slices that roster versions share, so changing one contact copies its
+//! slice, not the whole roster.
 
 use std::sync::Arc;
 
 use meerkat_storage::{Roster, Subscription};
 use xmpp_core::BareJid;
 
-/// A slice that a change makes longer is divided.
+/// Maximum contacts in a slice. A slice that grows beyond this is split.
 const SLICE: usize = 64;
-/// With fewer contacts in a slice on the average the slices are made anew.
+/// The slices are rebuilt when they average fewer contacts than this.
 const SPARSE: usize = 8;
 
-/// An item of a roster, as far as presence and guards need it.
+/// The parts of a roster item that presence and access checks need.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Contact {
+    /// The contact's bare JID.
     pub jid: BareJid,
+    /// The presence subscription state, from the roster owner's side.
     pub subscription: Subscription,
+    /// Whether the owner's subscription request to the contact is pending (`ask='subscribe'`).
     pub ask: bool,
 }
 
-/// No slice is empty.
+/// An immutable set of contacts, sorted by JID. No slice is empty.
 #[derive(Debug, Clone, Default)]
 pub struct Contacts(Arc<[Arc<[Contact]>]>);
 
 impl Contacts {
-    /// In any order.
+    /// Builds the set from contacts in any order.
     pub fn new(mut contacts: Vec<Contact>) -> Contacts {
         contacts.sort_unstable_by(|one, other| one.jid.cmp(&other.jid));
         Contacts(contacts.chunks(SLICE / 2).map(Arc::from).collect())
     }
 
-    /// Without those who only ask the account for a subscription.
+    /// Builds the set from a roster, omitting items that are only an inbound subscription request.
     pub fn of(roster: Roster) -> Contacts {
         let items = roster.items.into_iter();
         let known =
@@ -43,14 +47,17 @@ impl Contacts {
         Contacts::new(contacts.collect())
     }
 
+    /// Iterates over the contacts in JID order.
     pub fn iter(&self) -> impl Iterator<Item = &Contact> {
         self.0.iter().flat_map(|slice| slice.iter())
     }
 
+    /// Returns the number of contacts.
     pub fn count(&self) -> usize {
         self.0.iter().map(|slice| slice.len()).sum()
     }
 
+    /// Returns the contact with this JID, if any.
     pub fn find(&self, jid: &BareJid) -> Option<&Contact> {
         let slice = self.0.get(self.slice_of(jid))?;
         slice
@@ -59,7 +66,7 @@ impl Contacts {
             .and_then(|at| slice.get(at))
     }
 
-    /// The same contacts, but for one: what it is now, or that it is none any more.
+    /// Returns a copy in which the contact `jid` is set to `now`, or removed if `now` is `None`.
     pub fn with(&self, jid: &BareJid, now: Option<Contact>) -> Contacts {
         let at = self.slice_of(jid);
         let mut slices = self.0.to_vec();
@@ -83,7 +90,7 @@ impl Contacts {
         }
     }
 
-    /// The slice in which this address is, or would be.
+    /// Returns the index of the slice that contains this JID, or would contain it.
     fn slice_of(&self, jid: &BareJid) -> usize {
         let before = self
             .0
@@ -99,7 +106,7 @@ mod tests {
     use super::*;
 
     fn contact(number: u64, subscription: Subscription) -> Contact {
-        let jid = BareJid::parse(&format!("contact{number}@example.com")).expect("an address");
+        let jid = BareJid::parse(&format!("contact{number}@example.com")).expect("valid JID");
         Contact {
             jid,
             subscription,
@@ -107,9 +114,9 @@ mod tests {
         }
     }
 
-    /// Whatever is changed, and however often, as in a map.
+    /// After any sequence of changes, the set equals a map with the same changes.
     #[test]
-    fn one_contact_is_changed_among_many() {
+    fn random_changes_match_a_map() {
         let mut expected: BTreeMap<BareJid, Contact> = BTreeMap::new();
         let mut contacts = Contacts::default();
         let mut chance = 1_u64;
@@ -124,7 +131,7 @@ mod tests {
                 Subscription::To
             };
             let one = contact(number, subscription);
-            // More come at first, and more go in the end.
+            // The set grows in the first half and shrinks in the second.
             let stays = (chance >> 50) % 4 < if step < 3_000 { 3 } else { 1 };
             contacts = contacts.with(&one.jid, stays.then(|| one.clone()));
             match stays {
@@ -144,7 +151,7 @@ mod tests {
         assert_eq!(contacts.count(), expected.len());
     }
 
-    /// The price of a change: so many contacts are copied, whatever the roster's length.
+    /// The cost of a change is one slice, regardless of the roster's size.
     #[test]
     fn a_change_copies_one_slice() {
         let before = Contacts::new(

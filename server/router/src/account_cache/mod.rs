@@ -1,9 +1,9 @@
-//! What a stanza's way asks of an account (does it exist, whom does it block, who sees its
-//! presence), in one bounded cache.
+//! A bounded cache of the account data that routing needs: whether the account exists, which JIDs
+//! it blocks, and which contacts see its presence.
 //!
-//! A change is begun, commits, and is ended; then the client is answered: nobody who was told of a
-//! change can still meet what was there before it. Where nodes share a cache, that holds for all of them, and what
-//! this one remembers is looked up there whether it is still so.
+//! A change is begun, committed and ended before the client gets its reply, so the old state cannot
+//! be observed once the change has been announced. With a shared cache this holds across all nodes,
+//! and each local entry is validated against the shared cache before use.
 
 mod cache_switch;
 mod change;
@@ -38,55 +38,63 @@ use privacy::{Privacy, Traffic};
 use shared::{Found, SharedAccounts, Stamp};
 
 const SHARDS: usize = 16;
-/// Invalidations are counted apart for so many parts of all addresses.
+/// Number of invalidation counters. JIDs are hashed onto them.
 const CHANGES: usize = 1024;
-/// An entry lives no longer where other nodes change accounts, so that an invalidation that was lost mends itself.
+/// Lifetime of an entry if other nodes can change accounts. Limits the effect of a lost
+/// invalidation.
 const LIFETIME: Duration = Duration::from_secs(60);
-/// A roster with fewer contacts is read whole, which is one question to the store and not two.
+/// A roster with fewer contacts is reloaded in full, which takes one query instead of two.
 const LONG: usize = 50;
-/// All guests have this number, which no store gives: reads find nothing, and writes are refused.
+/// The account number of all anonymous users. No store assigns it: reads find nothing, and writes
+/// are rejected.
 const GUEST: AccountNumber = AccountNumber(0);
 
-/// An account as the router sees it. Shared and never changed: a change makes another one.
+/// The router's view of an account. Shared and immutable: a change creates a new value.
 #[derive(Debug, Clone)]
 pub struct AccountInfo {
+    /// The account's number in the store.
     pub number: AccountNumber,
+    /// The account's bare JID.
     pub jid: BareJid,
+    /// Whether the account is banned.
     pub banned: bool,
-    /// Its block list (XEP-0191).
+    /// The block list (XEP-0191).
     pub blocked: Arc<[Jid]>,
-    /// Its privacy lists (XEP-0016). `None` for an account that has stored none, even if it has a block list.
+    /// The privacy lists (XEP-0016). `None` if the account has stored none, even if it has a block
+    /// list.
     pub privacy: Option<Arc<Privacy>>,
-    /// What goes into its archive.
+    /// The MAM archiving preferences (XEP-0441).
     pub archive: Preferences,
-    /// Its devices that can be woken.
+    /// The devices registered for push notifications.
     pub push: Box<[PushDevice]>,
-    /// How many subscription requests wait for its answer.
+    /// Number of pending inbound subscription requests.
     pub requests: u32,
-    /// Of its whole roster, names and groups too.
+    /// The version of the full roster, including names and groups.
     pub roster: RosterVersion,
     contacts: Contacts,
 }
 
+/// This node's sharded LRU cache of [`AccountInfo`], loaded from the store on demand.
 pub struct Accounts {
     store: Arc<dyn Store>,
     shards: Vec<Mutex<LruCache<BareJid, Entry, RandomState>>>,
     hasher: RandomState,
-    /// Count invalidations: what was read before one is not kept after it.
+    /// Invalidation counters. A value read before an invalidation is not cached after it.
     changes: Vec<AtomicU64>,
-    /// What nodes share, where they do.
+    /// The shared cache, if one is configured.
     shared: Option<Arc<SharedAccounts>>,
-    /// The other nodes, which are told of changes.
+    /// The other nodes' caches, which are invalidated on changes.
     others: OnceLock<Arc<dyn PeerCaches>>,
-    /// Set where a domain has guests.
+    /// The configuration, for finding domains with anonymous users. Set if any domain has them.
     pub guests: OnceLock<Arc<ArcSwap<Config>>>,
 }
 
-/// The other nodes of a cluster, as far as accounts go.
+/// The account caches of the other cluster nodes.
 pub trait PeerCaches: Send + Sync {
-    /// What they remember of these accounts is old. Answers when they know, or after a second.
+    /// Invalidates these accounts on the other nodes. Completes when they have confirmed, or after
+    /// one second.
     fn forget(&self, accounts: Vec<BareJid>) -> Fut<'static, ()>;
-    /// Is there any?
+    /// Returns whether there is any other node.
     fn are_there(&self) -> bool;
 }
 
@@ -99,17 +107,17 @@ struct Settings {
 }
 
 struct Entry {
-    /// `None`: there is no such account. That is remembered too.
+    /// `None` if the account does not exist. Negative results are cached too.
     info: Option<Arc<AccountInfo>>,
     until: Instant,
-    /// Its version in the shared cache, where there is one.
+    /// The entry's version in the shared cache, if there is one.
     stamp: Option<Stamp>,
-    /// It has changed since. What it was is where its next reading begins.
+    /// The account has changed since. The stale value is the base for an incremental reload.
     is_old: bool,
 }
 
 impl Accounts {
-    /// Keeps at most `capacity` accounts.
+    /// Creates a cache for at most `capacity` accounts.
     pub fn new(
         store: Arc<dyn Store>,
         capacity: usize,
@@ -117,7 +125,7 @@ impl Accounts {
     ) -> Accounts {
         let per_shard = NonZeroUsize::new(capacity / SHARDS).unwrap_or(NonZeroUsize::MIN);
         let shard = || {
-            // Bounded afterwards, so that its table grows with use.
+            // Resized after creation, so that the hash table is not allocated up front.
             let mut cache = LruCache::unbounded_with_hasher(RandomState::new());
             cache.resize(per_shard);
             Mutex::new(cache)
@@ -133,12 +141,13 @@ impl Accounts {
         }
     }
 
-    /// To be called once, before the first change.
+    /// Sets the peer caches to invalidate. Call it once, before the first change.
     pub fn tell(&self, others: Arc<dyn PeerCaches>) {
         let _ = self.others.set(others);
     }
 
-    /// The account, or `None` where there is none. At once when it is remembered, and no other node can change it.
+    /// Returns the account, or `None` if it does not exist. The answer is immediate if the account
+    /// is cached and there is no shared cache to validate it against.
     pub fn find<'a>(
         &'a self,
         jid: &BareJid,
@@ -176,12 +185,12 @@ impl Accounts {
         Answer::later(async move { self.load(jid).await })
     }
 
-    /// What nodes share, where they do.
+    /// Returns the shared cache, if one is configured.
     pub fn shared(&self) -> Option<&SharedAccounts> {
         self.shared.as_deref()
     }
 
-    /// To be called before a change of these accounts commits.
+    /// Begins a change of these accounts. Call it before the commit.
     pub async fn begin(&self, changed: &[BareJid]) -> Change<'_> {
         let begun = match &self.shared {
             Some(shared) => Some(shared.begin(changed).await),
@@ -205,7 +214,7 @@ impl Accounts {
         }
     }
 
-    /// What this node remembers of it. A change of it is to be begun and ended besides.
+    /// Invalidates the account on this node only. A write must still use `begin` and `Change::end`.
     pub fn forget(&self, jid: &BareJid) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
         if let Some(entry) = self.shard(jid).lock().peek_mut(jid) {
@@ -213,8 +222,8 @@ impl Accounts {
         }
     }
 
-    /// An account has changed, and this is what it is now, if what was remembered of it at the change's beginning still
-    /// stands. Where something else has happened to it meanwhile, it is forgotten.
+    /// Replaces the cached account with `now` if the entry is still `known`, its value when the
+    /// change began. Otherwise invalidates the entry.
     fn replace(&self, jid: &BareJid, known: &Arc<AccountInfo>, now: AccountInfo) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
         if let Some(entry) = self.shard(jid).lock().get_mut(jid) {
@@ -229,7 +238,7 @@ impl Accounts {
         }
     }
 
-    /// Changes may have been missed: nothing is remembered.
+    /// Clears this node's cache, for when invalidations may have been missed.
     pub fn forget_all(&self) {
         self.changes
             .iter()
@@ -309,8 +318,8 @@ impl Accounts {
         })
     }
 
-    /// Its version, how many requests wait, and the contacts. Of a long roster that was known before only what has changed
-    /// since is read.
+    /// Loads the roster version, the number of pending subscription requests, and the contacts. For
+    /// a long roster that was cached before, only the changes are read.
     async fn roster(
         &self,
         jid: &BareJid,
@@ -359,7 +368,7 @@ impl Accounts {
         Ok((roster.version, requests, Contacts::of(roster)))
     }
 
-    /// Most accounts have none of them, which one read tells.
+    /// Loads the settings. Most accounts have none, which takes a single query to find out.
     async fn settings(
         &self,
         owner: AccountNumber,
@@ -399,7 +408,7 @@ impl Accounts {
         &self.changes[(self.hasher.hash_one(jid) % CHANGES as u64) as usize]
     }
 
-    /// Then no invalidation can be lost.
+    /// Returns whether only this node can change accounts, so that no invalidation can be lost.
     fn are_changed_here_alone(&self) -> bool {
         !self.store.is_shared() && !self.others.get().is_some_and(|others| others.are_there())
     }
@@ -417,7 +426,7 @@ impl Entry {
 }
 
 impl AccountInfo {
-    /// An account that knows nobody and has set nothing.
+    /// Creates an account with an empty roster and default settings.
     pub fn without_contacts(number: AccountNumber, jid: BareJid) -> AccountInfo {
         AccountInfo {
             number,
@@ -433,11 +442,12 @@ impl AccountInfo {
         }
     }
 
+    /// Returns whether this is an anonymous user, for which nothing is stored.
     pub fn is_guest(&self) -> bool {
         self.number == GUEST
     }
 
-    /// Of its block list, the same on all nodes (FNV-1a).
+    /// Returns a hash of the block list (FNV-1a) that is the same on all nodes.
     pub fn blocks_digest(&self) -> u64 {
         let mut blocked: Vec<&str> = self.blocked.iter().map(Jid::as_str).collect();
         blocked.sort_unstable();
@@ -447,39 +457,41 @@ impl AccountInfo {
         })
     }
 
+    /// Returns the roster's contacts.
     pub fn contacts(&self) -> &Contacts {
         &self.contacts
     }
 
+    /// Returns the contact with this JID, if it is in the roster.
     pub fn contact(&self, jid: &BareJid) -> Option<&Contact> {
         self.contacts.find(jid)
     }
 
-    /// May `jid` see this account's presence? The account itself always may.
+    /// Returns whether `jid` may see this account's presence. The account itself always may.
     pub fn shows_presence_to(&self, jid: &BareJid) -> bool {
         *jid == self.jid || self.contact(jid).is_some_and(|c| c.subscription.from())
     }
 
-    /// Does what goes to or comes from this address go into its archive? `default` is the configuration's.
+    /// Returns whether messages to or from `peer` are archived. `default` is the configured mode.
     pub fn archives(&self, peer: &Jid, default: Archiving) -> bool {
         self.archive
             .archives(peer, default, || self.contact(&peer.bare()).is_some())
     }
 
-    /// Whether it has a block list or privacy lists. Without them, nothing is denied.
+    /// Returns whether the account has a block list or privacy lists. If not, nothing is denied.
     #[inline]
     pub fn has_filters(&self) -> bool {
         !self.blocked.is_empty() || self.privacy.is_some()
     }
 
-    /// Whether the account refuses contact with `jid`: by its block list, or by a rule of its default privacy list that
-    /// applies to all stanzas.
+    /// Returns whether the account blocks `jid`, by its block list or by a rule of its default
+    /// privacy list that applies to all stanzas.
     pub fn blocks(&self, jid: &Jid) -> bool {
         self.denies(None, Traffic::Other, jid)
     }
 
-    /// Whether a class of stanzas from or to `peer` is denied for the session with this resource, or with `None` for the
-    /// account. The default privacy list includes the block list.
+    /// Returns whether a class of stanzas from or to `peer` is denied for the session with this
+    /// resource, or with `None` for the account. The default privacy list includes the block list.
     pub fn denies(&self, resource: Option<&str>, traffic: Traffic, peer: &Jid) -> bool {
         match &self.privacy {
             Some(privacy) => privacy.denies(self, resource, traffic, peer),
@@ -487,7 +499,7 @@ impl AccountInfo {
         }
     }
 
-    /// One's own account is never blocked.
+    /// Returns whether the block list matches `jid`. The account's own JIDs are never blocked.
     pub fn is_on_block_list(&self, jid: &Jid) -> bool {
         !self.blocked.is_empty()
             && jid.bare() != self.jid
@@ -512,15 +524,15 @@ mod tests {
 
     /// XEP-0191 section 5.
     #[test]
-    fn what_an_entry_of_a_block_list_means() {
+    fn block_list_entries_match_jids() {
         let blocks = |entry: &str, jid: &str| {
-            let own = BareJid::parse("romeo@example.com").expect("an address");
-            let blocked = Arc::from([Jid::parse(entry).expect("an address")]);
+            let own = BareJid::parse("romeo@example.com").expect("valid JID");
+            let blocked = Arc::from([Jid::parse(entry).expect("valid JID")]);
             let info = AccountInfo {
                 blocked,
                 ..AccountInfo::without_contacts(AccountNumber(1), own)
             };
-            info.blocks(&Jid::parse(jid).expect("an address"))
+            info.blocks(&Jid::parse(jid).expect("valid JID"))
         };
         for (entry, blocked, passed) in [
             ("a@b/c", &["a@b/c"][..], &["a@b", "a@b/d", "b/c", "b"][..]),

@@ -1,22 +1,24 @@
-//! What an account wants in its archive (XEP-0441), as it is stored and as a message is asked.
+//! An account's MAM archiving preferences (XEP-0441): their stored form and their evaluation.
 
 use meerkat_config::Archiving;
 use xmpp_core::{Element, Jid, StanzaError, ns};
 
-/// Where they are stored, as the `<prefs/>` that they were set by.
+/// The collection that stores the preferences, as a `<prefs/>` element.
 pub const COLLECTION: &str = "archive";
+/// The key of the preferences in [`COLLECTION`].
 pub const KEY: &str = "preferences";
 
+/// The rules that decide which of an account's messages are archived.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Preferences {
-    /// `None`: the account has said nothing, and the configuration's default holds.
+    /// `None` if the account has set no preferences, in which case the configured default applies.
     default: Option<Archiving>,
     always: Vec<Jid>,
     never: Vec<Jid>,
 }
 
 impl Preferences {
-    /// Section 2.1. `limit`: how many addresses may be named.
+    /// Parses a `<prefs/>` element (section 2.1) that lists at most `limit` JIDs.
     pub fn parse(prefs: &Element, limit: usize) -> Result<Preferences, StanzaError> {
         let default = prefs
             .attribute("default")
@@ -28,13 +30,13 @@ impl Preferences {
             never: addresses(prefs, "never")?,
         };
         if preferences.always.len() + preferences.never.len() > limit {
-            let text = format!("at most {limit} addresses may be named");
+            let text = format!("at most {limit} JIDs may be listed");
             return Err(StanzaError::not_acceptable().with_text(text));
         }
         Ok(preferences)
     }
 
-    /// What was stored. Preferences that cannot be read are none: nothing is lost by that.
+    /// Parses stored preferences. Unreadable data yields the defaults, which loses nothing.
     pub fn read(stored: &[u8]) -> Preferences {
         let prefs = Element::parse(stored)
             .ok()
@@ -42,11 +44,12 @@ impl Preferences {
         prefs.unwrap_or_default()
     }
 
+    /// Returns the default mode, the `always` list and the `never` list.
     pub fn parts(&self) -> (Option<Archiving>, &[Jid], &[Jid]) {
         (self.default, &self.always, &self.never)
     }
 
-    /// As `parts` gave them.
+    /// Creates preferences from the values that `parts` returns.
     pub fn of_parts(default: Option<Archiving>, always: Vec<Jid>, never: Vec<Jid>) -> Preferences {
         Preferences {
             default,
@@ -55,8 +58,8 @@ impl Preferences {
         }
     }
 
-    /// Section 2.3: is what goes to or comes from this address archived? `default` holds for an account
-    /// that has said nothing.
+    /// Returns whether messages to or from `peer` are archived (section 2.3). `default` applies if
+    /// the account has set no preferences.
     pub fn archives(
         &self,
         peer: &Jid,
@@ -78,6 +81,7 @@ impl Preferences {
             }
     }
 
+    /// Builds the `<prefs/>` element. `default` applies if the account has set no preferences.
     pub fn element(&self, default: Archiving) -> Element {
         let list = |name: &str, jids: &[Jid]| {
             let jids = jids
@@ -116,7 +120,7 @@ mod tests {
 
     fn archives(preferences: &Preferences, peer: &str) -> bool {
         preferences.archives(
-            &Jid::parse(peer).expect("an address"),
+            &Jid::parse(peer).expect("valid JID"),
             Archiving::Always,
             || false,
         )
@@ -124,7 +128,7 @@ mod tests {
 
     /// XEP-0441 section 2.3.1.
     #[test]
-    fn a_bare_entry_is_for_all_resources_a_full_one_for_itself() {
+    fn bare_jid_matches_all_resources_and_full_jid_only_itself() {
         let some = preferences(
             "default='never'><always><jid>a@b</jid><jid>c@d/e</jid></always><never><jid>a@b/x</jid></never>",
         );
@@ -142,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_meant_is_refused() {
+    fn invalid_preferences_are_rejected() {
         for xml in [
             "default='sometimes'/>",
             "/>",

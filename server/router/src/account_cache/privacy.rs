@@ -12,7 +12,9 @@ use xmpp_core::{BareJid, Jid, Kind, Stanza, Type};
 
 use super::{AccountInfo, covers};
 
+/// The collection that stores an account's privacy lists.
 pub const COLLECTION: &str = "privacy";
+/// The key of the [`PrivacyLists`] item in [`COLLECTION`].
 pub const KEY: &str = "lists";
 /// The block list appears under this name if the account has no default list. Psi+ keeps its blocked contacts there.
 const BLOCK_LIST_NAME: &str = "blocked";
@@ -22,6 +24,7 @@ const BLOCK_LIST_NAME: &str = "blocked";
 pub struct PrivacyLists {
     /// The rules of each list are sorted by `order`.
     pub lists: BTreeMap<String, Vec<Rule>>,
+    /// The name of the default list, if one is set.
     pub default: Option<String>,
     /// The active list of each resource. It is stored because the node that accepts a stanza must know the lists of
     /// sessions on other nodes. An entry outlives its session, and is removed when the resource is bound again.
@@ -31,8 +34,11 @@ pub struct PrivacyLists {
 /// An `<item/>` of a list (section 2.1).
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Rule {
+    /// The rule's position. Rules are evaluated in ascending order.
     pub order: u32,
+    /// Whether matching stanzas are allowed (`true`) or denied.
     pub allow: bool,
+    /// The entities that the rule matches.
     pub subject: Subject,
     /// Empty: the rule applies to all stanzas in both directions (section 2.13).
     pub traffic: Vec<Traffic>,
@@ -42,13 +48,17 @@ pub struct Rule {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Subject {
+    /// All entities: the fall-through item, which has no `type`.
     Everybody,
+    /// The JIDs that this entry matches, as in a block list.
     Jid(Jid),
+    /// The members of this roster group.
     Group(String),
+    /// The entities with this subscription state. `None` includes those not in the roster.
     Subscription(Subscription),
 }
 
-/// The classes of stanzas that rules tell apart.
+/// The classes of stanzas that rules distinguish.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Traffic {
@@ -56,7 +66,9 @@ pub enum Traffic {
     Message,
     /// Incoming IQs.
     Iq,
+    /// Incoming available and unavailable presence.
     PresenceIn,
+    /// Outgoing available and unavailable presence.
     PresenceOut,
     /// Subscriptions, probes, and outgoing messages and IQs. Only a rule for all stanzas matches these.
     Other,
@@ -242,6 +254,7 @@ fn outright_blocks(rules: &[Rule]) -> impl Iterator<Item = Option<&Jid>> {
 }
 
 impl Traffic {
+    /// Classifies a stanza that the account receives.
     pub fn inbound(stanza: &Stanza) -> Traffic {
         match (stanza.kind, stanza.type_) {
             (Kind::Message, _) => Traffic::Message,
@@ -251,6 +264,7 @@ impl Traffic {
         }
     }
 
+    /// Classifies a stanza that the account sends.
     pub fn outbound(stanza: &Stanza) -> Traffic {
         match (stanza.kind, stanza.type_) {
             (Kind::Presence, Type::None | Type::Unavailable) => Traffic::PresenceOut,

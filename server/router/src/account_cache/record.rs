@@ -1,6 +1,7 @@
-//! An account as it is kept in the cache that nodes share.
+//! The serialized form of an account in the shared cache.
 //!
-//! What only its owner reads (names of contacts, groups that no privacy list names, passwords) is not in it.
+//! It omits data that only the account's owner reads: contact names, groups that no privacy list
+//! names, and credentials.
 
 use std::sync::Arc;
 
@@ -17,19 +18,19 @@ use super::{AccountInfo, Contact, Contacts};
 
 #[derive(Serialize, Deserialize)]
 struct Record {
-    /// `None`: there is no such account (any more), and not even its address is told.
+    /// `None` if the account does not exist. The record then does not reveal the JID either.
     account: Option<Account>,
 }
 
 #[derive(Serialize, Deserialize)]
 struct Account {
-    /// Keys are hashes of addresses.
+    /// Stored because cache keys are only hashes of JIDs.
     jid: BareJid,
     number: AccountNumber,
     banned: bool,
     blocked: Vec<Jid>,
     is_asked: bool,
-    /// How often. Nodes of an earlier release do not say it.
+    /// Number of pending subscription requests. Earlier releases omit it.
     #[serde(default)]
     requests: Option<u32>,
     roster: RosterVersion,
@@ -37,7 +38,8 @@ struct Account {
     archiving: Option<String>,
     always: Vec<Jid>,
     never: Vec<Jid>,
-    /// A record of a release without push lacks it, and is not understood: the store is read.
+    /// Releases without push notifications omit it. Their records fail to parse, so the account is
+    /// read from the store.
     push: Box<[PushDevice]>,
     /// Releases without privacy lists omit it. No account has any while their nodes can run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -65,11 +67,12 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
         }
     });
     let record = Record { account };
-    // Strings, numbers and lists: nothing of them can fail.
+    // Serializing strings, numbers and lists cannot fail.
     Bytes::from(serde_json::to_vec(&record).unwrap_or_default())
 }
 
-/// `None`: it is not understood, or of somebody else.
+/// Parses a record. Returns `None` if it is malformed or belongs to another JID, and `Some(None)`
+/// if the account does not exist.
 pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
     let record: Record = serde_json::from_slice(record).ok()?;
     let Some(account) = record.account else {
@@ -82,7 +85,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         None => None,
         Some(word) => Some(*Archiving::ALL.iter().find(|known| known.as_str() == word)?),
     };
-    // As many as there can be: whoever has to know how many there are counts them.
+    // Without a count, assume the maximum. Callers that need the exact number count the requests.
     let requests = account
         .requests
         .unwrap_or(if account.is_asked { u32::MAX } else { 0 });
@@ -111,11 +114,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_account_is_read_as_it_was_written() {
-        let jid = BareJid::parse("romeo@example.com").expect("an address");
-        let address = |text: &str| Jid::parse(text).expect("an address");
+    fn account_record_round_trips() {
+        let jid = BareJid::parse("romeo@example.com").expect("valid JID");
+        let address = |text: &str| Jid::parse(text).expect("valid JID");
         let contact = |text: &str, subscription, ask| {
-            let jid = BareJid::parse(text).expect("an address");
+            let jid = BareJid::parse(text).expect("valid JID");
             Contact {
                 jid,
                 subscription,
@@ -148,26 +151,26 @@ mod tests {
         };
         let record = write(&jid, Some(&info));
         let read_back = read(&jid, &record)
-            .expect("understood")
+            .expect("valid record")
             .expect("an account");
         assert_eq!(format!("{read_back:?}"), format!("{info:?}"));
         let none = write(&jid, None);
         assert!(matches!(read(&jid, &none), Some(None)));
         assert!(!String::from_utf8_lossy(&none).contains("romeo"));
 
-        let other = BareJid::parse("juliet@example.com").expect("an address");
+        let other = BareJid::parse("juliet@example.com").expect("valid JID");
         assert!(read(&other, &record).is_none());
         assert!(read(&jid, &record[..record.len() - 1]).is_none());
         assert!(read(&jid, b"").is_none());
 
-        // A node of the release before says only that there are requests.
+        // The previous release records only whether there are requests.
         let mut earlier: serde_json::Value = serde_json::from_slice(&record).expect("JSON");
         earlier["account"]
             .as_object_mut()
             .expect("an account")
             .remove("requests");
         let earlier = read(&jid, earlier.to_string().as_bytes())
-            .expect("understood")
+            .expect("valid record")
             .expect("an account");
         assert_eq!(earlier.requests, u32::MAX);
     }

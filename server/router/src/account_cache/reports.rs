@@ -15,9 +15,11 @@ const KEY: &str = "reports";
 /// Reporting accounts that are read from the store at a time.
 const PAGE: usize = 256;
 
+/// A spam or abuse report that an account has submitted.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
+    /// When the report was received, in milliseconds since the Unix epoch.
     pub time: Millis,
     /// The reported entity.
     pub jid: Jid,

@@ -1,4 +1,4 @@
-//! Presence that a change of a block list shows or hides (XEP-0191 sections 3.3 and 3.4).
+//! Presence updates that follow a block list change (XEP-0191 sections 3.3 and 3.4).
 
 mod privacy;
 
@@ -13,21 +13,22 @@ use crate::account_cache::privacy::Traffic;
 use crate::peers::{ANSWERED, PeerRequest};
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 
-/// The change of a block list, as others see it.
+/// The effect of a block list change on presence.
 #[derive(Debug, Clone)]
 pub struct VisibilityChange {
     pub account: BareJid,
-    /// To these sessions the account's sessions are gone.
+    /// Newly blocked sessions, which receive unavailable presence from the account's sessions.
     pub gone: Vec<SessionId>,
-    /// These see them again.
+    /// Newly unblocked sessions, which receive the account's current presence.
     pub back: Vec<SessionId>,
-    /// The contacts that the account's own sessions see again.
+    /// Newly unblocked contacts, whose presence the account's own sessions receive again.
     pub seen: Vec<BareJid>,
 }
 
 impl Router {
-    /// An account that is blocked now sees the blocker go, one that is blocked no more sees it again, as far as they
-    /// may see its presence at all, and is seen again.
+    /// Sends the presence that a block list change requires. A newly blocked subscriber receives
+    /// unavailable presence, and an unblocked one the current presence. The account also receives
+    /// the presence of unblocked contacts again.
     pub async fn show_difference(self: &Arc<Self>, before: &AccountInfo, after: &AccountInfo) {
         let account = after.jid.clone();
         let mut sight = VisibilityChange {
@@ -96,7 +97,7 @@ impl Router {
             .collect();
     }
 
-    /// For the account's sessions on this node.
+    /// Applies the change to the account's sessions on this node.
     pub(crate) async fn apply_visibility(
         self: &Arc<Self>,
         sight: &VisibilityChange,
@@ -109,7 +110,8 @@ impl Router {
                 continue;
             };
             let gone = unavailable_from(&session.jid);
-            // Not by what the account blocks now: that is what the viewers are told.
+            // Without `own`: the new block list would suppress the very presence that announces the
+            // block.
             let showing = |stanza| PresenceBroadcast {
                 stanza,
                 from: &session.jid,

@@ -20,13 +20,14 @@ pub struct Held {
     /// From the batch of the commit, and from later ones.
     stanzas: Vec<Pending>,
     followers: Vec<Pending>,
-    /// Each has one more pending stanza than it sent, which keeps its reader waiting until all is resolved.
+    /// The senders' sessions. Each counts one extra pending stanza, which blocks its reader until
+    /// the commit is resolved.
     sessions: HashMap<SessionId, Arc<Session>>,
     remote_streams: HashSet<u64>,
 }
 
 impl Held {
-    /// Takes the stanzas of the commit out of its batch, and those that follow them.
+    /// Removes from `batch` the stanzas that were in the commit, and their senders' later stanzas.
     pub fn new(doubt: Doubt, batch: &mut Vec<Pending>, router: &Arc<Router>) -> Held {
         let (stanzas, followers, sessions, remote_streams) = Default::default();
         let mut held = Held {
@@ -48,8 +49,9 @@ impl Held {
         held
     }
 
-    /// A client that can resume keeps its session, and learns the outcome from `h` when it does. The stream of another
-    /// server or a component waits for the outcome.
+    /// Holds a sender back. A client is disconnected; if it can resume, it keeps its session and
+    /// learns the outcome from `h`. The stream of another server or a component waits for the
+    /// outcome.
     fn hold_sender(&mut self, pending: &Pending, router: &Arc<Router>) {
         match &pending.routed.sender {
             Sender::Session(session)
@@ -64,7 +66,7 @@ impl Held {
         }
     }
 
-    /// Takes the stanzas out of a later batch that must not overtake a held one.
+    /// Removes from a later batch the stanzas that must not overtake a held one.
     pub fn take_followers(&mut self, batch: &mut Vec<Pending>) {
         let followers: Vec<Pending> = batch
             .extract_if(.., |pending| self.holds_sender_of(pending))
@@ -80,8 +82,8 @@ impl Held {
         }
     }
 
-    /// Takes the stanzas that a service has delivered already, as far as their sessions can count them in order. Their
-    /// clients would send them a second time otherwise.
+    /// Removes the stanzas that a service has already delivered, as far as their sessions can count
+    /// them in order. Otherwise their clients would resend them.
     fn take_delivered(&mut self) -> Vec<Pending> {
         let mut blocked = HashSet::default();
         let is_countable = |pending: &mut Pending| {
@@ -131,7 +133,8 @@ impl Held {
     }
 }
 
-/// Other nodes could read the message meanwhile, and its recipient may have it already.
+/// Skips delivery if the recipient has already acknowledged the message, which other nodes could
+/// read while the commit was in doubt.
 async fn skip_delivery_if_acknowledged(pending: &mut Pending, router: &Router) {
     let owner = pending.routed.owners.iter().find(|owner| owner.role.waits);
     let Some((owner, id)) = owner.zip(pending.routed.saved) else {

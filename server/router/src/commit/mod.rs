@@ -1,8 +1,9 @@
-//! The save: drafts of all sessions are gathered, saved in one commit, and delivered in the order of
-//! their ids (delivery: saved-first, sender-order, commit-order).
+//! Group commit: messages from all sessions are batched, saved in one transaction, and delivered in
+//! ID order (delivery: saved-first, sender-order, commit-order).
 //!
-//! Batches come of being busy: await one, drain the rest; and of a store's pace, where it has one. What needs no save but comes behind
-//! something that does passes through here too, so that a session's stanzas keep their order.
+//! Batches form under load: the task awaits one stanza and drains the rest. A store may also set a
+//! minimum interval between commits. A stanza that needs no save also passes through here if it
+//! follows one that does, so that a session's stanzas stay in order.
 
 mod held;
 pub mod pacing;
@@ -22,32 +23,34 @@ use crate::{Handled, Router, wait};
 use held::Held;
 use pacing::Pace;
 
-/// Stanzas that may wait for the committing task. A sender of one more waits.
+/// Capacity of the commit task's queue, in stanzas. Senders wait when it is full.
 pub(crate) const QUEUE: usize = 8_192;
-/// Stanzas in one commit.
+/// Maximum stanzas in one commit.
 const BATCH: usize = 512;
-/// If a commit cannot start within these times, its stanzas are checked again for senders that have moved on.
+/// Successive timeouts for a commit to start. After each, the batch is checked again for stanzas
+/// that their senders have abandoned.
 const START_WITHIN_SECONDS: [u64; 4] = [1, 2, 4, 8];
-/// A stanza whose commit has not started after this long is left to its client to send again.
+/// A stanza whose commit has not started within this time is dropped, for its client to resend.
 const LONG_STALL: Duration = Duration::from_secs(4);
 /// How long a save waits for a starting node to compare its database with the cluster's.
 const AGREEMENT: Duration = Duration::from_secs(2);
 
-/// A stanza on its way through a commit.
+/// A stanza in the commit queue.
 pub(crate) struct Pending {
     routed: RoutedStanza,
     behind: AfterSave,
     bytes: usize,
 }
 
-/// What comes behind the save.
+/// The action to take after the save.
 enum AfterSave {
     Deliver(Jid),
-    /// It goes to the route of this address.
+    /// Pass the stanza to the route with this address.
     Route(Jid),
-    /// Only its sender's archive has it.
+    /// Apply the verdict. Only the sender's archive stores the stanza.
     SenderOnly(Verdict),
-    /// It was delivered by a service or by another node; its sender's other sessions get copies.
+    /// A service or another node has delivered the stanza. Send carbons to the sender's other
+    /// sessions.
     Copy,
 }
 
@@ -77,7 +80,7 @@ impl Pending {
         }
     }
 
-    /// Whether it is to be saved, and is not yet.
+    /// Returns whether the stanza still has to be saved.
     fn needs_save(&self) -> bool {
         !self.routed.owners.is_empty() && self.routed.saved.is_none()
     }
@@ -97,7 +100,7 @@ impl Pending {
 }
 
 impl Router {
-    /// Hands a stanza to the committing task.
+    /// Queues a stanza for the commit task.
     pub(crate) async fn commit(self: &Arc<Self>, pending: Pending) -> Handled {
         if let Some(session) = pending.routed.session() {
             if !session.inbound.is_in_lane(0) {
@@ -106,13 +109,15 @@ impl Router {
             session.inbound.begin(pending.bytes);
         }
         if let Err(mpsc::error::SendError(pending)) = self.commits.send(pending).await {
-            // The server stops: not saved, hence not acknowledged either.
+            // The server is stopping. The stanza was not saved, so its sender gets a temporary
+            // error.
             self.refuse_pending(pending, wait());
         }
         Handled::AfterCommit
     }
 
-    /// Returns the stanzas whose commit is in doubt. All others are decided.
+    /// Commits a batch. Returns the stanzas whose commit is in doubt; all others are delivered or
+    /// rejected.
     async fn commit_batch(self: &Arc<Self>, batch: &mut Vec<Pending>) -> Option<Held> {
         let saving = batch.iter().filter(|pending| pending.needs_save());
         let spans: Vec<Span> = saving
@@ -165,7 +170,8 @@ impl Router {
         }
     }
 
-    /// Drops the unsaved stanzas that their clients send again on another stream (delivery: client-retry).
+    /// Drops the unsaved stanzas that their clients will resend on another stream
+    /// (delivery: client-retry).
     fn drop_abandoned(&self, batch: &mut Vec<Pending>) {
         batch.retain(|pending| {
             let Some(session) = pending.routed.session() else {
@@ -182,8 +188,9 @@ impl Router {
         });
     }
 
-    /// After a long stall a client may have retried on a session that has ended again, which leaves no trace here. So its
-    /// stanzas are not saved; if it is still there, it resumes and sends them again.
+    /// Disconnects the senders of long-stalled stanzas. Such a client may have retried on a session
+    /// that has since ended, which cannot be detected here. The stanzas are therefore not saved; a
+    /// client that is still connected resumes and resends them.
     fn interrupt_stalled(&self, batch: &[Pending]) {
         let stalled = batch
             .iter()
@@ -196,7 +203,8 @@ impl Router {
         }
     }
 
-    /// While this is false, messages are not saved: the node may be connected to an old primary (delivery: one-database).
+    /// Sets whether this node uses the same database as the cluster. While it is false, messages
+    /// are not saved, because the node may be connected to an old primary (delivery: one-database).
     pub fn set_database_agreed(&self, is_agreed: bool) {
         self.is_database_agreed
             .send_if_modified(|agreed| std::mem::replace(agreed, is_agreed) != is_agreed);
@@ -212,7 +220,7 @@ impl Router {
         })
     }
 
-    /// Delivers the stanzas in their order. Those that need a save and get none of the ids are refused.
+    /// Delivers the stanzas in order. Those that need a save and get no ID from `ids` are rejected.
     fn decide_batch(self: &Arc<Self>, batch: &mut Vec<Pending>, ids: Vec<MessageId>) {
         let mut ids = ids.into_iter();
         for mut pending in batch.drain(..) {
@@ -246,7 +254,7 @@ impl Router {
         }
     }
 
-    /// Behind the save, or in the turn of what needed none.
+    /// Completes a stanza after its save, or in its queue order if it needed none.
     fn after_save(self: &Arc<Self>, routed: RoutedStanza, behind: AfterSave) {
         match behind {
             AfterSave::Deliver(to) => self.deliver(&routed, &to),
@@ -257,7 +265,7 @@ impl Router {
     }
 }
 
-/// The committing task. Ends when the router is gone.
+/// Runs the commit task until the router is dropped.
 pub(crate) async fn run(
     router: Weak<Router>,
     mut pending: mpsc::Receiver<Pending>,
@@ -287,7 +295,8 @@ pub(crate) async fn run(
     }
 }
 
-/// Refuses the saves of other senders until the outcome of a commit is known. Returns the stanzas that were held.
+/// Rejects other senders' saves until the outcome of a commit is known. Returns the stanzas that
+/// were held.
 async fn until_resolved(
     mut held: Held,
     pending: &mut mpsc::Receiver<Pending>,

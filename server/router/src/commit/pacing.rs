@@ -1,20 +1,22 @@
-//! When a commit waits for more messages.
+//! Commit pacing: when a commit is delayed to collect more messages.
 //!
-//! Each commit costs a sync, however many messages share it. So where messages come one by one and fast, a commit begins no
-//! sooner than so long after the one before it. A message that comes alone does not wait; and where waiting brings nobody
-//! (two clients that answer each other), the next commits do without, twice as many each time.
+//! Each commit costs one fsync, however many messages it contains. When messages arrive in quick
+//! succession, commits therefore start at least one interval apart. An isolated message is not
+//! delayed. If a delay collects no further messages (as with two clients that reply to each other),
+//! the following commits skip it, twice as many each time.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// So many commits do not wait, at most, before it is tried again.
+/// Maximum number of commits that skip the delay before it is tried again.
 const WITHOUT_MAX: u32 = 64;
 
 pub struct Pace {
     interval: Duration,
     begun: Option<Instant>,
-    /// How many commits go without waiting when it brings nobody, and how many of them are left.
+    /// Commits that skip the delay after the next fruitless one. `left` counts down the current
+    /// skips.
     without: u32,
     left: u32,
 }
@@ -29,7 +31,7 @@ impl Pace {
         }
     }
 
-    /// Until when the next commit waits, if it does.
+    /// Returns the time until which the next commit is delayed, if it is.
     pub fn waits_until(&mut self) -> Option<Instant> {
         let until = self.begun? + self.interval;
         if until <= Instant::now() {
@@ -40,7 +42,7 @@ impl Pace {
         waits.then_some(until)
     }
 
-    /// It waited, and `others` came meanwhile, or nobody did.
+    /// Records the result of a delay: `others` is whether more messages arrived during it.
     pub fn waited(&mut self, others: bool) {
         (self.without, self.left) = match others {
             true => (1, 0),
@@ -69,7 +71,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_message_alone_does_not_wait() {
+    async fn isolated_message_is_not_delayed() {
         let mut pace = Pace::new(INTERVAL);
         for _ in 0..3 {
             assert!(!waits(&mut pace));
@@ -80,7 +82,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn waiting_for_nobody_becomes_rare() {
+    async fn fruitless_delays_back_off_exponentially() {
         let mut pace = Pace::new(INTERVAL);
         waits(&mut pace);
         let mut commits = Vec::new();

@@ -1,4 +1,4 @@
-//! A route's stanzas in the store: read, confirmed, or bounced (delivery: confirmed-or-bounced).
+//! Reads, confirms and bounces the saved stanzas of a route (delivery: confirmed-or-bounced).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,13 +16,13 @@ use crate::hooks::{RoutedStanza, Sender};
 use crate::session::Delivery;
 use crate::{Router, until_handled};
 
-/// Stanzas read from the store at a time.
+/// Stanzas read from the store per page.
 const PAGE: usize = 128;
-/// The pause after a read that failed.
+/// Delay before a failed read is retried.
 const READ_AGAIN: Duration = Duration::from_secs(1);
 
 impl Router {
-    /// The number of an account of the server's own, which is made if it is not there.
+    /// Returns the number of an internal account, creating the account if it does not exist.
     pub async fn reserved_account(&self, jid: &BareJid) -> Result<AccountNumber, StoreError> {
         let mut account = self.accounts.find(jid).get().await?;
         if account.is_none() {
@@ -55,7 +55,8 @@ impl Router {
         written.map(drop)
     }
 
-    /// `None`: nothing was ever saved for the route.
+    /// Returns the number of the route's account, or `None` if nothing was ever saved for the
+    /// route.
     pub async fn account_of(&self, route: &Route) -> Result<Option<AccountNumber>, StoreError> {
         if route.account.get().is_none()
             && let Some(account) = self.store.account(&route.address.bare()).await?
@@ -65,7 +66,8 @@ impl Router {
         Ok(route.account.get().copied())
     }
 
-    /// Gives a route that is behind its next page, if it has used up the last.
+    /// Loads the next page from the store into a route that is catching up, once it has consumed
+    /// the previous page.
     pub async fn fill_route(&self, route: &Route) {
         let Some(reading) = route.queue(Queue::begin_read) else {
             return;
@@ -83,7 +85,7 @@ impl Router {
                 route.queue(|queue| queue.end_read(&reading, read, page.len() == PAGE));
             }
             Err(error) => {
-                tracing::debug!(route = %route.address, %error, "what waits could not be read");
+                tracing::debug!(route = %route.address, %error, "failed to read the queued stanzas of a route");
                 route.queue(Queue::fail_read);
                 route.wake_stream();
                 tokio::time::sleep(READ_AGAIN).await;
@@ -97,7 +99,8 @@ impl Router {
             return None;
         }
         let mut stanza = read(saved)?;
-        // It may have been sent before: the note tells the other server to look.
+        // The stanza may have been sent before. `<delay/>` makes the remote server check for a
+        // duplicate.
         let from = stanza.from.clone()?;
         add_delay(&mut stanza, from.domain(), saved.time);
         let trace = self.tracer.context(&stanza, saved.time);
@@ -107,7 +110,8 @@ impl Router {
         is_its_own.then_some(delivery)
     }
 
-    /// The other end has the stanza, or its sender has been told.
+    /// Removes a saved stanza from the queue, once the peer has confirmed it or it has been
+    /// bounced.
     pub fn confirm(&self, route: &Route, delivery: &Delivery) {
         if let (Some(id), Some(account)) = (delivery.saved, route.account.get()) {
             self.store.acknowledged(*account, id);
@@ -115,8 +119,9 @@ impl Router {
         }
     }
 
-    /// The route's stream has ended without confirming these. Answers go again, since a second one does no harm; a request
-    /// might be carried out twice, and is bounced.
+    /// Detaches a route from a stream that ended without confirming these stanzas. Presence and
+    /// replies are sent again, because a duplicate is harmless. A request could be executed twice,
+    /// so it is bounced.
     pub async fn detach_route(
         self: &Arc<Self>,
         route: &Route,
@@ -132,7 +137,7 @@ impl Router {
                 || matches!(delivery.stanza.type_, Type::Result | Type::Error)
         });
         route.detach(again);
-        // A component's room takes an error for its occupant's end.
+        // A MUC room on a component would remove its occupant on receiving an error.
         let is_of_room = |stanza: &Stanza| {
             stanza.type_ == Type::Groupchat && stanza.to.as_ref().is_some_and(Jid::is_full)
         };
@@ -141,7 +146,7 @@ impl Router {
         }
     }
 
-    /// Bounces the unsaved stanzas of a route, and those that come until it has a stream.
+    /// Bounces a route's unsaved stanzas, and rejects new ones until the route has a stream.
     pub async fn refuse_unsaved(self: &Arc<Self>, route: &Route, error: &StanzaError) {
         for delivery in route.refuse_unsaved(
             error.clone(),
@@ -155,14 +160,15 @@ impl Router {
         }
     }
 
-    /// Nobody is told of a broadcast or a chat state, and a saved stanza waits on.
+    /// Bounces an unsaved stanza. Broadcasts and chat states are dropped silently, and a saved
+    /// stanza stays queued.
     pub(crate) async fn bounce_unsaved(self: &Arc<Self>, delivery: &Delivery, error: &StanzaError) {
         if delivery.saved.is_none() && !delivery.copy && is_worth_an_error(&delivery.stanza) {
             self.bounce(&delivery.stanza, error).await;
         }
     }
 
-    /// Bounces one stanza that the other end will never take.
+    /// Bounces a stanza that the peer will never accept.
     pub async fn give_up(
         self: &Arc<Self>,
         route: &Route,
@@ -178,15 +184,18 @@ impl Router {
         }
     }
 
-    /// Bounces the saved stanzas of an account that came until then. Gives the last of them, and the time of the oldest
-    /// that is left. Each is taken after its error is saved: a crash may repeat the error, and never loses it.
+    /// Bounces the account's saved stanzas that arrived up to `until`. Returns the ID of the last
+    /// one bounced, and the time of the oldest one left.
+    ///
+    /// Each stanza is removed only after its error is saved, so a crash may repeat the error but
+    /// never loses it.
     pub async fn expire(
         self: &Arc<Self>,
         account: AccountNumber,
         until: Millis,
         error: &StanzaError,
     ) -> Result<(MessageId, Option<Millis>), StoreError> {
-        // Mostly the oldest is not due.
+        // Usually not even the oldest has expired, so read only that at first.
         let (mut last, mut limit) = (MessageId(0), 1);
         loop {
             let page = self
@@ -213,7 +222,8 @@ impl Router {
         }
     }
 
-    /// The error waits for its recipient, who may have written yesterday. False: it could not be saved.
+    /// Bounces a saved stanza. The error for a message goes into the sender's offline queue,
+    /// because the sender may be offline by now. Returns `false` if the error could not be saved.
     async fn bounce_saved(self: &Arc<Self>, stanza: &Stanza, error: &StanzaError) -> bool {
         let (Some(reply), Some(sender)) = (stanza.error_reply(error), &stanza.from) else {
             return true;
@@ -254,7 +264,7 @@ fn read(saved: &Saved) -> Option<Stanza> {
     let stanza = Stanza::read(&saved.stanza);
     stanza
         .inspect_err(|error| {
-            tracing::error!(id = saved.id.0, ?error, "a saved message cannot be read")
+            tracing::error!(id = saved.id.0, ?error, "failed to parse a saved message")
         })
         .ok()
 }

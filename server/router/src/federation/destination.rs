@@ -1,4 +1,5 @@
-//! The far end of a route, and the address under which the store and the session table know it.
+//! The destination of a route, and the JID that identifies the route in the store and the session
+//! table.
 //!
 //! ```text
 //! route,OURS,THEIRS@meerkat.invalid/0            one sending stream for a pair of domains
@@ -11,13 +12,17 @@ use meerkat_config::Several;
 use xmpp_core::s2s::Pair;
 use xmpp_core::{BareJid, Jid, Stanza};
 
+/// The remote end of a route.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Destination {
+    /// A remote server, as a pair of our domain and its domain.
     Server(Pair),
+    /// An external component (XEP-0114), by its domain.
     Component(Jid),
 }
 
 impl Destination {
+    /// Parses a route's address. Returns `None` for any other JID.
     pub fn of(address: &Jid) -> Option<Destination> {
         let local = address
             .local()
@@ -31,6 +36,8 @@ impl Destination {
     }
 }
 
+/// Returns the address of the route from our domain to theirs, or `None` if they do not form a
+/// valid JID.
 pub fn route_address(ours: &str, theirs: &str) -> Option<Jid> {
     Jid::new(
         Some(&local_part("route", &[ours, theirs])?),
@@ -40,18 +47,21 @@ pub fn route_address(ours: &str, theirs: &str) -> Option<Jid> {
     .ok()
 }
 
+/// Returns the internal account that stores the stanzas queued for a component.
 pub fn component_account(name: &str) -> Option<BareJid> {
     BareJid::new(Some(&local_part("component", &[name])?), RESERVED_DOMAIN).ok()
 }
 
+/// Returns the route address of one connection of a component, which was established at `since`.
 pub fn instance_address(name: &str, since: Millis, session: SessionId) -> Option<Jid> {
     component_account(name)?
         .with_resource(&format!("{since}-{}", session.number))
         .ok()
 }
 
-/// The connection of a component that has a stanza. It follows from the table and the stanza alone, so that each
-/// connection finds its own among the messages that wait, and a new one takes none that is under way to another.
+/// Chooses the connection of a component that handles a stanza. The choice depends only on the
+/// session table and the stanza, so each connection can pick its own stanzas from the shared queue,
+/// and a new connection takes none that is in flight to another.
 pub fn choose_instance<'a>(
     instances: &'a [Entry],
     several: Several,
@@ -77,7 +87,8 @@ pub fn choose_instance<'a>(
     chosen.or(instances.first())
 }
 
-/// Domains in ASCII, since a local part may not mix writing directions; nor may it have the colons of IPv6.
+/// Builds the local part of an address. Domains are converted to ASCII, because a local part cannot
+/// mix text directions. It cannot contain colons either, so those of an IPv6 literal become `=`.
 fn local_part(kind: &str, domains: &[&str]) -> Option<String> {
     let mut local = String::with_capacity(64) + kind;
     for domain in domains {
@@ -96,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_of_domain_is_read_back_from_an_address() {
+    fn every_kind_of_domain_round_trips_through_a_route_address() {
         for theirs in [
             "example.net",
             "b\u{fc}cher.example",

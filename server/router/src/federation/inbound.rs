@@ -1,7 +1,8 @@
-//! The stanzas of a server's or a component's stream on their way through the router.
+//! Routing of the stanzas that arrive on a server's or a component's stream.
 //!
-//! Many people share such a stream. A stanza is routed on the spot; if it must wait for a store, it goes on in the *lane*
-//! of its two accounts, and only that lane waits with it. `h` counts the unbroken beginning of what is decided.
+//! Many users share such a stream. A stanza is routed inline; if it has to wait for the store, it
+//! continues in the *lane* of its sender and recipient, and blocks only that lane. `h` counts the
+//! contiguous prefix of decided stanzas.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,18 +18,20 @@ use super::recent::{RecentMessages, fingerprint};
 use crate::Router;
 
 const LANES: usize = 64;
-/// Stanzas behind the oldest undecided one, and their bytes, at which the stream is read no further.
+/// Backpressure: reading stops at this many stanzas from the oldest undecided one on, or at
+/// `WINDOW_BYTES` of undecided payload.
 const WINDOW: usize = 512;
 const WINDOW_BYTES: usize = 2 << 20;
 
+/// The routing state of the stanzas received on one server or component stream.
 pub struct RemoteInbound {
-    /// Tells this stream from others.
+    /// A random ID of this stream.
     pub id: u64,
-    /// The route of a component's connection, which is to have the server's answers.
+    /// For a component, the route of this connection, to which the server's replies are sent.
     pub instance: Option<Jid>,
     /// Wakes the stream when a stanza is decided.
     stream: Arc<Notify>,
-    /// Wakes the lanes then.
+    /// Wakes the lanes when a stanza is decided.
     lanes_changed: Notify,
     hasher: RandomState,
     state: Mutex<State>,
@@ -36,19 +39,20 @@ pub struct RemoteInbound {
 
 struct State {
     handled: u32,
-    /// Whether each stanza behind `handled` is decided.
+    /// Whether each stanza after `handled` is decided.
     decided: VecDeque<bool>,
     undecided: usize,
     bytes: usize,
-    /// Stanzas of each lane that the router has.
+    /// Number of stanzas being routed, per lane.
     active: [u16; LANES],
-    /// The lanes that have a task, each with the stanzas that wait for it.
+    /// The lanes that have a task, each with its queued stanzas.
     busy: HashMap<usize, VecDeque<(Stanza, Place)>>,
-    /// The sender keeps what is not acknowledged, so that a store's failure need not be answered.
+    /// Stream management is enabled. The sender keeps unacknowledged stanzas, so a store failure
+    /// needs no error reply.
     is_managed: bool,
-    /// Stanzas that the store did not take, and those behind them.
+    /// Stanzas to retry because the store failed, and those that followed them.
     deferred: Vec<(Stanza, Place)>,
-    /// The outcome of a stanza is unknown: nothing more is counted, and the stream is to end.
+    /// A stanza's outcome is unknown: nothing more is counted, and the stream must be closed.
     is_abandoned: bool,
 }
 
@@ -60,8 +64,10 @@ struct Place {
     recent: Option<(Arc<RecentMessages>, u64)>,
 }
 
-/// Goes with a stanza through the router. The stanza is decided when it is dropped.
+/// Accompanies a remote stanza through the router. Dropping it marks the stanza as decided, unless
+/// it was deferred.
 pub struct Receipt {
+    /// The stream on which the stanza arrived.
     pub inbound: Arc<RemoteInbound>,
     place: Place,
     is_refused: AtomicBool,
@@ -69,6 +75,7 @@ pub struct Receipt {
 }
 
 impl RemoteInbound {
+    /// Creates the state for a stream. `stream` is notified whenever a stanza is decided.
     pub fn new(stream: Arc<Notify>, instance: Option<Jid>) -> Arc<RemoteInbound> {
         let (decided, busy, deferred) = Default::default();
         let state = State {
@@ -93,7 +100,7 @@ impl RemoteInbound {
         })
     }
 
-    /// Routes a stanza whose addresses were checked. It never waits.
+    /// Routes a stanza whose addresses have been validated. Never blocks.
     pub fn submit(
         self: &Arc<Self>,
         router: &Arc<Router>,
@@ -117,41 +124,47 @@ impl RemoteInbound {
         );
     }
 
-    /// Counts a stanza that the stream has dealt with itself.
+    /// Counts a stanza that the stream handled itself.
     pub fn skip(&self) {
         let mut state = self.state.lock();
         let number = state.begin(0);
         state.decide(number, 0);
     }
 
+    /// Records that stream management (XEP-0198) is enabled.
     pub fn set_managed(&self) {
         self.state.lock().is_managed = true;
     }
 
+    /// Returns the value for `h`: the number of stanzas decided without a gap, modulo 2^32.
     pub fn handled(&self) -> u32 {
         self.state.lock().handled
     }
 
+    /// Returns the number of stanzas received, including undecided ones, modulo 2^32.
     pub fn received(&self) -> u32 {
         self.state.lock().received()
     }
 
+    /// Returns whether the stream must be closed because a stanza's outcome is unknown.
     pub fn is_abandoned(&self) -> bool {
         self.state.lock().is_abandoned
     }
 
+    /// Returns whether the stream may read more: the window is not full, and no stanza is deferred.
     pub fn has_room(&self) -> bool {
         let state = self.state.lock();
         state.decided.len() < WINDOW && state.bytes < WINDOW_BYTES && state.deferred.is_empty()
     }
 
-    /// Is the router done with all that it was given?
+    /// Returns whether every submitted stanza is decided or deferred.
     pub fn is_settled(&self) -> bool {
         let state = self.state.lock();
         state.undecided == state.deferred.len()
     }
 
-    /// Routes the deferred stanzas once more, in their order. False: there are none, or others are still under way.
+    /// Routes the deferred stanzas again, in order. Returns `false` if there are none, or if others
+    /// are still in flight.
     pub fn retry(self: &Arc<Self>, router: &Arc<Router>) -> bool {
         let mut state = self.state.lock();
         if state.deferred.is_empty() || state.undecided != state.deferred.len() {
@@ -200,9 +213,11 @@ impl RemoteInbound {
     }
 
     async fn route(self: Arc<Self>, router: Arc<Router>, stanza: Stanza, place: Place) {
-        // Messages keep their order in the commit's queue; others wait for it (delivery: sender-order).
+        // The commit queue keeps messages in order. Other stanzas wait for it to drain
+        // (delivery: sender-order).
         if stanza.kind != Kind::Message {
-            // A server may take the answer to its ping for the confirmation of all that it sent before.
+            // A server may treat the reply to its ping as confirmation of everything that it sent
+            // before.
             let is_barrier = stanza.payload.has_ns(xmpp_core::ns::PING)
                 && stanza.to.as_ref().is_some_and(Jid::is_domain);
             loop {
@@ -270,28 +285,30 @@ impl State {
 }
 
 impl Receipt {
-    /// Is no earlier stanza of its lane in the commit's queue?
+    /// Returns whether no earlier stanza of this lane is in the commit queue.
     pub fn is_in_order(&self) -> bool {
         self.inbound.state.lock().active[self.place.lane] == 1
     }
 
-    /// The store is away: the stanza stays unacknowledged, and is routed again later. False: the stream has no
-    /// acknowledgements, and the sender is to be told.
+    /// Defers the stanza because the store is unavailable: it stays unacknowledged and is routed
+    /// again later. Returns `false` if the stream has no stream management, in which case the
+    /// sender must get an error.
     pub(crate) fn defer(&self, stanza: &Stanza) -> bool {
         let is_managed = self.inbound.state.lock().is_managed;
         *self.deferred.lock() = is_managed.then(|| Box::new(stanza.clone()));
         is_managed
     }
 
-    /// The outcome is unknown (delivery: unanswered-commit). A sender with stream management keeps the stanza, and sends
-    /// it again on its next stream. Any other gets no error, and its stream goes on.
+    /// Marks the outcome as unknown (delivery: unanswered-commit). A sender with stream management
+    /// keeps the stanza and resends it on its next stream. Any other sender gets no error, and its
+    /// stream continues.
     pub(crate) fn abandon(&self) {
         self.set_refused();
         let mut state = self.inbound.state.lock();
         state.is_abandoned |= state.is_managed;
     }
 
-    /// Its sender is told of an error, and may send the same once more.
+    /// Marks the stanza as rejected, so that a retry is not dropped as a duplicate.
     pub(crate) fn set_refused(&self) {
         self.is_refused.store(true, Ordering::Relaxed);
     }

@@ -1,7 +1,8 @@
-//! Routes: the ways to other servers and to components (docs/development/design/routes.md).
+//! Routes: the outgoing paths to remote servers and components (docs/development/design/routes.md).
 //!
-//! A route is an account, which owns the stanzas that wait, and a claim in the session table, by which one node sends
-//! them. This file finds that node. Sockets are those of `s2s` and `component`.
+//! A route consists of an internal account, which stores the queued stanzas, and a claim in the
+//! session table, which makes one node their sender. This module finds that node. The sockets
+//! belong to `s2s` and `component`.
 
 mod backlog;
 pub mod destination;
@@ -40,62 +41,73 @@ pub use recent::{RecentMessages, fingerprint};
 use route::Refused;
 pub use route::{Route, Signal};
 
-/// The cluster's version from which on there are routes.
+/// The first cluster version that supports routes.
 pub const WIRE_VERSION: u8 = 3;
-/// An occupant of our rooms stays in, and its stanzas wait, while its server is away for so long.
+/// How long a remote occupant stays in our MUC rooms, with its stanzas queued, while its server is
+/// unreachable.
 pub const GUEST_PATIENCE: Duration = Duration::from_secs(300);
-/// Routes of one node.
+/// Maximum routes per node.
 const ROUTES: usize = 65_536;
-/// Confirmations may take so long to reach a store that the route's next node reads.
+/// How long an ending route waits for its confirmations to be written to the store, which the
+/// route's next node reads.
 const ACKS_WRITTEN: Duration = Duration::from_secs(2);
 
+/// The routes on this node, and their shared state.
 #[derive(Default)]
 pub struct Routes {
+    /// The current configuration. Replaced on reload.
     pub config: ArcSwap<Config>,
+    /// The open routes, by route address.
     pub by_address: RwLock<HashMap<Jid, Arc<Route>>>,
-    /// Takes each new route to another server, to give it a task. Absent: federation is off.
+    /// Sends each new server route to the code that spawns its task. Unset if federation is
+    /// disabled.
     opener: OnceLock<mpsc::Sender<Arc<Route>>>,
-    /// The node drains, and opens no route.
+    /// The node is draining, and opens no new routes.
     is_closed: AtomicBool,
-    /// A node is gone, and with it what it was about to hand on.
+    /// Triggers a sweep when a node has failed, because the stanzas that it was about to forward
+    /// are lost.
     sweep_now: Notify,
     pub(crate) quota: Arc<OfflineQuota>,
     pub(crate) new_domains: NewDomains,
-    /// The last refusal by policy that was logged, so that a sender who insists adds no lines.
+    /// The last logged policy rejection, so that repeated attempts are logged only once.
     pub(crate) last_refusal: Mutex<Option<String>>,
 }
 
-/// A change of a route that the modules of every node hear of.
+/// A change in a route's state, announced to the modules on every node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RouteEvent {
+    /// The route has a stream.
     Opened = 0,
-    /// Open after a time in which presence was lost.
+    /// The route has a stream again, after presence was lost.
     Reopened = 1,
-    /// Away for so long that nobody there is to be taken for available.
+    /// The peer has been unreachable for so long that its users must be considered unavailable.
     Lost = 2,
 }
 
 impl Routes {
-    /// Switches federation on. Each route that comes out is to be claimed, served and ended.
+    /// Enables federation. The caller must claim, serve and end each route that the channel yields.
     pub fn federate(&self) -> mpsc::Receiver<Arc<Route>> {
         let (opener, opened) = mpsc::channel(ROUTES);
         let _ = self.opener.set(opener);
         opened
     }
 
+    /// Returns whether federation is enabled.
     pub fn is_federated(&self) -> bool {
         self.opener.get().is_some()
     }
 
+    /// Returns the route with this address, if it is open on this node.
     pub fn find(&self, address: &Jid) -> Option<Arc<Route>> {
         self.by_address.read().get(address).cloned()
     }
 
+    /// Returns all routes on this node.
     pub fn all(&self) -> Vec<Arc<Route>> {
         self.by_address.read().values().cloned().collect()
     }
 
-    /// Tells all routes of this node to end, and opens no other.
+    /// Signals all routes on this node to end, and prevents new ones from opening.
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         self.all()
@@ -103,7 +115,7 @@ impl Routes {
             .for_each(|route| route.signal(Signal::End));
     }
 
-    /// The route of one connection of a component.
+    /// Adds the route for one connection of a component. Returns `None` if the node is draining.
     pub fn add_instance(&self, address: Jid, session: SessionId) -> Option<Arc<Route>> {
         let mut all = self.by_address.write();
         let route = Route::new(address, session, &self.config.load().s2s)?;
@@ -113,7 +125,8 @@ impl Routes {
 }
 
 impl Router {
-    /// Brings a stanza to the route of this address, on whatever node. A bare address is a component's.
+    /// Passes a stanza to the route with this address, on any node. A bare address denotes a
+    /// component.
     pub(crate) fn dispatch(
         &self,
         address: &Jid,
@@ -156,11 +169,12 @@ impl Router {
         if is_taken {
             Ok(())
         } else {
-            Err(wait().with_text("no node of this server can send it now"))
+            Err(wait().with_text("no cluster node can currently send this stanza"))
         }
     }
 
-    /// A stanza that another node, or a route that ended, hands on. Where a table is behind, the claim will tell.
+    /// Accepts a stanza forwarded by another node or by a route that ended. If a session table was
+    /// stale, claiming the route resolves the conflict.
     pub(crate) fn receive_routed(
         &self,
         address: &Jid,
@@ -175,7 +189,7 @@ impl Router {
             .unwrap_or_else(|| self.send_remote(delivery))
     }
 
-    /// `None`: the route has ended.
+    /// Puts a stanza into a route. Returns `None` if the route has ended.
     fn put_into(&self, route: &Route, delivery: &Arc<Delivery>) -> Option<Result<(), StanzaError>> {
         Some(match route.put(delivery) {
             Ok(()) => Ok(()),
@@ -183,7 +197,7 @@ impl Router {
             Err(Refused::Away(error)) => Err(error),
             Err(Refused::Full(bound)) => {
                 self.metrics.refused(bound);
-                Err(wait().with_text("too many stanzas wait for that domain"))
+                Err(wait().with_text("too many stanzas are queued for that domain"))
             }
         })
     }
@@ -200,7 +214,8 @@ impl Router {
             .map(|entry| entry.jid.clone())
     }
 
-    /// The node that has a route, or else the one that is to open it: one node has all routes to one domain.
+    /// Returns the node that has claimed a route, or else the node that should open it. All routes
+    /// to one domain open on the same node.
     fn node_of_route(&self, address: &Jid) -> NodeId {
         match self
             .cluster
@@ -216,7 +231,7 @@ impl Router {
         }
     }
 
-    /// The route to another server on this node, which is begun if it is not there.
+    /// Returns this node's route to a remote server, opening it if necessary.
     pub fn open_route(&self, address: &Jid) -> Option<Arc<Route>> {
         let routes = &self.routes;
         let mut all = routes.by_address.write();
@@ -238,6 +253,7 @@ impl Router {
         Some(route)
     }
 
+    /// Sends a signal to the route for this pair of domains, on any node.
     pub fn signal_pair(&self, pair: &Pair, signal: Signal) {
         if let Some(address) = route_address(pair.ours.as_str(), pair.theirs.as_str()) {
             self.signal_route(&address, signal);
@@ -269,20 +285,23 @@ impl Router {
         route.iter().for_each(|route| route.signal(signal));
     }
 
-    /// Tells all nodes whether stanzas leave as they come. Where they do not, each new message is counted first.
+    /// Publishes to all nodes whether the route sends stanzas as they arrive. If not, each new
+    /// message is first counted against the queue limit.
     pub fn set_flowing(&self, route: &Route, is_flowing: bool) {
         let presence = if is_flowing {
             Presence::Willing
         } else {
             Presence::Present
         };
-        // The command outlives its caller, and a route is not to stand still without a majority.
+        // Do not await the result: the command is applied regardless, and a route must not stall
+        // without a quorum.
         let _ = self
             .cluster
             .presence(&route.address, route.session, presence)
             .now_or_never();
     }
 
+    /// Announces a route event to the modules on all nodes.
     pub fn announce_route(self: &Arc<Self>, route: &Route, event: RouteEvent) {
         let message = PeerMessage::RouteEvent {
             address: route.address.clone(),
@@ -308,7 +327,7 @@ impl Router {
         }
     }
 
-    /// Gives the claim up, and hands on whatever came until then.
+    /// Releases the route's claim, and forwards the stanzas that remain in its queue.
     pub async fn end_route(self: &Arc<Self>, route: &Route) {
         let written = async {
             while route
@@ -320,7 +339,7 @@ impl Router {
             }
         };
         let _ = tokio::time::timeout(ACKS_WRITTEN, written).await;
-        // Without a majority the command is applied later.
+        // Without a quorum the command is applied later.
         let _ = self.cluster.close(&route.address, route.session).await;
         let left = {
             let mut all = self.routes.by_address.write();
@@ -347,6 +366,7 @@ impl Router {
     }
 }
 
+/// Returns the error for a stanza to a component that is not connected.
 pub fn component_away() -> StanzaError {
     StanzaError::service_unavailable().with_text("the component is not connected")
 }

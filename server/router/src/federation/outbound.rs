@@ -1,5 +1,6 @@
-//! Stanzas to and from other servers and components: whether they may go, and whether they are saved first
-//! (delivery: confirmed-or-bounced). `routes` brings them to their stream.
+//! Admission of stanzas to and from remote servers and components: whether they are allowed, and
+//! whether they are saved first (delivery: confirmed-or-bounced). The parent module passes them to
+//! their stream.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -23,10 +24,11 @@ use crate::storable::is_queued;
 use crate::{Handled, Router, is_in_doubt, until_handled, wait};
 
 const HOUR: Millis = 3_600_000;
-/// Accounts whose new domains are counted at one time.
+/// Maximum number of accounts that the new-domain rate limit tracks.
 const COUNTED_ACCOUNTS: NonZeroUsize = NonZeroUsize::new(4_096).unwrap();
 
-/// For each account the beginning of its hour, and the hashes of the routes that it had opened since.
+/// State of the new-domain rate limit: for each account, the start of its hour and the hashes of
+/// the routes that it has opened since.
 pub struct NewDomains(Mutex<LruCache<AccountNumber, (Millis, HashSet<u64>)>>);
 
 impl Default for NewDomains {
@@ -36,16 +38,19 @@ impl Default for NewDomains {
 }
 
 impl Router {
-    /// Does this server speak for the domain: a served one, a service's or a component's?
+    /// Returns whether the domain belongs to this server: a served domain, a service or a
+    /// component.
     pub fn is_ours(&self, domain: &str) -> bool {
         self.is_served(domain) || self.is_component(domain) || self.service(domain).is_some()
     }
 
+    /// Returns whether the domain belongs to a configured component, and is not a served domain.
     pub fn is_component(&self, domain: &str) -> bool {
         self.routes.config.load().component(domain).is_some() && !self.is_served(domain)
     }
 
-    /// The address of the route from one domain to another that is not served, or why there is none.
+    /// Returns the address of the route from our domain `from` to the non-local domain `to`, or an
+    /// error that explains why there is none.
     pub fn find_route(&self, from: &str, to: &str) -> Result<Jid, StanzaError> {
         let config = self.routes.config.load();
         let not_found = |why: &str| {
@@ -58,17 +63,17 @@ impl Router {
                 .ok_or_else(component_away);
         }
         if !self.routes.is_federated() {
-            return Err(not_found("this server talks to no other"));
+            return Err(not_found("federation is disabled on this server"));
         }
         if config.s2s.policy(to) == Policy::Refuse {
             return Err(refused_by_policy(to));
         }
         if self.cluster.version() < WIRE_VERSION {
             return Err(not_found(
-                "this server talks to others once its upgrade is finished",
+                "federation is unavailable until this server's upgrade is finished",
             ));
         }
-        // Nothing is relayed, and DNS is not asked for a name of this server.
+        // Never relay, and never query DNS for one of this server's own names.
         if !self.is_ours(from) || self.service(to).is_some() || self.domains.load().is_disabled(to)
         {
             return Err(not_found("the domain is not in service"));
@@ -77,14 +82,14 @@ impl Router {
             && !config.s2s.private_addresses
             && config.s2s.addresses(to).is_none()
         {
-            return Err(not_found("no other server can answer to localhost"));
+            return Err(not_found("remote servers cannot reply to localhost"));
         }
         route_address(from, to).ok_or_else(|| not_found("there is no such domain"))
     }
 
-    /// A stanza of a server or a component, whose stream has checked its addresses.
+    /// Routes a stanza from a remote server or a component. Its stream has validated its addresses.
     pub(crate) async fn submit_remote(self: &Arc<Self>, stanza: Stanza, receipt: Receipt) {
-        // An answer that passes from a component to another server has an id of that server's.
+        // A reply that passes from a component to a remote server has an ID chosen by that server.
         let is_for_us = || {
             stanza
                 .to
@@ -97,7 +102,7 @@ impl Router {
         }
     }
 
-    /// A stanza for a domain that is neither served nor a service's.
+    /// Routes a stanza to a domain that is neither served nor a service.
     pub(crate) async fn to_remote(self: &Arc<Self>, mut routed: RoutedStanza, to: Jid) -> Handled {
         let address = match self.admit_to_route(&mut routed, &to).await {
             Ok(address) => address,
@@ -125,7 +130,8 @@ impl Router {
         Handled::Now
     }
 
-    /// Checks policy and bounds, and names the route as the owner of a stanza that may wait.
+    /// Checks policy and limits, and returns the route's address. If the stanza is queued durably,
+    /// adds the route's account as an owner.
     async fn admit_to_route(
         &self,
         routed: &mut RoutedStanza,
@@ -162,7 +168,7 @@ impl Router {
             let Some(slot) = slot.map_err(|_| wait())? else {
                 self.metrics.refused(Bound::WaitingMessages);
                 return Err(
-                    wait().with_text(format!("{limit} messages wait for {} already", to.domain()))
+                    wait().with_text(format!("{limit} messages are already queued for {}", to.domain()))
                 );
             };
             routed.reservation = Some(Box::new(slot));
@@ -171,7 +177,8 @@ impl Router {
         Ok(address)
     }
 
-    /// Each new domain costs questions to DNS, connections and an account.
+    /// Applies the sender's limit on new domains per hour. Each new domain costs DNS queries,
+    /// connections and an account.
     pub fn count_new_domain(
         &self,
         routed: &RoutedStanza,
@@ -198,7 +205,7 @@ impl Router {
         Ok(())
     }
 
-    /// Behind the save, or in the turn of what needed none.
+    /// Passes a stanza to its route after its save, or in its queue order if it needed none.
     pub(crate) fn deliver_to_route(self: &Arc<Self>, routed: &RoutedStanza, address: &Jid) {
         let saved = routed
             .saved
@@ -207,19 +214,19 @@ impl Router {
             .traced(routed.span.context());
         match self.dispatch(address, &Arc::new(delivery)) {
             Err(error) if saved.is_none() => _ = self.apply_verdict(routed, Verdict::Refuse(error)),
-            // A saved one that no node took is found by the sweep.
+            // If no node accepted a saved stanza, the sweep finds it.
             _ => self.copy_undelivered(routed),
         }
     }
 
-    /// Puts a stanza into its route as it is: without hooks, and without a save.
+    /// Puts a stanza directly into its route, without calling hooks or saving it.
     pub fn send_remote(&self, delivery: &Arc<Delivery>) -> Result<(), StanzaError> {
         let [from, to] = [&delivery.stanza.from, &delivery.stanza.to]
             .map(|jid| jid.as_ref().map_or("", Jid::domain));
         self.dispatch(&self.find_route(from, to)?, delivery)
     }
 
-    /// Is there a route that has no stream, or is far behind?
+    /// Returns whether the route exists, and has no stream or a large backlog.
     pub fn is_route_stalled(&self, from: &str, to: &str) -> bool {
         self.find_route(from, to).is_ok_and(|address| {
             self.cluster
@@ -229,26 +236,29 @@ impl Router {
         })
     }
 
-    /// Sends a broadcast, a probe or a push. Nobody is told where it does not arrive.
+    /// Sends a broadcast, a probe or a push. Failures are not reported.
     pub fn notify_remote(&self, stanza: Stanza) {
         let _ = self.send_remote(&Arc::new(Delivery::copy(stanza, self.now(), None)));
     }
 
-    /// Sends a subscription's presence, and returns when it is saved.
+    /// Sends a subscription stanza to a remote server, and returns when it is saved.
     pub(crate) async fn send_subscription(self: &Arc<Self>, stanza: Stanza, to: Jid) {
         let sent =
             until_handled(|watcher| self.to_remote(self.begin(stanza.clone(), watcher), to)).await;
         if let (Err(error), Type::Subscribe) = (sent, stanza.type_)
             && !is_in_doubt(&error)
         {
-            // An error takes no account's lock, of which the caller has one.
+            // This cannot deadlock: the caller holds an account lock, but routing an error takes
+            // none.
             self.bounce(&stanza, &error).await;
         }
     }
 
-    /// The server's answer to a remote sender. Of a component's connections the one that asked gets it.
+    /// Sends the server's reply to a remote sender. For a component, it goes to the connection that
+    /// sent the request.
     pub fn answer_remote(&self, instance: Option<&Jid>, answer: Stanza) {
-        // The answer to a server's ping is not worth a ping in turn, which would have no end.
+        // The reply to a server's ping must not be confirmed by another ping, which would loop
+        // forever.
         let copy = answer.kind == Kind::Iq && answer.to.as_ref().is_some_and(Jid::is_domain);
         let mut answer = Delivery::new(answer, self.now());
         answer.copy = copy;
@@ -258,7 +268,8 @@ impl Router {
         };
     }
 
-    /// Tells a remote sender of an error, unless its stanza can wait for the store.
+    /// Sends an error to a remote sender, unless the stanza can be deferred until the store
+    /// recovers.
     pub(crate) fn refuse_remote(&self, receipt: &Receipt, stanza: &Stanza, error: &StanzaError) {
         if *error == wait() && receipt.defer(stanza) {
             return;
@@ -277,7 +288,8 @@ impl Router {
             .is_some_and(|from| !self.is_served(from.domain()))
     }
 
-    /// A session is given presence that did not come by a broadcast of this server, from a sender on that node.
+    /// Records that a session receives presence other than a local broadcast, from a sender on
+    /// `node`.
     pub(crate) fn record_presence(
         &self,
         session: &Session,
@@ -290,12 +302,13 @@ impl Router {
                 .iter()
                 .for_each(|(_, hook)| hook.on_presence(session, stanza, self));
         } else if node != self.node || !self.is_alone() {
-            // Should the session move, its next node is to know.
+            // Needed by the session's next node if the session is transferred.
             self.peers.presence.record_directed(session, stanza, node);
         }
     }
 }
 
+/// Returns the error for a domain that the federation policy rejects.
 pub fn refused_by_policy(domain: &str) -> StanzaError {
     let text = format!("{domain} cannot be reached: it is refused by this server's policy");
     StanzaError::policy_violation()

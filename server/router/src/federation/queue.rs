@@ -1,7 +1,8 @@
-//! The stanzas that wait for a route's stream, in the order in which they came (delivery: route-order).
+//! The outgoing queue of a route, in arrival order (delivery: route-order).
 //!
-//! Memory has the unsaved ones, and the saved ones as far as there is room. A queue that lacks saved ones is *behind*: it
-//! gives them page by page out of the store, and lets each unsaved one pass in its turn.
+//! Memory holds the unsaved stanzas, and as many saved ones as fit. A queue that lacks saved
+//! stanzas is *behind*: it reads them from the store page by page, and interleaves the unsaved ones
+//! in their original order.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,9 +14,12 @@ use xmpp_core::{Kind, Stanza, Type, ns};
 
 use crate::session::Delivery;
 
+/// The size of a queue, or a limit on it.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Size {
+    /// Number of stanzas.
     pub stanzas: usize,
+    /// Total size of the stanzas, in bytes.
     pub bytes: usize,
 }
 
@@ -23,37 +27,40 @@ pub struct Size {
 pub struct Queue {
     most_saved: Size,
     most_unsaved: Size,
-    /// Each with the newest id that had come before it.
+    /// The stanzas in memory, each with the newest message ID seen when it arrived.
     live: VecDeque<(MessageId, Arc<Delivery>)>,
     saved: Size,
     unsaved: Size,
     newest: MessageId,
-    /// The rest of the page that was read last.
+    /// The remainder of the last page read from the store.
     backlog: VecDeque<Arc<Delivery>>,
     behind: Option<Behind>,
-    /// Ids rise in the order of commits, so that one below this was read from the store before it came.
+    /// The highest ID read from the store. IDs increase in commit order, so a stanza that arrives
+    /// with an ID up to this has already been read.
     ever_read: MessageId,
-    /// Taken by a stream, and not confirmed.
+    /// Saved stanzas that a stream has taken but not confirmed.
     unconfirmed: VecDeque<MessageId>,
-    /// Counts how often reading began anew: a page of an earlier round is dropped.
+    /// Incremented whenever reading restarts. A page from an earlier round is discarded.
     round: u64,
 }
 
 #[derive(Default)]
 struct Behind {
     read_to: MessageId,
-    /// Saved stanzas found no room since the read began, so that its end is not the store's.
+    /// Saved stanzas were evicted from memory since the read began, so the read may not reach the
+    /// end of the store's queue.
     has_overflowed: bool,
     /// The store has more than one page.
     is_far: bool,
-    /// Unsaved stanzas do not wait for a store that cannot be read.
+    /// The last read failed. Unsaved stanzas are then sent without waiting for the store.
     is_store_away: bool,
 }
 
-/// A read of the store that is under way.
+/// A store read in progress.
 pub struct Reading {
     pub after: MessageId,
-    /// Those that were with the stream when it began: one that is confirmed meanwhile may be in the page all the same.
+    /// The stanzas that were unconfirmed when the read began. The page may contain them even if
+    /// they are confirmed in the meantime.
     pub unconfirmed: HashSet<MessageId>,
     round: u64,
 }
@@ -67,7 +74,8 @@ impl Queue {
         }
     }
 
-    /// With `merges`, and where there is no room, presence replaces the older one of its two addresses.
+    /// Appends a stanza. If `merges` is set or the queue is full, presence replaces older presence
+    /// between the same two JIDs.
     pub fn put(&mut self, delivery: &Arc<Delivery>, merges: bool) -> Result<(), Bound> {
         match delivery.saved {
             Some(id) if id <= self.ever_read => return Ok(()),
@@ -96,7 +104,8 @@ impl Queue {
         Ok(())
     }
 
-    /// The next one for the stream. `None` also while a page is awaited.
+    /// Takes the next stanza for the stream. Returns `None` if the queue is empty or waiting for a
+    /// page.
     pub fn take(&mut self) -> Option<Arc<Delivery>> {
         let unsaved = || {
             self.live
@@ -133,7 +142,8 @@ impl Queue {
         }
     }
 
-    /// The stream is gone. Its saved stanzas come out of the store again, and these before the other unsaved ones.
+    /// Rewinds after the stream has ended. Its saved stanzas are read from the store again, and
+    /// `again` is queued before the other unsaved ones.
     pub fn rewind(&mut self, again: Vec<Arc<Delivery>>) {
         for delivery in again.into_iter().rev() {
             self.unsaved.add(&delivery);
@@ -143,7 +153,7 @@ impl Queue {
         self.reread();
     }
 
-    /// The store is read from its beginning.
+    /// Restarts reading from the beginning of the store's queue.
     pub fn reread(&mut self) {
         self.round += 1;
         self.backlog.clear();
@@ -167,7 +177,8 @@ impl Queue {
         })
     }
 
-    /// Takes a page. An id without a delivery is not for this queue, unless it was put here. An empty page is the last.
+    /// Accepts a page from the store. An ID without a delivery is skipped, unless that stanza is
+    /// also in memory. An empty page is the last.
     pub fn end_read(
         &mut self,
         reading: &Reading,
@@ -186,7 +197,8 @@ impl Queue {
             .into_iter()
             .map(|delivery| (delivery.saved, delivery))
             .collect();
-        // Under a steady load no page is empty: one that ends in what memory has is the last, too.
+        // Under steady load no page is empty, so a partial page that ends with a stanza in memory
+        // also counts as the last.
         let has_caught_up = page.is_empty() || (!is_full && live.contains_key(&Some(last)));
         self.backlog.extend(
             page.into_iter()
@@ -204,7 +216,7 @@ impl Queue {
             .for_each(|behind| behind.is_store_away = true);
     }
 
-    /// Saved stanzas up to this one were bounced out of the store.
+    /// Drops the saved stanzas up to `last`, which have been bounced and removed from the store.
     pub fn forget_up_to(&mut self, last: MessageId) {
         self.ever_read = self.ever_read.max(last);
         self.remove_live(|queued| queued.saved.is_some_and(|id| id <= last));
@@ -223,14 +235,14 @@ impl Queue {
         removed
     }
 
-    /// Gives back the memory of a burst.
+    /// Releases the memory allocated during a burst.
     pub fn shrink(&mut self) {
         self.live.shrink_to_fit();
         self.backlog.shrink_to_fit();
         self.unconfirmed.shrink_to_fit();
     }
 
-    /// Stanzas in memory.
+    /// Returns the number of stanzas in memory.
     pub fn stanzas(&self) -> usize {
         self.live.len() + self.backlog.len()
     }
@@ -239,7 +251,7 @@ impl Queue {
         self.unsaved.stanzas
     }
 
-    /// Does so much wait that new messages are to be counted?
+    /// Returns whether the backlog is so large that new messages must be counted against the limit.
     pub fn is_crowded(&self) -> bool {
         self.behind.as_ref().is_some_and(|behind| behind.is_far)
     }
@@ -260,11 +272,13 @@ impl Queue {
 }
 
 impl Size {
+    /// Adds a delivery to the totals.
     pub fn add(&mut self, delivery: &Delivery) {
         self.stanzas += 1;
         self.bytes += delivery.bytes as usize;
     }
 
+    /// Subtracts a delivery that was added before.
     pub fn subtract(&mut self, delivery: &Delivery) {
         self.stanzas -= 1;
         self.bytes -= delivery.bytes as usize;
@@ -276,7 +290,8 @@ impl Size {
     }
 }
 
-/// A change of status must not replace the join of a room, nor a room's presence another one's status codes.
+/// Returns whether `new` supersedes `old`. MUC presence is excluded: a status change must not
+/// replace a join, and a room's presence must not replace another's status codes.
 fn replaces(new: &Stanza, old: &Stanza) -> bool {
     let is_status = |stanza: &Stanza| matches!(stanza.type_, Type::None | Type::Unavailable);
     let is_of_room =

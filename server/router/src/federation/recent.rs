@@ -1,4 +1,4 @@
-//! The last messages of one other domain, to know one that it sends again after a stream broke (delivery: sent-again).
+//! Detection of messages that a remote domain resends after a broken stream (delivery: sent-again).
 
 use std::collections::VecDeque;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -10,15 +10,17 @@ use xmpp_core::{Stanza, ns};
 
 use crate::storable::is_queued;
 
-/// More than a stream of this server leaves unconfirmed.
+/// Fingerprints kept per domain. Exceeds the number of stanzas that this server's own streams leave
+/// unconfirmed.
 const MESSAGES: usize = 1_536;
 
+/// The fingerprints of the latest messages from one remote domain.
 #[derive(Default)]
 pub struct RecentMessages(Mutex<Recent>);
 
 #[derive(Default)]
 struct Recent {
-    /// The stream on which each fingerprint came last.
+    /// The stream on which each fingerprint was last received.
     streams: HashMap<u64, u64>,
     order: VecDeque<u64>,
     is_fresh: bool,
@@ -39,7 +41,8 @@ impl RecentMessages {
         }
     }
 
-    /// Within one stream the same again is a new message: clients reuse ids.
+    /// Returns whether the message was received on a different stream. A repetition within one
+    /// stream is a new message, because clients reuse IDs.
     pub(super) fn came_on_another(&self, fingerprint: u64, stream: u64) -> bool {
         self.0
             .lock()
@@ -48,14 +51,16 @@ impl RecentMessages {
             .is_some_and(|other| *other != stream)
     }
 
-    /// A stream was closed in good order: nothing of it comes again.
+    /// Removes the fingerprints of a stream that was closed cleanly, since none of its messages
+    /// will be resent.
     pub fn forget_stream(&self, stream: u64) {
         let Recent { streams, order, .. } = &mut *self.0.lock();
         streams.retain(|_, of| *of != stream);
         order.retain(|fingerprint| streams.contains_key(fingerprint));
     }
 
-    /// Forgets all, and says so, unless a message has come since this was called last.
+    /// Clears all fingerprints and returns `true`, unless a message has arrived since the previous
+    /// call.
     pub fn forget_if_idle(&self) -> bool {
         let mut recent = self.0.lock();
         let is_idle = !std::mem::take(&mut recent.is_fresh);
@@ -66,8 +71,9 @@ impl RecentMessages {
     }
 }
 
-/// The same for a message and for its repetition, which has a `<delay/>` more. `None`: it has no id, or is of a kind that
-/// may well come twice, as a room's history does.
+/// Returns a hash that is equal for a message and its retransmission, which has an additional
+/// `<delay/>`. Returns `None` if the message has no ID, or may legitimately arrive twice, as MUC
+/// history does.
 pub fn fingerprint(stanza: &Stanza) -> Option<u64> {
     static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
     let id = stanza.id.as_ref().filter(|_| is_queued(stanza))?;

@@ -1,4 +1,5 @@
-//! A route on the node that has it: the router puts, a stream takes, and the route's task reads the store for it.
+//! A route on the node that has claimed it. The router enqueues stanzas, a stream dequeues them,
+//! and the route's task refills the queue from the store.
 
 use std::sync::{Arc, OnceLock};
 
@@ -15,21 +16,26 @@ use super::Destination;
 use super::queue::{Queue, Size};
 use crate::session::Delivery;
 
-/// Saved stanzas that a route keeps in memory. More wait in the store alone.
+/// Limit on the saved stanzas that a route keeps in memory. Further ones are only in the store.
 const SAVED: Size = Size {
     stanzas: 4_096,
     bytes: 4 << 20,
 };
 
+/// The outgoing queue for one remote domain or one component connection, and its state.
 pub struct Route {
+    /// The JID that identifies the route in the session table.
     pub address: Jid,
+    /// The remote end, as parsed from `address`.
     pub destination: Destination,
-    /// Its claim in the session table.
+    /// The route's claim in the session table.
     pub session: SessionId,
+    /// When the route was opened on this node.
     pub since: Instant,
-    /// The owner of its saved stanzas, once there is one.
+    /// The account that stores the route's saved stanzas, once it is known to exist.
     pub account: OnceLock<AccountNumber>,
-    /// Wakes its task: a page is wanted, a signal came, a stanza found no stream, or it is to end.
+    /// Wakes the route's task: a page is needed, a signal arrived, a stanza found no stream, or the
+    /// route must end.
     pub changed: Notify,
     state: Mutex<State>,
 }
@@ -37,27 +43,27 @@ pub struct Route {
 #[derive(Default)]
 struct State {
     queue: Queue,
-    /// Wakes the stream that takes from it.
+    /// Wakes the attached stream, if there is one.
     stream: Option<Arc<Notify>>,
-    /// The answer to unsaved stanzas while the other server is away.
+    /// The error for unsaved stanzas while the remote server is unreachable.
     refusal: Option<StanzaError>,
     signals: u8,
-    /// It is no longer among the node's routes.
+    /// The route has been removed from the node's routes.
     is_gone: bool,
 }
 
-/// News for a route's task, from any node.
+/// A signal to a route's task, from any node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Signal {
-    /// The store may have stanzas that the route was never given.
+    /// The store may contain stanzas that the route never received.
     Recheck = 1,
-    /// The other server has called: the pause before the next attempt is over.
+    /// The remote server has connected to us: retry without waiting for the backoff.
     Retry = 2,
     /// Presence may have been lost, in either direction.
     Resync = 4,
-    /// A stanza came while there was no stream.
+    /// A stanza arrived while there was no stream.
     Wanted = 8,
-    /// The route is to end on this node. This one is never taken back.
+    /// The route must end on this node. This signal is never cleared.
     End = 16,
 }
 
@@ -97,7 +103,7 @@ impl Route {
         }))
     }
 
-    /// Never waits, and a full route goes on.
+    /// Enqueues a stanza without blocking. A full route rejects the stanza and keeps running.
     pub(super) fn put(&self, delivery: &Arc<Delivery>) -> Result<(), Refused> {
         let state = &mut *self.state.lock();
         if state.is_gone {
@@ -119,7 +125,7 @@ impl Route {
                 };
                 return Err(Refused::Away(refusal.clone()));
             }
-            // The read finds the account, without which nothing can be confirmed.
+            // The read looks up the account, which is needed to confirm stanzas.
             (Some(_), _) if self.account.get().is_none() => state.queue.reread(),
             _ => {}
         }
@@ -131,6 +137,7 @@ impl Route {
         put.map_err(Refused::Full)
     }
 
+    /// Takes the next stanza for the stream, and wakes the route's task if the queue needs a page.
     pub fn take(&self) -> Option<Arc<Delivery>> {
         let queue = &mut self.state.lock().queue;
         let next = queue.take();
@@ -140,6 +147,7 @@ impl Route {
         next
     }
 
+    /// Attaches a stream, which is notified of new stanzas, and accepts unsaved stanzas again.
     pub fn attach(&self, stream: Arc<Notify>) {
         let mut state = self.state.lock();
         (state.stream, state.refusal) = (Some(stream), None);
@@ -151,7 +159,8 @@ impl Route {
         state.queue.rewind(again);
     }
 
-    /// Unsaved stanzas are refused until a stream is attached. Gives those that waited, but for those of rooms since then.
+    /// Rejects unsaved stanzas until a stream is attached. Removes and returns the queued ones,
+    /// except MUC stanzas newer than `since`.
     pub(super) fn refuse_unsaved(&self, refusal: StanzaError, since: Millis) -> Vec<Arc<Delivery>> {
         let mut state = self.state.lock();
         state.refusal = Some(refusal);
@@ -160,6 +169,7 @@ impl Route {
         })
     }
 
+    /// Sets a signal and wakes the route's task.
     pub fn signal(&self, signal: Signal) {
         let mut state = self.state.lock();
         state.signals |= signal as u8;
@@ -171,15 +181,18 @@ impl Route {
         self.changed.notify_one();
     }
 
+    /// Returns whether the signal is set.
     pub fn has_signal(&self, signal: Signal) -> bool {
         self.state.lock().signals & signal as u8 != 0
     }
 
+    /// Clears the signal, and returns whether it was set.
     pub fn take_signal(&self, signal: Signal) -> bool {
         let signals = &mut self.state.lock().signals;
         std::mem::replace(signals, *signals & !(signal as u8)) & signal as u8 != 0
     }
 
+    /// Calls `with` on the queue, under the route's lock.
     pub fn queue<T>(&self, with: impl FnOnce(&mut Queue) -> T) -> T {
         with(&mut self.state.lock().queue)
     }
@@ -192,7 +205,7 @@ impl Route {
             .for_each(|stream| stream.notify_one());
     }
 
-    /// Nothing is put into it any more. Gives what it had in memory.
+    /// Closes the route to new stanzas, and returns those that it had in memory.
     pub(super) fn end(&self) -> Vec<Arc<Delivery>> {
         let mut state = self.state.lock();
         state.is_gone = true;

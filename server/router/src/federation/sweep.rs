@@ -1,5 +1,5 @@
-//! The round through the accounts of all routes: it finds the stanzas that no node was handed, as after a start or a
-//! node's death, and removes accounts that nobody uses.
+//! A periodic sweep over all route accounts. It finds stanzas that no node is sending, as after a
+//! restart or a node failure, and removes unused accounts.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,25 +14,26 @@ use crate::Router;
 
 const EVERY: Duration = Duration::from_secs(60);
 const AFTER_ERROR: Duration = Duration::from_secs(2);
-/// The account of a route that was not reached for so long is removed.
+/// A route's account is removed if its destination has not been reached for this long.
 const UNUSED: Millis = 30 * DAY;
-/// A save for an account that was found before its ban has ended by then: nodes remember an account for a minute.
+/// Time after an account's ban by which all saves for it have finished. Nodes cache an account for
+/// one minute.
 const LAST_SAVES: Millis = 90_000;
 
 impl Router {
-    /// Sweeps for as long as it is polled.
+    /// Runs the sweep periodically. Never returns.
     pub async fn sweep_routes(self: Arc<Self>) {
         loop {
             let swept = self
                 .sweep()
                 .await
-                .inspect_err(|error| tracing::debug!(%error, "the routes were not swept"));
+                .inspect_err(|error| tracing::debug!(%error, "failed to sweep routes"));
             let pause = if swept.is_ok() { EVERY } else { AFTER_ERROR };
             let _ = tokio::time::timeout(pause, self.routes.sweep_now.notified()).await;
         }
     }
 
-    /// The routes of a node that is gone go on at their next owner nodes.
+    /// Opens those routes of a failed node whose new owner node is this one.
     pub(crate) fn take_over_routes(&self, gone: &[LostSession]) {
         for address in gone
             .iter()
@@ -44,7 +45,7 @@ impl Router {
         self.routes.sweep_now.notify_one();
     }
 
-    /// Another node has claimed a route while this one was cut off.
+    /// Ends a route that another node claimed while this node was partitioned.
     pub(crate) fn lose_route(&self, session: SessionId) {
         self.routes
             .all()
@@ -82,7 +83,7 @@ impl Router {
                 _ if !can_be_sent => {
                     let wait = u64::from(self.routes.config.load().s2s.wait_hours) * 3_600_000;
                     let error = StanzaError::remote_server_not_found()
-                        .with_text("this server no longer sends there");
+                        .with_text("this server no longer sends to that domain");
                     self.expire(account.number, self.now().saturating_sub(wait), &error)
                         .await?;
                 }
@@ -95,8 +96,9 @@ impl Router {
         Ok(())
     }
 
-    /// Removes an unused account in two rounds, so that no message is saved for an account that goes. The first bans it,
-    /// with the time as the reason; a sender is told to `wait` until the second.
+    /// Removes an unused account over two sweeps, so that no message is saved for an account that
+    /// is being deleted. The first sweep bans it, with the time as the reason; senders get a
+    /// temporary error until the second.
     async fn retire(&self, account: &Account, is_used: bool) -> Result<(), StoreError> {
         let (jid, now) = (account.jid.clone(), self.now());
         let write = match account

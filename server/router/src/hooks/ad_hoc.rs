@@ -1,5 +1,5 @@
-//! Ad-hoc commands (XEP-0050) of one form each, for the domain and its services. Nothing is remembered between a form and
-//! its answer, so that any node takes that.
+//! Ad-hoc commands (XEP-0050) with at most one form each, for the domain and its services. No state
+//! is kept between a form and its submission, so any node can handle the submission.
 
 use std::sync::Arc;
 
@@ -13,25 +13,31 @@ use crate::Router;
 use crate::hooks::registry::{Identity, info};
 use crate::hooks::{Iq, IqResult};
 
-/// A form may be answered for so long.
+/// How long a form can be submitted after it was requested.
 const SESSION: Millis = 600_000;
 
-/// Notes and a form of results.
+/// The result of a command: its notes and its result form.
 pub type Completed = Result<Vec<Element>, StanzaError>;
 
+/// A command as listed for one requester.
 pub struct Offered {
+    /// The disco node that identifies the command.
     pub node: &'static str,
+    /// The human-readable name.
     pub name: &'static str,
-    /// Else the asker is not shown it.
+    /// Whether the requester may execute the command. If not, it is hidden from disco.
     pub is_allowed: bool,
 }
 
+/// A set of ad-hoc commands.
 pub trait Commands: Send + Sync {
+    /// Lists the commands, with the permissions of the sender of `iq`.
     fn offered(&self, iq: &Iq<'_>) -> Vec<Offered>;
 
-    /// `None`: the command asks nothing.
+    /// Returns the command's input form, or `None` if it takes no input.
     fn form(&self, node: &str) -> Option<Element>;
 
+    /// Executes a command that the requester is allowed to use.
     fn execute<'a>(
         &'a self,
         node: &'a str,
@@ -41,7 +47,8 @@ pub trait Commands: Send + Sync {
     ) -> Fut<'a, Completed>;
 }
 
-/// Sections 2.2 and 2.3. `None`: the query's node is not about commands.
+/// Answers a disco query about commands (sections 2.2 and 2.3). Returns `None` if the query is for
+/// another node.
 pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
     let node = iq.query.attribute("node").filter(|_| !iq.is_set)?;
     let mut allowed = all
@@ -76,7 +83,8 @@ pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
     Some(answer.attr("node", node))
 }
 
-/// Section 2.4. A client that knows the form may send it with its first request.
+/// Handles a command request (section 2.4). A client that knows the form may submit it with its
+/// first request.
 pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -> IqResult {
     let node = iq
         .query
@@ -126,7 +134,8 @@ pub async fn execute(all: &[&dyn Commands], iq: &Iq<'_>, router: &Arc<Router>) -
     Ok(Some(answer.attr("status", "completed").children(results)))
 }
 
-/// Its time, sealed for the asker and the command as a stanza id is for an account.
+/// Creates or validates the session ID. It encodes the start time, and is bound to the requester
+/// and the command as a stanza ID is to an account.
 fn session_id(node: &str, iq: &Iq<'_>, router: &Router) -> Result<String, StanzaError> {
     let whose = AccountNumber(cluster::rendezvous(&format!("{} {node}", iq.from), 0) | 1 << 63);
     let Some(given) = iq.query.attribute("sessionid") else {

@@ -2,7 +2,7 @@
 
 use xmpp_core::Element;
 
-/// What one kind of client can do.
+/// The disco features of one client software.
 #[derive(Debug, PartialEq, Eq)]
 pub struct ClientFeatures {
     /// Sorted.
@@ -10,7 +10,7 @@ pub struct ClientFeatures {
 }
 
 impl ClientFeatures {
-    /// Of a `<query/>` of disco#info.
+    /// Collects the features from a disco#info `<query/>`.
     pub fn new(query: &Element) -> ClientFeatures {
         let features = query
             .elements()
@@ -26,12 +26,14 @@ impl ClientFeatures {
         }
     }
 
+    /// Returns whether the client supports the feature.
     pub fn has(&self, feature: &str) -> bool {
         self.features
             .binary_search_by(|known| (**known).cmp(feature))
             .is_ok()
     }
 
+    /// Iterates over the features in sorted order.
     pub fn features(&self) -> impl Iterator<Item = &str> {
         self.features.iter().map(|feature| &**feature)
     }

@@ -14,17 +14,19 @@ use crate::Router;
 use crate::account_cache::AccountInfo;
 use crate::session::Session;
 
-/// An IQ get or set for the server or for an account of ours.
+/// An IQ get or set addressed to the server or to a local account.
 pub struct Iq<'a> {
+    /// The complete request.
     pub stanza: &'a Stanza,
-    /// The asker's full address (or another server's entity).
+    /// The requester: a client's full JID, or a remote entity.
     pub from: &'a Jid,
+    /// The entity that the request is addressed to.
     pub target: Target,
-    /// `set` or `get`.
+    /// `true` for type `set`, `false` for `get`.
     pub is_set: bool,
-    /// The one child, parsed.
+    /// The request's child element, parsed.
     pub query: Element,
-    /// The asker's session, if it is one of this node.
+    /// The requester's session, if it is on this node.
     pub session: Option<&'a Arc<Session>>,
     /// See [`Iq::then`].
     pub after_reply: Mutex<Option<Fut<'static, ()>>>,
@@ -32,32 +34,36 @@ pub struct Iq<'a> {
     pub slow_reply: Mutex<Option<Fut<'static, IqResult>>>,
 }
 
-/// For whom an IQ is.
+/// The entity that an IQ is addressed to.
 #[derive(Debug, Clone)]
 pub enum Target {
     /// A served domain.
     Server(String),
-    /// A service of the served domain that is named here; only what the service itself answers comes so.
+    /// A service of the served domain given here. Used only for IQs that the service itself
+    /// handles.
     Service(String),
-    /// An account of the asker's own: `to` is none or the own bare address.
+    /// The requester's own account: `to` is absent or its bare JID.
     Own(Arc<AccountInfo>),
-    /// Another's account, which exists.
+    /// Another user's existing account.
     Other {
+        /// The addressed account.
         account: Arc<AccountInfo>,
+        /// Whether the requester may see the account's presence.
         subscribed: bool,
     },
-    /// An address of a served domain that no account has. Answer as for an account that does not
-    /// want to be seen (delivery: no-account-probing; `service-unavailable`, `disco#items` empty).
+    /// A JID in a served domain that has no account. Reply as for an account that is hidden from
+    /// the requester: with `service-unavailable`, or an empty `disco#items`
+    /// (delivery: no-account-probing).
     Nobody(BareJid),
 }
 
 impl Iq<'_> {
-    /// The domain that is asked.
+    /// Returns the domain that the request is addressed to.
     pub fn to(&self) -> &str {
         self.stanza.to.as_ref().unwrap_or(self.from).domain()
     }
 
-    /// The asker's account, if it is a client of this server and no guest.
+    /// Returns the requester's account, if the requester is a local client and not anonymous.
     pub fn account(&self) -> Option<Arc<AccountInfo>> {
         self.session?
             .info
@@ -65,12 +71,13 @@ impl Iq<'_> {
             .filter(|account| !account.is_guest())
     }
 
-    /// Neither another server nor a component can speak for an admin.
+    /// Returns whether the requester is a local session of an admin. Remote servers and components
+    /// cannot act as an admin.
     pub fn is_from_admin(&self, config: &Config) -> bool {
         self.session.is_some() && config.general.admins.contains(&self.from.bare())
     }
 
-    /// For what can only be asked and not be set.
+    /// Fails with `not-allowed` for an IQ set. For read-only namespaces.
     pub fn is_get(&self) -> Result<(), StanzaError> {
         if self.is_set {
             Err(StanzaError::not_allowed())
@@ -79,8 +86,8 @@ impl Iq<'_> {
         }
     }
 
-    /// The asker's own account, for what nobody else may see or change: `error` for all others, so
-    /// that it does not show whose account exists.
+    /// Returns the addressed account if it is the requester's own. Fails with `error` for every
+    /// other target, so that the reply does not reveal whether an account exists.
     pub fn own(&self, error: StanzaError) -> Result<&Arc<AccountInfo>, StanzaError> {
         match &self.target {
             Target::Own(account) => Ok(account),
@@ -88,49 +95,57 @@ impl Iq<'_> {
         }
     }
 
-    /// The answer takes until its asker reads on: the asker's next stanza is not to wait for it, which may
-    /// be the acknowledgement that makes room. What the hook itself returns is then of no account.
+    /// Replies from a separate task, and ignores the hook's return value.
+    ///
+    /// Use this if the reply depends on the requester reading its mailbox. The requester's next
+    /// stanza must not wait for it, because that may be the acknowledgement that frees space.
     pub fn answer_later(&self, answer: impl Future<Output = IqResult> + Send + 'static) {
         *self.slow_reply.lock() = Some(Box::pin(answer));
     }
 
-    /// To be done once the answer is in the asker's mailbox, and before its next stanza is read.
+    /// Schedules work to run after the reply is in the requester's mailbox, and before the
+    /// requester's next stanza is read.
     pub fn then(&self, what: impl Future<Output = ()> + Send + 'static) {
         *self.after_reply.lock() = Some(Box::pin(what));
     }
 }
 
+/// The reply to an IQ: a result with an optional child element, or an error.
 pub type IqResult = Result<Option<Element>, StanzaError>;
 
-/// Answers the IQs of a namespace. The engine makes the reply of what is returned, so that none goes
-/// unanswered.
+/// Handles the IQs of a namespace. The router builds the reply from the return value, so every
+/// request is answered.
 pub trait AnswerIq: Send + Sync {
+    /// Handles one request.
     fn answer<'a>(&'a self, iq: &'a Iq<'a>, router: &'a Arc<Router>) -> Answer<'a, IqResult>;
 }
 
-/// A client that has not authenticated and wants an account.
+/// A registration request from an unauthenticated client.
 pub struct Registrant<'a> {
     /// The domain of the stream.
     pub domain: &'a str,
+    /// The client's IP address.
     pub address: IpAddr,
-    /// `set` or `get`.
+    /// `true` for type `set`, `false` for `get`.
     pub is_set: bool,
     /// The `<query/>` of `jabber:iq:register`, or `<preauth/>`.
     pub query: Element,
+    /// State from earlier requests on the same stream.
     pub state: &'a mut RegistrationState,
 }
 
-/// A stream remembers this from one such request to the next.
+/// State that a stream keeps between registration requests.
 #[derive(Default)]
 pub struct RegistrationState {
-    /// With its token.
+    /// The invitation that the client presented, with its token.
     pub invitation: Option<(String, Invite)>,
-    /// The answer to the last captcha.
+    /// The expected answer to the latest captcha.
     pub captcha: Option<String>,
 }
 
-/// Makes accounts for clients that have none (XEP-0077 section 3.1.1).
+/// Handles in-band registration (XEP-0077 section 3.1.1).
 pub trait RegisterAccount: Send + Sync {
+    /// Handles one registration or `<preauth/>` request.
     fn register<'a>(
         &'a self,
         registrant: Registrant<'a>,

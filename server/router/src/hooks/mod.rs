@@ -1,6 +1,6 @@
-//! The places where a module takes part in a stanza's way: its traits, and what their answers mean.
+//! Hooks: the traits through which modules take part in routing, and their results.
 //!
-//! The order in which modules are called is the order of lines in `modules/lib.rs`.
+//! Modules are called in the order in which `modules/src/lib.rs` lists them.
 
 pub mod ad_hoc;
 mod client_features;
@@ -29,24 +29,28 @@ use crate::{Handled, Router};
 pub use client_features::ClientFeatures;
 pub use iq::{AnswerIq, Iq, IqResult, RegisterAccount, Registrant, RegistrationState, Target};
 
-/// A hook's answer: mostly at once, and only where a store must be asked, later.
+/// The result of a hook: usually immediate, and a future only if a store must be queried.
 pub enum Answer<'a, T> {
+    /// The result is already available.
     Now(T),
+    /// The result must be awaited.
     Later(Fut<'a, T>),
 }
 
 impl<'a, T> Answer<'a, T> {
+    /// Boxes a future as a deferred result.
     pub fn later(future: impl Future<Output = T> + Send + 'a) -> Answer<'a, T> {
         Answer::Later(Box::pin(future))
     }
 
+    /// Returns a future for the result.
     pub fn get(self) -> Awaited<'a, T> {
         Awaited(Some(self))
     }
 }
 
-/// An answer that is waited for. By hand, since every stanza asks every hook: the compiler makes nothing of
-/// an answer that is there at once, and a call and a state of an `async fn`.
+/// The future of an [`Answer`]. Written by hand because every stanza calls every hook: an immediate
+/// result compiles to nothing, whereas an `async fn` would cost a call and a state machine.
 pub struct Awaited<'a, T>(Option<Answer<'a, T>>);
 
 impl<T: Unpin> Future for Awaited<'_, T> {
@@ -63,61 +67,66 @@ impl<T: Unpin> Future for Awaited<'_, T> {
                 }
                 polled
             }
-            // It was there before: nobody asks twice.
+            // Already completed. Callers do not poll again.
             None => Poll::Pending,
         }
     }
 }
 
-/// What a guard, a stamp or a record says of a stanza.
+/// A hook's decision about a stanza.
 #[derive(Debug)]
 pub enum Verdict {
+    /// Continue with the next hook.
     Pass,
-    /// The module has done all that is to be done with it; it goes no further.
+    /// The module has handled the stanza completely. Routing stops.
     Done,
-    /// It ends here in silence.
+    /// Drop the stanza silently.
     Drop,
-    /// It ends here, and its sender is told (never for an error, RFC 6120 section 8.3.1).
+    /// Reject the stanza with this error. An error stanza gets no reply (RFC 6120 section 8.3.1).
     Refuse(StanzaError),
 }
 
-/// Who brought a stanza to the router.
+/// The source of a routed stanza.
 pub enum Sender {
     /// A client's session on this node.
     Session(Arc<Session>),
-    /// The server itself, in the name of `stanza.from`.
+    /// The server itself, on behalf of `stanza.from`.
     Server,
-    /// The operator, in the name of `stanza.from`. The channel takes a refusal, and closes when the stanza is handled.
+    /// The operator, on behalf of `stanza.from`. The channel receives the error if the stanza is
+    /// rejected, and closes when it is handled.
     Operator(mpsc::Sender<StanzaError>),
     /// The stream of another server, or of a component.
     Remote(Receipt),
 }
 
-/// A stanza on its way through the hooks.
+/// A stanza being routed, with the state that hooks add to it.
 pub struct RoutedStanza {
+    /// The stanza, which hooks may modify.
     pub stanza: Stanza,
+    /// The source of the stanza.
     pub sender: Sender,
-    /// The sender's account where it is one of ours.
+    /// The sender's account, if it is local.
     pub sender_account: Option<Arc<AccountInfo>>,
-    /// The recipient's account, from the *received* hooks on, where it is one of ours.
+    /// The recipient's account, if it is local. Set before the *received* hooks.
     pub recipient: Option<Arc<AccountInfo>>,
-    /// Who will own it once it is saved; nobody: it is not saved.
+    /// The accounts that store the stanza. If empty, it is not saved.
     pub owners: SmallVec<[Owner; 2]>,
-    /// When it came.
+    /// The arrival time.
     pub time: Millis,
-    /// The same, to measure how long its way takes.
+    /// The arrival time on the monotonic clock, for measuring routing latency.
     pub came: Instant,
-    /// A hook's reservation for it, until it is handled.
+    /// A resource that a hook has reserved, released when the stanza is handled.
     pub reservation: Option<Box<dyn Send + Sync>>,
-    /// Its id, once it is saved.
+    /// The message ID, once the stanza is saved.
     pub saved: Option<MessageId>,
-    /// A hook has granted its sender the rights of its recipient (XEP-0356).
+    /// A hook has granted the sender the rights of the recipient (XEP-0356).
     pub is_privileged: bool,
-    /// Its span ends with it, when it is handled.
+    /// The tracing span, which ends when the stanza is handled.
     pub span: Span,
 }
 
 impl RoutedStanza {
+    /// Wraps a stanza that arrived at `time`, with no accounts or owners set.
     pub fn new(stanza: Stanza, sender: Sender, time: Millis) -> RoutedStanza {
         RoutedStanza {
             stanza,
@@ -134,7 +143,7 @@ impl RoutedStanza {
         }
     }
 
-    /// What the message is to an account, which becomes an owner of it by this.
+    /// Returns the account's entry in `owners`, adding one if necessary.
     pub fn owner(&mut self, account: AccountNumber) -> &mut Owner {
         let at = match self
             .owners
@@ -154,7 +163,7 @@ impl RoutedStanza {
         &mut self.owners[at]
     }
 
-    /// What it is to its recipient, where that keeps it.
+    /// Returns the recipient's entry in `owners`, if the recipient queues or archives the message.
     pub fn recipients(&self) -> Option<&Owner> {
         let recipient = self.recipient.as_ref()?.number;
         self.owners
@@ -162,7 +171,8 @@ impl RoutedStanza {
             .find(|owner| owner.account == recipient && (owner.role.waits || owner.role.archived))
     }
 
-    /// The sender's archive and the message's id in it, once it is saved there.
+    /// Returns the sender's account number and the message ID, once the message is in the sender's
+    /// archive.
     pub fn in_senders_archive(&self) -> Option<(AccountNumber, MessageId)> {
         let sender = self.sender_account.as_ref()?.number;
         let own = self
@@ -172,8 +182,8 @@ impl RoutedStanza {
         self.saved.map(|id| (own.account, id))
     }
 
-    /// The session that sent it. What the operator sends in an account's name comes from none of its sessions, and is
-    /// news to all of them.
+    /// Returns the sending session and its JID. A stanza sent on an account's behalf, as by the
+    /// operator, gets a placeholder ID, so that all of the account's sessions receive a copy.
     pub fn sent_by(&self) -> Option<(SessionId, &Jid)> {
         const NONE: SessionId = SessionId {
             node: NodeId(0),
@@ -189,12 +199,12 @@ impl RoutedStanza {
         }
     }
 
-    /// The stanza as it is, unsaved, for a mailbox.
+    /// Creates an unsaved delivery of the stanza, for a mailbox.
     pub fn delivery(&self) -> Arc<Delivery> {
         Arc::new(Delivery::new(self.stanza.clone(), self.time).traced(self.span.context()))
     }
 
-    /// Is nothing that its sender sent before it still on its way through a commit?
+    /// Returns whether no earlier stanza of the same sender is still in the commit queue.
     pub fn is_in_order(&self) -> bool {
         match &self.sender {
             Sender::Session(session) => session.inbound.is_empty(),
@@ -203,7 +213,7 @@ impl RoutedStanza {
         }
     }
 
-    /// The connection of the component that sent it, as the address of its route.
+    /// Returns the route address of the component connection that sent the stanza, if any.
     pub fn instance(&self) -> Option<&Jid> {
         match &self.sender {
             Sender::Remote(receipt) => receipt.inbound.instance.as_ref(),
@@ -211,6 +221,7 @@ impl RoutedStanza {
         }
     }
 
+    /// Returns the sender's session, if a local client sent the stanza.
     pub fn session(&self) -> Option<&Arc<Session>> {
         match &self.sender {
             Sender::Session(session) => Some(session),
@@ -219,8 +230,9 @@ impl RoutedStanza {
     }
 }
 
-/// Called once per stanza of a local sender, where it entered.
+/// Called once per stanza from a local sender, on the node where the stanza entered.
 pub trait OnSent: Send + Sync {
+    /// Inspects or modifies the stanza, and decides whether routing continues.
     fn on_sent<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
@@ -228,8 +240,10 @@ pub trait OnSent: Send + Sync {
     ) -> Answer<'a, Verdict>;
 }
 
-/// Called once per stanza to a served domain, where it entered, after the *sent* hooks.
+/// Called once per stanza to a served domain, on the node where the stanza entered, after the
+/// *sent* hooks.
 pub trait OnReceived: Send + Sync {
+    /// Inspects or modifies the stanza before it is saved, and decides whether routing continues.
     fn on_received<'a>(
         &'a self,
         routed: &'a mut RoutedStanza,
@@ -239,50 +253,57 @@ pub trait OnReceived: Send + Sync {
 
 /// A message that was delivered to the sessions of this node.
 pub struct Delivered<'a> {
-    /// As its recipients got it, the recipient's stanza-id included.
+    /// The stanza as delivered, including the recipient's stanza ID.
     pub stanza: &'a Stanza,
-    /// As it was sent.
+    /// The stanza as sent.
     pub sent: &'a Stanza,
+    /// The message ID, if the message was saved for its recipient.
     pub saved: Option<MessageId>,
+    /// The arrival time.
     pub time: Millis,
+    /// The recipient's account and sessions.
     pub recipient: RecipientSide<'a>,
+    /// The sender's account and sessions.
     pub sender: SenderSide<'a>,
-    /// The delivery to the recipient's sessions; none where it went to nobody but the sender's own.
+    /// The delivery to the recipient's sessions. `None` if only the sender's own sessions get a
+    /// copy.
     pub original: Option<&'a Arc<Delivery>>,
-    /// The sessions that were given the original, on whatever node.
+    /// The sessions that received the original, on any node.
     pub given: &'a [Given],
-    /// Each node on which its sender or its recipient has sessions calls the hooks for its own. This is the
-    /// one where the message came in.
+    /// Whether the message entered the cluster on this node. Every node with sessions of the sender
+    /// or the recipient calls the hooks for its own sessions.
     pub entered_here: bool,
 }
 
-/// The account that a message was addressed to. Empty where it is none of ours, or never gets it.
+/// The account that a message was addressed to. Empty if it is not local, or does not receive the
+/// message.
 #[derive(Default)]
 pub struct RecipientSide<'a> {
+    /// The account's bare JID.
     pub account: Option<&'a BareJid>,
-    /// Its sessions, on whatever node.
+    /// The account's sessions on all nodes.
     pub sessions: &'a [Entry],
-    /// Its number, where it owns the message.
+    /// The account's number, if it stores the message.
     pub owner: Option<AccountNumber>,
-    /// It is shown the id that the message has in its archive.
+    /// Whether the account's copy carries the message's stanza ID.
     pub shows_id: bool,
-    /// The account, where it has devices that can be woken.
+    /// The account, if it has devices registered for push notifications.
     pub with_push: Option<&'a AccountInfo>,
 }
 
-/// The account that sent a message. Empty where it is none of ours.
+/// The account that sent a message. Empty if it is not local.
 #[derive(Default)]
 pub struct SenderSide<'a> {
-    /// The session that sent it, on whatever node.
+    /// The sending session, on any node.
     pub session: Option<(SessionId, &'a Jid)>,
     /// All sessions of the account.
     pub sessions: &'a [Entry],
-    /// The message's place in the account's archive.
+    /// The account's number and the message ID, if the message is in the account's archive.
     pub in_archive: Option<(AccountNumber, MessageId)>,
 }
 
 impl<'a> Delivered<'a> {
-    /// A message that came in here, and that no session has been given yet.
+    /// Describes a message that entered on this node, and that no session has received yet.
     pub fn new(stanza: &'a Stanza, time: Millis) -> Delivered<'a> {
         Delivered {
             stanza,
@@ -298,14 +319,17 @@ impl<'a> Delivered<'a> {
     }
 }
 
-/// A session that was given a message.
+/// A session that received a message.
 #[derive(Debug, Clone)]
 pub struct Given {
+    /// The session's ID, which includes its node.
     pub session: SessionId,
+    /// The session's full JID.
     pub jid: Jid,
 }
 
 impl Given {
+    /// Creates the value from a session table entry.
     pub fn of(entry: &Entry) -> Given {
         Given {
             session: entry.session,
@@ -314,13 +338,15 @@ impl Given {
     }
 }
 
-/// Called once per message that was delivered (or that nobody took), before the next is delivered.
-/// Synchronous: it never touches a store.
+/// Called once per message, whether or not a session took it, before the next message is delivered.
+/// Synchronous: it never accesses a store.
 pub trait OnDelivered: Send + Sync {
+    /// Called after the message was put into this node's mailboxes.
     fn on_delivered(&self, delivered: &Delivered<'_>, router: &Arc<Router>);
 
-    /// A stanza concerns these accounts, and no node calls `on_delivered` for them: it is a private message in a room
-    /// or a subscription request, or it was passed to this node for a session that has ended since.
+    /// Called for a stanza that concerns these accounts, but for which no node calls
+    /// `on_delivered`: a private MUC message, a subscription request, or a stanza forwarded to this
+    /// node for a session that has since ended.
     fn on_unattended(
         &self,
         _: &Stanza,
@@ -330,11 +356,12 @@ pub trait OnDelivered: Send + Sync {
     ) {
     }
 
-    /// A room has accepted a message that may concern members who are not in it. Called on the room's task.
+    /// Called on a room's task when the room has accepted a message that may concern absent
+    /// members.
     fn on_room_message(&self, _: &RoomMessage<'_>, _: &Arc<Router>) {}
 
-    /// A room is about to give messages to its sessions on this node. The hook may add a copy of one message that a
-    /// session gets in its place, to see whether that is acknowledged.
+    /// Called before a room delivers messages to its sessions on this node. The hook may replace
+    /// one message per session with a separate copy, to track whether the session acknowledges it.
     fn on_room_delivery(
         &self,
         _: &RoomBatch<'_>,
@@ -344,7 +371,7 @@ pub trait OnDelivered: Send + Sync {
     ) {
     }
 
-    /// The same for a private message, whose copy is returned.
+    /// Like `on_room_delivery`, for a private message. Returns the replacement copy, if any.
     fn on_private_delivery(
         &self,
         _: &Arc<Session>,
@@ -357,7 +384,9 @@ pub trait OnDelivered: Send + Sync {
 
 /// Consecutive messages of a room, which all its sessions share.
 pub struct RoomBatch<'a> {
+    /// The room's JID.
     pub room: &'a BareJid,
+    /// The messages, in room order.
     pub deliveries: &'a [Arc<Delivery>],
 }
 
@@ -366,11 +395,13 @@ pub type OwnCopies = ahash::HashMap<SessionId, (usize, Arc<Delivery>)>;
 
 /// A message to all occupants of a room.
 pub struct RoomMessage<'a> {
+    /// The room's JID.
     pub room: &'a BareJid,
+    /// The groupchat message.
     pub stanza: &'a Stanza,
-    /// The real JID of its sender.
+    /// The sender's real JID.
     pub sender: &'a Jid,
-    /// The members and occupants that it mentions explicitly.
+    /// The members and occupants that the message mentions explicitly.
     pub mentioned: &'a [BareJid],
     /// Changes with the room's affiliations and configuration.
     pub version: u64,
@@ -378,6 +409,7 @@ pub struct RoomMessage<'a> {
     pub members: &'a dyn Fn() -> RoomMembers,
 }
 
+/// The lists of a room that determine who gets push notifications.
 pub struct RoomMembers {
     /// The members who want to be notified of every message, each with its reserved nick.
     pub notified: Vec<(BareJid, Option<String>)>,
@@ -387,30 +419,34 @@ pub struct RoomMembers {
 
 /// A session in a room.
 pub struct RoomReader<'a> {
+    /// The occupant's session on this node.
     pub session: &'a Arc<Session>,
-    /// `room@service/nick`.
+    /// The occupant JID, `room@service/nick`.
     pub address: &'a Jid,
-    /// XEP-0421.
+    /// The occupant ID (XEP-0421).
     pub occupant_id: &'a str,
 }
 
-/// Called for a message that no session took, behind its save.
+/// Called for a message that no session took, after it was saved.
 pub trait OnOffline: Send + Sync {
+    /// Handles the undelivered message. Must not block.
     fn on_offline(&self, message: &Delivery, router: &Arc<Router>);
 }
 
-/// Other servers and components. Synchronous.
+/// Events that concern remote servers and components. Synchronous.
 pub trait OnRemote: Send + Sync {
-    /// A component has connected to this node; `instance` is the address of that connection's route.
+    /// Called when a component has connected to this node. `instance` is the address of that
+    /// connection's route.
     fn on_component(&self, _component: &Component, _instance: &Jid, _router: &Arc<Router>) {}
 
-    /// A route has changed, on whatever node. Called on every node.
+    /// Called on every node when a route on any node changes state.
     fn on_route(&self, _destination: &Destination, _event: RouteEvent, _router: &Arc<Router>) {}
 
-    /// A session of this node is given presence from a domain that is not served.
+    /// Called when a session on this node receives presence from a domain that is not served.
     fn on_presence(&self, _session: &Session, _presence: &Stanza, _router: &Router) {}
 
-    /// Presence of an account's remote contact has come in on this node, and passed the *received* hooks.
+    /// Called when presence from an account's remote contact has entered on this node and passed
+    /// the *received* hooks.
     fn on_contact_presence(
         &self,
         _contact: &Jid,
@@ -420,7 +456,8 @@ pub trait OnRemote: Send + Sync {
     ) {
     }
 
-    /// The capabilities are verified that a remote contact has shown an account.
+    /// Called when the capabilities that a remote contact advertised to an account have been
+    /// verified.
     fn on_capabilities(
         &self,
         _contact: &Jid,
@@ -430,47 +467,50 @@ pub trait OnRemote: Send + Sync {
     ) {
     }
 
-    /// A roster has changed. Called on the node that changed it.
+    /// Called when a roster has changed, on the node that changed it.
     fn on_roster_push(&self, _owner: &BareJid, _query: &dyn Fn() -> Payload, _router: &Router) {}
 }
 
-/// The services that have rooms.
+/// The MUC services.
 pub trait OnRooms: Send + Sync {
-    /// A stanza for any address of such a service.
+    /// Handles a stanza to any JID of a MUC service.
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
-    /// Called on the link's task, which never waits.
+    /// Handles a message from another node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
 }
 
-/// The nodes of PubSub.
+/// The PubSub service.
 pub trait OnPubsub: Send + Sync {
-    /// Called on the link's task, which never waits.
+    /// Handles a message from another cluster node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, message: &[u8], router: &Arc<Router>);
-    /// The viewer sees the account's presence from now on.
+    /// Called when `viewer` has been granted a subscription to the account's presence.
     fn on_presence_granted(&self, account: &BareJid, viewer: &BareJid, router: &Arc<Router>);
 }
 
 /// PEP reports avatar changes to the modules that show a session's presence outside the roster.
 pub trait OnAvatar: Send + Sync {
-    /// Called for each local session of the account. `None`: the account has no avatar that everybody may read.
+    /// Called for each local session of the account. `hash` is `None` if the account has no public
+    /// avatar.
     fn on_avatar_change(&self, session: &Session, hash: Option<&str>);
 }
 
-/// The next account of a name is to inherit nothing that is kept outside the last one's rows.
+/// Deletes data held outside an account's own rows, so that a new account with the same name does
+/// not inherit it.
 pub trait OnAccountRemoval: Send + Sync {
-    /// The account stays if this fails.
+    /// Called before the account is removed. An error aborts the removal.
     fn on_account_removal<'a>(
         &'a self,
         account: &'a BareJid,
         router: &'a Arc<Router>,
     ) -> StoreFut<'a, ()>;
 
+    /// Called after the account has been removed.
     fn on_account_removed(&self, _account: &BareJid, _router: &Arc<Router>) {}
 }
 
-/// A session's life.
+/// The lifecycle events of a session.
 pub trait OnSession: Send + Sync {
-    /// Bound, before the client is told.
+    /// Called after resource binding, before the client gets the result.
     fn on_bound<'a>(
         &'a self,
         _session: &'a Arc<Session>,
@@ -478,8 +518,8 @@ pub trait OnSession: Send + Sync {
     ) -> Answer<'a, ()> {
         Answer::Now(())
     }
-    /// It has become available: its first presence, or the first one behind an unavailable one, has been
-    /// shown to those who see it.
+    /// Called when the session has become available: its initial presence, or its first after
+    /// unavailable presence, has been broadcast.
     fn on_available<'a>(
         &'a self,
         _session: &'a Arc<Session>,
@@ -487,7 +527,8 @@ pub trait OnSession: Send + Sync {
     ) -> Answer<'a, ()> {
         Answer::Now(())
     }
-    /// Its roster or its block list has changed, and the push of it did not come in time, or is lost: its client is to be told now.
+    /// Called when a roster or block list push for the session is late or lost. The hook must send
+    /// the client the missing changes.
     fn on_missed_push<'a>(
         &'a self,
         _session: &'a Arc<Session>,
@@ -495,30 +536,34 @@ pub trait OnSession: Send + Sync {
     ) -> Answer<'a, ()> {
         Answer::Now(())
     }
-    /// It has broadcast this unavailable presence, or ends.
+    /// Called when the session has broadcast this unavailable presence, or ends.
     fn on_unavailable(&self, _session: &Session, _presence: &Stanza) {}
 
-    /// Its client's capabilities are verified. It may not be available yet.
+    /// Called when the client's capabilities have been verified. The session may not be available
+    /// yet.
     fn on_capabilities(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
-    /// It has lost its connection, and may be resumed.
+    /// Called when the session has lost its connection and can be resumed.
     fn on_hibernate(&self, _session: &Session) {}
 
-    /// The seconds for which the module wants it to hibernate, if that is longer than `c2s.resume_seconds`.
+    /// Returns the hibernation time that the module requests, in seconds. It applies if it exceeds
+    /// `c2s.resume_seconds`.
     fn hibernation_seconds(&self, _session: &Session) -> Option<u32> {
         None
     }
 
-    /// It hibernates, and will end unless it is resumed soon: its time is running out, or its queue is filling up.
+    /// Called when a hibernating session will end unless it is resumed soon: its time is running
+    /// out, or its queue is filling up.
     fn on_hibernation_ending(&self, _session: &Session, _router: &Arc<Router>) {}
 
-    /// It hibernates, and an IQ is held for it.
+    /// Called when an IQ is queued for a hibernating session.
     fn on_iq_held(&self, _session: &Session, _iq: &Stanza, _router: &Arc<Router>) {}
 
-    /// It has a new connection.
+    /// Called when the session has been resumed on a new connection.
     fn on_resume(&self, _session: &Arc<Session>, _router: &Arc<Router>) {}
 
-    /// These sessions went with another node, where no hook was called for them. Called on every node that is left.
+    /// Called on every surviving node with the sessions of a failed node, where no hook ran for
+    /// them.
     fn on_node_down<'a>(
         &'a self,
         _gone: &'a [LostSession],
@@ -527,15 +572,18 @@ pub trait OnSession: Send + Sync {
         Answer::Now(())
     }
 
-    /// It is transferred to another node: the module's state of it, for `on_transfer_in` there.
+    /// Called when the session is transferred to another node. Returns the module's state, for
+    /// `on_transfer_in` on that node.
     fn on_transfer_out(&self, _session: &Session) -> Option<String> {
         None
     }
-    /// It goes on on this node, with what the module gave for it on its former one. Nobody else is told.
+    /// Called when the session continues on this node, with the state that the module returned on
+    /// the previous node. No other entity is notified of a transfer.
     fn on_transfer_in(&self, _session: &Arc<Session>, _known: Option<&str>, _router: &Arc<Router>) {
     }
-    /// It is gone for good, and still in the session table: who takes its address over waits for this,
-    /// so that no news of the old one comes behind news of the new one (RFC 6120 section 7.7.2.2).
+    /// Called when the session has ended permanently but is still in the session table. A session
+    /// that takes over its JID waits for this, so that the old session's stanzas precede the new
+    /// one's (RFC 6120 section 7.7.2.2).
     fn on_ending<'a>(
         &'a self,
         _session: &'a Arc<Session>,
@@ -543,8 +591,9 @@ pub trait OnSession: Send + Sync {
     ) -> Answer<'a, ()> {
         Answer::Now(())
     }
-    /// It is gone for good, and out of the session table; its queues are not yet disposed of. Or it goes on on
-    /// another node, and is in the table as that one.
+    /// Called when the session has ended permanently and left the session table, before its queues
+    /// are processed. Also called after a transfer, when the table lists the session on its new
+    /// node.
     fn on_ended<'a>(
         &'a self,
         _session: &'a Arc<Session>,

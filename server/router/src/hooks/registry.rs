@@ -1,4 +1,5 @@
-//! All that the modules registered: hooks in their order, features, answers, services.
+//! The registry of everything that modules provide: hooks in call order, features, IQ handlers and
+//! services.
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
@@ -11,55 +12,72 @@ use crate::hooks::{
     OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
-/// The askers whom a handler answers, and about whom.
+/// The entities to which an IQ handler, a feature or an identity applies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
-    /// A served domain is asked.
+    /// The served domains.
     Server,
-    /// An account is asked, its own client's IQs without `to` included.
+    /// The accounts. Includes IQs without `to` from the account's own clients.
     Account,
+    /// Both the domains and the accounts.
     Both,
 }
 
-/// A module lists here everything that it adds, in one `install` function.
+/// Collects what each module registers in its `install` function.
 #[derive(Default)]
 pub struct RegistryBuilder {
     registry: ModuleRegistry,
-    /// The module being installed, for messages and for the table of hooks.
+    /// The name of the module being installed, for error messages and the hook table.
     module: &'static str,
     errors: Vec<String>,
 }
 
+/// The hooks, handlers and features of all modules. Hook lists are in call order, and a name paired
+/// with a hook is its module's.
 #[derive(Default)]
 pub struct ModuleRegistry {
+    /// Hooks for stanzas from local senders.
     pub sent: Vec<(&'static str, Arc<dyn OnSent>)>,
     /// Called after `sent`, for messages of type `normal` only, so that they cost a chat message nothing.
     pub sent_normal: Vec<Arc<dyn OnSent>>,
+    /// Hooks for stanzas to served domains.
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,
+    /// Hooks for delivered messages.
     pub delivered: Vec<(&'static str, Arc<dyn OnDelivered>)>,
+    /// Hooks for messages that no session took.
     pub offline: Vec<(&'static str, Arc<dyn OnOffline>)>,
+    /// Hooks for session lifecycle events.
     pub session: Vec<(&'static str, Arc<dyn OnSession>)>,
+    /// Hooks for events of remote servers and components.
     pub remote: Vec<(&'static str, Arc<dyn OnRemote>)>,
+    /// Hooks for the removal of accounts.
     pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
+    /// The MUC service, if enabled.
     pub rooms: Option<Arc<dyn OnRooms>>,
+    /// Hooks for avatar changes.
     pub avatar: Vec<Arc<dyn OnAvatar>>,
+    /// The PubSub service, if enabled.
     pub pubsub: Option<Box<dyn OnPubsub>>,
-    /// By namespace of the query.
+    /// Handlers of IQs to a domain, by the namespace of the query.
     pub server_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
+    /// Handlers of IQs to an account, by the namespace of the query.
     pub account_iq: HashMap<&'static str, (&'static str, Arc<dyn AnswerIq>)>,
-    /// The maker of accounts for clients that have none, if that is allowed.
+    /// The handler of in-band registration, if enabled.
     pub register: Option<(&'static str, Arc<dyn RegisterAccount>)>,
-    /// Accounts have archives: what is in them carries its id.
+    /// Whether accounts have MAM archives. If so, only archived messages carry a stanza ID.
     pub has_archives: bool,
-    /// The identities of the domain and of each account.
+    /// The disco identities of a domain.
     pub server_identities: Vec<Identity>,
+    /// The disco identities of an account.
     pub account_identities: Vec<Identity>,
-    /// `var` of each disco feature of the domain, and of an account. Sorted, each once.
+    /// The disco features of a domain, sorted and without duplicates.
     pub server_features: Vec<&'static str>,
+    /// The disco features of an account, sorted and without duplicates.
     pub account_features: Vec<&'static str>,
-    /// Services beside the domain, each at an address of its own, by the first label of that.
+    /// The services on subdomains, by the first label of their domain.
     pub services: HashMap<&'static str, Service>,
-    /// They come with the control socket, when the node is built already.
+    /// The operator's ad-hoc commands. Set together with the control socket, after the node is
+    /// built.
     pub operator_commands: OnceLock<Arc<dyn Commands>>,
     commands: Vec<Arc<dyn Commands>>,
     server_forms: Vec<Form>,
@@ -67,103 +85,121 @@ pub struct ModuleRegistry {
     features_after_login: Vec<StreamFeature>,
 }
 
-/// An identity in the words of the registry of disco categories.
+/// A disco identity (XEP-0030), with values from the registry of disco categories.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Identity {
+    /// The category, such as `server`.
     pub category: &'static str,
+    /// The type within the category, such as `im`.
     pub type_: &'static str,
+    /// The human-readable name, if any.
     pub name: Option<&'static str>,
 }
 
-/// A service of each served domain, at `LABEL.DOMAIN`. DNS need know of it only for the sake of other servers.
+/// A service at `LABEL.DOMAIN` of each served domain. It needs DNS records only for federation.
 #[derive(Default)]
 pub struct Service {
-    /// As disco shows it.
+    /// The name shown in disco.
     pub name: &'static str,
-    /// All stanzas for it go to [`ModuleRegistry::rooms`].
+    /// Whether all stanzas for the service go to [`ModuleRegistry::rooms`].
     pub has_rooms: bool,
-    /// By namespace of the query, disco's included.
+    /// IQ handlers by the namespace of the query, including those for disco.
     pub iq: HashMap<&'static str, Arc<dyn AnswerIq>>,
-    /// For messages to its domain. One that it passes is refused.
+    /// The handler of messages to the service's domain. A message that it passes on is rejected.
     pub message: Option<Arc<dyn OnReceived>>,
 }
 
-/// A disco extension of the domain (XEP-0128), an `x` of `jabber:x:data`; nothing where there is
-/// nothing to say. Made each time, since a reload may change what it says.
+/// Builds a disco extension form of the domain (XEP-0128), or returns `None` if it has no content.
+/// Called for each query, because a reload may change the content.
 type Form = Box<dyn Fn() -> Option<Element> + Send + Sync>;
-/// The disco information under a node of the domain; nothing where the node is not known.
+/// Builds the disco information for a disco node of the domain, or returns `None` for an unknown
+/// node.
 type Node = Box<dyn Fn(&ModuleRegistry, &str) -> Option<Element> + Send + Sync>;
 type StreamFeature = Box<dyn Fn(&ModuleRegistry) -> Element + Send + Sync>;
 
-/// A module installs itself into the registry.
+/// A module, which installs itself into the registry.
 pub trait Module: Send + Sync {
-    /// As in the list of modules, and in the table of hooks.
+    /// Returns the name used in the module list and the hook table.
     fn name(&self) -> &'static str;
+    /// Registers the module's hooks, handlers and features.
     fn install(self: Arc<Self>, host: &mut RegistryBuilder);
 }
 
 impl RegistryBuilder {
+    /// Installs a module. Its hooks run after those of earlier modules.
     pub fn add(&mut self, module: Arc<dyn Module>) -> &mut RegistryBuilder {
         self.module = module.name();
         module.install(self);
         self
     }
 
+    /// Registers a hook for stanzas from local senders.
     pub fn on_sent(&mut self, hook: Arc<dyn OnSent>) {
         self.registry.sent.push((self.module, hook));
     }
 
-    /// The hook observes: its verdict is ignored.
+    /// Registers a hook that observes sent messages of type `normal`. Its verdict is ignored.
     pub fn on_sent_normal(&mut self, hook: Arc<dyn OnSent>) {
         self.registry.sent_normal.push(hook);
     }
 
+    /// Registers a hook for stanzas to served domains.
     pub fn on_received(&mut self, hook: Arc<dyn OnReceived>) {
         self.registry.received.push((self.module, hook));
     }
 
+    /// Registers a hook for delivered messages.
     pub fn on_delivered(&mut self, hook: Arc<dyn OnDelivered>) {
         self.registry.delivered.push((self.module, hook));
     }
 
+    /// Registers a hook for messages that no session took.
     pub fn on_offline(&mut self, hook: Arc<dyn OnOffline>) {
         self.registry.offline.push((self.module, hook));
     }
 
+    /// Registers a hook for session lifecycle events.
     pub fn on_session(&mut self, hook: Arc<dyn OnSession>) {
         self.registry.session.push((self.module, hook));
     }
 
+    /// Registers a hook for events of remote servers and components.
     pub fn on_remote(&mut self, hook: Arc<dyn OnRemote>) {
         self.registry.remote.push((self.module, hook));
     }
 
+    /// Registers a hook for the removal of accounts.
     pub fn on_account_removal(&mut self, hook: Arc<dyn OnAccountRemoval>) {
         self.registry.account_removal.push(hook);
     }
 
+    /// Sets the MUC service, replacing any earlier one.
     pub fn on_rooms(&mut self, hook: Arc<dyn OnRooms>) {
         self.registry.rooms = Some(hook);
     }
 
+    /// Registers a hook for avatar changes.
     pub fn on_avatar(&mut self, hook: Arc<dyn OnAvatar>) {
         self.registry.avatar.push(hook);
     }
 
+    /// Sets the PubSub service, replacing any earlier one.
     pub fn on_pubsub(&mut self, hook: Box<dyn OnPubsub>) {
         self.registry.pubsub = Some(hook);
     }
 
-    /// Ad-hoc commands of the domain.
+    /// Registers ad-hoc commands of the domain.
     pub fn commands(&mut self, commands: Arc<dyn Commands>) {
         self.registry.commands.push(commands);
     }
 
+    /// Declares that accounts have MAM archives.
     pub fn archives(&mut self) {
         self.registry.has_archives = true;
     }
 
-    /// Two modules that claim one namespace are an error at start-up.
+    /// Registers the IQ handler for a namespace. Two handlers for one namespace and scope are a
+    /// startup error.
     pub fn answer_iq(&mut self, ns: &'static str, scope: Scope, hook: Arc<dyn AnswerIq>) {
         let ModuleRegistry {
             server_iq,
@@ -176,15 +212,15 @@ impl RegistryBuilder {
             }
             if let Some((other, _)) = table.insert(ns, (self.module, hook.clone())) {
                 self.errors.push(format!(
-                    "the modules {other} and {} both answer {ns}",
+                    "the modules {other} and {} both handle {ns}",
                     self.module
                 ));
             }
         }
     }
 
-    /// A disco feature of the domain, of each account, or of both (XEP-0313 section 7: clients look for
-    /// some of them at the domain and for some at the own bare address).
+    /// Adds a disco feature to the domain, to each account, or to both. Clients look for some
+    /// features at the domain, and for others at their own bare JID (XEP-0313 section 7).
     pub fn feature(&mut self, var: &'static str, scope: Scope) {
         if scope != Scope::Account {
             self.registry.server_features.push(var);
@@ -194,7 +230,7 @@ impl RegistryBuilder {
         }
     }
 
-    /// An identity of the domain, of each account, or of both.
+    /// Adds a disco identity to the domain, to each account, or to both.
     pub fn identity(&mut self, identity: Identity, scope: Scope) {
         if scope != Scope::Account {
             self.registry.server_identities.push(identity);
@@ -204,10 +240,13 @@ impl RegistryBuilder {
         }
     }
 
+    /// Adds a disco extension form (XEP-0128) to the domain. It is rebuilt for each query.
     pub fn server_form(&mut self, form: impl Fn() -> Option<Element> + Send + Sync + 'static) {
         self.registry.server_forms.push(Box::new(form));
     }
 
+    /// Adds a handler of disco#info queries for the domain's disco nodes. It returns `None` for
+    /// unknown nodes.
     pub fn server_node(
         &mut self,
         node: impl Fn(&ModuleRegistry, &str) -> Option<Element> + Send + Sync + 'static,
@@ -215,7 +254,7 @@ impl RegistryBuilder {
         self.registry.server_nodes.push(Box::new(node));
     }
 
-    /// A service at `label.DOMAIN` of each domain.
+    /// Registers a service at `label.DOMAIN` of each domain.
     pub fn service(&mut self, label: &'static str, service: Service) {
         if self.registry.services.insert(label, service).is_some() {
             self.errors.push(format!(
@@ -225,12 +264,12 @@ impl RegistryBuilder {
         }
     }
 
-    /// A feature that the stream announces after authentication.
+    /// Adds a stream feature that is advertised after authentication.
     pub fn stream_feature(&mut self, feature: Element) {
         self.stream_feature_with(move |_| feature.clone());
     }
 
-    /// The same, where it depends on what else there is. It is asked for at each login.
+    /// Adds a stream feature that depends on the other modules. `feature` is called at each login.
     pub fn stream_feature_with(
         &mut self,
         feature: impl Fn(&ModuleRegistry) -> Element + Send + Sync + 'static,
@@ -238,7 +277,8 @@ impl RegistryBuilder {
         self.registry.features_after_login.push(Box::new(feature));
     }
 
-    /// Makes accounts for clients that have none; the stream announces it to them.
+    /// Sets the handler of in-band registration, which is then advertised to unauthenticated
+    /// clients.
     pub fn register(&mut self, hook: Arc<dyn RegisterAccount>) {
         if let Some((other, _)) = self.registry.register.replace((self.module, hook)) {
             self.errors.push(format!(
@@ -248,12 +288,13 @@ impl RegistryBuilder {
         }
     }
 
+    /// Finishes the registry. Fails with one message for each conflict between modules.
     pub fn build(mut self) -> Result<ModuleRegistry, Vec<String>> {
         for features in [
             &mut self.registry.server_features,
             &mut self.registry.account_features,
         ] {
-            // XEP-0115 section 5.4: a feature that is there twice spoils the whole answer.
+            // XEP-0115 section 5.4: a duplicate feature invalidates the whole response.
             features.sort_unstable();
             features.dedup();
         }
@@ -266,17 +307,20 @@ impl RegistryBuilder {
 }
 
 impl ModuleRegistry {
-    /// The disco information of a served domain (XEP-0030 section 3), its extensions included.
+    /// Builds the disco information of a served domain (XEP-0030 section 3), including its
+    /// extensions.
     pub fn server_info(&self) -> Element {
         let forms = self.server_forms.iter().filter_map(|form| form());
         info(&self.server_identities, &self.server_features).children(forms)
     }
 
-    /// The disco information under a node of the domain.
+    /// Builds the disco information for a disco node of the domain, or returns `None` for an
+    /// unknown node.
     pub fn server_node(&self, node: &str) -> Option<Element> {
         self.server_nodes.iter().find_map(|known| known(self, node))
     }
 
+    /// Returns all sets of ad-hoc commands of the domain, including the operator's.
     pub fn commands(&self) -> Vec<&dyn Commands> {
         self.commands
             .iter()
@@ -285,11 +329,12 @@ impl ModuleRegistry {
             .collect()
     }
 
+    /// Builds the disco information of an account.
     pub fn account_info(&self) -> Element {
         info(&self.account_identities, &self.account_features)
     }
 
-    /// The features that the stream announces after authentication, besides its own.
+    /// Returns the stream features that modules advertise after authentication.
     pub fn features_after_login(&self) -> Vec<Element> {
         self.features_after_login
             .iter()
@@ -298,7 +343,7 @@ impl ModuleRegistry {
     }
 }
 
-/// The disco information of an entity.
+/// Builds a disco#info `<query/>` from identities and features.
 pub fn info(identities: &[Identity], features: &[&str]) -> Element {
     let identities = identities.iter().map(|identity| {
         Element::new("identity", ns::DISCO_INFO)

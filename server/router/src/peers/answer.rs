@@ -1,4 +1,4 @@
-//! Replies to the requests of other nodes.
+//! Handling of requests from other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,7 +9,8 @@ use xmpp_core::{BareJid, Jid};
 use super::{PeerMessage, PeerReply, PeerRequest};
 use crate::Router;
 
-/// A session that is to end is waited for so long: its predecessor's node waits less (delivery: session-end).
+/// How long to wait for a session to end. A node that binds a replacement waits less
+/// (delivery: session-end).
 const END: Duration = Duration::from_secs(5);
 
 impl Router {
@@ -107,7 +108,7 @@ impl Router {
         PeerReply::Done
     }
 
-    /// The contacts' sessions here show themselves to a viewer on another node.
+    /// Sends the presence of the contacts' local sessions to a viewer on another node.
     async fn show_contacts_to(&self, viewer: SessionId, jid: &Jid, contacts: &[BareJid]) {
         let Ok(Some(own)) = self.accounts.find(&jid.bare()).get().await else {
             return;
@@ -120,7 +121,8 @@ impl Router {
             let Some(stanza) = self.shown_to(&session, jid, &own) else {
                 continue;
             };
-            // The lock is held until it is on the link, so that it is not behind what comes later.
+            // Hold the lock until the presence is on the link, so that newer presence cannot
+            // overtake it.
             let to = vec![viewer.number];
             self.send_or_queue(
                 viewer.node,

@@ -1,17 +1,18 @@
-//! Peer messages as bytes. A later version reads this one's; a byte that is not known is a peer message that is
-//! counted and dropped.
+//! The wire format of peer messages. Later versions can read this one. A message with an unknown
+//! tag is logged and dropped.
 //!
 //! ```text
 //! version | tag | ... | boot of its node (8 bytes)
 //! M sent time recipient? saved? shows_id_of? (account id)? (node number jid)? given*
 //! S stanza time only number*      P, or G where it is the end: stanza time number*
 //! L number     F number jid
-//! U owner step payload            A number ask               T number told
+//! U owner step payload            A number request           T number reply
 //! K number delivery*              O number delivery          Y number
 //! R jid delivery     W jid signal     E jid event     I stanza     C bytes     (from version 3 on)
 //! ```
-//! A stanza is sealed (`Stanza::seal`), with its length before it in four bytes: what the node it came to has
-//! read and checked is not read again.
+//!
+//! A stanza is in the internal codec (`Stanza::encode_internal`), prefixed with its length in four
+//! bytes. The node where it entered has parsed and validated it, so it is not parsed again.
 
 use bytes::Bytes;
 use cluster::wire::{Malformed, Reader, put_bytes, put_number, put_option, put_text};
@@ -25,14 +26,14 @@ use super::{Audience, Number, PeerMessage, RemoteDelivery, Step};
 use crate::federation::{RouteEvent, Signal};
 
 impl PeerMessage {
-    /// As it goes on the link: in the cluster's version, under the boot of its node.
+    /// Encodes the message for a link, with the cluster's version and the sending node's boot.
     pub fn encode(&self, version: u8, boot: u64) -> Bytes {
         let mut out = self.encode_body(version);
         out.extend_from_slice(&boot.to_be_bytes());
         out.into()
     }
 
-    /// The boot under which it was sent, and the peer message.
+    /// Decodes a message. Returns the sender's boot and the message.
     pub fn decode(mut bytes: Bytes) -> Result<(u64, PeerMessage), Malformed> {
         let at = bytes.len().checked_sub(8).ok_or(Malformed)?;
         let boot = bytes.split_off(at);
@@ -40,6 +41,7 @@ impl PeerMessage {
         Ok((u64::from_be_bytes(boot), PeerMessage::decode_body(bytes)?))
     }
 
+    /// Encodes the message in version 1, without the boot.
     #[cfg(test)]
     pub fn body_of_version_1(&self) -> Bytes {
         self.encode_body(1).into()
@@ -159,6 +161,7 @@ impl PeerMessage {
         out
     }
 
+    /// Decodes a message without the trailing boot.
     pub fn decode_body(bytes: Bytes) -> Result<PeerMessage, Malformed> {
         let mut reader = Reader::versioned(bytes)?;
         let peer_message = match reader.byte()? {
@@ -189,7 +192,7 @@ impl PeerMessage {
                     (b'b', from, to) => Step::Blocks { from, to },
                     _ => return Err(Malformed),
                 };
-                // As the children of a stanza, which is what reads them.
+                // Wrap the payload in an IQ, because only the stanza parser can read it.
                 let mut iq = b"<iq type='set' id='push'>".to_vec();
                 iq.extend_from_slice(&reader.bytes()?);
                 iq.extend_from_slice(b"</iq>");
@@ -273,7 +276,7 @@ fn put_message(out: &mut Vec<u8>, passed: &RemoteDelivery) {
 }
 
 fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
-    // The peer message holds little else, so the stanza's payload may share its bytes.
+    // The peer message contains little else, so the stanza's payload can share its buffer.
     let sent = Stanza::decode_internal(reader.sized()?).ok_or(Malformed)?;
     let (from, to) = (sent.from.clone(), sent.to.as_ref().map(Jid::to_bare));
     Ok(RemoteDelivery {
@@ -288,7 +291,7 @@ fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
     })
 }
 
-/// An address that is mostly this one, whose text it then shares.
+/// Reads a JID that usually equals `mostly`, in which case it shares that allocation.
 fn address(reader: &mut Reader, mostly: Option<&Jid>) -> Result<Jid, Malformed> {
     reader.text_as(|text| match mostly.filter(|jid| jid.as_str() == text) {
         Some(jid) => Some(jid.clone()),
@@ -297,7 +300,7 @@ fn address(reader: &mut Reader, mostly: Option<&Jid>) -> Result<Jid, Malformed> 
 }
 
 pub(super) fn put_stanza(out: &mut Vec<u8>, stanza: &Stanza) {
-    // Its length stands before it, in four bytes, since it is known only behind it.
+    // Reserve four bytes for the length, which is known only after encoding.
     let at = out.len();
     out.extend_from_slice(&[0; 4]);
     stanza.encode_internal(out);
@@ -308,7 +311,7 @@ pub(super) fn put_stanza(out: &mut Vec<u8>, stanza: &Stanza) {
 }
 
 pub(super) fn stanza(reader: &mut Reader) -> Result<Stanza, Malformed> {
-    // One of many may live longer than the others, and is not to hold their memory.
+    // Copy, so that one long-lived stanza does not keep the whole batch's buffer alive.
     let sealed = Bytes::copy_from_slice(&reader.sized()?);
     Stanza::decode_internal(sealed).ok_or(Malformed)
 }

@@ -1,5 +1,5 @@
-//! Requests to the parts of a node that lie above its router. They and their results are JSON: a node of an earlier release
-//! fails one that it does not know, and no new version of the wire is needed for one more.
+//! Commands for the parts of a node above its router. Commands and results are JSON, so a new
+//! command needs no new wire version: a node of an earlier release simply fails it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,36 +14,55 @@ use super::{PeerReply, PeerRequest};
 use crate::Router;
 use crate::federation::WIRE_VERSION;
 
+/// A command that one node sends to another, or to itself.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum NodeCommand {
+    /// Report the node's federation streams, optionally only those for one remote domain.
     ReportStreams(Option<Jid>),
+    /// Close the node's federation streams for this domain.
     CloseStreams(Jid),
+    /// Reload the domains from the store.
     ReadDomains,
+    /// Reload the invitations from the store.
     ReadInvites,
+    /// Reload the ACME certificates from the store.
     ReadCertificates,
+    /// A BOSH request, relayed to the node that has its session.
     BoshRequest {
+        /// The ID of the relaying node.
         from: u32,
+        /// The relay number, which the `BoshAnswer` repeats.
         number: u64,
+        /// The HTTP request body.
         body: String,
+        /// Whether the client's connection is encrypted.
         is_encrypted: bool,
     },
+    /// The response to a relayed BOSH request.
     BoshAnswer {
+        /// The relay number of the request.
         number: u64,
+        /// The HTTP response body.
         body: String,
     },
+    /// Activate a SOCKS5 bytestream (XEP-0065) on the node's proxy.
     ActivateBytestream {
+        /// The hash that identifies the bytestream (`DST.ADDR`).
         hash: String,
+        /// The account that requested the activation.
         requester: BareJid,
     },
 }
 
+/// Executes the [`NodeCommand`]s that a node receives.
 pub trait CommandHandler: Send + Sync {
+    /// Executes a JSON command. Returns its JSON result, or `None` if the command is unknown.
     fn handle(self: Arc<Self>, command: String) -> Fut<'static, Option<String>>;
 }
 
 impl Router {
-    /// Has every node that is up do a command, this one first in the results.
+    /// Runs a command on every node that is up. This node's result comes first.
     pub async fn command_all(
         self: &Arc<Self>,
         command: &NodeCommand,
@@ -60,7 +79,7 @@ impl Router {
         join_all(asked.collect::<Vec<_>>()).await
     }
 
-    /// `None`: the node gave no result in time.
+    /// Runs a command on one node. Returns `None` if it fails or times out.
     pub async fn command(
         self: &Arc<Self>,
         node: NodeId,

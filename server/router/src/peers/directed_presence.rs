@@ -1,11 +1,12 @@
-//! Sessions of other nodes that directed presence to sessions here, who are sent its end when the sender goes
-//! (RFC 6121 section 4.6.3). Each session here remembers its senders itself; this is the sum over all of them.
+//! Sessions on other nodes that sent directed presence to local sessions, which must receive
+//! unavailable presence when the sender ends (RFC 6121 section 4.6.3). Each local session tracks
+//! its own senders; this is their union.
 
 use ahash::{HashMap, HashSet};
 use cluster::NodeId;
 use xmpp_core::Jid;
 
-/// How many senders are known at a time.
+/// Maximum number of senders tracked.
 const SENDERS: usize = 65_536;
 
 #[derive(Default)]
@@ -13,7 +14,7 @@ pub struct DirectedSenders(HashMap<Jid, DirectedSender>);
 
 struct DirectedSender {
     node: NodeId,
-    /// How many sessions here remember it.
+    /// Number of local sessions that track this sender.
     remembered_by: usize,
 }
 
@@ -26,7 +27,8 @@ impl DirectedSenders {
         self.0.contains_key(jid)
     }
 
-    /// Did nobody of this address ever direct presence here, or was its end sent? Unknown where there were too many.
+    /// Returns whether the JID certainly has no directed presence outstanding here. Always `false`
+    /// while the map is full.
     pub fn is_unknown(&self, jid: &Jid) -> bool {
         self.0.len() < SENDERS && !self.contains(jid)
     }
@@ -35,7 +37,7 @@ impl DirectedSenders {
         self.0.keys()
     }
 
-    /// One more session here remembers the sender.
+    /// Records that one more local session tracks the sender.
     pub fn add(&mut self, jid: &Jid, node: NodeId) {
         if self.0.len() < SENDERS || self.contains(jid) {
             let sender = self.0.entry(jid.clone()).or_insert(DirectedSender {
@@ -47,7 +49,7 @@ impl DirectedSenders {
         }
     }
 
-    /// One session fewer remembers it.
+    /// Records that one local session has stopped tracking the sender.
     pub fn remove_one(&mut self, jid: &Jid) {
         if let Some(sender) = self.0.get_mut(jid) {
             sender.remembered_by -= 1;
@@ -57,7 +59,7 @@ impl DirectedSenders {
         }
     }
 
-    /// Forgets a sender; says whether it was known.
+    /// Removes a sender. Returns whether it was tracked.
     pub fn forget(&mut self, jid: &Jid) -> bool {
         self.0.remove(jid).is_some()
     }
@@ -68,7 +70,7 @@ impl DirectedSenders {
         }
     }
 
-    /// The senders of a node that is gone, who are forgotten by this.
+    /// Removes and returns the senders of a failed node.
     pub fn take_of(&mut self, node: NodeId) -> HashSet<Jid> {
         self.0
             .extract_if(|_, sender| sender.node == node)

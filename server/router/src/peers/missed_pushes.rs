@@ -1,6 +1,7 @@
-//! Changes of accounts of which clients here have not been told: the push was lost with a link or a node, or its
-//! sender did not know the session. Each session knows of which roster and block list its client was told
-//! (`Session::is_behind`), and is given what is missing out of the store.
+//! Recovery of roster and block list pushes that local clients missed, because a link or node
+//! failed or the sender did not know the session. Each session tracks the roster version and block
+//! list that its client has (`Session::has_missed_push`), and is sent the difference from the
+//! store.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -15,11 +16,12 @@ use xmpp_core::BareJid;
 use crate::Router;
 use crate::session::Session;
 
-/// So long the push of a change may come behind the news of it: who makes it waits for a second for other nodes.
+/// How long a push may lag behind its invalidation. The changing node waits up to one second for
+/// other nodes.
 const GRACE: Duration = Duration::from_secs(2);
-/// Accounts that are to be looked at in this time. More of them mean all.
+/// Maximum accounts with a pending check. Beyond this, all accounts are checked.
 const DUE: usize = 65_536;
-/// Sessions whose account is read at one time.
+/// Sessions whose accounts are loaded concurrently.
 const AT_ONCE: usize = 64;
 
 #[derive(Default)]
@@ -35,7 +37,7 @@ struct State {
 }
 
 impl MissedPushes {
-    /// The account's sessions may lack a change. They are looked at when what is under way has come.
+    /// Schedules a check of the account's sessions, after pushes in flight have had time to arrive.
     pub fn check_later(&self, account: &BareJid) {
         let at = Instant::now() + GRACE;
         let mut state = self.state.lock();
@@ -47,7 +49,7 @@ impl MissedPushes {
         self.begun.notify_one();
     }
 
-    /// Those who are to be looked at now, or all.
+    /// Takes the accounts whose check is due. `None` means all accounts.
     fn take_due(&self) -> Option<Vec<BareJid>> {
         let now = Instant::now();
         let mut state = self.state.lock();
@@ -72,12 +74,12 @@ impl MissedPushes {
 }
 
 impl Router {
-    /// A client could not be told of a change now: it is tried again.
+    /// Schedules a retry of a push that could not be sent.
     pub fn push_later(&self, account: &BareJid) {
         self.account_changes.missed_pushes.check_later(account);
     }
 
-    /// Another node has changed the account. The push of it comes behind this, or never.
+    /// Handles an account change made by another node. Its push arrives later, or is lost.
     pub(super) async fn apply_peer_change(&self, account: &BareJid) {
         self.refresh_account(account).await;
         if self
@@ -89,7 +91,8 @@ impl Router {
         }
     }
 
-    /// News of these accounts was lost; where none is named, of anybody.
+    /// Reloads accounts whose invalidations were lost, and sends the missed pushes. An empty list
+    /// means all accounts.
     pub(super) async fn resync_accounts(self: &Arc<Self>, accounts: &[BareJid]) {
         for account in accounts {
             self.refresh_account(account).await;
@@ -104,14 +107,14 @@ impl Router {
         }
     }
 
-    /// The clients of these sessions are told what they have not been told of.
+    /// Sends these sessions the pushes that they have missed.
     pub(crate) fn send_missed_pushes(self: &Arc<Self>, sessions: &[Arc<Session>]) {
         for session in sessions.iter().filter(|session| session.has_missed_push()) {
             if session.is_transferring_in() {
-                // Pushes that its former node forwards are older.
+                // Wait for the previous node to forward its pushes, which are older.
                 self.push_later(&session.jid.bare());
             } else if session.transfers_to().is_none() {
-                // It may wait for room in the mailbox.
+                // Spawned, because the hooks may wait for mailbox space.
                 let (router, session) = (self.clone(), session.clone());
                 tokio::spawn(async move {
                     for (_, hook) in &router.modules().session {
@@ -131,7 +134,7 @@ impl Router {
             None => self.sessions.all(),
         };
         for slice in sessions.chunks(AT_ONCE) {
-            // Those whose account could not be read.
+            // Retry the sessions whose account failed to load.
             let unread = slice.iter().filter(|session| session.info.load().is_none());
             join_all(unread.map(|session| self.refresh_session(session))).await;
             self.send_missed_pushes(slice);
@@ -139,7 +142,7 @@ impl Router {
     }
 }
 
-/// Looks at those who may not have been told. Ends when the router is gone.
+/// Runs the due checks until the router is dropped.
 pub async fn run(router: Weak<Router>) {
     loop {
         let Some(strong) = router.upgrade() else {
@@ -149,7 +152,7 @@ pub async fn run(router: Weak<Router>) {
         let missed = strong.account_changes.missed_pushes.clone();
         drop(strong);
         match missed.next_due() {
-            // Others of the same moment come along.
+            // Sleep slightly longer, to batch checks that are due at about the same time.
             Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
             None => {
                 _ = tokio::time::timeout(Duration::from_secs(60), missed.begun.notified()).await

@@ -1,8 +1,8 @@
-//! Messages from one node's router to another's.
+//! Messages between the routers of cluster nodes.
 //!
-//! A stanza that is for sessions of several nodes goes to each of them once, in one peer message. Peer messages of one
-//! node arrive in the order in which they were sent (`cluster::MessageSender`), so the stanzas that a session gets from
-//! another node keep their order too.
+//! A stanza for sessions on several nodes is sent to each node once, in one peer message. A node's
+//! peer messages arrive in the order in which they were sent (`cluster::MessageSender`), so the
+//! stanzas that a session receives from another node also stay in order.
 
 mod answer;
 mod codec;
@@ -56,94 +56,128 @@ pub use session_details::{Described, Ended, RemoteDetails, SLICE, SessionDetails
 pub use session_transfer::ReceivedSession;
 pub use state::PeerState;
 
-/// How long another node may take to do what its answer stands for.
+/// Timeout for another node to carry out a request and reply.
 pub const ANSWERED: Duration = Duration::from_secs(5);
 
-/// The number of a session on the node that a peer message goes to.
+/// The number of a session on the receiving node.
 pub type Number = u64;
 
+/// A message from one node's router to another's.
 #[derive(Debug)]
 pub enum PeerMessage {
+    /// A routed message, for delivery and carbons.
     Message(Box<RemoteDelivery>),
-    /// A stanza for these sessions, as it is.
+    /// A stanza to deliver unchanged to these sessions.
     Stanza {
+        /// The stanza.
         stanza: Stanza,
+        /// When the stanza arrived at the server.
         time: Millis,
+        /// The recipient sessions.
         to: Vec<Number>,
+        /// The filter that the receiving node applies to them.
         audience: Audience,
     },
-    /// Presence for these sessions, addressed to each one's bare address. Who blocks its sender is not
-    /// shown it.
+    /// Presence for these sessions, to be addressed to each one's bare JID. Sessions that block the
+    /// sender do not receive it.
     Presence {
+        /// The presence stanza. The receiving node sets its `to`.
         stanza: Stanza,
+        /// When the presence was broadcast.
         time: Millis,
+        /// The recipient sessions.
         to: Vec<Number>,
-        /// Nobody sees the session any more. Not so where only some of those who do are to see it go.
+        /// Whether the sender becomes unavailable to all its viewers, rather than only to some.
         is_end: bool,
     },
-    /// A change of one of the account's lists, for those of its sessions that are interested.
+    /// A roster or block list push for the account's interested sessions.
     Push {
+        /// The account whose list changed.
         owner: BareJid,
+        /// The state transition that the push represents.
         step: Step,
+        /// The child of the push IQ.
         payload: Payload,
     },
-    /// The session is to be given what waits.
+    /// Deliver the account's offline messages to a session.
     SendBacklog {
+        /// The session that receives them.
         session: Number,
     },
-    /// An entity to which the session directed presence has gone.
+    /// An entity to which the session sent directed presence has become unavailable.
     ForgetDirected {
+        /// The session that sent the directed presence.
         session: Number,
+        /// The entity to remove from its list.
         to: Jid,
     },
-    /// Stanzas of a session that moves to this one.
+    /// A batch of queued stanzas of a session that is being transferred to the receiving node.
     TransferPart {
+        /// The session's new number.
         session: Number,
+        /// The stanzas, in order.
         part: Vec<Arc<Delivery>>,
     },
-    /// A stanza for a session that has moved, for the one that it is now.
+    /// A stanza that arrived at a transferred session's previous node.
     Forwarded {
+        /// The session's new number.
         session: Number,
+        /// The stanza.
         delivery: Arc<Delivery>,
     },
-    /// Nothing more is passed on to it.
+    /// The previous node has finished forwarding stanzas for a transferred session.
     ForwardingDone {
+        /// The session's new number.
         session: Number,
     },
-    /// A stanza for the route of this address. This one and the next four are of version 3.
+    /// A stanza for a route. This variant and the next four require version 3.
     Routed {
+        /// The route's address.
         address: Jid,
+        /// The stanza.
         delivery: Arc<Delivery>,
     },
+    /// A signal for a route on the receiving node.
     RouteSignal {
+        /// The route's address.
         address: Jid,
+        /// The signal to set.
         signal: Signal,
     },
+    /// A route's change of state, for the receiving node's modules.
     RouteEvent {
+        /// The route's address.
         address: Jid,
+        /// The change.
         event: RouteEvent,
     },
-    /// The answer to an IQ that the node itself has sent.
+    /// The reply to an IQ that the receiving node itself sent.
     IqAnswer {
+        /// The IQ result or error.
         stanza: Stanza,
     },
-    /// Between a room and its replicas. The router does not look into it.
+    /// A message between a MUC room and its replicas. Opaque to the router.
     Rooms(bytes::Bytes),
-    /// The same for PubSub.
+    /// A message between the PubSub services. Opaque to the router.
     Pubsub(bytes::Bytes),
-    /// A question, which is answered by `Reply` with the same number.
+    /// A request, which is answered by a `Reply` with the same number.
     Request {
+        /// The request's ID on the sending node.
         number: u64,
+        /// The request.
         request: PeerRequest,
     },
+    /// The reply to a `Request`.
     Reply {
+        /// The number of the request.
         number: u64,
+        /// The result.
         reply: PeerReply,
     },
 }
 
 impl PeerMessage {
-    /// The accounts of whose change it tells; where none is named, all.
+    /// Returns the accounts whose change this message announces, if any. An empty list means all.
     fn change(&self) -> Option<Vec<BareJid>> {
         match self {
             PeerMessage::Push { owner, .. } => Some(vec![owner.clone()]),
@@ -158,115 +192,172 @@ impl PeerMessage {
     }
 }
 
-/// A message behind its save, for all the sessions of its sender's and its recipient's account on a node:
-/// those that are to get it, and those whom the modules give copies.
+/// A message after its save, for all sessions of the sender and the recipient on one node: those
+/// that receive the original, and those that get carbons.
 #[derive(Debug)]
 pub struct RemoteDelivery {
-    /// As it was sent, without the stanza-ids of the archives.
+    /// The message as sent, without the archives' stanza IDs.
     pub sent: Stanza,
+    /// When the message arrived at the server.
     pub time: Millis,
-    /// None: to its recipient it never came.
+    /// The recipient's account. `None` if the message was not delivered to it.
     pub recipient: Option<BareJid>,
+    /// The message ID, if the message was saved for its recipient.
     pub saved: Option<MessageId>,
-    /// Its recipient is shown the id that it has in this account's archive.
+    /// The recipient's account number, if its copy carries a stanza ID.
     pub shows_id_of: Option<AccountNumber>,
+    /// The sender's account number and the message ID, if the message is in the sender's archive.
     pub in_senders_archive: Option<(AccountNumber, MessageId)>,
+    /// The sending session and its JID, if the sender is local.
     pub sender: Option<(SessionId, Jid)>,
-    /// Everybody who is given the original, on whatever node.
+    /// All sessions that receive the original, on any node.
     pub given: Vec<SessionId>,
 }
 
-/// From where to where a push leads.
+/// The state transition that a push represents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step {
-    /// To this version of the roster, from the one before it.
+    /// From the previous roster version to this one.
     Roster(RosterVersion),
-    /// Between block lists with these digests.
-    Blocks { from: u64, to: u64 },
+    /// From one block list to another.
+    Blocks {
+    /// The digest of the previous block list.
+    from: u64,
+    /// The digest of the new block list.
+    to: u64,
+    },
 }
 
-/// Which of the addressed sessions get a stanza.
+/// Which of the addressed sessions receive a stanza.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Audience {
+    /// Every addressed session.
     All,
-    /// Those that are interested in the roster, and do not block its sender.
+    /// Sessions that are interested in the roster and do not block the sender.
     Interested,
-    /// Those that do not block its sender.
+    /// Sessions that do not block the sender.
     NotBlocking,
-    /// Those that directed presence to its sender: an IQ under the strict switch.
+    /// Sessions that sent directed presence to the sender. Used for IQs under `strict_iq`.
     Directed,
 }
 
+/// A request to another node.
 #[derive(Debug, Clone)]
 pub enum PeerRequest {
-    /// The caches of these accounts are old, and their sessions are to have the accounts as they are now.
-    InvalidateAccounts { accounts: Vec<BareJid> },
-    /// News of these accounts did not come; where none is named, of anybody.
-    ResyncAccounts { accounts: Vec<BareJid> },
-    /// Show what the sessions of `from` say of themselves, or that they are gone, to those of `to`.
+    /// Invalidate these cached accounts, and refresh their sessions.
+    InvalidateAccounts {
+    /// The accounts that changed.
+    accounts: Vec<BareJid>,
+    },
+    /// Reload accounts whose invalidations were lost, and send the missed pushes.
+    ResyncAccounts {
+    /// The accounts to reload. Empty means all.
+    accounts: Vec<BareJid>,
+    },
+    /// Send the presence of one account's sessions to another account.
     ShowPresence {
+        /// The account whose presence is sent.
         from: BareJid,
+        /// The account that receives it.
         to: BareJid,
+        /// `true` for the current presence, `false` for unavailable presence.
         available: bool,
     },
-    /// Show the viewer, who has become available, the presence of the contacts' sessions.
+    /// Send the presence of the contacts' sessions to a viewer that has become available.
     ShowContacts {
+        /// The viewer's session.
         viewer: SessionId,
+        /// The viewer's full JID.
         jid: Jid,
+        /// The contacts that have sessions on the receiving node.
         contacts: Vec<BareJid>,
     },
-    /// The presence of the account's sessions, or of one, as a prober sees it.
+    /// Return the presence that answers a probe.
     Presences {
+        /// The probed account or session.
         to: Jid,
+        /// The sender of the probe.
         from: Jid,
+        /// Whether the sender has a presence subscription.
         subscribed: bool,
     },
-    /// Which saved messages do the account's sessions hold?
-    Unacknowledged { account: BareJid },
-    /// The account's block list has changed.
+    /// Return the saved messages that the account's sessions have not acknowledged.
+    Unacknowledged {
+    /// The account to report on.
+    account: BareJid,
+    },
+    /// Apply a block list change to the presence of the account's sessions.
     ChangeVisibility(VisibilityChange),
-    /// All backlogs are to be looked for once more.
+    /// Read the backlogs of all accounts again.
     RecheckBacklogs,
-    /// Hand over the session with this stream-management id, if there is one of the account, to go on as `to`
-    /// on the asker's node. `TransferPart` messages come before the answer.
+    /// Hand over a session for resumption on the requesting node. `TransferPart` messages precede
+    /// the reply.
     TransferSession {
+        /// The stream management ID that the client presented.
         sm_id: String,
+        /// The authenticated account, to which the session must belong.
         account: BareJid,
+        /// The client's count of handled stanzas.
         h: u32,
+        /// The session's new ID on the requesting node.
         to: SessionId,
     },
-    /// Does the session that is to be handed over, to go on as this one, still have somebody who waits for it?
-    IsTransferWanted { session: Number },
-    /// Answered once nothing more is sent from there to what was `from`.
-    WaitUntilMoved { jid: Jid, from: SessionId },
-    /// End the session of the account that has hibernated longest.
-    EndOldestHibernating { account: BareJid },
-    /// End the session; answered once that is done.
+    /// Check that a client is still waiting for a transfer.
+    IsTransferWanted {
+    /// The session's new number.
+    session: Number,
+    },
+    /// Reply once the receiving node sends nothing more to a transferred session's old ID.
+    WaitUntilMoved {
+    /// The session's full JID.
+    jid: Jid,
+    /// The session's old ID.
+    from: SessionId,
+    },
+    /// End the account's session that has hibernated longest.
+    EndOldestHibernating {
+    /// The account that is at its session limit.
+    account: BareJid,
+    },
+    /// End a session, and reply when it has ended.
     EndSession {
+        /// The session to end.
         session: Number,
+        /// The cause.
         why: End,
+        /// The operator's text for the client, if the session is kicked.
         reason: Option<String>,
     },
-    /// The details of these sessions.
-    DescribeSessions { sessions: Vec<Number> },
-    /// Does it take clients, and hear a leader?
+    /// Return the details of these sessions.
+    DescribeSessions {
+    /// The sessions, at most `SLICE`.
+    sessions: Vec<Number>,
+    },
+    /// Return whether the node accepts clients and is in contact with a leader.
     Readiness,
-    /// A `NodeCommand`, for the node's `CommandHandler`; of version 3.
+    /// A `NodeCommand` as JSON, for the node's `CommandHandler`. Requires version 3.
     Command(String),
 }
 
+/// The reply to a [`PeerRequest`].
 #[derive(Debug)]
 pub enum PeerReply {
+    /// The request was carried out.
     Done,
+    /// The IDs of the unacknowledged messages.
     Unacknowledged(Vec<MessageId>),
+    /// The presence stanzas that answer a probe.
     Stanzas(Vec<Stanza>),
+    /// The snapshot of the session that is handed over.
     Transferred(Box<SessionSnapshot>),
-    /// The session is not there. These may have it, or nobody.
+    /// The session is not on this node. It may be on one of these.
     MayBeAt(Vec<NodeId>),
-    /// Those of the sessions that are there.
+    /// The details of those requested sessions that exist.
     Described(Vec<SessionDetails>),
+    /// The node's readiness.
     Readiness(Readiness),
+    /// The JSON result of a command.
     Command(String),
-    /// The question could not be read, or not be answered.
+    /// The request could not be parsed or carried out.
     Failed,
 }

@@ -1,8 +1,9 @@
-//! A node is gone. Every other node tells its own sessions of whom they do not see any more, and looks what
-//! waits for them once more (delivery: session-end, nobody-left-waiting).
+//! Handling of a node failure. Every surviving node sends its own sessions unavailable presence for
+//! the lost sessions, and reads their backlogs again (delivery: session-end, nobody-left-waiting).
 //!
-//! Each node tells its own, so that nobody depends on one that may die before it has done it, and so that what
-//! comes behind, from a session that is there again, comes behind: both are put into mailboxes here.
+//! Each node notifies its own sessions, so that none depends on a node that might fail before it
+//! has finished. This also keeps the unavailable presence ahead of new presence from a reconnected
+//! session, because the same node puts both into the mailbox.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,21 +22,22 @@ use crate::account_cache::AccountInfo;
 use crate::presence_broadcast::{PresenceBroadcast, unavailable_from};
 use crate::session::{Delivery, Session};
 
-/// Accounts of which is read at one time, and sessions that look for what waits.
+/// Batch size for loading accounts and reading backlogs.
 const AT_ONCE: usize = 64;
-/// Between two slices of sessions that look: the store has others to serve.
+/// Delay between batches of backlog reads, to limit the load on the store.
 const PAUSE: Duration = Duration::from_millis(10);
-/// A store that is away is asked again so often, a second apart.
+/// Attempts, one second apart, to load an account while the store is unavailable.
 const READ_AGAIN: usize = 60;
 
-/// Presence under an earlier boot is of the time before the node was declared down.
+/// The lowest valid boot of each node. Presence with an earlier boot was sent before the node was
+/// declared down.
 #[derive(Default)]
 pub struct ValidBoots {
     least: Mutex<HashMap<NodeId, u64>>,
 }
 
 impl ValidBoots {
-    /// Was it sent before its node was declared down?
+    /// Returns whether a message with this boot was sent before its node was declared down.
     pub fn is_of_earlier_boot(&self, node: NodeId, boot: u64) -> bool {
         self.least
             .lock()
@@ -45,7 +47,8 @@ impl ValidBoots {
 }
 
 impl Router {
-    /// To be called where the log is applied, so that what shows itself from now on comes behind it.
+    /// Records a node failure, and returns the unavailable presence to send. Call it while the Raft
+    /// log is applied, so that later presence is ordered after it.
     pub fn begin_node_down(&self, node: NodeId, gone: &[LostSession]) -> Ends {
         if let Some(seen) = self.cluster.node(node) {
             self.peers
@@ -57,7 +60,7 @@ impl Router {
         self.ends_of(node, gone)
     }
 
-    /// The consequences of a node's end for the sessions of this one.
+    /// Applies the consequences of a node failure to the local sessions.
     pub async fn handle_node_down(
         self: Arc<Self>,
         node: NodeId,
@@ -72,7 +75,8 @@ impl Router {
                 .for_each(|gone| self.send_backlog_if_local(&gone.entry.jid.bare()));
             tokio::task::yield_now().await;
         }
-        // The last changes of clients there may not have reached the other clients of the same account.
+        // The last changes made by clients on that node may not have reached their accounts' other
+        // clients.
         let accounts: BTreeSet<BareJid> = gone.iter().map(|gone| gone.entry.jid.bare()).collect();
         for account in accounts
             .iter()
@@ -86,7 +90,7 @@ impl Router {
                 node = node.0,
                 sessions = gone.len(),
                 milliseconds,
-                "the end of a node's sessions was told"
+                "sent unavailable presence for the sessions of a failed node"
             );
         }
         let hooks = async {
@@ -97,7 +101,8 @@ impl Router {
         tokio::join!(hooks, self.recheck_backlogs());
     }
 
-    /// Sessions here see these go, unless they are there again.
+    /// Sends local sessions unavailable presence for these JIDs, except those that are available
+    /// again.
     pub(super) async fn send_ends(&self, ends: Ends) {
         let Ends {
             available: mut shown,
@@ -131,7 +136,7 @@ impl Router {
                 Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
             }
         }
-        tracing::warn!(%account, "whose contacts see that it is gone could not be read");
+        tracing::warn!(%account, "failed to load roster for unavailable presence");
         None
     }
 
@@ -162,7 +167,8 @@ impl Router {
         showing.to_local_sessions(&jid.bare(), self, is_for);
     }
 
-    /// Sessions here to which one of these directed presence (RFC 6121 section 4.6). Gives whom it told.
+    /// Sends unavailable presence to the local sessions that had directed presence from these JIDs
+    /// (RFC 6121 section 4.6). Returns the pairs of sender and notified session.
     fn send_directed_ends(&self, gone: HashSet<Jid>) -> HashSet<(Jid, u64)> {
         let mut told = HashSet::default();
         if gone.is_empty() {
@@ -178,7 +184,7 @@ impl Router {
         told
     }
 
-    /// The account's first willing session is given what waits, if it is here.
+    /// Delivers the backlog to the account's first eligible session, if that is on this node.
     fn send_backlog_if_local(self: &Arc<Self>, account: &BareJid) {
         if let Some(session) = self
             .first_willing(account)
@@ -188,8 +194,9 @@ impl Router {
         }
     }
 
-    /// Every account whose first willing session is here is given what waits: who saved it may not have lived
-    /// to tell (delivery: nobody-left-waiting). In slices, for it is a question to the store for each.
+    /// Delivers the backlog of every account whose first eligible session is on this node, because
+    /// the node that saved a message may have failed before announcing it
+    /// (delivery: nobody-left-waiting). Runs in batches, since each account costs one query.
     pub(super) async fn recheck_backlogs(self: &Arc<Self>) {
         let mut asked = 0;
         for session in self.sessions.all() {

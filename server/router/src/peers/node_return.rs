@@ -1,5 +1,5 @@
-//! This node is back after it had been declared down while it lived. Others saw its sessions go, and their
-//! changes did not come here: both sides are told what is so now.
+//! Recovery after this node was declared down while it was still running. Other nodes saw its
+//! sessions end, and it missed their changes, so both sides are sent the current state.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,17 +11,17 @@ use super::SessionLocation;
 use crate::Router;
 use crate::session::Session;
 
-/// Sessions that are seen to at one time.
+/// Sessions processed per batch.
 const AT_ONCE: usize = 64;
-/// So often a presence that settled late is looked at, so far apart.
+/// Number of checks, `PAUSE` apart, of a presence change that was applied late.
 const RESETTLED: usize = 10;
 const PAUSE: Duration = Duration::from_millis(200);
-/// Between two slices of sessions that are given what waits: the store has others to serve.
+/// Delay between batches of backlog reads, to limit the load on the store.
 const SLICES_APART: Duration = Duration::from_millis(10);
 
 impl Router {
-    /// These sessions of this node are in the table no more. Once they are again, they are sent messages at once, which
-    /// are to stand behind what waits by then.
+    /// Prepares local sessions that have been removed from the session table. Once they are back in
+    /// it they receive live messages immediately, which must be ordered after their backlog.
     pub(super) fn expect_backlogs(&self, gone: &[LostSession]) {
         let willing = gone
             .iter()
@@ -30,11 +30,12 @@ impl Router {
         sessions.for_each(|session| session.expect_backlog());
     }
 
-    /// The first willing session of each account is given what waits; the others have what stands behind it.
+    /// Delivers the backlog to each account's first eligible session, and releases the live buffers
+    /// of the others.
     async fn give_expected(self: Arc<Self>, kept: Vec<SessionId>) {
         for slice in kept.chunks(AT_ONCE) {
             if !self.cluster.nodes().contains(&self.node) {
-                // Down once more: the next return does it.
+                // Declared down again: the next return does this.
                 return;
             }
             for session in slice
@@ -51,11 +52,11 @@ impl Router {
     }
 
     pub(super) async fn resync_after_return(self: Arc<Self>, kept: Vec<SessionId>) {
-        // Changes of accounts were not heard of here.
+        // This node missed account invalidations.
         self.accounts.forget_all();
-        // Messages do not wait for a long list of presence.
+        // Spawned, so that messages do not wait for all the presence below.
         tokio::spawn(self.clone().give_expected(kept.clone()));
-        // The contacts that its sessions see, of whom some have left meanwhile.
+        // Some contacts that local sessions see as available have left in the meantime.
         self.check_all().await;
         for slice in kept.chunks(AT_ONCE) {
             let sessions = slice
@@ -71,9 +72,10 @@ impl Router {
         }
         tracing::info!(
             sessions = kept.len(),
-            "this node had been declared down and is back with its sessions"
+            "this node rejoined with its sessions after being declared down"
         );
-        // Messages that this node saved while its table was behind may wait for sessions of which it did not know.
+        // Messages that this node saved with a stale session table may be pending for sessions that
+        // it did not know.
         let nodes = self.cluster.nodes();
         nodes
             .iter()
@@ -81,14 +83,14 @@ impl Router {
             .for_each(|node| self.peers.retry_queue.recheck_all_backlogs(*node));
     }
 
-    /// A change of presence reached the table after its client had been told to try again: the table is told
-    /// what is so now.
+    /// Writes a session's actual presence to the session table, after a presence change was applied
+    /// there although the client had already received a temporary error.
     pub(super) async fn repair_table_presence(self: Arc<Self>, session: SessionId) {
         for _ in 0..RESETTLED {
             let Some(session) = self.sessions.find(session) else {
                 return;
             };
-            // Its client has tried again: what it says now comes behind, and counts.
+            // The client is retrying. Its change comes later, and takes precedence.
             if session.changes_presence() {
                 return;
             }
@@ -113,16 +115,17 @@ impl Router {
                     self.give_backlog(&session);
                 }
             }
-            // The client may have tried again meanwhile.
+            // The client may have retried in the meantime.
             tokio::time::sleep(PAUSE).await;
         }
     }
 
     async fn resync_presence_of(self: &Arc<Self>, session: &Arc<Session>) {
         self.refresh_session(session).await;
-        // Changes that were pushed to others meanwhile.
+        // Send the pushes that the session missed.
         self.send_missed_pushes(std::slice::from_ref(session));
-        // Those elsewhere to whom it directed presence saw it go.
+        // Recipients of its directed presence on other nodes have already received unavailable
+        // presence.
         session.forget_directed(|to| {
             to.is_full()
                 && self.is_served(to.domain())

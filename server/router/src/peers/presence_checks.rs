@@ -1,5 +1,6 @@
-//! What the sessions here see of other nodes is compared with the session table a while after the log said that somebody
-//! is gone: the peer message that tells it may come later than the log, or never.
+//! Reconciles the presence that local sessions see with the session table, shortly after the Raft
+//! log reports that a session is unavailable. The peer message with the unavailable presence may
+//! arrive after the log entry, or never.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -11,9 +12,9 @@ use xmpp_core::Jid;
 use super::remote_presence::RemotePresence;
 use crate::Router;
 
-/// So long the peer message that tells of an end may come after the log that says it.
+/// How long the unavailable presence may lag behind its log entry.
 const GRACE: Duration = Duration::from_secs(2);
-/// Addresses that wait for their check. More of them mean all.
+/// Maximum JIDs with a pending check. Beyond this, all JIDs are checked.
 const DUE: usize = 65_536;
 
 #[derive(Default)]
@@ -45,7 +46,8 @@ impl DueChecks {
             .min()
     }
 
-    /// The addresses that are due now. Nothing where everybody is: those who are due, or `all` are asked for.
+    /// Takes the JIDs whose check is due. Returns `None` if all JIDs must be checked, because a
+    /// full check is due or `all` is set.
     pub fn take(&mut self, all: bool) -> Option<Vec<Jid>> {
         let now = Instant::now();
         if all || self.of_all.is_some_and(|at| at <= now) {
@@ -62,7 +64,8 @@ impl DueChecks {
 }
 
 impl Router {
-    /// The sessions here are told of those whom they see, and whom the table does not have.
+    /// Sends unavailable presence for every JID that local sessions see as available but the
+    /// session table does not list.
     pub(super) async fn check_all(&self) {
         self.peers.presence.set_away(false);
         self.check_due(true).await;
@@ -74,7 +77,7 @@ impl Router {
         if due.is_empty() {
             return;
         }
-        // Without a leader the table is behind, and does not have those who came meanwhile.
+        // Without a leader the table is stale, and lacks sessions that have connected since.
         if !all && !self.cluster.hears_leader() {
             return due.iter().for_each(|jid| presence.check_later(jid));
         }
@@ -89,7 +92,7 @@ impl Router {
     }
 }
 
-/// Makes the checks when they are due. Ends when the router is gone.
+/// Runs the due checks until the router is dropped.
 pub async fn run(router: Weak<Router>) {
     loop {
         let Some(strong) = router.upgrade() else {
@@ -99,7 +102,7 @@ pub async fn run(router: Weak<Router>) {
         let presence: Arc<RemotePresence> = strong.peers.presence.clone();
         drop(strong);
         match presence.next_check() {
-            // Others of the same moment come along.
+            // Sleep slightly longer, to batch checks that are due at about the same time.
             Some(at) => tokio::time::sleep_until(at + Duration::from_millis(100)).await,
             None => {
                 _ = tokio::time::timeout(Duration::from_secs(60), presence.check_added.notified())

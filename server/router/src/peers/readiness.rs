@@ -1,4 +1,5 @@
-//! Whether a node takes clients, and whether it hears a leader: what an operator asks of all nodes.
+//! Node readiness, as an operator queries it: whether a node accepts clients, and whether it is in
+//! contact with a leader.
 
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
@@ -10,42 +11,48 @@ use futures_util::future::join_all;
 use super::{PeerReply, PeerRequest};
 use crate::Router;
 
-/// How long a node may take to say it.
+/// Timeout for a node's reply.
 const SAID: Duration = Duration::from_secs(1);
 
-/// Where a node is with its clients.
+/// The progress of draining a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Drain {
-    /// It takes them.
+    /// The node accepts clients.
     No,
-    /// It takes no more, and those that it has go.
+    /// The node accepts no new clients, and is disconnecting its current ones.
     Draining,
-    /// It has none.
+    /// The node has no clients left.
     Drained,
 }
 
+/// The readiness of one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Readiness {
+    /// Whether the node is draining.
     pub drain: Drain,
+    /// Whether the node is in contact with a Raft leader.
     pub hears_leader: bool,
 }
 
-/// This node's.
+/// This node's drain state.
 #[derive(Default)]
 pub struct DrainState(AtomicU8);
 
 impl DrainState {
+    /// Sets the drain state.
     pub fn set(&self, drain: Drain) {
         self.0.store(byte(drain), Ordering::Relaxed);
     }
 
+    /// Returns the drain state.
     pub fn is(&self) -> Drain {
         drain(self.0.load(Ordering::Relaxed)).unwrap_or(Drain::No)
     }
 }
 
 impl Router {
-    /// The readiness of the other nodes that are up; `None`: no reply in this time.
+    /// Queries the readiness of the other nodes that are up. `None` means that a node did not reply
+    /// in time.
     pub async fn readiness_of_peers(&self) -> Vec<(NodeId, Option<Readiness>)> {
         let nodes = self.cluster.nodes();
         let others = nodes.iter().copied().filter(|node| *node != self.node);

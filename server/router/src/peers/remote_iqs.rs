@@ -1,5 +1,5 @@
-//! IQ gets and sets that went to another node, remembered until they are answered (delivery: iq-always-answered): when
-//! that node goes, this one answers.
+//! Tracking of IQ requests sent to other nodes (delivery: iq-always-answered). If that node fails,
+//! this node answers them with an error.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,12 +14,12 @@ use xmpp_core::{Jid, Stanza};
 use crate::Router;
 use crate::message::unavailable;
 
-/// Requests that may be remembered at one time. One more is not sent: it could be left without an answer.
+/// Maximum requests tracked. Further ones are not sent, because they could be left unanswered.
 const LIMIT: usize = 65_536;
-/// A client that waits longer has its own idea of how long.
+/// How long a request is tracked. A client that waits longer is expected to have its own timeout.
 const REMEMBERED: Duration = Duration::from_secs(60);
 
-/// An open request: its sender, recipient and id.
+/// Identifies a pending request: sender, recipient and ID.
 type Key = (Jid, Jid, Box<str>);
 
 #[derive(Default)]
@@ -28,19 +28,19 @@ pub struct RemoteIqs(Mutex<Remembered>);
 #[derive(Default)]
 struct Remembered {
     notes: HashMap<Key, Note>,
-    /// In the order in which they were made, to be forgotten in it.
+    /// The requests in insertion order, for expiry.
     order: VecDeque<(Instant, Key)>,
 }
 
 struct Note {
     node: NodeId,
     at: Instant,
-    /// This node has answered: an answer that comes all the same is one too many.
+    /// This node has sent an error, so a late reply would be a duplicate.
     is_answered: bool,
 }
 
 impl RemoteIqs {
-    /// False when there are too many.
+    /// Starts tracking a request. Returns `false` if the limit is reached.
     pub fn sent(&self, node: NodeId, request: &Stanza) -> bool {
         let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else {
             return true;
@@ -63,7 +63,8 @@ impl RemoteIqs {
         true
     }
 
-    /// An answer has come from the other node. False: its asker has had one from here.
+    /// Records a reply from the other node. Returns `false` if this node has already answered the
+    /// request.
     pub fn answered(&self, answer: &Stanza) -> bool {
         let Some(key) = key(answer.to.as_ref(), answer.from.as_ref(), answer) else {
             return true;
@@ -79,7 +80,8 @@ impl RemoteIqs {
         }
     }
 
-    /// Is it this node that answers now? Not where it did so before, or an answer has passed.
+    /// Claims the right to answer a request. Returns `false` if this node or the recipient has
+    /// already answered it.
     pub fn give_up(&self, request: &Stanza) -> bool {
         let Some(key) = key(request.from.as_ref(), request.to.as_ref(), request) else {
             return true;
@@ -90,14 +92,15 @@ impl RemoteIqs {
         }
     }
 
-    /// The session of this address goes on on another node, and has with it what it was asked.
+    /// Reassigns the pending requests of a session that has been transferred to another node.
     pub fn moved(&self, asked: &Jid, to: NodeId) {
         let mut inner = self.0.lock();
         let notes = inner.notes.iter_mut().filter(|((_, to, _), _)| to == asked);
         notes.for_each(|(_, note)| note.node = to);
     }
 
-    /// The requests that a node took with it, each an IQ to be answered.
+    /// Marks the pending requests of a failed node as answered, and returns them for the caller to
+    /// bounce.
     fn take_open_at(&self, node: NodeId) -> Vec<Key> {
         let mut inner = self.0.lock();
         let open = inner
@@ -121,7 +124,7 @@ impl Remembered {
             && now.duration_since(*at) >= REMEMBERED
             && let Some((at, key)) = self.order.pop_front()
         {
-            // The id may have been used again since.
+            // The ID may have been reused since.
             if self.notes.get(&key).is_some_and(|note| note.at == at) {
                 self.notes.remove(&key);
             }
@@ -130,7 +133,8 @@ impl Remembered {
 }
 
 impl Router {
-    /// RFC 6120 section 8.2.3: every get and set has an answer.
+    /// Bounces the pending requests of a failed node: every get and set must have a reply (RFC 6120
+    /// section 8.2.3).
     pub(super) async fn bounce_iqs_to(self: Arc<Self>, node: NodeId) {
         for (from, to, id) in self.peers.iqs.take_open_at(node) {
             let request = Stanza::iq(xmpp_core::Type::Get, &id)
@@ -150,30 +154,30 @@ mod tests {
     use super::*;
 
     fn request(id: &str) -> Stanza {
-        let jid = |text| Jid::parse(text).expect("an address");
+        let jid = |text| Jid::parse(text).expect("valid JID");
         Stanza::iq(xmpp_core::Type::Get, id)
             .with_from(jid("a@b/c"))
             .with_to(jid("d@e/f"))
     }
 
     #[tokio::test(start_paused = true)]
-    async fn each_is_answered_once_by_whoever_comes_first() {
+    async fn each_request_is_answered_exactly_once() {
         let iqs = RemoteIqs::default();
         assert!(iqs.sent(NodeId(2), &request("1")) && iqs.sent(NodeId(2), &request("2")));
         assert!(iqs.sent(NodeId(3), &request("3")));
         assert!(iqs.answered(&request("1").result()));
-        assert_eq!(iqs.take_open_at(NodeId(2)).len(), 1, "the second");
+        assert_eq!(iqs.take_open_at(NodeId(2)).len(), 1, "only request 2 is pending");
         assert!(
             !iqs.give_up(&request("1")) && !iqs.give_up(&request("2")),
-            "both have an answer"
+            "both are already answered"
         );
-        assert!(!iqs.answered(&request("2").result()), "one too many");
+        assert!(!iqs.answered(&request("2").result()), "a late reply is a duplicate");
         assert!(iqs.give_up(&request("3")) && iqs.take_open_at(NodeId(3)).is_empty());
-        // An id that is used again is another question.
+        // A reused ID is a new request.
         assert!(iqs.sent(NodeId(2), &request("2")) && iqs.answered(&request("2").result()));
         tokio::time::advance(REMEMBERED).await;
         assert!(iqs.sent(NodeId(2), &request("4")));
-        assert_eq!(iqs.0.lock().order.len(), 1, "the old ones are forgotten");
+        assert_eq!(iqs.0.lock().order.len(), 1, "old requests expire");
         assert!((5..LIMIT + 4).all(|id| iqs.sent(NodeId(2), &request(&id.to_string()))));
         assert!(!iqs.sent(NodeId(2), &request("more")));
     }

@@ -1,21 +1,23 @@
-//! The presence of other nodes' sessions as it was last shown here, so that each of those is seen to go once: by a peer
-//! message of its node, or because that node is gone, or because the session table has nobody at its address any more and
-//! the peer message that would tell it was lost.
+//! Tracks the presence of other nodes' sessions as local sessions last saw it, so that they receive
+//! each unavailable presence exactly once. It is triggered by a peer message from the session's
+//! node, by that node's failure, or by the session table no longer listing the JID when the peer
+//! message was lost.
 //!
-//! Peer messages and the log come by different ways and in any order. The sessions' own view counts; it is changed under
-//! the same lock under which they are shown it. For each full address it is one of three:
+//! Peer messages and the Raft log arrive by different paths, in any order. The local sessions' view
+//! is authoritative, and changes under the same lock under which presence is delivered to them.
+//! Each full JID is in one of three states:
 //!
-//! | event | unseen | available | ending |
+//! | Event | unseen | available | ending |
 //! |---|---|---|---|
-//! | its node shows it | available | available there | available: no end is sent |
-//! | a session that came from another node saw it there | available | | |
-//! | a session of this node shows itself at the address | | unseen | unseen |
-//! | its node sends its end | | unseen, and the end is passed on | |
-//! | its node is down, or the table has lost it | | ending | |
-//! | its end is sent to the sessions here | | | unseen |
+//! | its node sends available presence | available | available on that node | available; no unavailable presence is sent |
+//! | a transferred session saw it on its previous node | available | | |
+//! | a local session becomes available with the JID | | unseen | unseen |
+//! | its node sends unavailable presence | | unseen; the presence is delivered | |
+//! | its node is down, or it leaves the table | | ending | |
+//! | unavailable presence is sent to local sessions | | | unseen |
 //!
-//! In the last three rows an address at which the table has another available session stays available, or becomes it
-//! again: that session's node sends the end.
+//! In the last three rows, a JID for which the table has another available session stays or becomes
+//! available. That session's node sends the unavailable presence later.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -35,7 +37,7 @@ use crate::session::{DirectedChange, Session};
 #[derive(Default)]
 pub struct RemotePresence {
     state: Mutex<State>,
-    /// How much there is in it, so that nobody takes the lock where there is nothing.
+    /// Number of entries in `state`, so that the lock can be skipped when it is empty.
     count: AtomicUsize,
     pub(super) check_added: Notify,
 }
@@ -45,28 +47,28 @@ struct State {
     resources: HashMap<Jid, Resource>,
     directed: DirectedSenders,
     checks: DueChecks,
-    /// This node was declared down: the table does not know its sessions, and nobody is told through it. On the
-    /// return everybody who is shown is looked at.
+    /// This node was declared down. The table lacks its sessions, so no unavailable presence is
+    /// derived from it. All JIDs are checked when the node returns.
     is_away: bool,
 }
 
-/// A full address at which sessions here saw a session of another node.
+/// A full JID under which local sessions saw a session of another node.
 struct Resource {
     visibility: Visibility,
-    /// Sessions that came here and had been told of its end where they were.
+    /// Transferred sessions that already received its unavailable presence on their previous node.
     end_known_to: Vec<Number>,
 }
 
-/// An address that nobody here sees has no entry.
+/// The state of a tracked JID. An unseen JID has no entry.
 #[derive(Clone, Copy, PartialEq)]
 enum Visibility {
-    /// Sessions here see it, and this node sends its end.
+    /// Local sessions see the JID as available, and the given node sends its unavailable presence.
     Available(NodeId),
-    /// Its end is about to be sent to the sessions here.
+    /// Unavailable presence is about to be sent to the local sessions.
     Ending,
 }
 
-/// Ends that are still to be sent to the sessions here.
+/// The JIDs whose unavailable presence must still be sent to local sessions.
 #[derive(Default)]
 pub struct Ends {
     pub available: Vec<Jid>,
@@ -88,7 +90,8 @@ impl RemotePresence {
         self.count.load(Ordering::SeqCst) == 0
     }
 
-    /// A session of another node shows itself to those here.
+    /// Records available presence from a session on another node, and delivers it by calling `put`
+    /// under the lock.
     fn set_available(&self, jid: Jid, node: NodeId, put: impl FnOnce()) {
         self.change(|state| {
             state.resources.insert(jid, Resource::available(node));
@@ -96,14 +99,14 @@ impl RemotePresence {
         });
     }
 
-    /// A session of this node shows itself.
+    /// Records that a local session is available with this JID.
     pub fn set_local(&self, jid: &Jid) {
         if !self.is_empty() {
             self.change(|state| _ = state.resources.remove(jid));
         }
     }
 
-    /// One who comes here saw this session where it was.
+    /// Records that a session transferred to this node saw this JID as available.
     pub(super) fn record_available(&self, jid: &Jid, node: NodeId) {
         self.change(|state| {
             let resource = state
@@ -116,7 +119,8 @@ impl RemotePresence {
         });
     }
 
-    /// One who comes here was told of this end where it was.
+    /// Records that a session transferred to this node already received this JID's unavailable
+    /// presence.
     pub(super) fn record_end_known(&self, jid: &Jid, session: Number) {
         if !self.is_empty() {
             self.change(|state| {
@@ -127,7 +131,7 @@ impl RemotePresence {
         }
     }
 
-    /// Those here saw a session of this node, and see another one in its place now.
+    /// Records that a session on another node has taken the place of one that local sessions saw.
     pub fn set_node(&self, jid: &Jid, node: NodeId) {
         self.change(|state| {
             let resource = state
@@ -148,8 +152,9 @@ impl RemotePresence {
                 .is_some_and(Resource::is_available)
     }
 
-    /// A node sends a session's end. Not where those here see another session at its address, or nobody.
-    /// `there`: where the table has an available session.
+    /// Handles unavailable presence from another node. It is dropped if local sessions see another
+    /// session under that JID, or none. `there` is the node on which the table has an available
+    /// session.
     fn apply_end(&self, jid: &Jid, from: NodeId, there: Option<NodeId>, put: impl FnOnce()) {
         let is_doubtful = self.change(|state| {
             let Some(resource) = state.resources.get_mut(jid) else {
@@ -168,14 +173,15 @@ impl RemotePresence {
             }
             false
         });
-        // They were shown another node's session since, by another link. Whether that is there the table says, which may
-        // be behind now.
+        // Local sessions have since seen another node's session, by another link. Only the table
+        // can tell whether that one still exists, and it may be stale, so check later.
         if is_doubtful {
             self.check_later(jid);
         }
     }
 
-    /// To be called where the log is applied. `shown_at`: where the table has an available session.
+    /// Records a node failure. Call it while the Raft log is applied. `shown_at` returns the node
+    /// on which the table has an available session.
     fn apply_node_down(
         &self,
         node: NodeId,
@@ -210,9 +216,11 @@ impl RemotePresence {
         })
     }
 
-    /// Sends an end, if it is still to be sent; nothing of the address overtakes it. `there`: where the table has an
-    /// available session by now. It may have shown itself before its node's earlier end was read in the log.
-    /// `send` is given the sessions that know of it already.
+    /// Sends unavailable presence if it is still due, under the lock so that no presence of that
+    /// JID overtakes it. `send` gets the sessions that have already received it.
+    ///
+    /// `there` is the node on which the table now has an available session. That session may have
+    /// sent its presence before its node's earlier failure was applied from the log.
     pub fn send_end(
         &self,
         jid: &Jid,
@@ -242,7 +250,8 @@ impl RemotePresence {
         self.change(|state| state.is_away = is_away);
     }
 
-    /// The session goes on on another node, which sends its end.
+    /// Records that the session was transferred to another node, which will send its unavailable
+    /// presence.
     pub fn set_moved(&self, jid: &Jid, to: NodeId) {
         if !self.is_empty() {
             self.change(|state| {
@@ -258,7 +267,7 @@ impl RemotePresence {
         }
     }
 
-    /// Presence that was directed to a session here.
+    /// Records directed presence that a local session receives.
     pub fn record_directed(&self, session: &Session, stanza: &Stanza, node: NodeId) {
         let Some(from) = &stanza.from else { return };
         match session.record_directed_from(stanza) {
@@ -268,17 +277,18 @@ impl RemotePresence {
         }
     }
 
-    /// Has the end of its directed presence been sent here, or was there never any?
+    /// Returns whether the JID has no directed presence outstanding on this node.
     fn is_sender_unknown(&self, jid: &Jid) -> bool {
         self.state.lock().directed.is_unknown(jid)
     }
 
-    /// A session that directed presence to those here is one of this node now, and tells of its end as such.
+    /// Stops tracking a sender of directed presence that is now a local session, and so sends its
+    /// own unavailable presence.
     pub(super) fn forget_directed(&self, jid: &Jid) -> bool {
         !self.is_empty() && self.change(|state| state.directed.forget(jid))
     }
 
-    /// The log says that a session of the address is gone.
+    /// Schedules a check of a JID that the Raft log reports as unavailable.
     pub fn check_later(&self, jid: &Jid) {
         if self.is_empty() {
             return;
@@ -300,7 +310,7 @@ impl RemotePresence {
         self.state.lock().checks.next()
     }
 
-    /// The addresses whose check is due, or all.
+    /// Takes the JIDs whose check is due, or all tracked JIDs.
     pub(super) fn take_due(&self, all: bool) -> Vec<Jid> {
         self.change(|state| match state.checks.take(all) {
             Some(due) => due,
@@ -313,8 +323,9 @@ impl RemotePresence {
         })
     }
 
-    /// Of these addresses, the ends that the sessions here were not told. `shown_at`: where the table has an available
-    /// session; `is_bound`: whether it has any.
+    /// Returns those of `due` for which local sessions are missing unavailable presence. `shown_at`
+    /// returns the node on which the table has an available session, and `is_bound` whether it has
+    /// any session.
     pub(super) fn check(
         &self,
         due: Vec<Jid>,
@@ -341,8 +352,8 @@ impl RemotePresence {
 }
 
 impl State {
-    /// Of these, whoever is seen here is seen no more, unless the table has another session at the address. Gives those
-    /// whose end is to be sent.
+    /// Marks the available JIDs among these as ending, unless the table has another available
+    /// session for them. Returns those that need unavailable presence.
     fn end(&mut self, mut jids: Vec<Jid>, shown_at: impl Fn(&Jid) -> Option<NodeId>) -> Vec<Jid> {
         jids.retain(|jid| {
             let resource = self
@@ -352,7 +363,8 @@ impl State {
             let Some(resource) = resource else {
                 return false;
             };
-            // Another session shows itself, if that has not come yet; if it does not live to do that, it is seen to go.
+            // The other session sends its own presence, if it has not yet. If it fails first,
+            // unavailable presence is sent then.
             resource.visibility = shown_at(jid).map_or(Visibility::Ending, Visibility::Available);
             !resource.is_available()
         });
@@ -374,7 +386,8 @@ impl Resource {
 }
 
 impl Router {
-    /// Presence of another node's session for those here. `is_end`: for all of them who see it.
+    /// Handles presence from another node's session, and calls `put` if it must be delivered.
+    /// `is_end` means that the session becomes unavailable to all its viewers.
     pub(super) fn apply_presence(
         &self,
         from: NodeId,
@@ -392,7 +405,7 @@ impl Router {
         let entries = self.cluster.find(&jid.bare());
         let entry = entries.iter().find(|entry| entry.jid == *jid);
         match stanza.type_ {
-            // The table's address is taken where there is one, so that it is in memory once.
+            // Reuse the table's JID if there is one, so that it is allocated only once.
             Type::None => self.peers.presence.set_available(
                 entry.map_or(jid, |entry| &entry.jid).clone(),
                 from,
@@ -407,13 +420,13 @@ impl Router {
                     put,
                 );
             }
-            // Those who see it no more, and others still do.
+            // The session becomes unavailable only to some of its viewers.
             _ if !entry.is_some_and(|entry| is_anothers(entry, from)) => put(),
             _ => {}
         }
     }
 
-    /// Presence that was directed to sessions here.
+    /// Returns whether directed presence from another node is still current, and must be delivered.
     pub(super) fn is_current_presence(
         &self,
         from: NodeId,
@@ -438,8 +451,9 @@ impl Router {
                 let entries = self.cluster.find(&jid.bare());
                 match entries.iter().find(|entry| entry.jid == *jid) {
                     Some(entry) => !is_anothers(entry, from),
-                    // It has been told here, or there is nothing to be told. A session that came from elsewhere may
-                    // have been sent it there.
+                    // Unavailable presence was already sent on this node, or none is needed. A
+                    // transferred session may have received the available presence on its previous
+                    // node.
                     None => {
                         let came = |number| {
                             self.session_numbered(number)
@@ -453,7 +467,8 @@ impl Router {
         }
     }
 
-    /// To be called where the log is applied.
+    /// Returns the unavailable presence due for a failed node. Call it while the Raft log is
+    /// applied.
     pub(super) fn ends_of(&self, node: NodeId, gone: &[LostSession]) -> Ends {
         self.peers
             .presence
@@ -461,7 +476,7 @@ impl Router {
     }
 }
 
-/// The end of a session whose address another node's has by now, which shows itself.
+/// Returns whether the JID now belongs to an available session on a node other than `from`.
 fn is_anothers(entry: &Entry, from: NodeId) -> bool {
     entry.session.node != from && entry.presence != Presence::None
 }

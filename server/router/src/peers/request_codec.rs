@@ -1,4 +1,4 @@
-//! Questions between nodes and their answers, as bytes: a tag, and then what it says.
+//! The wire format of peer requests and replies: a tag byte, followed by the fields.
 
 use cluster::NodeId;
 use cluster::wire::{Malformed, Reader, put_number, put_option, put_text};

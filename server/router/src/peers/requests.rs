@@ -1,4 +1,5 @@
-//! Questions between nodes. Each has a number and a limit in time; who asks lives without an answer.
+//! Requests between nodes. Each has a number and a timeout, and callers must tolerate a missing
+//! reply.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -16,9 +17,10 @@ use super::{PeerMessage, PeerReply, PeerRequest};
 use crate::Router;
 use crate::account_cache::PeerCaches;
 
-/// Questions that may wait for an answer at one time.
+/// Maximum requests that await a reply.
 const LIMIT: usize = 16_384;
-/// How long a change waits for other nodes to have heard of it. What they remember lives for a minute at most.
+/// How long a change waits for other nodes to confirm its invalidation. Their cache entries expire
+/// within one minute anyway.
 const HEARD: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
@@ -52,14 +54,15 @@ impl PendingRequests {
         self.waiting.lock().remove(&number);
     }
 
-    /// A node is gone: nobody waits for it any longer.
+    /// Fails the pending requests to a failed node.
     pub fn node_down(&self, node: NodeId) {
         self.waiting.lock().retain(|_, (whom, _)| *whom != node);
     }
 }
 
 impl Router {
-    /// Asks another node. `None`: no answer in this time, or the node is gone.
+    /// Sends a request to another node. Returns `None` if it cannot be sent, times out, or the node
+    /// fails.
     pub(crate) async fn request_from(
         &self,
         node: NodeId,
@@ -84,7 +87,8 @@ impl Router {
         told
     }
 
-    /// Returns when the other nodes have read all that this one has sent them so far, or after a second.
+    /// Waits until the other nodes have read everything that this node has sent so far, for at most
+    /// one second.
     pub async fn until_peers_have_read(&self) {
         let others: Vec<NodeId> = self
             .cluster
@@ -103,7 +107,7 @@ impl Router {
         .await;
     }
 
-    /// Asks several at once.
+    /// Sends a request to several nodes concurrently, and returns the replies that arrive in time.
     pub(crate) async fn request_from_all(
         &self,
         nodes: &[NodeId],
@@ -117,7 +121,7 @@ impl Router {
     }
 }
 
-/// Changes of accounts, for all other nodes that are up.
+/// Invalidates the account caches of all other nodes that are up.
 pub struct PeerInvalidation(Weak<Router>);
 
 impl PeerInvalidation {
@@ -158,7 +162,7 @@ impl PeerCaches for PeerInvalidation {
                 tracing::debug!(
                     heard,
                     of,
-                    "a change of accounts was not confirmed by all in time"
+                    "not all nodes confirmed an account invalidation in time"
                 );
             }
         })

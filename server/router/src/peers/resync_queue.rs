@@ -1,6 +1,6 @@
-//! News that another node could not send when it was new, and sends in short later: accounts have changed, somebody may
-//! be left waiting. Nobody waits for an answer, and nobody says it again; so none of it is refused, however much is
-//! under way: it is gathered, and one task at a time sees to it.
+//! Summaries that another node sends in place of messages that it could not deliver: accounts have
+//! changed, or backlogs may be pending. They get no reply and are never repeated, so they are not
+//! rejected under load. They are merged, and processed by one task at a time.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,10 +10,10 @@ use xmpp_core::BareJid;
 
 use crate::Router;
 
-/// Accounts that have changed and are to be looked at. More of them mean all.
+/// Maximum accounts pending a resync. Beyond this, all accounts are resynced.
 const ACCOUNTS: usize = 65_536;
 
-/// `None`: there is nothing, and no task.
+/// The pending work. `None` if there is none and no task is running.
 #[derive(Default)]
 pub struct ResyncQueue(Mutex<Option<Gathered>>);
 
@@ -26,12 +26,12 @@ struct Gathered {
 
 enum Next {
     RecheckBacklogs,
-    /// None: all.
+    /// Resync these accounts. Empty means all.
     Resync(Vec<BareJid>),
 }
 
 impl ResyncQueue {
-    /// Is a task to begin with it?
+    /// Adds work. Returns whether the caller must start the task.
     fn gather(&self, gather: impl FnOnce(&mut Gathered)) -> bool {
         let mut gathered = self.0.lock();
         let begins = gathered.is_none();
@@ -39,7 +39,7 @@ impl ResyncQueue {
         begins
     }
 
-    /// `None`: that was all, and the task ends.
+    /// Takes the next work item. After `None` the task must exit.
     fn next(&self) -> Option<Next> {
         let mut gathered = self.0.lock();
         let due = gathered.as_mut()?;
@@ -57,9 +57,10 @@ impl ResyncQueue {
 }
 
 impl Router {
-    /// News of these accounts did not come; where none is named, of anybody.
+    /// Schedules a resync of accounts whose invalidations were lost. An empty list means all
+    /// accounts.
     pub(super) fn resync_accounts_later(self: &Arc<Self>, accounts: Vec<BareJid>) {
-        // At once, so that what comes behind it meets nothing old.
+        // Invalidate immediately, so that later peer messages see no stale data.
         accounts
             .iter()
             .for_each(|account| self.accounts.forget(account));
@@ -74,7 +75,7 @@ impl Router {
         self.run_resyncs(begins);
     }
 
-    /// All backlogs are to be looked for once more.
+    /// Schedules a recheck of all backlogs.
     pub(super) fn recheck_backlogs_later(self: &Arc<Self>) {
         let begins = self
             .peers

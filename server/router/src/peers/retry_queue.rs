@@ -1,5 +1,6 @@
-//! Messages that a link did not take wait here, and are sent when it takes some again. Bounded: those that cannot be
-//! made anew are kept as they are; of presence, backlogs and changed accounts only the addresses.
+//! A bounded queue of peer messages that a link did not accept, sent when it has capacity again.
+//! Messages that cannot be regenerated are stored whole; for presence, backlogs and account changes
+//! only the JIDs are stored.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
@@ -15,10 +16,11 @@ use super::{PeerMessage, PeerRequest};
 use crate::Router;
 use crate::presence_broadcast::unavailable_from;
 
-/// Peer messages that are kept for a node, and their bytes.
+/// Maximum peer messages queued per node. `BYTES` limits their total size.
 const MESSAGES: usize = 4_096;
 const BYTES: usize = 4 * 1024 * 1024;
-/// Addresses that wait for a node. More of those that wait, or of changed accounts, mean all of its accounts.
+/// Maximum JIDs per set and node. When the set of backlogs or of resyncs overflows, all accounts
+/// are covered instead.
 const ADDRESSES: usize = 65_536;
 const TRY_AGAIN: Duration = Duration::from_millis(50);
 
@@ -32,15 +34,15 @@ pub struct RetryQueue {
 struct NodeQueue {
     messages: VecDeque<Bytes>,
     bytes: usize,
-    /// Sessions of this node whose presence there is not what it is here.
+    /// Local sessions whose current presence the node has not received.
     presence: BTreeSet<Jid>,
-    /// Something is waiting for these accounts.
+    /// Accounts with pending offline messages.
     backlogs: BTreeSet<BareJid>,
-    /// For all of them.
+    /// Any account may have pending offline messages.
     all_backlogs: bool,
-    /// Accounts of whose changes it was not told, or not all.
+    /// Accounts whose changes the node missed, wholly or in part.
     resyncs: BTreeSet<BareJid>,
-    /// All of them.
+    /// The node may have missed changes of any account.
     resync_all: bool,
 }
 
@@ -60,17 +62,17 @@ impl NodeQueue {
     }
 }
 
-/// What is sent later in the place of a message that a link did not take.
+/// The replacement that is sent later for a message that a link did not accept.
 enum Retry<'a> {
     /// The message itself.
     Resend,
-    /// The message itself; without room, a word that all backlogs are to be read.
+    /// The message itself or, if the queue is full, a request to recheck all backlogs.
     Recheck,
-    /// The session's presence as it is by then.
+    /// The session's presence at the time of the retry.
     Presence(&'a Jid),
-    /// A word that these accounts have changed.
+    /// A request to resync these accounts.
     Resync(&'a [BareJid]),
-    /// Nothing.
+    /// Nothing: the message is rejected.
     Refuse,
 }
 
@@ -100,10 +102,11 @@ impl Retry<'_> {
             PeerMessage::Request { request, .. } => match request {
                 PeerRequest::InvalidateAccounts { accounts }
                 | PeerRequest::ResyncAccounts { accounts } => Retry::Resync(accounts),
-                // Whoever sends a request does without the reply.
+                // The sender of a request tolerates a missing reply.
                 _ => Retry::Refuse,
             },
-            // Messages go another way, and a session that was to be transferred stays.
+            // Undelivered messages are rerouted, and a session whose transfer fails stays on this
+            // node.
             PeerMessage::Message(_)
             | PeerMessage::TransferPart { .. }
             | PeerMessage::Forwarded { .. }
@@ -116,12 +119,12 @@ impl Retry<'_> {
 }
 
 impl RetryQueue {
-    /// Nothing overtakes a message of the same kind that waits for the node.
+    /// Returns whether anything is queued for the node. If so, new messages must not overtake it.
     pub fn has_items_for(&self, node: NodeId) -> bool {
         self.by_node.lock().contains_key(&node)
     }
 
-    /// The account's backlog is to be looked for by a session on this node.
+    /// Queues a backlog read for the account's session on `node`.
     pub fn recheck_backlog(&self, node: NodeId, account: &BareJid) {
         self.change(node, |node_queue| {
             match node_queue.backlogs.len() < ADDRESSES {
@@ -131,17 +134,17 @@ impl RetryQueue {
         });
     }
 
-    /// These accounts (where none is named, all) have changed, and the node is not told of it by what went there.
+    /// Queues a resync of accounts whose changes `node` missed. An empty list means all accounts.
     pub fn resync_accounts(&self, node: NodeId, accounts: &[BareJid]) {
         self.change(node, |node_queue| node_queue.resync(accounts));
     }
 
-    /// All backlogs are to be looked for on this node.
+    /// Queues a recheck of all backlogs on `node`.
     pub fn recheck_all_backlogs(&self, node: NodeId) {
         self.change(node, |node_queue| node_queue.all_backlogs = true);
     }
 
-    /// False: it cannot be queued, and its sender is to know.
+    /// Queues a message or its replacement. Returns `false` if the sender must handle the failure.
     fn queue_message(&self, node: NodeId, peer_message: &PeerMessage, bytes: Bytes) -> bool {
         match Retry::of(peer_message) {
             Retry::Resend => {
@@ -149,7 +152,7 @@ impl RetryQueue {
                 if !is_kept {
                     tracing::warn!(
                         node = node.0,
-                        "a link has taken nothing for long: a stanza is dropped"
+                        "retry queue for a stalled link is full: dropping a stanza"
                     );
                 }
                 is_kept
@@ -170,14 +173,14 @@ impl RetryQueue {
             }
             Retry::Resync(accounts) => {
                 self.resync_accounts(node, accounts);
-                // Whoever sent a request waits for no reply then.
+                // Report failure for a request, so that its sender does not wait for a reply.
                 !matches!(peer_message, PeerMessage::Request { .. })
             }
             Retry::Refuse => false,
         }
     }
 
-    /// False: there is no room.
+    /// Queues an encoded message. Returns `false` if the queue is full.
     fn keep(&self, node: NodeId, bytes: Bytes) -> bool {
         let mut is_kept = false;
         self.change(node, |node_queue| {
@@ -198,7 +201,8 @@ impl RetryQueue {
 }
 
 impl Router {
-    /// False: the link does not take it, and it is not queued. Nothing of it has left.
+    /// Sends a peer message, or queues it if the link is busy. Returns `false` if it was neither
+    /// sent nor queued.
     pub(crate) fn send_or_queue(&self, to: NodeId, peer_message: &PeerMessage) -> bool {
         let bytes = peer_message.encode(self.cluster.version(), self.cluster.this_node().1.0);
         if !self.peers.retry_queue.has_items_for(to)
@@ -209,7 +213,7 @@ impl Router {
         {
             return true;
         }
-        // Nothing is queued for a node that is gone: its sessions are, too.
+        // Nothing is queued for a failed node, because its sessions have ended too.
         self.cluster.nodes().contains(&to)
             && self
                 .peers
@@ -217,7 +221,8 @@ impl Router {
                 .queue_message(to, peer_message, bytes)
     }
 
-    /// Brings as much as the link takes. True when nothing is left.
+    /// Sends as much of the node's queue as the link accepts. Returns whether the queue is now
+    /// empty.
     async fn drain_retry_queue(self: &Arc<Self>, node: NodeId) -> bool {
         if !self.cluster.nodes().contains(&node) {
             let node_queue = self.peers.retry_queue.by_node.lock().remove(&node);
@@ -256,7 +261,7 @@ impl Router {
         is_drained
     }
 
-    /// The next item, taken out: peer messages in their order before all else.
+    /// Removes and encodes the next item. Whole peer messages come first, in order.
     async fn next_item(self: &Arc<Self>, node: NodeId) -> Option<(Bytes, RetryItem)> {
         loop {
             let due = {
@@ -320,11 +325,11 @@ impl Router {
         });
     }
 
-    /// A session's presence as it is now, for those of the node who see it.
+    /// Builds a message with a session's current presence, for its viewers on `node`.
     async fn current_presence(&self, node: NodeId, jid: &Jid) -> Option<PeerMessage> {
         let entries = self.cluster.find(&jid.bare());
         let session = match entries.iter().find(|entry| entry.jid == *jid) {
-            // Where it is, it is shown.
+            // The JID now belongs to a session on another node, which sends its own presence.
             Some(entry) if entry.session.node != self.node => return None,
             Some(entry) => self.sessions.find(entry.session),
             None => None,
@@ -366,11 +371,11 @@ enum RetryItem {
     Presence(Jid),
     Backlog(BareJid),
     AllBacklogs,
-    /// None: all.
+    /// Resync these accounts. Empty means all.
     Resync(Vec<BareJid>),
 }
 
-/// Drains the queues as long as there is something in them. Ends when the router is gone.
+/// Drains the retry queues until the router is dropped.
 pub async fn run(router: Weak<Router>) {
     loop {
         let Some(strong) = router.upgrade() else {
@@ -393,7 +398,8 @@ pub async fn run(router: Weak<Router>) {
             tokio::time::sleep(TRY_AGAIN).await;
             continue;
         }
-        // The router is not kept while the queues are empty; it looks up now and then whether it is still there.
+        // Hold no strong reference while idle. The timeout lets the task notice that the router was
+        // dropped.
         let retry_queue = strong.peers.retry_queue.clone();
         drop(strong);
         let _ = tokio::time::timeout(Duration::from_secs(60), retry_queue.begun.notified()).await;

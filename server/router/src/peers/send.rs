@@ -1,4 +1,4 @@
-//! Which node gets which peer message.
+//! Locates sessions, and selects the nodes that receive a peer message.
 
 use std::sync::Arc;
 
@@ -11,18 +11,22 @@ use crate::Router;
 use crate::hooks::Delivered;
 use crate::session::{Delivery, Session};
 
-/// Where the session of a full address is.
+/// The location of a session.
 pub enum SessionLocation {
+    /// On this node.
     Local(Arc<Session>),
+    /// On another node.
     Remote(SessionId),
+    /// The session has ended, or never existed.
     Gone,
 }
 
-/// Sessions of other nodes, by node.
+/// Sessions on other nodes, grouped by node.
 #[derive(Default)]
 pub struct RemoteSessions(SmallVec<[(NodeId, Vec<u64>); 2]>);
 
 impl RemoteSessions {
+    /// Adds a session to its node's group.
     pub fn add(&mut self, session: SessionId) {
         match self.0.iter_mut().find(|(node, _)| *node == session.node) {
             Some((_, numbers)) => numbers.push(session.number),
@@ -30,6 +34,7 @@ impl RemoteSessions {
         }
     }
 
+    /// Returns whether no session has been added.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -45,6 +50,8 @@ impl IntoIterator for RemoteSessions {
 }
 
 impl Router {
+    /// Locates a session by its ID. A session on another node is not checked against the session
+    /// table.
     pub fn locate(&self, session: SessionId) -> SessionLocation {
         match self.sessions.find(session) {
             Some(session) => SessionLocation::Local(session),
@@ -53,7 +60,7 @@ impl Router {
         }
     }
 
-    /// Where the session of a full address is, if it is anywhere.
+    /// Locates the session with this full JID.
     pub fn locate_jid(&self, jid: &Jid) -> SessionLocation {
         let entries = self.cluster.find(&jid.bare());
         entries
@@ -62,8 +69,8 @@ impl Router {
             .map_or(SessionLocation::Gone, |entry| self.locate(entry.session))
     }
 
-    /// Puts a stanza into the mailboxes of these sessions, wherever they are. `is_for` is asked for those of
-    /// this node, `only` on theirs for the others.
+    /// Puts a stanza into the mailboxes of these sessions, on any node. Local sessions are filtered
+    /// by `is_for`; other nodes filter theirs by `only`.
     pub(crate) fn put_everywhere(
         &self,
         entries: &mut dyn Iterator<Item = &Entry>,
@@ -100,7 +107,7 @@ impl Router {
         }
     }
 
-    /// The other nodes on which an account has sessions.
+    /// Returns the other nodes on which an account has sessions.
     pub fn nodes_of(&self, account: &BareJid) -> SmallVec<[NodeId; 2]> {
         let mut nodes = SmallVec::new();
         self.add_nodes(&mut nodes, &self.cluster.find(account));
@@ -115,8 +122,8 @@ impl Router {
         }
     }
 
-    /// Tells the other nodes of a message: those on which it is given to somebody, and those with other
-    /// sessions of its recipient's or its sender's, who may be to have copies. Says whose links do not take it.
+    /// Sends a message to the other nodes with sessions of its recipient or sender, for delivery or
+    /// carbons. Returns the nodes whose links did not accept it.
     pub(crate) fn send_to_peers(&self, delivered: &Delivered<'_>) -> SmallVec<[NodeId; 2]> {
         if self.is_alone() {
             return SmallVec::new();
@@ -147,7 +154,8 @@ impl Router {
         nodes.retain(|node| {
             self.peers.retry_queue.has_items_for(*node)
                 || self.cluster.send(*node, cluster::EncodedMessage(bytes.clone())).is_err()
-                // It has gone since the table was read, and what its link held came back before this was there.
+                // The node failed after the table lookup, and its link returned its undelivered
+                // messages before this one was added.
                 || !self.cluster.nodes().contains(node)
         });
         if let (Some(_), Some(recipient)) = (delivered.saved, delivered.recipient.account) {
@@ -158,9 +166,9 @@ impl Router {
         nodes
     }
 
-    /// Is there no other node?
+    /// Returns whether no other node is up.
     pub fn is_alone(&self) -> bool {
-        // This one may be missing among them: it was declared down, and is not back yet.
+        // The list may lack this node, if it was declared down and has not rejoined yet.
         self.cluster.nodes().iter().all(|node| *node == self.node)
     }
 }

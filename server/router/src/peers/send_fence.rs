@@ -1,47 +1,48 @@
-//! Tells when nobody is about to send to where a session was. Whoever looks for sessions holds the fence until their links,
-//! or their mailboxes, have the stanza.
+//! A fence that detects when no task is still about to send to a session's previous location. A
+//! sender holds the fence from its session lookup until the stanza is on a link or in a mailbox.
 //!
 //! ```text
 //! sender   hold   find juliet: old node    send   release
-//! passer               the table says: new node           wait       -> nothing more goes to the old node
+//! waiter               table changes to new node          pass       -> nothing more goes to the old node
 //! ```
 //!
-//! Holders are counted on one of two sides. A passer has newcomers counted on the other one, so that it does not wait for
-//! those who come after it.
+//! Holders are counted on one of two sides. A waiter switches new holders to the other side, so
+//! that it does not wait for those that start later.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use tokio::sync::Mutex;
 
-/// Holders are gone after microseconds.
+/// Polling interval. The fence is held only for microseconds.
 const LOOK: Duration = Duration::from_millis(1);
 
 #[derive(Default)]
 pub struct SendFence {
     holders: [AtomicUsize; 2],
-    /// The side on which newcomers are counted.
+    /// The side on which new holders are counted.
     side: AtomicUsize,
     passing: Mutex<()>,
 }
 
-/// Not to be kept across an `await`.
+/// A hold on the fence. Must not be kept across an `await`.
 #[must_use]
 pub struct Held<'a>(&'a AtomicUsize);
 
 impl SendFence {
-    /// It may be held several times at once, by one thread too.
+    /// Holds the fence. Holds may overlap, even on one thread.
     pub fn hold(&self) -> Held<'_> {
         let holders = &self.holders[self.side.load(Ordering::SeqCst)];
         holders.fetch_add(1, Ordering::SeqCst);
         Held(holders)
     }
 
-    /// Returns once everybody who holds it now has let it go.
+    /// Waits until all current holders have released the fence.
     pub async fn pass(&self) {
         let _passing = self.passing.lock().await;
         let side = self.side.load(Ordering::SeqCst);
-        // Nobody new comes to that one. Its last holders may have been slow to be counted there.
+        // Drain the inactive side first. It gets no new holders, but a slow one may have been
+        // counted there late.
         self.until_free(1 - side).await;
         self.side.store(1 - side, Ordering::SeqCst);
         self.until_free(side).await;
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_passes_it_waits_for_those_who_hold_it_and_for_nobody_who_comes_later() {
+    async fn pass_waits_for_current_holders_but_not_for_later_ones() {
         let fence = SendFence::default();
         for _ in 0..3 {
             let (one, other) = (fence.hold(), fence.hold());
@@ -74,14 +75,14 @@ mod tests {
             for held in [one, other] {
                 assert!(
                     tokio::time::timeout(10 * LOOK, &mut passing).await.is_err(),
-                    "somebody holds it"
+                    "the fence is still held"
                 );
                 drop(held);
             }
             let later = fence.hold();
             assert!(
                 tokio::time::timeout(10 * LOOK, passing).await.is_ok(),
-                "who came later does not count"
+                "a later holder does not block"
             );
             drop(later);
         }

@@ -6,7 +6,7 @@ use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange
 use tokio::runtime::Handle;
 use xmpp_core::Jid;
 
-/// The router's share of the log's news, handled on the threads of whoever calls this.
+/// Wraps `events` so that the tasks it spawns run on the caller's Tokio runtime.
 pub fn on_server_runtime(events: Arc<dyn Events>) -> Arc<dyn Events> {
     Arc::new(OnServerRuntime {
         handle: Handle::current(),

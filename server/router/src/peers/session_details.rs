@@ -1,5 +1,5 @@
-//! Details that only a session's own node knows, for an operator who asks on any node; and sessions of any node that an
-//! operator ends.
+//! Operator access to sessions on any node: the details that only a session's own node has, and
+//! kicking a session.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -15,57 +15,70 @@ use super::{ANSWERED, Number, PeerReply, PeerRequest, SessionLocation};
 use crate::Router;
 use crate::session::{End, Session};
 
-/// So many sessions are asked about at one time, of all nodes together: an answer is some hundred kilobytes at most.
+/// Maximum sessions queried at a time, across all nodes. Keeps a reply within a few hundred
+/// kilobytes.
 pub const SLICE: usize = 1_024;
-/// A node that does not describe its sessions by then is not waited for again.
+/// Timeout for a node to describe its sessions. A node that misses it is not queried again for that
+/// listing.
 const DESCRIBED: Duration = Duration::from_secs(2);
-/// The other node waits for a session's end nearly as long as it is waited for here.
+/// Timeout for a remote kick. Slightly longer than the other node's own wait for the session to
+/// end.
 const ENDED: Duration = ANSWERED.saturating_add(Duration::from_secs(1));
 
-/// A session, as its own node sees it.
+/// The details of a session, from its own node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionDetails {
+    /// The session's number on its node.
     pub number: Number,
+    /// The client's address on the latest connection.
     pub address: SocketAddr,
+    /// Whether that connection is encrypted.
     pub encrypted: bool,
+    /// The SASL mechanism with which the client authenticated.
     pub mechanism: String,
-    /// Of its presence; none before its first and behind an unavailable one.
+    /// The presence priority. `None` while the session is unavailable.
     pub priority: Option<i8>,
-    /// Milliseconds since it was bound, and since its client sent anything.
+    /// Milliseconds since the session was bound.
     pub bound_for: Millis,
+    /// Milliseconds since the client last sent anything.
     pub silent_for: Millis,
+    /// Whether the session has no connection and awaits resumption.
     pub is_hibernating: bool,
+    /// Number of stanzas in the mailbox.
     pub queued: u64,
 }
 
-/// The outcome for a session that was to end.
+/// The result of kicking a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Ended {
+    /// The session has ended.
     Ended,
-    /// It was told to, on its node, and had not ended in time.
+    /// The session was signaled, but did not end in time.
     Ends,
-    /// Its node did not answer.
+    /// The session's node did not reply.
     Unknown,
 }
 
-/// Another node's details of a session.
+/// The result of querying another node about a session.
 pub enum Described<'a> {
+    /// The node returned the session's details.
     Known(&'a SessionDetails),
-    /// There it has ended.
+    /// The session has ended.
     Gone,
-    /// It did not answer.
+    /// The node did not reply.
     Silent,
 }
 
-/// Sessions of other nodes, described slice by slice.
+/// The details of sessions on other nodes, fetched in batches.
 #[derive(Default)]
 pub struct RemoteDetails {
     known: HashMap<SessionId, SessionDetails>,
-    /// They did not answer, and are not asked again.
+    /// The nodes that did not reply, and are not queried again.
     silent: HashSet<NodeId>,
 }
 
 impl RemoteDetails {
+    /// Returns the result for a session of the latest batch.
     pub fn of(&self, session: SessionId) -> Described<'_> {
         match self.known.get(&session) {
             Some(known) => Described::Known(known),
@@ -76,7 +89,7 @@ impl RemoteDetails {
 }
 
 impl Router {
-    /// The sessions of the other nodes that are up, as the table has them.
+    /// Returns the session table's entries for the other nodes that are up.
     pub fn sessions_elsewhere(&self) -> Vec<cluster::Entry> {
         let nodes = self.cluster.nodes();
         let others = nodes.iter().filter(|node| **node != self.node);
@@ -85,7 +98,8 @@ impl Router {
             .collect()
     }
 
-    /// Asks the nodes of these sessions, `SLICE` at most, what they know of them.
+    /// Fetches the details of at most `SLICE` sessions from their nodes, replacing the previous
+    /// batch in `described`.
     pub async fn describe_elsewhere(&self, sessions: &[SessionId], described: &mut RemoteDetails) {
         let mut by_node: HashMap<NodeId, Vec<Number>> = HashMap::default();
         for session in sessions
@@ -124,7 +138,7 @@ impl Router {
         }
     }
 
-    /// Has the session a connection? One whose node does not answer has none.
+    /// Returns whether the session has a connection. Returns `false` if its node does not reply.
     pub async fn is_connected(&self, session: SessionId) -> bool {
         if session.node == self.node {
             return self
@@ -137,7 +151,7 @@ impl Router {
         matches!(details.of(session), Described::Known(known) if !known.is_hibernating)
     }
 
-    /// This node's details of one of its own.
+    /// Returns the details of a local session.
     pub fn describe(&self, session: &Session) -> SessionDetails {
         let (peer, now) = (session.client.lock().clone(), self.now());
         SessionDetails {
@@ -153,7 +167,7 @@ impl Router {
         }
     }
 
-    /// Another node's question.
+    /// Answers another node's `DescribeSessions` request.
     pub(super) fn described(&self, sessions: &[Number]) -> Vec<SessionDetails> {
         let sessions = sessions
             .iter()
@@ -162,12 +176,12 @@ impl Router {
         sessions.map(|session| self.describe(&session)).collect()
     }
 
-    /// Ends a session for an operator, wherever it is, and waits until it has ended there.
+    /// Ends a session on any node for an operator, and waits until it has ended.
     pub async fn kick(self: &Arc<Self>, session: SessionId, reason: Option<&str>) -> Ended {
         match self.locate(session) {
             SessionLocation::Local(session) => {
                 session.kick(reason);
-                // One that takes longer ends all the same.
+                // After the timeout the session still ends, only later.
                 match tokio::time::timeout(ANSWERED, session.control.until_finished()).await {
                     Ok(()) => Ended::Ended,
                     Err(_) => Ended::Ends,
@@ -191,8 +205,8 @@ impl Router {
     }
 }
 
-/// `number ip port flags mechanism priority? bound silent queued`, flags: 1 encrypted | 2 sleeping. An address is
-/// text: there are few of them.
+/// Encodes `number ip port flags mechanism priority? bound silent queued`, with flags 1 (encrypted)
+/// and 2 (hibernating). The IP address is text, since these messages are rare.
 pub(super) fn put_details(out: &mut Vec<u8>, known: &SessionDetails) {
     put_number(out, known.number);
     put_text(out, &known.address.ip().to_string());

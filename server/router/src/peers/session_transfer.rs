@@ -1,6 +1,8 @@
-//! A client resumes here a session of another node: that node sends a snapshot, and this one restores the session from
-//! it (delivery: resume-whole). The session table decides, by `take_over`: until then the session is its former node's,
-//! which ends it when nobody takes it over in time; from then on it is this one's.
+//! Resumption of another node's session on this node: that node sends a snapshot, from which this
+//! node restores the session (delivery: resume-whole).
+//!
+//! The session table decides ownership, by `take_over`. Until then the session belongs to its
+//! previous node, which ends it if it is not taken over in time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,27 +25,28 @@ use crate::session::control::TransferRequest;
 use crate::session::transfer::SessionSnapshot;
 use crate::session::{Delivery, End, Session};
 
-/// The stanzas that its client had begun to send are handled in this time, or the session stays: less than the asking
-/// node waits.
+/// Time for the client's in-flight stanzas to be handled; otherwise the session stays. Shorter than
+/// the requesting node's timeout.
 const QUIET: Duration = Duration::from_secs(4);
-/// Stanzas of a session that go into one peer message weigh about so much.
+/// Approximate size of the stanzas in one `TransferPart` message.
 const PART_BYTES: usize = 256 * 1024;
-/// Sessions that may be on their way here at one time, what each of them may have with it, and all of them.
+/// Maximum concurrent incoming transfers. The next two constants limit the bytes of one, and of
+/// all.
 const FETCHING: usize = 4_096;
 const FETCHED_BYTES: usize = 32 * 1024 * 1024;
 const ALL_FETCHED_BYTES: usize = 256 * 1024 * 1024;
-/// How long the others may take to know that a session has moved. What they send to it later is passed on too,
-/// but may come behind what was sent after it.
+/// How long other nodes may take to learn of a transfer. Stanzas that they send later are still
+/// forwarded, but may be reordered.
 const KNOWN: Duration = Duration::from_secs(1);
-/// How long a session waits for what its former node passes on.
+/// How long a session waits for its previous node to finish forwarding.
 const SETTLED: Duration = Duration::from_secs(3);
-/// How often the table is looked at.
+/// Polling interval for the session table and the state of a transfer.
 const LOOK: Duration = Duration::from_millis(5);
-/// The table is asked again in this time what became of a session, while no majority can be reached. As long as that
-/// lasts: who guessed would deliver its stanzas twice, or not at all.
+/// Interval between attempts to close a session while there is no quorum. There is no limit on
+/// attempts, because guessing the outcome would duplicate or lose the session's stanzas.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
-/// Stanzas of sessions that are on their way here, by the number that they will have.
+/// The stanzas received for incoming transfers, by the session's new number.
 #[derive(Default)]
 pub struct IncomingTransfers(Mutex<AllTransfers>);
 
@@ -59,10 +62,12 @@ struct PartialTransfer {
     bytes: usize,
 }
 
-/// A session that was handed over, and what was in it: what its client has not acknowledged first, then what is
-/// held, then the mailbox.
+/// A session that another node has handed over.
 pub struct ReceivedSession {
+    /// The session's state.
     pub snapshot: SessionSnapshot,
+    /// The session's stanzas: first the unacknowledged ones, then those held back, then the
+    /// mailbox.
     pub deliveries: Vec<Arc<Delivery>>,
 }
 
@@ -74,14 +79,14 @@ impl AllTransfers {
     }
 }
 
-/// A place among those who are on their way here, free again when it is dropped.
+/// A slot for an incoming transfer, released when dropped.
 struct TransferSlot<'a> {
     fetching: &'a IncomingTransfers,
     session: Number,
 }
 
 impl TransferSlot<'_> {
-    /// The received parts. `None`: more than there is room for.
+    /// Takes the received stanzas. Returns `None` if they exceeded a size limit.
     fn take(self) -> Option<Vec<Arc<Delivery>>> {
         self.fetching
             .0
@@ -100,7 +105,8 @@ impl Drop for TransferSlot<'_> {
 impl IncomingTransfers {
     fn begin(&self, session: Number) -> Option<TransferSlot<'_>> {
         let mut coming = self.0.lock();
-        // Those that are on their way have what is left of the room: who is refused now stays whole where it is.
+        // Reserve the remaining capacity for transfers in progress. A session that is rejected now
+        // stays intact on its node.
         if coming.sessions.len() >= FETCHING || coming.bytes > ALL_FETCHED_BYTES / 2 {
             return None;
         }
@@ -111,12 +117,13 @@ impl IncomingTransfers {
         })
     }
 
-    /// Does somebody still wait for it?
+    /// Returns whether a client is still waiting for this transfer.
     pub(super) fn is_wanted(&self, session: Number) -> bool {
         self.0.lock().sessions.contains_key(&session)
     }
 
-    /// A snapshot that nobody waits for is dropped: its node ends the session.
+    /// Adds stanzas to a transfer. They are dropped if the transfer was abandoned; the previous
+    /// node then ends the session.
     pub(super) fn receive_part(&self, session: Number, part: Vec<Arc<Delivery>>) {
         let mut coming = self.0.lock();
         let AllTransfers { sessions, bytes } = &mut *coming;
@@ -137,15 +144,15 @@ impl IncomingTransfers {
 }
 
 impl Router {
-    /// The session of this node that a client may resume by this id.
+    /// Returns the local session that a client of this account can resume with this ID.
     pub fn resumable(&self, account: &BareJid, id: &SmId) -> Option<Arc<Session>> {
-        // Its number is its node's for ever. One that was handed over is found among those of its account: one that is
-        // about to come here, and may not, is not among them yet.
+        // A session number is valid only on its original node. A transferred session is found among
+        // its account's sessions, which exclude one whose transfer is still undecided.
         let numbered = (id.node() == self.node.0)
             .then(|| self.session_numbered(id.number()))
             .flatten();
-        // XEP-0198 section 5: only by the same account, and the id cannot be guessed. What only passes on to where it has
-        // moved is not the session any more, which may have come back since.
+        // XEP-0198 section 5: only the same account may resume, and the ID is unguessable. Skip a
+        // session that only forwards after a transfer, since the real one may have come back.
         let is_it = |session: &Arc<Session>| {
             is_known_by(session, id)
                 && session.jid.bare() == *account
@@ -157,7 +164,8 @@ impl Router {
             .or_else(|| self.sessions_of(account).into_iter().find(is_it))
     }
 
-    /// Asks the nodes that may have the session with this id for it, to go on as `to`, and waits for all that it was.
+    /// Requests the session with this ID from the nodes that may have it, to continue as `to`, and
+    /// waits for its snapshot and stanzas.
     pub async fn fetch_session(
         &self,
         account: &BareJid,
@@ -184,7 +192,7 @@ impl Router {
         while let (None, Some(told)) = (&snapshot, asked.next().await) {
             match told {
                 Some(PeerReply::Transferred(packed)) => snapshot = Some(packed),
-                // The table there may know more than the one here. Each node is asked once.
+                // That node's table may be newer than ours. Each node is queried only once.
                 Some(PeerReply::MayBeAt(others)) => {
                     let up = self.cluster.nodes();
                     for node in others
@@ -208,8 +216,9 @@ impl Router {
         })
     }
 
-    /// The other nodes that may have the session with this id: those with sessions of the account, the one where it
-    /// began, of which this table may not have heard yet, and the one to which it is going from here.
+    /// Returns the other nodes that may have the session with this ID: those with sessions of the
+    /// account, its original node (which the local table may not list yet), and the node to which
+    /// it is being transferred from here.
     fn nodes_with(&self, account: &BareJid, id: &SmId) -> SmallVec<[NodeId; 2]> {
         let mut nodes = self.nodes_of(account);
         let leaving = self
@@ -229,7 +238,7 @@ impl Router {
         nodes
     }
 
-    /// Hands a session of this node over.
+    /// Hands a local session over to another node.
     pub(super) async fn transfer_session(
         &self,
         sm_id: &str,
@@ -257,33 +266,38 @@ impl Router {
                 (is_posted, bytes) = (is_posted && self.send_part(to, &mut part), 0);
             }
         }
-        // A snapshot that the link does not take is nowhere then but here: the session ends.
+        // If the link does not accept the snapshot, it exists only on this node, and the session
+        // ends.
         match is_posted && (part.is_empty() || self.send_part(to, &mut part)) {
             true => PeerReply::Transferred(Box::new(snapshot)),
             false => PeerReply::Failed,
         }
     }
 
-    /// Everything that the session is. `None`: it stays.
+    /// Takes a snapshot of the session and its stanzas. Returns `None` if the session stays on this
+    /// node.
     async fn snapshot_session(
         &self,
         session: &Session,
         h: u32,
         to: SessionId,
     ) -> Option<(SessionSnapshot, Vec<Arc<Delivery>>)> {
-        // The question may have been long on its way, and who asked has given up: then the session is not touched.
+        // The request may have been delayed and since abandoned. In that case leave the session
+        // untouched.
         let wanted = PeerRequest::IsTransferWanted { session: to.number };
         let Some(PeerReply::Done) = self.request_from(to.node, wanted, QUIET).await else {
             return None;
         };
-        // The stanza that it began to send is handled, and what it sent after that was never read.
+        // Finish handling the stanzas already read. Anything that the client sent later stays
+        // unread.
         session.control.without_reader().await;
         session.inbound.until_empty().await;
-        // Stanzas that its last node forwards go before those that came here.
+        // Wait for an incoming transfer to finish, because forwarded stanzas precede those that
+        // arrived here.
         while session.is_transferring_in() {
             tokio::time::sleep(LOOK).await;
         }
-        // Somebody else may have asked for it meanwhile.
+        // Another node may have requested the session in the meantime.
         if session.ended().is_some() || session.transfers_to().is_some() {
             return None;
         }
@@ -308,7 +322,8 @@ impl Router {
         )
     }
 
-    /// Nobody has taken the session over in time: is it this node's still? It is out of the table then.
+    /// Removes a session that was not taken over in time from the session table. Returns whether it
+    /// still belonged to this node.
     pub async fn close_unless_moved(&self, session: &Session, to: SessionId) -> bool {
         match self.close_for_certain(session).await {
             Ok(()) => true,
@@ -316,12 +331,14 @@ impl Router {
         }
     }
 
-    /// The table did not say in time whether a session has come here. It is taken out in any case: was it there?
+    /// Removes a session whose takeover was not confirmed in time from the session table. Returns
+    /// whether the takeover had been applied.
     pub async fn close_and_check_arrived(&self, session: &Session) -> bool {
         self.close_for_certain(session).await.is_ok() || session.was_transferred_in()
     }
 
-    /// `Err`: the table does not have it.
+    /// Removes the session from the table, retrying until there is a quorum. Fails if the table
+    /// does not have it.
     async fn close_for_certain(&self, session: &Session) -> Result<(), ()> {
         loop {
             match self.cluster.close(&session.jid, session.id).await {
@@ -332,7 +349,7 @@ impl Router {
         }
     }
 
-    /// Does the table have this session at the address?
+    /// Returns whether the session table lists this session under this JID.
     pub(super) fn is_at(&self, jid: &Jid, session: SessionId) -> bool {
         self.cluster
             .find(&jid.bare())
@@ -340,7 +357,8 @@ impl Router {
             .any(|entry| entry.session == session && entry.jid == *jid)
     }
 
-    /// Stanzas for a session that has moved follow it.
+    /// Forwards a stanza to a transferred session. If the link does not accept it, the stanza is
+    /// rerouted.
     pub async fn forward_to(
         self: &Arc<Self>,
         to: SessionId,
@@ -361,8 +379,8 @@ impl Router {
         }
     }
 
-    /// Waits until every node knows that the session has moved, and what it sent here before has come. The
-    /// nodes' answers come behind that on their links.
+    /// Waits until every node has learned of the transfer, and the stanzas that it sent here
+    /// earlier have arrived. Each node's reply follows those stanzas on its link.
     pub async fn wait_until_all_know_move(&self, session: &Session) {
         let nodes = self.cluster.nodes();
         let others: Vec<NodeId> = nodes
@@ -377,25 +395,27 @@ impl Router {
         let asked = others
             .iter()
             .map(|node| self.request_from(*node, ask.clone(), KNOWN));
-        // Nor does anybody here put anything into its mailbox any more.
+        // Also wait for local senders that are about to put a stanza into the old mailbox.
         tokio::join!(join_all(asked), self.peers.fence.pass());
     }
 
+    /// Notifies the session's new node that forwarding has finished.
     pub fn end_forwarding(&self, to: SessionId) {
         self.send_or_queue(to.node, &PeerMessage::ForwardingDone { session: to.number });
     }
 
-    /// Answered once this node's table has another session at the address than `from`.
+    /// Waits until this node's session table no longer lists `from` under this JID.
     pub(super) async fn wait_until_moved(&self, jid: &Jid, from: SessionId) {
         let until = Instant::now() + KNOWN;
         while self.is_at(jid, from) && Instant::now() < until {
             tokio::time::sleep(LOOK).await;
         }
-        // A sender that looked before has sent by then.
+        // Wait for senders that looked up the old location.
         self.peers.fence.pass().await;
     }
 
-    /// Waits for what the former node passes on, if it lives.
+    /// Schedules the end of an incoming transfer, in case the previous node never reports that
+    /// forwarding has finished.
     pub fn finish_transfer_in_time(self: &Arc<Self>, session: &Arc<Session>) {
         let (router, session) = (Arc::downgrade(self), session.clone());
         tokio::spawn(async move {
@@ -406,8 +426,9 @@ impl Router {
         });
     }
 
-    /// Nothing more comes from where the session was. What it missed on the way waits in the store: it looks there
-    /// if that is for it (delivery: first-willing-session), or if its former node went silent.
+    /// Completes an incoming transfer. Messages that the session missed in transit are in the
+    /// store, so it reads the backlog if it is the first eligible session
+    /// (delivery: first-willing-session), or if its previous node timed out.
     pub(super) fn finish_transfer_in(self: &Arc<Self>, session: &Arc<Session>, is_late: bool) {
         let is_willing = session
             .presence()
@@ -419,7 +440,8 @@ impl Router {
         }
     }
 
-    /// Ends the session of the account that has hibernated longest on this node. False: none hibernates.
+    /// Ends the account's local session that has hibernated longest, other than `but`. Returns
+    /// `false` if none is hibernating.
     pub async fn end_oldest_hibernating(
         self: &Arc<Self>,
         account: &BareJid,
@@ -436,7 +458,7 @@ impl Router {
         true
     }
 
-    /// The same, on the other nodes, one after the other.
+    /// Like `end_oldest_hibernating`, but tries the other nodes in turn.
     pub async fn end_oldest_hibernating_elsewhere(
         &self,
         account: &BareJid,
@@ -465,7 +487,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_that_is_on_its_way_here_has_one_bound() {
+    fn incoming_transfers_share_one_size_limit() {
         let fetching = IncomingTransfers::default();
         let mut large = Delivery::new(Stanza::message(Type::Chat), 0);
         large.bytes = FETCHED_BYTES as u32;

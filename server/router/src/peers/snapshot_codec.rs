@@ -1,9 +1,12 @@
-//! A session snapshot as bytes.
+//! The wire format of a session snapshot.
 //!
 //! ```text
-//! snapshot   from jid account opened handled acknowledged ever unacknowledged held_back seconds slept_from told wants
-//!           (stanza priority)? jid* jid* given* held* taken* flushing (module text)*
-//! delivery  stanza saved? time flags          flags: 1 copy | 2 asked for | 4 taken | 8, 16 to the full, the bare address
+//! snapshot  from jid account opened handled acknowledged ever_acknowledged unacknowledged
+//!           held_back resume_seconds hibernated_from pushed_roster wants (stanza priority)?
+//!           directed* directed_from* delivered_id* unacknowledged_id* acknowledged_id*
+//!           flushing (module text)*
+//! delivery  stanza saved? time flags
+//! flags     1 copy | 2 requested | 4 acknowledged | 8 to the full JID | 16 to the bare JID
 //! ```
 
 use std::sync::Arc;

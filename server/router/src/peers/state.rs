@@ -1,4 +1,4 @@
-//! What this node knows of the others, and what is under way between them.
+//! State about other nodes, and operations in flight between them and this node.
 
 use std::sync::{Arc, OnceLock, Weak};
 
@@ -13,26 +13,27 @@ use super::retry_queue::RetryQueue;
 use super::send_fence::SendFence;
 use super::session_transfer::IncomingTransfers;
 
+/// The router's state for communicating with other nodes.
 #[derive(Default)]
 pub struct PeerState {
-    /// Whether this node takes clients.
+    /// Whether this node accepts clients.
     pub drain: DrainState,
-    /// Does the commands that are sent to this node.
+    /// Executes the commands sent to this node.
     pub commands: OnceLock<Weak<dyn CommandHandler>>,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,
-    /// IQs that went to other nodes.
+    /// IQ requests sent to other nodes.
     pub(crate) iqs: RemoteIqs,
-    /// Messages that links did not take.
+    /// Messages that links did not accept.
     pub(super) retry_queue: Arc<RetryQueue>,
-    /// Accounts that are read again, since changes were missed.
+    /// Accounts to reload because their changes were missed.
     pub(super) resync_queue: ResyncQueue,
-    /// The boots under which other nodes may show presence.
+    /// The boots with which presence from other nodes is accepted.
     pub(super) valid_boots: ValidBoots,
-    /// Sessions of other nodes that clients here see.
+    /// Sessions on other nodes that local clients see as available.
     pub presence: Arc<RemotePresence>,
-    /// Held from looking for sessions until their links have the stanza.
+    /// Held from a session lookup until the stanza is on a link.
     pub(crate) fence: SendFence,
-    /// Sessions of other nodes on their way here.
+    /// Sessions being transferred to this node.
     pub(super) transfers: IncomingTransfers,
 }

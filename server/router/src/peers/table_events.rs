@@ -1,5 +1,5 @@
-//! News of the session table that nobody here asked for. Called where the log is applied, which waits for it:
-//! everything longer goes on in tasks.
+//! Handling of unsolicited session table events. The handlers block the application of the Raft
+//! log, so longer work runs in separate tasks.
 
 use cluster::{Boot, Entry, Events, LostSession, NodeId, SessionId, WillingChange};
 use xmpp_core::Jid;
@@ -8,8 +8,8 @@ use super::{PeerReceiver, SessionLocation};
 use crate::session::End;
 
 impl Events for PeerReceiver {
-    /// Another session took its address, on this node or another one (RFC 6120 section 7.7.2.2); or it goes on
-    /// on another node, for which the table was changed in this moment.
+    /// Handles a session whose JID was taken by another session on any node (RFC 6120
+    /// section 7.7.2.2), or whose transfer to another node has just been applied.
     fn replaced(&self, session: SessionId) {
         let Some(router) = self.router() else { return };
         if let SessionLocation::Local(session) = router.locate(session) {
@@ -29,7 +29,8 @@ impl Events for PeerReceiver {
         let Some(router) = self.router() else { return };
         if router.node == node {
             router.expect_backlogs(gone);
-            // Not before this process was up for the first time: these were an earlier one's.
+            // Before this process has joined for the first time, the lost sessions belonged to an
+            // earlier process.
             return router
                 .peers
                 .presence
@@ -41,7 +42,7 @@ impl Events for PeerReceiver {
             .partition(|gone| cluster::is_claim(&gone.entry.jid));
         router.take_over_routes(&claims);
         router.peers.requests.node_down(node);
-        // At once, so that what shows itself from now on comes behind it.
+        // Synchronous, so that later presence is ordered after the unavailable presence.
         let ends = router.begin_node_down(node, &gone);
         tokio::spawn(router.clone().bounce_iqs_to(node));
         tokio::spawn(router.handle_node_down(node, gone, ends));
@@ -80,7 +81,7 @@ impl Events for PeerReceiver {
         }
     }
 
-    /// It serves nobody any more, for which the membership sees to it.
+    /// Does nothing: the membership code stops a removed node from serving.
     fn removed(&self) {}
 
     fn applied_late(&self, session: SessionId, first: WillingChange) {

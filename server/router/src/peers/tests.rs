@@ -1,11 +1,11 @@
-//! The bytes of version 1 stay as they are for ever: other nodes send them.
+//! The encoding of version 1 must never change, because other nodes send it.
 
 use bytes::Bytes;
 
 use super::*;
 
 #[test]
-fn the_stored_messages_of_version_1_are_read() {
+fn version_1_encoding_is_stable() {
     for (peer_message, stored) in peer_messages().into_iter().zip(STORED) {
         let bytes = Bytes::from_static(stored);
         assert_eq!(
@@ -27,7 +27,7 @@ fn the_stored_messages_of_version_1_are_read() {
     }
 }
 
-/// One of each kind at least.
+/// Returns at least one message of each kind.
 fn peer_messages() -> [PeerMessage; 34] {
     let stanza = || {
         Stanza::read(b"<message to='a@b/c' from='d@e/f' type='chat'><body>hi</body></message>")
@@ -270,7 +270,7 @@ fn peer_messages() -> [PeerMessage; 34] {
     ]
 }
 
-/// Of each of them, in their order.
+/// The encodings of `peer_messages`, in the same order.
 const STORED: [&[u8]; 34] = [
     b"\x01M\x00\x00\x007\x02\x03\x00\x00\x00\x05d@e/f\x00\x00\x00\x05a@b/c\x00\x00\x00\x01\x00\x00\x00\
       \x00\x00\x00\x00\x0f\x00\x00\x00\x04\xff\xff\xff\xff<body>hi</body>\x01\x01\x11romeo@example.com\

@@ -1,5 +1,6 @@
-//! Sessions that go on on another node (delivery: resume-whole), and presence: whom they see, and who sees them, is
-//! told of ends by another node than before (`remote_presence.rs`).
+//! Presence tracking across a session transfer (delivery: resume-whole). After a transfer, a
+//! different node is responsible for unavailable presence to and from the session
+//! (`remote_presence.rs`).
 
 use std::sync::Arc;
 
@@ -11,8 +12,8 @@ use crate::Router;
 use crate::session::{Delivery, Session};
 
 impl Router {
-    /// A session that comes from another node was shown others there: from now on their ends are told here. `carried` is
-    /// what it has with it.
+    /// Records the presence that a transferred session saw on its previous node, so that this node
+    /// sends the matching unavailable presence. `carried` is the session's queued stanzas.
     pub fn record_presence_seen_by(&self, session: &Session, carried: &[Arc<Delivery>]) {
         let info = session.info.load_full();
         let Some(info) = info.filter(|_| session.is_available()) else {
@@ -38,7 +39,7 @@ impl Router {
         });
     }
 
-    /// Others' presence that a session has from where it was.
+    /// Records a presence stanza that a session brought from its previous node.
     pub(super) fn record_transferred_presence(&self, session: Number, stanza: &Stanza) {
         let from = stanza
             .from
@@ -55,7 +56,7 @@ impl Router {
         }
     }
 
-    /// Those who directed presence to it on its former node.
+    /// Records the senders of the directed presence that a session received on its previous node.
     pub fn record_directed_from(&self, session: &Session, directed_from: &[Jid]) {
         for from in directed_from {
             let entries = self.cluster.find(&from.bare());
@@ -64,8 +65,8 @@ impl Router {
                 .find(|entry| entry.jid == *from)
                 .map(|entry| entry.session.node);
             let stanza = Stanza::presence(Type::None).with_from(from.clone());
-            // A session that is not there any more told its former node so, or is checked like any that the log says to
-            // be gone.
+            // A sender that has ended either notified the previous node, or is checked like any
+            // session that the log reports as unavailable.
             match node {
                 Some(node) => self.peers.presence.record_directed(session, &stanza, node),
                 None => {
@@ -78,13 +79,13 @@ impl Router {
         }
     }
 
-    /// A session of this node goes on on another one. Those here who saw it see one of that node's from now on. To be
-    /// called where the log is applied.
+    /// Records that a local session has moved to `node`, so local viewers now see a remote session.
+    /// Call it while the Raft log is applied.
     pub(super) fn presence_moves_out(&self, session: &Session, node: NodeId) {
         if session.is_available() {
             self.peers.presence.set_node(&session.jid, node);
         }
-        // A session that directed presence to it sends the end to its new node.
+        // Senders of directed presence will send their unavailable presence to the new node.
         session.forget_directed_from(|_| true);
         let shown = Stanza::presence(Type::None).with_from(session.jid.clone());
         for to in session.directed() {
@@ -99,8 +100,8 @@ impl Router {
         }
     }
 
-    /// A session of another node goes on here: those here who saw it see one of their own node from now on. To be called
-    /// where the log is applied.
+    /// Records that a session has moved to this node, so local viewers now see a local session.
+    /// Call it while the Raft log is applied.
     pub(super) fn presence_moves_in(&self, jid: &Jid, session: SessionId) {
         self.session_numbered(session.number)
             .iter()

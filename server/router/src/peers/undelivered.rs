@@ -1,4 +1,4 @@
-//! Stanzas that could not be brought to another node's sessions.
+//! Recovery of stanzas that could not be delivered to another node's sessions.
 
 use std::sync::Arc;
 
@@ -13,11 +13,12 @@ use crate::session::Delivery;
 use crate::storable::is_queued;
 
 impl Router {
-    /// A peer message that surely or perhaps did not reach its node, which is gone: what it carried goes another
-    /// way, or its sender is told.
+    /// Reroutes or bounces the content of a peer message that may not have reached a node before it
+    /// failed.
     pub(super) async fn recover_message(self: &Arc<Self>, node: NodeId, peer_message: PeerMessage) {
         match peer_message {
-            // A snapshot is with the session that it was taken of.
+            // A `TransferPart` needs no recovery, because the original session still has its
+            // stanzas.
             PeerMessage::Forwarded { delivery, .. }
                 if !delivery.copy && !delivery.is_acknowledged() =>
             {
@@ -29,7 +30,8 @@ impl Router {
                     None => self.save_or_bounce(&account, &delivery).await,
                 }
             }
-            // It may have left by that node's stream. The store knows that of a saved one; an answer may come twice.
+            // The node may already have sent the stanza. For a saved one the store records that; a
+            // reply may safely be duplicated.
             PeerMessage::Routed { address, delivery } if delivery.saved.is_some() => {
                 self.signal_route(&address, Signal::Recheck)
             }
@@ -41,7 +43,7 @@ impl Router {
             }
             PeerMessage::Routed { delivery, .. } => {
                 let error = StanzaError::remote_server_timeout()
-                    .with_text("the node that was to send it is gone");
+                    .with_text("the cluster node that was sending it has failed");
                 self.bounce_unsaved(&delivery, &error).await;
             }
             PeerMessage::Message(passed) => {
@@ -59,7 +61,7 @@ impl Router {
                 };
                 match saved {
                     Some(_) => _ = self.send_backlog_of(&recipient),
-                    // Another of its sessions has it.
+                    // A session on another node has received it.
                     None if given.iter().any(|id| id.node != node) => {}
                     None => {
                         self.save_or_bounce(&recipient, &Delivery::new(sent, time))
@@ -78,7 +80,8 @@ impl Router {
         }
     }
 
-    /// The end of a stanza that nobody saved and that none of the recipient's sessions took (delivery: session-end).
+    /// Saves, bounces or drops an unsaved stanza that none of the recipient's sessions took
+    /// (delivery: session-end).
     pub(crate) async fn save_or_bounce(self: &Arc<Self>, recipient: &BareJid, delivery: &Delivery) {
         let stanza = &delivery.stanza;
         match (stanza.kind, stanza.type_) {

@@ -1,5 +1,5 @@
-//! Signals from a session's reader to its task. Each fact has one place that a newer one overwrites, so that no client
-//! can fill a queue with them.
+//! Signals from a session's reader to its task. Each signal has a single slot that a newer value
+//! overwrites, so a client cannot fill a queue with them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,15 +12,16 @@ use tokio::sync::{Notify, oneshot};
 use super::transfer::SessionSnapshot;
 use super::{Delivery, Session};
 
+/// Coordinates a session's task with its connection's reader and with other tasks.
 #[derive(Default)]
 pub struct SessionControl {
     signals: Mutex<Option<Box<Signals>>>,
     reader: Mutex<Option<Reader>>,
-    /// Nobody is connected: the session waits to be resumed.
+    /// The session has no connection, and awaits resumption.
     hibernating: AtomicBool,
-    /// The client says that nobody looks at it (XEP-0352).
+    /// The client has indicated that it is inactive (XEP-0352).
     inactive: AtomicBool,
-    /// The session's task has finished: queues disposed of, presence sent, table told.
+    /// The session's task has finished: queues processed, presence sent, session table updated.
     finished: AtomicBool,
     finish: Notify,
 }
@@ -28,52 +29,59 @@ pub struct SessionControl {
 /// Signals that the task has not seen yet.
 #[derive(Default)]
 pub struct Signals {
-    /// A connection that takes the session over.
+    /// A new connection that takes over the session.
     pub attach: Option<Attach>,
-    /// A connection on another node is to take it over.
+    /// A request to transfer the session to another node.
     pub transfer_out: Option<TransferRequest>,
-    /// It goes on there: the session table says so.
+    /// The session table has applied the transfer to another node.
     pub moved: bool,
-    /// The node goes: the stream ends, and the session waits to be resumed elsewhere.
+    /// The node is draining or stopping: the stream ends, and the session awaits resumption
+    /// elsewhere.
     pub detach: bool,
     /// A commit is in doubt: the connection is dropped, and the session waits to be resumed.
     pub disconnect: bool,
     /// The connection of this generation broke.
     pub lost: Option<u64>,
-    /// `<a h='..'/>`.
+    /// The latest `h` from the client's `<a/>`.
     pub acknowledged: Option<u32>,
-    /// So many `<r/>` have no answer yet.
+    /// Number of `<r/>` requests not answered yet.
     pub answers_due: usize,
-    /// `<enable/>` was accepted: these bytes, then numbers.
+    /// `<enable/>` was accepted: write the reply, then start numbering stanzas.
     pub enable: Option<Enable>,
-    /// `<active/>` or `<inactive/>`.
+    /// `true` for `<active/>`, `false` for `<inactive/>`.
     pub active: Option<bool>,
-    /// Bytes to be written in their turn, such as `<failed/>`. At most one at a time: it ends the
-    /// stream or answers a request that is not repeated.
+    /// Raw bytes to write in order, such as `<failed/>`. One slot suffices, because they either end
+    /// the stream or answer a request that is not repeated.
     pub bytes: Option<Vec<u8>>,
 }
 
+/// A new connection that resumes the session.
 pub struct Attach {
+    /// The connection's socket.
     pub socket: Arc<Socket>,
+    /// The number that distinguishes this connection from the session's earlier ones.
     pub generation: u64,
-    /// The client's `h`, and the id by which it asked unless it has its `<resumed/>` already.
+    /// The client's count of handled stanzas.
     pub h: u32,
+    /// The ID by which the client resumed. `None` if it has already received `<resumed/>`.
     pub previd: Option<String>,
 }
 
-/// Another node asks for the session, as this one.
+/// Another node's request to take over the session.
 pub struct TransferRequest {
+    /// The session's new ID on that node.
     pub to: SessionId,
     /// The client's `h`.
     pub h: u32,
-    /// The session's snapshot; nothing where it stays.
+    /// Receives the session's snapshot and stanzas. Dropped if the session stays.
     pub snapshot: oneshot::Sender<(SessionSnapshot, Vec<Arc<Delivery>>)>,
 }
 
+/// An accepted request to enable stream management (XEP-0198).
 pub struct Enable {
-    /// `<enabled/>`, to be written behind everything that came before it.
+    /// The `<enabled/>` element, to be written after all earlier stanzas.
     pub answer: Vec<u8>,
-    /// Seconds for which the session may be resumed; `None`: it may not.
+    /// Seconds for which the session can be resumed. `None` if resumption is disabled.
     pub resume_seconds: Option<u32>,
 }
 
@@ -84,17 +92,19 @@ struct Reader {
 }
 
 impl SessionControl {
+    /// Updates the pending signals, and wakes the session's task.
     pub fn signal(&self, session: &Session, what: impl FnOnce(&mut Signals)) {
         what(self.signals.lock().get_or_insert_default());
         session.wake.notify_one();
     }
 
+    /// Takes the pending signals, if there are any.
     pub fn take(&self) -> Option<Box<Signals>> {
         self.signals.lock().take()
     }
 
-    /// Has somebody said that the connection of this generation is gone, or that another takes its place? (The end
-    /// of an earlier one may be told late.)
+    /// Returns whether a pending signal ends or replaces the connection of this generation. The
+    /// loss of an earlier connection may be signaled late, and is ignored.
     pub fn replaces_connection(&self, generation: u64) -> bool {
         let said = self.signals.lock();
         said.as_ref().is_some_and(|said| {
@@ -102,36 +112,41 @@ impl SessionControl {
         })
     }
 
+    /// Returns whether the session has no connection and awaits resumption.
     pub fn is_hibernating(&self) -> bool {
         self.hibernating.load(Ordering::Relaxed)
     }
 
+    /// Returns whether the client has indicated that it is inactive (XEP-0352).
     pub fn is_inactive(&self) -> bool {
         self.inactive.load(Ordering::Relaxed)
     }
 
+    /// Records the client's state (XEP-0352).
     pub fn set_inactive(&self, inactive: bool) {
         self.inactive.store(inactive, Ordering::Relaxed);
     }
 
+    /// Records whether the session is without a connection.
     pub fn set_hibernating(&self, sleeping: bool) {
         self.hibernating.store(sleeping, Ordering::Relaxed);
     }
 
-    /// A reader begins. It stops when it is notified.
+    /// Registers a new reader. Returns the notification on which it must stop.
     pub fn begin_reader(&self, generation: u64) -> Arc<Notify> {
         let stop = Arc::new(Notify::new());
         let former = self.reader.lock().replace(Reader {
             generation,
             stop: stop.clone(),
         });
-        // Two clients that resume the session at once: the second has it.
+        // If two clients resume the session concurrently, the second wins.
         if let Some(former) = former {
             former.stop.notify_one();
         }
         stop
     }
 
+    /// Unregisters the reader of this generation, unless a later one has replaced it.
     pub fn end_reader(&self, generation: u64) {
         let mut reader = self.reader.lock();
         if reader.as_ref().is_some_and(|r| r.generation == generation) {
@@ -141,7 +156,7 @@ impl SessionControl {
         self.finish.notify_waiters();
     }
 
-    /// The reader of this generation, if it is still the one: a later connection keeps its own.
+    /// Stops the reader if it is of this generation. A later connection's reader keeps running.
     pub fn stop_reader_of(&self, generation: u64) {
         if let Some(reader) = self
             .reader
@@ -153,13 +168,15 @@ impl SessionControl {
         }
     }
 
+    /// Signals the current reader, if any, to stop.
     pub fn stop_reader(&self) {
         if let Some(reader) = &*self.reader.lock() {
             reader.stop.notify_one();
         }
     }
 
-    /// Stops the reader and waits until none is left, nor one of somebody else who waited for the same.
+    /// Stops the reader and waits until none is registered. Also stops a reader that a concurrent
+    /// caller starts.
     pub async fn without_reader(&self) {
         self.until(|| {
             self.stop_reader();
@@ -168,6 +185,7 @@ impl SessionControl {
         .await;
     }
 
+    /// Marks the session's task as finished, and wakes the callers of `until_finished`.
     pub fn finished(&self) {
         self.finished.store(true, Ordering::Release);
         self.finish.notify_waiters();

@@ -1,4 +1,4 @@
-//! A stanza on its way from a mailbox to a client's acknowledgement.
+//! A stanza from its arrival in a mailbox until the client acknowledges it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -8,37 +8,45 @@ use meerkat_storage::MessageId;
 use meerkat_telemetry::traces::TraceContext;
 use xmpp_core::{Jid, Stanza};
 
-/// A stanza for one session. Shared where several sessions get the same bytes.
+/// A stanza for one session. Shared between sessions that receive the same bytes.
 pub struct Delivery {
+    /// The stanza to write.
     pub stanza: Stanza,
-    /// Its id, when it is a saved message of the session's account.
+    /// The message ID, if this is a saved message of the session's account.
     pub saved: Option<MessageId>,
-    /// When it came to the server.
+    /// When the stanza arrived at the server.
     pub time: Millis,
-    /// A copy for information (a carbon, an archive's result): its end is nobody's loss.
+    /// An informational copy, such as a carbon or a MAM result. It is dropped if it cannot be
+    /// delivered.
     pub copy: bool,
-    /// It was asked for, and is given whether or not the session was given the same message before.
+    /// The client requested it, so it is delivered even if the session has received the message
+    /// before.
     pub asked_for: bool,
+    /// How `to` is set when the stanza is written.
     pub addressing: Addressing,
-    /// About what it weighs in a queue.
+    /// Approximate size, counted against queue limits.
     pub bytes: u32,
-    /// The spans of its delivery begin when it is put into mailboxes.
+    /// The trace context for the delivery spans, which start when the stanza is put into mailboxes.
     pub trace: TraceContext,
-    /// One of the sessions that share it has taken it.
+    /// One of the sessions that share this delivery has acknowledged it.
     taken: AtomicBool,
-    /// What it is a copy of, where that is not saved: who took the copy has it.
+    /// The unsaved original of a copy. Acknowledging the copy also acknowledges the original.
     original: Option<Arc<Delivery>>,
 }
 
-/// The `to` with which a stanza is written. A room's stanza is made once for all who read it.
+/// The `to` with which a stanza is written. This lets all occupants of a room share one stanza.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Addressing {
+    /// Keep the stanza's own `to`.
     AsItIs,
+    /// Use the receiving session's full JID.
     FullJid,
+    /// Use the receiving session's bare JID.
     BareJid,
 }
 
 impl Addressing {
+    /// Serializes the stanza for the session with the JID `reader`.
     pub fn write(self, stanza: &Stanza, reader: &Jid, out: &mut Vec<u8>) {
         match self {
             Addressing::AsItIs => stanza.write(out),
@@ -49,8 +57,9 @@ impl Addressing {
 }
 
 impl Delivery {
+    /// Creates the delivery of an unsaved stanza that arrived at `time`.
     pub fn new(stanza: Stanza, time: Millis) -> Delivery {
-        // The header's share is an estimate: what counts is that a queue of stanzas has a bound.
+        // The header's size is an estimate, which is enough to bound a queue.
         let bytes = (stanza.payload.len_bytes() + 200) as u32;
         Delivery {
             stanza,
@@ -66,6 +75,7 @@ impl Delivery {
         }
     }
 
+    /// Creates the delivery of a stanza that is saved as `id`, or is unsaved if `id` is `None`.
     pub fn saved(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
         Delivery {
             saved: id,
@@ -73,7 +83,8 @@ impl Delivery {
         }
     }
 
-    /// `of`: the message that the session is given by this, if it is its account's.
+    /// Creates an informational copy. `of` is the original, if that is a message to the session's
+    /// account which the copy delivers.
     pub fn copy(stanza: Stanza, time: Millis, of: Option<&Arc<Delivery>>) -> Delivery {
         let saved = of.and_then(|original| original.saved);
         let original = of.filter(|_| saved.is_none()).cloned();
@@ -89,7 +100,8 @@ impl Delivery {
         }
     }
 
-    /// An archive's result; `id` where the message still waits for the account: it is taken by this too.
+    /// Creates a MAM result. Pass `id` if the message is still in the offline queue, so that
+    /// acknowledging the result removes it.
     pub fn result(stanza: Stanza, time: Millis, id: Option<MessageId>) -> Delivery {
         Delivery {
             saved: id,
@@ -99,7 +111,7 @@ impl Delivery {
         }
     }
 
-    /// One for all readers of a room, or of an event.
+    /// Creates a delivery that all recipients of a MUC stanza or a PubSub event share.
     pub fn shared(stanza: Stanza, time: Millis, addressing: Addressing) -> Delivery {
         Delivery {
             addressing,
@@ -108,14 +120,17 @@ impl Delivery {
         }
     }
 
+    /// Returns whether `to` is set separately for each recipient.
     pub fn is_shared(&self) -> bool {
         self.addressing != Addressing::AsItIs
     }
 
+    /// Sets the trace context.
     pub fn traced(self, trace: TraceContext) -> Delivery {
         Delivery { trace, ..self }
     }
 
+    /// Marks the delivery, and the unsaved original of a copy, as acknowledged.
     pub fn acknowledge(&self) {
         self.taken.store(true, Ordering::Relaxed);
         if let Some(original) = &self.original {
@@ -123,12 +138,13 @@ impl Delivery {
         }
     }
 
+    /// Returns whether any session has acknowledged the delivery or a copy of it.
     pub fn is_acknowledged(&self) -> bool {
         self.taken.load(Ordering::Relaxed)
     }
 }
 
-/// Without what is in it: nobody's words are logged.
+/// Omits the content, so that message bodies are never logged.
 impl std::fmt::Debug for Delivery {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(

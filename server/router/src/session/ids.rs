@@ -1,4 +1,5 @@
-//! A sorted set of message ids. They come almost always in rising order, which makes it a queue.
+//! A sorted set of message IDs. They almost always arrive in ascending order, so it is stored as a
+//! queue.
 
 use std::collections::VecDeque;
 
@@ -8,7 +9,7 @@ use meerkat_storage::MessageId;
 pub struct Ids(VecDeque<MessageId>);
 
 impl Ids {
-    /// True when it was not there.
+    /// Inserts an ID. Returns `true` if it was not present.
     pub fn insert(&mut self, id: MessageId) -> bool {
         if self.0.back().is_none_or(|last| *last < id) {
             self.0.push_back(id);
@@ -23,7 +24,7 @@ impl Ids {
         }
     }
 
-    /// Of ids that are sorted.
+    /// Builds the set from IDs in any order.
     pub fn of(mut ids: Vec<MessageId>) -> Ids {
         ids.sort_unstable();
         ids.dedup();
@@ -34,7 +35,7 @@ impl Ids {
         self.0.back().is_some_and(|last| id <= *last) && self.0.binary_search(&id).is_ok()
     }
 
-    /// True when it was there.
+    /// Removes an ID. Returns `true` if it was present.
     pub fn remove(&mut self, id: MessageId) -> bool {
         if self.0.front() == Some(&id) {
             self.0.pop_front();
@@ -50,12 +51,13 @@ impl Ids {
         self.0.iter().copied().collect()
     }
 
-    /// Of more than `limit` ids the smallest are forgotten: is this one smaller than all that are left?
+    /// Returns whether `keep_last(limit)` may have evicted this ID: the set is full, and the ID is
+    /// below all its entries.
     pub fn may_have_forgotten(&self, id: MessageId, limit: usize) -> bool {
         self.0.len() >= limit && self.0.front().is_some_and(|first| id < *first)
     }
 
-    /// Forgets the smallest ids until `limit` are left.
+    /// Evicts the smallest IDs until at most `limit` remain.
     pub fn keep_last(&mut self, limit: usize) {
         while self.0.len() > limit {
             self.0.pop_front();

@@ -1,9 +1,9 @@
-//! Lists that a client fetches once and is told the changes of from then on: the roster and the block
+//! The lists that a client fetches once and then tracks through pushes: the roster and the block
 //! list.
 //!
-//! A change may come between the reading of a list and the moment at which it lies in the mailbox. Such
-//! a change is not pushed, since the client would take the older list for the newer; it is noted, and
-//! who answers the client looks once more.
+//! A change may occur after a list is read but before it reaches the mailbox. Such a change is not
+//! pushed, because the client would then overwrite it with the older list. It is flagged instead,
+//! and the task that answers the client reads again.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -14,29 +14,30 @@ use super::{Delivery, End, Session, Wants};
 use crate::account_cache::AccountInfo;
 
 impl Wants {
-    /// The list is being read for the client. Only `Roster` and `Blocklist` are lists.
+    /// Returns the flag for "the list is being read for the client". Only `Roster` and `Blocklist`
+    /// are lists.
     fn reading(self) -> u16 {
         (self as u16) << 4
     }
 
-    /// It changed meanwhile.
+    /// Returns the flag for "the list changed while it was being read".
     fn changed(self) -> u16 {
         (self as u16) << 6
     }
 }
 
-/// What became of a push of the roster.
+/// The result of a roster or block list push.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pushed {
-    /// The client has it, or will have it with what is being read for it, or never asked.
+    /// The client has the change, will get it with a read in progress, or never requested the list.
     Done,
-    /// The client was not told of another change before it, and not of this one either.
+    /// The client has missed an earlier change, so this one was not pushed either.
     Missed,
 }
 
 impl Session {
-    /// Pushes a change of the roster, if it is the next that the client is to be told of (RFC 6121 section 2.6.3:
-    /// in the order in which they were stored).
+    /// Pushes a roster change if it directly follows the client's version. Pushes must be in commit
+    /// order (RFC 6121 section 2.6.3).
     pub fn push_roster(
         &self,
         version: RosterVersion,
@@ -60,16 +61,18 @@ impl Session {
         Pushed::Done
     }
 
-    /// The counter of the roster's version up to which the client has been told of each change.
+    /// Returns the roster version counter up to which the client has received every change.
     pub fn pushed_roster(&self) -> u64 {
         self.state.lock().pushed_roster
     }
 
+    /// Records that the client has received every roster change up to this version counter.
     pub fn set_pushed_roster(&self, counter: u64) {
         self.state.lock().pushed_roster = counter;
     }
 
-    /// Has the roster changed, as far as is known here, without its client having been told?
+    /// Returns whether the session's account data has a roster change that the client has not
+    /// received.
     pub fn misses_roster(&self) -> bool {
         let info = self.info.load();
         self.wants(Wants::Roster)
@@ -78,8 +81,8 @@ impl Session {
                 .is_some_and(|info| info.roster.counter > self.pushed_roster())
     }
 
-    /// Why the session cannot continue with this account, if the database has gone back in time. Pushes cannot undo
-    /// changes that the database no longer knows of, so that the client has to log in and fetch its roster again.
+    /// Returns why the session must end, if the database was rolled back. Pushes cannot undo
+    /// changes that the database has lost, so the client has to log in and fetch its roster again.
     pub(super) fn end_after_rollback(&self, now: &AccountInfo) -> Option<End> {
         if now.number != self.account {
             return Some(End::Removed);
@@ -92,7 +95,7 @@ impl Session {
         (self.wants(Wants::Roster) && !is_same).then_some(End::RolledBack)
     }
 
-    /// Has any of its lists?
+    /// Returns whether the session has missed a change of its roster, block list or privacy lists.
     pub fn has_missed_push(&self) -> bool {
         let misses_blocks = || match (&*self.info.load(), self.pushed_blocks()) {
             (Some(now), Some(told)) => self.wants(Wants::Blocklist) && now.blocked != told.blocked,
@@ -101,7 +104,8 @@ impl Session {
         self.misses_roster() || misses_blocks() || self.has_privacy_change()
     }
 
-    /// Pushes a change of the block list, if it leads from what the client knows to what there is.
+    /// Pushes a block list change if it leads from the client's list to the current one. `from` and
+    /// `to` are digests.
     pub fn push_blocks(&self, from: u64, to: u64, push: impl FnOnce() -> Arc<Delivery>) -> Pushed {
         if !self.record_list_change(Wants::Blocklist) {
             return Pushed::Done;
@@ -125,12 +129,13 @@ impl Session {
         Pushed::Done
     }
 
-    /// Its account with the block list that its client has been told of.
+    /// Returns the version of the account whose block list the client has.
     pub fn pushed_blocks(&self) -> Option<Arc<AccountInfo>> {
         self.state.lock().pushed_blocks.clone()
     }
 
-    /// The client is about to be told of the block list as it is now. Gives what it knew before, and what there is.
+    /// Records that the client is about to receive the current block list. Returns the account as
+    /// the client last saw it, and as it is now.
     pub fn begin_blocks(&self) -> Option<(Arc<AccountInfo>, Arc<AccountInfo>)> {
         let now = self.info.load_full()?;
         if !self.record_list_change(Wants::Blocklist) {
@@ -140,8 +145,8 @@ impl Session {
         Some((told, now))
     }
 
-    /// As `begin_list`, for what the client did not ask for. False where the list is being read: who reads it
-    /// looks once more.
+    /// Like `begin_list`, for a read that the client did not request. Returns `false` if the list
+    /// is already being read, in which case that task reads again.
     pub fn begin_list_again(&self, list: Wants) -> bool {
         let begun = self
             .flags
@@ -159,13 +164,13 @@ impl Session {
         begun.is_ok_and(|before| before & list.reading() == 0)
     }
 
-    /// To be called before the list is read for the client.
+    /// Marks the list as being read. Call it before reading the list for the client.
     pub fn begin_list(&self, list: Wants) {
         self.flags.fetch_and(!list.changed(), Ordering::SeqCst);
         self.flags.fetch_or(list.reading(), Ordering::SeqCst);
     }
 
-    /// The list has changed, and that is stored. Is the client to be told?
+    /// Records a committed change of the list. Returns whether to push it to the client.
     pub fn record_list_change(&self, list: Wants) -> bool {
         let flags = self.flags.load(Ordering::SeqCst);
         if flags & list.reading() == 0 {
@@ -175,8 +180,8 @@ impl Session {
         before & list.reading() == 0
     }
 
-    /// The list is in the mailbox: changes are pushed from now on. False when there was one meanwhile:
-    /// it is to be looked for, and pushed, before this is called again.
+    /// Enables pushes once the list is in the mailbox. Returns `false` if the list changed in the
+    /// meantime; the caller must then read and push the change, and call this again.
     pub fn end_list(&self, list: Wants) -> bool {
         let ended = self
             .flags
@@ -199,16 +204,16 @@ mod tests {
     use crate::session::testing::bare_session;
 
     #[test]
-    fn a_change_during_the_reading_is_looked_for_and_not_pushed() {
+    fn change_during_a_read_triggers_another_read_instead_of_a_push() {
         for list in [Wants::Roster, Wants::Blocklist] {
             let session = bare_session("romeo@example.com/orchard");
-            assert!(!session.record_list_change(list), "it never asked");
+            assert!(!session.record_list_change(list), "the client never requested the list");
             session.begin_list(list);
             assert!(!session.record_list_change(list));
             assert!(!session.end_list(list), "there was a change");
             assert!(session.end_list(list));
             assert!(session.record_list_change(list) && session.wants(list));
-            // A client may ask again.
+            // A client may request the list again.
             session.begin_list(list);
             assert!(!session.record_list_change(list));
             assert!(!session.end_list(list));

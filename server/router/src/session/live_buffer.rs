@@ -1,4 +1,5 @@
-//! New stanzas for a session while others are to come first: its backlog, or what its former node forwards.
+//! A buffer for a session's new stanzas while older ones are delivered: its backlog, or those that
+//! its previous node forwards.
 
 use std::sync::Arc;
 
@@ -13,7 +14,8 @@ pub struct LiveBuffer {
 }
 
 impl LiveBuffer {
-    /// One more, or which of the bounds is reached. The first one may be of any size, as in a mailbox.
+    /// Appends a stanza, or returns the limit that is reached. As in a mailbox, the first stanza
+    /// may have any size.
     pub fn push(
         &mut self,
         delivery: &Arc<Delivery>,
@@ -32,7 +34,7 @@ impl LiveBuffer {
         Ok(())
     }
 
-    /// It comes by another way.
+    /// Removes a saved message that is delivered by another path.
     pub fn remove(&mut self, id: MessageId) {
         if let Some(at) = self
             .deliveries

@@ -1,8 +1,9 @@
-//! A session: one resource of an account, from its bind to its end, over as many connections as it
-//! takes.
+//! A session: one resource of an account, from binding until its end, across any number of
+//! connections.
 //!
-//! The session's task (`transport/c2s/task.rs`) takes out of its mailbox. Everybody else puts stanzas into it and
-//! never waits on it. Every idle session carries all that is here: what few need is behind a pointer.
+//! The session's task (`transport/src/c2s/task.rs`) drains its mailbox. All other tasks put stanzas
+//! into it without waiting. Every idle session pays for all of this state, so rarely needed fields
+//! are boxed.
 
 pub mod control;
 mod delivery;
@@ -43,72 +44,83 @@ pub use mailbox::{MailboxBounds, Put};
 pub use registry::Sessions;
 use transfer::Transfer;
 
-/// Flags beside the bits of `Wants` and its lists: it has come here from another node; its client changes its
-/// presence, and the table is about to be told.
+/// Flags that share a word with the bits of `Wants` and its lists. `TRANSFERRED_IN`: the session
+/// came from another node. `CHANGES_PRESENCE`: the client is changing its presence, and the session
+/// table is about to be updated.
 const TRANSFERRED_IN: u16 = 256;
 const CHANGES_PRESENCE: u16 = 512;
-/// Its client retrieves offline messages itself (XEP-0013). A transfer to another node drops this flag.
+/// The client retrieves offline messages itself (XEP-0013). A transfer to another node drops this
+/// flag.
 const RETRIEVES_OFFLINE: u16 = 1024;
-/// Its account has privacy lists (`privacy.rs`).
+/// The account has privacy lists (`privacy.rs`).
 const HAS_PRIVACY_LISTS: u16 = 1 << 15;
 
-/// So many sessions a session remembers that directed presence to it.
+/// Maximum senders of directed presence that a session tracks.
 const DIRECTED_FROM: usize = 1024;
-/// So many saved ids a session remembers as given (delivery: never-twice).
+/// Number of delivered message IDs that a session remembers (delivery: never-twice).
 const REMEMBERED_IDS: usize = 1024;
 
+/// A client session on this node.
 pub struct Session {
+    /// The bound full JID.
     pub jid: Jid,
+    /// The session's ID in the session table.
     pub id: SessionId,
+    /// The number of the session's account.
     pub account: AccountNumber,
+    /// When the session was bound.
     pub opened: Millis,
-    /// Its account, replaced whenever that changes (`set_info`): whom it blocks and who sees its presence is asked
-    /// for each presence that comes or goes. None: it cannot be told now, and nothing is shown.
+    /// The account's data, replaced on every change (`set_info`), and checked for each incoming and
+    /// outgoing presence. `None` if it could not be loaded, in which case presence is withheld.
     pub info: ArcSwapOption<AccountInfo>,
-    /// Held while this session's presence is read or changed and told to others, so that nobody is told
-    /// of an older one behind a newer one.
+    /// Held while the session's presence is read or changed and then sent, so that older presence
+    /// never follows newer.
     pub presence_lock: Mutex<()>,
-    /// The last connection's peer and whether it is encrypted, for the operator.
+    /// The peer address and encryption of the latest connection, for the operator.
     pub client: Mutex<ClientConnection>,
-    /// Milliseconds (the clock's) at which the client last sent anything.
+    /// When the client last sent anything, in milliseconds on the router's clock.
     last_heard: AtomicU64,
-    /// Between the connection's reader and the session's task.
+    /// Signals between the connection's reader and the session's task.
     pub control: SessionControl,
-    /// The stanzas on their way from the client.
+    /// The counters of stanzas from the client.
     pub inbound: Inbound,
-    /// `Wants`, and what is known of their lists (`lists.rs`); two more.
+    /// The bits of `Wants`, the state of their lists (`lists.rs`), and the flags defined above.
     flags: AtomicU16,
-    /// Pages of an archive that wait for room in the mailbox.
+    /// Number of MAM result pages waiting for mailbox space.
     pages: AtomicU8,
-    /// The id by which it can be resumed, once stream management was enabled with resumption.
+    /// The resumption ID, once stream management has been enabled with resumption.
     pub sm_id: OnceLock<Box<SmId>>,
     bounds: MailboxBounds,
     state: Mutex<State>,
-    /// Wakes the session's task: there is mail, an end, an acknowledgement that is due, a new connection.
+    /// Wakes the session's task for a new stanza, the session's end, a due acknowledgement, or a
+    /// new connection.
     pub wake: Notify,
 }
 
+/// The properties of a client's connection.
 #[derive(Debug, Clone)]
 pub struct ClientConnection {
+    /// The client's IP address and port.
     pub address: SocketAddr,
+    /// Whether the connection is encrypted.
     pub encrypted: bool,
     /// Set for WebSocket and BOSH over plain HTTP at localhost.
     pub local_origin: Option<LocalOrigin>,
-    /// `SCRAM-SHA-1-PLUS` and the like.
+    /// The SASL mechanism, such as `SCRAM-SHA-1-PLUS`.
     pub mechanism: &'static str,
 }
 
-/// What a session has asked for. Bits, because every idle session carries them.
+/// The updates that a session has requested. Stored as bits, to keep idle sessions small.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Wants {
-    /// It fetched the roster: pushes come to it (RFC 6121 section 2.2).
+    /// The client has fetched the roster, and receives roster pushes (RFC 6121 section 2.2).
     Roster = 1,
-    /// It fetched the block list (XEP-0191 section 3.3).
+    /// The client has fetched the block list (XEP-0191 section 3.3).
     Blocklist = 2,
     /// Carbon copies (XEP-0280).
     Carbons = 4,
-    /// It has sent its first presence.
+    /// The client has sent initial presence.
     Presence = 8,
 }
 
@@ -117,44 +129,50 @@ pub enum Wants {
 pub enum End {
     /// The client closed the stream.
     Closed,
-    /// The connection broke and nothing could resume it (in time).
+    /// The connection broke, and the session was not resumed in time.
     Lost,
-    /// Another session took its full address.
+    /// Another session took the full JID.
     Replaced,
-    /// An operator ended it.
+    /// An operator ended the session.
     Kicked,
-    /// Its account was removed.
+    /// The account was removed.
     Removed,
-    /// Its mailbox was full.
+    /// The mailbox was full.
     Slow(Full),
-    /// The client broke the protocol; the stream was told.
+    /// The client violated the protocol, and was sent a stream error.
     Failed,
-    /// Its domain is no longer served.
+    /// The domain is no longer served.
     HostGone,
-    /// The server stops.
+    /// The server is shutting down.
     Shutdown,
-    /// The outcome of one of its stanzas is unknown (delivery: unanswered-commit).
+    /// The outcome of one of the session's stanzas is unknown (delivery: unanswered-commit).
     InDoubt,
-    /// The database has lost changes of the roster that its client knows (delivery: unique-identifiers).
+    /// The database has lost roster changes that the client has seen
+    /// (delivery: unique-identifiers).
     RolledBack,
 }
 
-/// What became of the senders that a session remembers to have directed presence to it.
+/// The change to a session's set of senders of directed presence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DirectedChange {
+    /// The sender was added.
     Added,
+    /// The sender was removed.
     Removed,
+    /// The set is unchanged.
     None,
 }
 
-/// Which bound of a mailbox is reached.
+/// The mailbox limit that was reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Full {
+    /// The limit on the number of stanzas.
     Stanzas,
+    /// The limit on the total size.
     Bytes,
 }
 
-/// A page of an archive that waits for room in its session's mailbox.
+/// Counts a MAM result page as waiting for mailbox space, until dropped.
 pub struct WaitingPage(Arc<Session>);
 
 impl Drop for WaitingPage {
@@ -167,47 +185,53 @@ impl Drop for WaitingPage {
 struct State {
     /// The mailbox.
     queue: VecDeque<Arc<Delivery>>,
-    /// Places in it that are kept for what is being read.
+    /// Mailbox slots reserved for stanzas that are being read.
     kept_places: usize,
     presence: Option<OwnPresence>,
-    /// The counter of the roster's version up to which the client has been told of each change.
+    /// The roster version counter up to which the client has received every change.
     pushed_roster: u64,
-    /// Its account with the block list that its client has been told of.
+    /// The version of the account whose block list the client has.
     pushed_blocks: Option<Arc<AccountInfo>>,
-    /// Its account before a change of privacy lists to which its presence has not been adjusted yet.
+    /// The account before a privacy list change that has not been applied to presence yet.
     before_privacy_change: Option<Arc<AccountInfo>>,
-    /// Who was sent directed presence, to be told of the end (RFC 6121 section 4.6).
+    /// The recipients of directed presence, which get unavailable presence when the session ends
+    /// (RFC 6121 section 4.6).
     #[allow(
         clippy::box_collection,
-        reason = "a pointer in every session that directs none"
+        reason = "costs one pointer while the set is unused"
     )]
     directed: Option<Box<HashSet<Jid>>>,
-    /// Sessions that directed presence to this one, which is told when their node dies.
+    /// The sessions that sent directed presence to this one, for unavailable presence if their node
+    /// fails.
     #[allow(
         clippy::box_collection,
-        reason = "a pointer in every session that is sent none"
+        reason = "costs one pointer while the set is unused"
     )]
     directed_from: Option<Box<HashSet<Jid>>>,
-    /// Saved ids that were given to this session, and those of them that it has not taken.
+    /// The saved messages delivered to this session. `unacknowledged_ids` has those not
+    /// acknowledged yet.
     delivered_ids: Ids,
     unacknowledged_ids: Ids,
     backlog: Backlog,
-    /// It is on its way to another node, or from one.
+    /// Set during a transfer to or from another node.
     transfer: Option<Box<Transfer>>,
     end: Option<End>,
-    /// Why, in an operator's words.
+    /// The operator's reason for a kick.
     #[allow(clippy::box_collection, reason = "a thin pointer in every session")]
     end_reason: Option<Box<String>>,
 }
 
-/// The presence a session broadcast last.
+/// The presence that a session last broadcast.
 #[derive(Clone)]
 pub struct OwnPresence {
+    /// The presence stanza.
     pub stanza: Arc<Stanza>,
+    /// The value of its `<priority/>`, or 0 if it has none.
     pub priority: i8,
 }
 
-/// Where a session is with its account's backlog. Messages that come meanwhile are not to overtake it.
+/// The state of backlog delivery for a session. Messages that arrive meanwhile must not overtake
+/// the backlog.
 ///
 /// ```text
 ///        expect            begin            the store cannot be read
@@ -218,11 +242,13 @@ pub struct OwnPresence {
 enum Backlog {
     #[default]
     Live,
-    /// It is to be read, and nobody does so yet. Saved messages wait in the buffer, others pass.
+    /// The backlog is due, but not being read yet. Saved messages are buffered, and other stanzas
+    /// pass.
     Expected { live: LiveBuffer, again: bool },
-    /// Messages wait in the buffer. `again`: some had no room there, so that the store is to be read once more.
+    /// Messages are buffered. `again` means that the store must be read again, as after a buffer
+    /// overflow.
     Reading { live: LiveBuffer, again: bool },
-    /// The store will be asked once more. Saved messages wait there, others pass.
+    /// A read failed and will be retried. Saved messages stay in the store, and other stanzas pass.
     StoreDown { again: bool },
 }
 
@@ -242,10 +268,12 @@ impl Backlog {
     }
 }
 
-/// Messages that may stand behind a backlog, if they weigh no more than half a mailbox. More only wait in the store.
+/// Maximum messages buffered during a backlog, within half of the mailbox's bytes. Further saved
+/// messages stay in the store.
 const BEHIND_BACKLOG: usize = 1024;
 
 impl Session {
+    /// Creates an unavailable session with an empty mailbox, and no account data yet.
     pub fn new(
         jid: Jid,
         id: SessionId,
@@ -274,10 +302,12 @@ impl Session {
         })
     }
 
+    /// Returns whether the flag is set.
     pub fn wants(&self, what: Wants) -> bool {
         self.flags.load(Ordering::Relaxed) & what as u16 != 0
     }
 
+    /// Sets or clears the flag.
     pub fn set_wants(&self, what: Wants, wanted: bool) {
         match wanted {
             true => self.flags.fetch_or(what as u16, Ordering::Relaxed),
@@ -285,7 +315,8 @@ impl Session {
         };
     }
 
-    /// Until that is over nobody else tells the table of its presence.
+    /// Marks the client's presence change as in progress. Meanwhile no other task writes the
+    /// session's presence to the session table.
     pub fn set_changes_presence(&self, changes: bool) {
         match changes {
             true => self.flags.fetch_or(CHANGES_PRESENCE, Ordering::SeqCst),
@@ -293,19 +324,22 @@ impl Session {
         };
     }
 
+    /// Returns whether the client's presence change is in progress.
     pub fn changes_presence(&self) -> bool {
         self.flags.load(Ordering::SeqCst) & CHANGES_PRESENCE != 0
     }
 
+    /// Records that the client retrieves offline messages itself (XEP-0013).
     pub fn set_retrieves_offline(&self) {
         self.flags.fetch_or(RETRIEVES_OFFLINE, Ordering::Relaxed);
     }
 
+    /// Returns whether the client retrieves offline messages itself (XEP-0013).
     pub fn retrieves_offline(&self) -> bool {
         self.flags.load(Ordering::Relaxed) & RETRIEVES_OFFLINE != 0
     }
 
-    /// All that it has asked for, as bits.
+    /// Returns all `Wants` flags as bits.
     pub fn all_wants(&self) -> u8 {
         const ALL: u8 = Wants::Roster as u8
             | Wants::Blocklist as u8
@@ -314,7 +348,8 @@ impl Session {
         self.flags.load(Ordering::Relaxed) as u8 & ALL
     }
 
-    /// A page is about to wait for room in the mailbox; not where `limit` of them do.
+    /// Registers a MAM result page that will wait for mailbox space. Returns `None` if `limit`
+    /// pages are already waiting.
     pub fn begin_page(self: &Arc<Self>, limit: u8) -> Option<WaitingPage> {
         let more = |pages: u8| (pages < limit).then_some(pages + 1);
         let begun = self
@@ -323,7 +358,8 @@ impl Session {
         begun.is_ok().then(|| WaitingPage(self.clone()))
     }
 
-    /// Its account as it is now; none where that cannot be read.
+    /// Replaces the account's data; pass `None` if it could not be loaded. Ends the session if a
+    /// database rollback has invalidated it.
     pub fn set_info(&self, now: Option<Arc<AccountInfo>>) {
         if let Some(end) = now.as_deref().and_then(|now| self.end_after_rollback(now)) {
             self.info.store(None);
@@ -344,20 +380,23 @@ impl Session {
         self.info.store(now);
     }
 
-    /// The presence it broadcast last; `None` before its first and behind an unavailable one.
+    /// Returns the presence last broadcast, or `None` while the session is unavailable.
     pub fn presence(&self) -> Option<OwnPresence> {
         self.state.lock().presence.clone()
     }
 
+    /// Stores the session's presence, or `None` for unavailable. Does not broadcast it.
     pub fn set_presence(&self, presence: Option<OwnPresence>) {
         self.state.lock().presence = presence;
     }
 
+    /// Returns whether the session is available, with any priority.
     pub fn is_available(&self) -> bool {
         self.state.lock().presence.is_some()
     }
 
-    /// Remembers (or forgets) that `to` was sent directed presence. False when `limit` are remembered.
+    /// Adds `to` to the recipients of directed presence, or removes it if `available` is false.
+    /// Returns `false` if `limit` is reached.
     pub fn set_directed(&self, to: &Jid, available: bool, limit: usize) -> bool {
         let mut state = self.state.lock();
         if !available {
@@ -368,7 +407,7 @@ impl Session {
         directed.contains(to) || (directed.len() < limit && directed.insert(to.clone()))
     }
 
-    /// Whom it sent directed presence.
+    /// Returns the recipients of the session's directed presence.
     pub fn directed(&self) -> Vec<Jid> {
         self.state
             .lock()
@@ -378,6 +417,7 @@ impl Session {
             .unwrap_or_default()
     }
 
+    /// Returns whether the session has sent directed presence to exactly this JID.
     pub fn has_directed(&self, to: &Jid) -> bool {
         self.state
             .lock()
@@ -386,7 +426,7 @@ impl Session {
             .is_some_and(|d| d.contains(to))
     }
 
-    /// Forgets those of them that `which` names, and says which these are.
+    /// Removes and returns the recipients of directed presence that `which` selects.
     pub fn forget_directed(&self, which: impl Fn(&Jid) -> bool) -> Vec<Jid> {
         let mut state = self.state.lock();
         let Some(directed) = state.directed.as_mut() else {
@@ -395,7 +435,7 @@ impl Session {
         directed.extract_if(|jid| which(jid)).collect()
     }
 
-    /// Presence that a session of another node directed to this one: its sender is remembered, or forgotten.
+    /// Adds or removes the sender of directed presence from a session on another node.
     pub fn record_directed_from(&self, stanza: &Stanza) -> DirectedChange {
         let Some(from) = stanza.from.as_ref().filter(|from| from.is_full()) else {
             return DirectedChange::None;
@@ -425,7 +465,7 @@ impl Session {
         }
     }
 
-    /// Who directed presence to it.
+    /// Returns the sessions that sent directed presence to this one.
     pub fn directed_from(&self) -> Vec<Jid> {
         self.state
             .lock()
@@ -435,7 +475,7 @@ impl Session {
             .unwrap_or_default()
     }
 
-    /// Forgets those of them that `which` names, and says which these are.
+    /// Removes and returns the senders of directed presence that `which` selects.
     pub fn forget_directed_from(&self, which: impl Fn(&Jid) -> bool) -> Vec<Jid> {
         let mut state = self.state.lock();
         let Some(directed) = state.directed_from.as_mut() else {
@@ -444,7 +484,7 @@ impl Session {
         directed.extract_if(|jid| which(jid)).collect()
     }
 
-    /// Whom it sent directed presence, forgotten by this.
+    /// Removes and returns all recipients of the session's directed presence.
     pub fn take_directed(&self) -> Vec<Jid> {
         self.state
             .lock()
@@ -454,8 +494,8 @@ impl Session {
             .unwrap_or_default()
     }
 
-    /// Ends the session: nothing is put into it any more, its task disposes of what is in it.
-    /// The first reason stands. True when this call ended it.
+    /// Ends the session: it accepts no more stanzas, and its task processes those that remain. The
+    /// first cause is kept. Returns whether this call ended the session.
     pub fn end(&self, end: End) -> bool {
         let ended = {
             let mut state = self.state.lock();
@@ -467,7 +507,7 @@ impl Session {
         ended
     }
 
-    /// Ends it for an operator, whose reason the client is told.
+    /// Ends the session for an operator. The client is sent `reason`.
     pub fn kick(&self, reason: Option<&str>) -> bool {
         {
             let mut state = self.state.lock();
@@ -478,7 +518,7 @@ impl Session {
         self.end(End::Kicked)
     }
 
-    /// Ends it for this reason, with an operator's words if there are any.
+    /// Ends the session with this cause. `reason` is used only for `End::Kicked`.
     pub fn end_with(&self, end: End, reason: Option<&str>) -> bool {
         match end {
             End::Kicked => self.kick(reason),
@@ -486,33 +526,37 @@ impl Session {
         }
     }
 
-    /// The reason that `kick` was given.
+    /// Returns the reason that was passed to `kick`.
     pub fn end_reason(&self) -> Option<String> {
         self.state.lock().end_reason.as_deref().cloned()
     }
 
+    /// Returns why the session ended, or `None` if it has not.
     pub fn ended(&self) -> Option<End> {
         self.state.lock().end
     }
 
+    /// Returns whether the session is neither hibernating nor ended.
     pub fn is_connected(&self) -> bool {
         !self.control.is_hibernating() && self.ended().is_none()
     }
 
+    /// Returns when the client last sent anything.
     pub fn last_heard(&self) -> Millis {
         self.last_heard.load(Ordering::Relaxed)
     }
 
+    /// Records activity from the client at `now`.
     pub fn heard(&self, now: Millis) {
         self.last_heard.store(now, Ordering::Relaxed);
     }
 
-    /// The saved messages that it was given and has not taken yet.
+    /// Returns the saved messages that the session has received but not acknowledged.
     pub fn unacknowledged(&self) -> Vec<MessageId> {
         self.state.lock().unacknowledged_ids.all()
     }
 
-    /// Does it hold this saved message, given and not yet taken?
+    /// Returns whether the session has received this saved message but not acknowledged it.
     pub fn has_unacknowledged(&self, id: MessageId) -> bool {
         self.state.lock().unacknowledged_ids.contains(id)
     }

@@ -1,4 +1,4 @@
-//! The sessions of this node, by their id.
+//! The sessions of this node, by ID.
 
 use std::sync::Arc;
 
@@ -10,6 +10,7 @@ use super::Session;
 
 const SHARDS: usize = 64;
 
+/// A sharded map of this node's sessions.
 pub struct Sessions {
     shards: Vec<RwLock<HashMap<u64, Arc<Session>>>>,
     hasher: RandomState,
@@ -25,16 +26,19 @@ impl Default for Sessions {
 }
 
 impl Sessions {
+    /// Adds a session.
     pub fn insert(&self, session: Arc<Session>) {
         self.shard(session.id.number)
             .write()
             .insert(session.id.number, session);
     }
 
+    /// Removes and returns the session. `id` must belong to this node.
     pub fn remove(&self, id: SessionId) -> Option<Arc<Session>> {
         self.shard(id.number).write().remove(&id.number)
     }
 
+    /// Returns the session, or `None` if it has ended or is on another node.
     pub fn find(&self, id: SessionId) -> Option<Arc<Session>> {
         self.shard(id.number)
             .read()
@@ -43,6 +47,7 @@ impl Sessions {
             .cloned()
     }
 
+    /// Returns all sessions, in no particular order.
     pub fn all(&self) -> Vec<Arc<Session>> {
         self.shards
             .iter()
@@ -50,10 +55,12 @@ impl Sessions {
             .collect()
     }
 
+    /// Returns the number of sessions.
     pub fn len(&self) -> usize {
         self.shards.iter().map(|s| s.read().len()).sum()
     }
 
+    /// Returns whether there are no sessions.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

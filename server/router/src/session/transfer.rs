@@ -1,10 +1,10 @@
-//! The transfer of a session to another node (delivery: resume-whole): its snapshot, and the stanzas that come for it
-//! meanwhile.
+//! The transfer of a session to another node (delivery: resume-whole): its snapshot, and the
+//! stanzas that arrive during the transfer.
 //!
 //! ```text
-//! former node   packed ----------> the table says that it moved ------> all nodes know -> forgotten
-//!               what comes waits    what comes is passed on, in order
-//! new node      arriving: what comes here stands behind what is passed on ------------> as any session
+//! old node   snapshot taken -----> table applies the move -----> all nodes know it -----> removed
+//!            new stanzas queue     new stanzas are forwarded, in order
+//! new node   new stanzas are buffered until forwarding is done -------------------------> normal
 //! ```
 
 use std::collections::VecDeque;
@@ -21,60 +21,74 @@ use super::ids::Ids;
 use super::mailbox::Put;
 use super::{Backlog, End, LiveBuffer, OwnPresence, Session, State, TRANSFERRED_IN};
 
-/// Everything that a session is, but for the stanzas in its queues.
+/// The complete state of a session, except the stanzas in its queues.
 #[derive(Debug)]
 pub struct SessionSnapshot {
+    /// The session's ID on its old node.
     pub from: SessionId,
+    /// The bound full JID.
     pub jid: Jid,
+    /// The number of the session's account.
     pub account: AccountNumber,
+    /// When the session was bound.
     pub opened: Millis,
-    /// Stanzas that its client has sent and may forget.
+    /// The server's `h`: the number of stanzas from the client that have been handled.
     pub handled: u32,
-    /// Stanzas that its client has acknowledged, as stream management counts them.
+    /// Number of stanzas that the client has acknowledged: as its `h`, which wraps, and in total.
     pub acknowledged: (u32, u64),
-    /// So many of its stanzas are written and not acknowledged, and so many more are held.
+    /// Number of stanzas written to the client but not acknowledged.
     pub unacknowledged: u32,
+    /// Number of stanzas taken from the mailbox but held back, as for an inactive client.
     pub held_back: u32,
+    /// Seconds for which the session can be resumed.
     pub resume_seconds: u32,
-    /// Since when nobody is connected.
+    /// When the session lost its connection.
     pub hibernated_from: Millis,
     /// `Wants`, as bits.
     pub wants: u8,
-    /// Up to which version of the roster its client has been told of each change.
+    /// The roster version counter up to which the client has received every change.
     pub pushed_roster: u64,
+    /// The presence last broadcast and its priority, if the session is available.
     pub presence: Option<(Stanza, i8)>,
+    /// The recipients of the session's directed presence.
     pub directed: Vec<Jid>,
-    /// Sessions that directed presence to it.
+    /// The sessions that sent directed presence to this one.
     pub directed_from: Vec<Jid>,
+    /// The most recently delivered saved messages (delivery: never-twice).
     pub delivered_ids: Vec<MessageId>,
+    /// The saved messages that were delivered but not acknowledged.
     pub unacknowledged_ids: Vec<MessageId>,
-    /// Acknowledgements of its account's sessions that the store does not tell its next node yet.
+    /// The account's acknowledgements that the new node cannot read from the store yet.
     pub acknowledged_ids: Vec<MessageId>,
-    /// It was being given what waits.
+    /// Whether the backlog was being delivered.
     pub flushing: bool,
-    /// The modules' state of it, by the module's name.
+    /// Each module's state for the session, by module name.
     pub known: Vec<(String, String)>,
 }
 
 impl SessionSnapshot {
-    /// How many stanzas there are before those of its mailbox.
+    /// Returns the number of transferred stanzas that precede those of the mailbox.
     pub fn queued(&self) -> usize {
         self.unacknowledged as usize + self.held_back as usize
     }
 }
 
 pub(super) enum Transfer {
-    /// Packed, to go on as this session.
+    /// The snapshot has been taken, and the session will continue as `to`.
     Out { to: SessionId, flushing: bool },
-    /// Stanzas that came for it here since it is in the table; those that its former node forwards go first.
+    /// Buffers the stanzas that arrive directly, because those forwarded by the old node go first.
     In { live: LiveBuffer },
 }
 
 /// The stanzas of a session when its snapshot was taken.
 pub struct Contents {
+    /// The stanzas in the mailbox, in order.
     pub mailbox: VecDeque<Arc<Delivery>>,
+    /// The most recently delivered saved messages.
     pub delivered_ids: Vec<MessageId>,
+    /// The saved messages that were delivered but not acknowledged.
     pub unacknowledged_ids: Vec<MessageId>,
+    /// Whether the backlog was being delivered.
     pub flushing: bool,
 }
 
@@ -85,15 +99,15 @@ impl State {
 }
 
 impl Session {
-    /// Takes the snapshot. A stanza that is put into the session from now on is for the one that it becomes; all in one
-    /// step, so that nothing of the snapshot is forwarded as well.
+    /// Takes the session's stanzas for a snapshot. Stanzas put later are forwarded to `to`. This is
+    /// atomic, so that nothing in the snapshot is also forwarded.
     pub fn begin_transfer_out(&self, to: SessionId) -> Contents {
         let mut state = self.state.lock();
         let mut backlog = std::mem::take(&mut state.backlog);
         let flushing = !matches!(backlog, Backlog::Live);
         if let Some(live) = backlog.live_buffer().map(std::mem::take) {
-            // A saved message still waits in the store, and is delivered from there. The rest goes along, also where
-            // the mailbox has no room for it.
+            // Saved messages are still in the store, and are delivered from there. The rest are
+            // transferred, even if they exceed the mailbox's limits.
             for delivery in live.into_iter().filter(|delivery| delivery.saved.is_none()) {
                 self.count_queued(delivery.bytes as usize);
                 state.queue.push_back(delivery);
@@ -108,7 +122,7 @@ impl Session {
         }
     }
 
-    /// The session that it becomes, once the snapshot is taken.
+    /// Returns the session's new ID, once its snapshot has been taken.
     pub fn transfers_to(&self) -> Option<SessionId> {
         match self.state.lock().transfer.as_deref() {
             Some(Transfer::Out { to, .. }) => Some(*to),
@@ -116,7 +130,7 @@ impl Session {
         }
     }
 
-    /// Has its former node more for it?
+    /// Returns whether the old node may still forward stanzas.
     pub fn is_transferring_in(&self) -> bool {
         matches!(
             self.state.lock().transfer.as_deref(),
@@ -124,7 +138,7 @@ impl Session {
         )
     }
 
-    /// Makes a new session what another one was. What comes for it stands back until `settle`.
+    /// Restores a new session from a snapshot. New stanzas are buffered until `finish_transfer_in`.
     pub fn restore(
         &self,
         snapshot: &SessionSnapshot,
@@ -160,17 +174,17 @@ impl Session {
         }));
     }
 
-    /// The table says that it has come here from another node.
+    /// Records that the session table has applied the session's transfer to this node.
     pub fn mark_transferred_in(&self) {
         self.flags.fetch_or(TRANSFERRED_IN, Ordering::SeqCst);
     }
 
-    /// Has it come here from another node, and did the table say so?
+    /// Returns whether the session table has applied the session's transfer to this node.
     pub fn was_transferred_in(&self) -> bool {
         self.flags.load(Ordering::SeqCst) & TRANSFERRED_IN != 0
     }
 
-    /// Puts what its former node passes on, before all that has come here.
+    /// Puts a stanza forwarded by the old node, ahead of all that arrived directly.
     pub fn put_forwarded(&self, delivery: Arc<Delivery>) -> Put {
         let mut state = self.state.lock();
         if state.end.is_some() {
@@ -182,12 +196,13 @@ impl Session {
         }
     }
 
-    /// Its former node passes nothing on any more: what came here meanwhile takes its place, with `flush` behind
-    /// what waits, which the caller then has to give. False: that was so before.
+    /// Ends an incoming transfer, and releases the buffered stanzas. With `flush` they follow the
+    /// backlog, which the caller must then deliver. Returns `false` if the transfer or the session
+    /// has already ended.
     pub fn finish_transfer_in(&self, flush: bool) -> bool {
         let mut state = self.state.lock();
         if state.end.is_some() {
-            // Its task disposes of what stands behind.
+            // The session's task processes the buffered stanzas.
             return false;
         }
         let arriving = state
@@ -203,7 +218,7 @@ impl Session {
         true
     }
 
-    /// It has ended meanwhile: what stands behind what was to be passed on, or to be read from the store.
+    /// Takes the stanzas buffered during a transfer or a backlog, after the session has ended.
     pub fn take_live_buffer(&self) -> Vec<Arc<Delivery>> {
         let mut state = self.state.lock();
         let State {
@@ -216,7 +231,8 @@ impl Session {
         live.map(std::mem::take).into_iter().flatten().collect()
     }
 
-    /// Gives the delivery back where it is put as at other times.
+    /// Handles a stanza that arrives during a transfer. Returns it as `Err` if it must be put as
+    /// usual.
     pub(super) fn put_during_transfer(
         &self,
         state: &mut State,
@@ -224,7 +240,7 @@ impl Session {
     ) -> Result<Put, Arc<Delivery>> {
         match state.transfer.as_deref_mut() {
             None => Err(delivery),
-            // It waits in the store, behind what else does.
+            // The message stays in the store, after the rest of the backlog.
             Some(Transfer::Out { flushing: true, .. })
                 if delivery.saved.is_some() && delivery.stanza.kind == Kind::Message =>
             {
@@ -266,7 +282,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_stands_behind_and_finds_no_room_is_left_with_the_rest() {
+    async fn buffered_stanzas_that_overflow_the_mailbox_are_not_lost() {
         let session = arriving();
         (0..4_090).for_each(|_| assert_eq!(session.put_forwarded(message()), Put::Put));
         (0..20).for_each(|_| assert_eq!(session.put(message()), Put::Put));
@@ -277,7 +293,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_stands_behind_is_not_forgotten_by_a_settling_that_comes_after_the_end() {
+    async fn finishing_a_transfer_after_the_session_ended_keeps_buffered_stanzas() {
         let session = arriving();
         assert_eq!(session.put(message()), Put::Put);
         session.end(End::Kicked);
@@ -286,7 +302,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_stands_behind_a_backlog_is_left_with_the_rest() {
+    async fn stanzas_buffered_during_a_backlog_survive_the_session_end() {
         for is_read in [false, true] {
             let session = bare_session("romeo@example.com/orchard");
             assert!(session.begin_backlog());
@@ -301,7 +317,7 @@ mod tests {
         }
     }
 
-    /// Large messages come for it while something else is to come first.
+    /// Puts large messages until one is rejected, and returns the number accepted.
     fn flood(session: &Session, saved: bool) -> usize {
         let mut message = Stanza::message(Type::Chat);
         message
@@ -315,7 +331,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_stands_behind_is_bounded_in_bytes() {
+    async fn live_buffer_is_limited_in_bytes() {
         let session = arriving();
         assert_eq!(flood(&session, true), 10);
         assert_eq!(session.ended(), Some(End::Slow(Full::Bytes)));
@@ -325,7 +341,7 @@ mod tests {
         assert_eq!(flood(&session, false), 5);
         assert_eq!(session.ended(), Some(End::Slow(Full::Bytes)));
 
-        // Saved messages wait in the store, which is looked through once more.
+        // Saved messages stay in the store, which is read again.
         let session = bare_session("romeo@example.com/orchard");
         assert!(session.begin_backlog());
         assert_eq!(flood(&session, true), 99);
@@ -335,7 +351,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_saved_nowhere_goes_along_from_behind_a_backlog_and_a_full_mailbox() {
+    async fn unsaved_buffered_stanzas_are_transferred_despite_a_full_mailbox() {
         let session = bare_session("romeo@example.com/orchard");
         (0..4_096).for_each(|_| assert_eq!(session.put(message()), Put::Put));
         assert!(session.begin_backlog());

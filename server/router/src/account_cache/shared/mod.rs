@@ -1,24 +1,25 @@
-//! What is remembered of accounts in a cache that nodes share, so that it is never wrong.
+//! The account cache that nodes share, and the protocol that keeps it from serving stale data.
 //!
-//! A reader asks the cache first, with what it knows itself. Where there is nothing, the answer is a version; the reader
-//! reads the database and puts what it found *with that version*. A change takes three steps: **begin** (the value goes,
-//! nothing is kept until the end), the commit, **end** (the value goes, and every version given before is void); only
-//! then is anybody told that it was made. So:
+//! A reader first queries the cache with the version that it holds locally. On a miss the cache
+//! returns a version; the reader loads the account from the database and puts it *with that
+//! version*. A change has three steps: **begin** (deletes the value and blocks caching until the
+//! end), the commit, and **end** (deletes the value and invalidates all earlier versions). Only
+//! then is the change announced. The possible races and failures are:
 //!
-//! | what comes in between | what becomes of it |
+//! | Race or failure | Outcome |
 //! |---|---|
-//! | read old, commit, end, put old | the put has a version that is void |
-//! | read old, put old, commit, end | the end takes it |
-//! | look (old, not committed), commit, end, use | it was used before anybody was told |
-//! | begin, and the changing node dies | nothing is kept there until the begun change's lifetime is over |
-//! | the cache is emptied at any moment | versions are void, since they are not there |
-//! | a command comes late, after its time limit | a put is tied to its version; begin and end only forget |
-//! | the commit has no answer, and may come late | it is begun again, and nothing is kept until it cannot come any more |
-//! | begin cannot be delivered | nobody uses the cache before the commit (`CacheSwitch::hold`) |
-//! | end cannot be delivered | nobody uses the cache before anybody is told (`CacheSwitch::hold`) |
-//! | the cache comes back from that | it is cleared, and the epoch is a new one |
-//! | it was restarted from an old copy, or another server took over | it has another identity, and is not used |
-//! | the database cannot be asked whether the cache is used | the cache is not used |
+//! | read old, commit, end, put old | the put has an invalid version |
+//! | read old, put old, commit, end | the end deletes the value |
+//! | look (old, not committed), commit, end, use | the lookup preceded the announcement |
+//! | the changing node dies after begin | nothing is cached until the open change expires |
+//! | the cache is flushed at any time | all versions are missing, and therefore invalid |
+//! | a command arrives after its timeout | a put is tied to its version; begin and end only delete |
+//! | the commit gets no reply, and may apply late | begin is repeated, and nothing is cached until the commit can no longer apply |
+//! | begin cannot be delivered | the cache is disabled before the commit (`CacheSwitch::hold`) |
+//! | end cannot be delivered | the cache is disabled before the announcement (`CacheSwitch::hold`) |
+//! | the cache recovers from that | it is cleared, and a new epoch starts |
+//! | the cache restarts from an old snapshot, or fails over | its identity differs, so it is not used |
+//! | the switch cannot be read from the database | the cache is not used |
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,57 +35,67 @@ use xmpp_core::BareJid;
 use super::cache_switch::{CacheSwitch, Epoch, SwitchedOff};
 use super::{AccountInfo, record};
 
-/// How long a change tries to tell a cache that is slow, before it sees to it that nobody uses it.
+/// How long a change retries a slow cache before it disables the cache on all nodes.
 const PATIENCE: Duration = Duration::from_millis(250);
-/// Before a change tries again to tell somebody.
+/// Delay between attempts to reach the cache or the database.
 const PAUSE: Duration = Duration::from_millis(10);
-/// How long nothing is kept of an account whose change was begun by a node that died, or had no answer; at least.
+/// Minimum time for which an account is not cached after an unfinished change: the changing node
+/// died, or the commit got no reply.
 const BEGUN_LIFETIME: Duration = Duration::from_secs(60);
-/// Before the cache is told again of a change that had no answer.
+/// Delay between attempts to repeat the begin of a change whose commit got no reply.
 const RETRY: Duration = Duration::from_millis(500);
-/// Changes without an answer of which the cache could not be told yet.
+/// Maximum number of unanswered changes whose repeated begin has not reached the cache yet.
 const UNANSWERED_MOST: usize = 1_000;
-/// What an account may live longer in the cache than it was put for: it was on its way.
+/// How long an entry may outlive its nominal lifetime because its put was delayed.
 const SLACK: Duration = Duration::from_secs(30);
 
+/// This node's client of the shared account cache.
 pub struct SharedAccounts {
     cache: Arc<dyn Cache>,
     agreement: Arc<CacheSwitch>,
-    /// Keys of the cache are hashes of addresses with it.
+    /// The HMAC key with which JIDs are hashed into cache keys.
     key: hmac::Key,
     lifetime: Duration,
-    /// A statement that hangs in the database is over by then, and a transaction whose client is gone.
+    /// Lifetime of an open change. By then the database has aborted any hung statement, and any
+    /// transaction whose client has disconnected.
     begun_lifetime: Duration,
     largest_bytes: usize,
     unanswered: Arc<Semaphore>,
 }
 
-/// Which version of an account a node knows.
+/// The version of an account in the shared cache, as held by a node.
 #[derive(Debug, Clone, Copy)]
 pub struct Stamp {
     epoch: Epoch,
     version: Token,
 }
 
+/// The result of a lookup in the shared cache.
 pub enum Found {
-    /// What the reader knows is so.
+    /// The caller's version is current.
     Same,
+    /// A hit: the account (`None` if it does not exist) and its version.
     There(Option<AccountInfo>, Stamp),
-    /// Nothing: what is read from the database now may be put.
+    /// A miss. The caller may read the database and put the result with this stamp.
     Absent(Stamp),
-    /// It is to be read from the database, and not to be remembered.
+    /// The caller must read the database, and must not cache the result.
     Nowhere,
 }
 
-/// A change that was begun.
+/// A change that has been begun but not ended.
 pub struct Begun {
     change: Token,
     keys: Vec<String>,
-    /// Where the cache could not be told.
+    /// Set if the begin did not reach the cache, so that the cache was disabled instead.
     hold: Option<SwitchedOff>,
 }
 
 impl SharedAccounts {
+    /// Creates the client, and spawns the task that polls the cache switch.
+    ///
+    /// `secret` is the key for hashing JIDs, `lifetime` the lifetime of entries, and
+    /// `statement_limit` the database's statement timeout. Records larger than `largest_bytes` are
+    /// not stored.
     pub fn new(
         store: Arc<dyn Store>,
         cache: Arc<dyn Cache>,
@@ -109,13 +120,14 @@ impl SharedAccounts {
         })
     }
 
-    /// Whether the cache is used now.
+    /// Returns whether the cache is currently in use.
     pub fn is_used(&self) -> bool {
         self.agreement
             .epoch()
             .is_some_and(|epoch| self.cache.identity() == Some(epoch.identity))
     }
 
+    /// Looks up an account. `known` is the version that the caller has cached locally.
     pub async fn look(&self, jid: &BareJid, known: Option<Stamp>) -> Found {
         let Some(epoch) = self.agreement.epoch() else {
             return Found::Nowhere;
@@ -127,7 +139,7 @@ impl SharedAccounts {
             .cache
             .look(epoch.identity, epoch.token, &self.key(jid), known)
             .await;
-        // The answer is worth something only while the epoch lasts.
+        // The result is valid only within its epoch.
         if self.agreement.epoch() != Some(epoch) {
             return Found::Nowhere;
         }
@@ -142,7 +154,7 @@ impl SharedAccounts {
         }
     }
 
-    /// What was read from the database after `Found::Absent` gave the stamp.
+    /// Caches an account that was read from the database after `Found::Absent` returned `stamp`.
     pub async fn put(&self, jid: &BareJid, info: Option<&AccountInfo>, stamp: Stamp) {
         let Stamp { epoch, version } = stamp;
         let record =
@@ -156,11 +168,11 @@ impl SharedAccounts {
             record,
             self.lifetime,
         );
-        // What is not kept is read again.
+        // A failed put only causes another database read.
         let _ = put.await;
     }
 
-    /// Before a change of these accounts is committed.
+    /// Begins a change of these accounts. Call it before the commit.
     pub async fn begin(&self, accounts: &[BareJid]) -> Begun {
         let keys: Vec<String> = accounts.iter().map(|jid| self.key(jid)).collect();
         let change = Token(rand::random());
@@ -169,16 +181,16 @@ impl SharedAccounts {
             keys,
             hold: None,
         };
-        // Who keeps everybody from using the cache has nobody to tell.
+        // While this node holds the cache disabled, the cache need not be notified.
         if self.agreement.holds().await || !patiently(|| self.send_begin(&begun)).await {
-            // Without the database the change will fail as well.
+            // If the database is unreachable, the change itself will fail too.
             begun.hold = self.agreement.hold().await.ok();
         }
         begun
     }
 
-    /// After it was committed, or may have been, and before anybody is told. `more`: accounts of which only the commit
-    /// knew that it changes them.
+    /// Ends a change that was or may have been committed. Call it before the change is announced.
+    /// `more` lists further accounts that the commit turned out to change.
     pub async fn end(&self, mut begun: Begun, more: &[BareJid]) {
         if let Some(hold) = begun.hold
             && self.agreement.still_holds(hold).await
@@ -198,7 +210,7 @@ impl SharedAccounts {
         while !self.send_end(&begun).await && self.agreement.hold().await.is_err() {
             if Instant::now() > give_up {
                 tracing::error!(
-                    "neither the cache nor the database could be told of a change; it is no secret now"
+                    "cache invalidation timed out: Redis and the database are unreachable"
                 );
                 return;
             }
@@ -206,13 +218,13 @@ impl SharedAccounts {
         }
     }
 
-    /// Nobody knows whether it was committed, and it may be yet: until that is over nothing is kept of its accounts. The
-    /// writing may have taken longer than the begun change's lifetime, so that it is begun again; and as long as the cache
-    /// cannot be told, nobody uses it.
+    /// Handles a change whose commit got no reply and may still apply. Its accounts must not be
+    /// cached until that is no longer possible. The write may have outlasted the open change, so
+    /// the begin is repeated. The cache stays disabled until that succeeds.
     pub fn unanswered(self: &Arc<Self>, begun: Begun) {
         let Ok(place) = self.unanswered.clone().try_acquire_owned() else {
             tracing::error!(
-                "too many changes have no answer: what the cache has of some accounts may be old for a while"
+                "too many unanswered account changes: the shared cache may be temporarily stale"
             );
             return;
         };
@@ -240,7 +252,7 @@ impl SharedAccounts {
         all(begun.keys.iter().map(begin)).await
     }
 
-    /// Tells the cache, and makes sure that it is the one that is used, if one is.
+    /// Sends the end to the cache, and verifies that no other cache is the enabled one.
     async fn send_end(&self, begun: &Begun) -> bool {
         let Some(identity) = self.cache.identity() else {
             return false;
@@ -253,7 +265,7 @@ impl SharedAccounts {
             Some(epoch) => epoch.identity == identity,
             None => match self.agreement.epoch_now().await {
                 Ok(Some(epoch)) => epoch.identity == identity,
-                // What is put from now on was read after the commit.
+                // The cache is disabled, so any later put was read after the commit.
                 Ok(None) => true,
                 Err(_) => false,
             },
@@ -270,12 +282,12 @@ impl SharedAccounts {
     }
 }
 
-/// Whether all of them are true. They are asked side by side.
+/// Runs the futures concurrently, and returns whether all of them yielded `true`.
 async fn all(asked: impl Iterator<Item = impl Future<Output = bool>>) -> bool {
     join_all(asked).await.into_iter().all(|is| is)
 }
 
-/// Tries again for a while where it is not done: to say it twice does no harm.
+/// Retries an idempotent command for up to `PATIENCE`. Returns whether it succeeded.
 async fn patiently<F: Future<Output = bool>>(say: impl Fn() -> F) -> bool {
     let began = Instant::now();
     while !say().await {

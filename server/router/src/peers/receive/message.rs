@@ -1,4 +1,4 @@
-//! A message that has come in on another node is delivered to the sessions of this one.
+//! Local delivery of a message that entered the cluster on another node.
 
 use std::sync::Arc;
 
@@ -12,7 +12,8 @@ use crate::peers::RemoteDelivery;
 use crate::session::{Delivery, Put, Session};
 
 impl PeerReceiver {
-    /// Delivery on this node: into mailboxes, to the modules, and a new way for what a session did not take.
+    /// Puts the message into local mailboxes, calls the hooks, and reroutes it if a session did not
+    /// take it.
     pub(super) fn deliver(&self, router: &Arc<Router>, message: RemoteDelivery) {
         let span = router
             .tracer
@@ -41,7 +42,8 @@ impl PeerReceiver {
             outcomes.contains(&Outcome::Gone),
             outcomes.contains(&Outcome::Given),
         );
-        // Nobody has it, and it waits nowhere. Its copies are made when it is saved.
+        // No session has the message, and it is not saved. Its carbons are created when it is
+        // saved.
         let is_left =
             is_missed && !is_given && delivery.saved.is_none() && !delivery.is_acknowledged();
         let is_hidden = is_left || outcomes.contains(&Outcome::Blocked);
@@ -56,7 +58,8 @@ impl PeerReceiver {
         }
     }
 
-    /// The *delivered* hooks for the sessions of this node. `is_hidden`: the recipient's other sessions get no copies.
+    /// Calls the *delivered* hooks for the local sessions. With `is_hidden`, the recipient's other
+    /// sessions get no carbons.
     fn call_hooks(
         &self,
         router: &Arc<Router>,
@@ -70,7 +73,8 @@ impl PeerReceiver {
             .as_ref()
             .map(|recipient| router.cluster.find(recipient));
         let recipients = recipients.as_deref().unwrap_or_default();
-        // Those of other nodes, and those that are gone here, only the table knows.
+        // Only the session table has the JIDs of sessions on other nodes, and of local ones that
+        // have ended.
         if message.recipient.is_some() && given.len() < message.given.len() {
             given = recipients
                 .iter()
@@ -107,7 +111,8 @@ impl PeerReceiver {
             entered_here: false,
             ..Delivered::new(&delivery.stanza, delivery.time)
         };
-        // The sender's node may have counted on a session of the recipient that is here no more.
+        // The sender's node may have relied on a local session of the recipient that has since
+        // ended.
         let is_for_recipient = || {
             message
                 .given
@@ -136,8 +141,9 @@ impl PeerReceiver {
         }
     }
 
-    /// A session that was to get it has ended since its sender's node looked, and may still be in the table. What is
-    /// saved waits again; what is not is saved now, or its sender is told.
+    /// Handles a message whose target session ended after the sender's node looked it up, and may
+    /// still be in the session table. A saved message is delivered from the backlog; an unsaved one
+    /// is saved now, or bounced.
     pub(super) fn save_missed(
         &self,
         router: &Arc<Router>,
@@ -156,11 +162,12 @@ impl PeerReceiver {
     }
 }
 
-/// The outcome of a message at one session.
+/// The result of delivering a message to one session.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
     Given,
-    /// It is read out of the store, which knows whether it still waits.
+    /// The session reads its backlog instead, because only the store can tell whether the message
+    /// is still pending.
     InBacklog,
     Blocked,
     /// The session has ended, or its mailbox is full.
@@ -179,7 +186,7 @@ fn put(
     if session.denies(&message.sent) {
         return Outcome::Blocked;
     }
-    // It was long under way, behind a partition, and may have been given out of the store since
+    // The message was delayed by a partition, and may have been delivered from the store since
     // (delivery: never-twice).
     if message
         .saved

@@ -1,5 +1,5 @@
-//! Messages from other nodes. They are handled on the link's task, which never waits: longer work is done in tasks of
-//! its own, of which there is a bound.
+//! Handling of messages from other nodes. It runs on the link's task, which must not block, so
+//! longer work runs in a bounded number of separate tasks.
 
 mod message;
 
@@ -16,12 +16,12 @@ use crate::Router;
 use crate::message::unavailable;
 use crate::session::{Delivery, Put, Session, Wants};
 
-/// Questions and left-overs that may be under way at one time.
+/// Maximum concurrent tasks for requests and undelivered stanzas.
 const TASKS: usize = 4_096;
-/// So long this node may read on in the log behind the end of another one until it reads of its return.
+/// How long this node may take to apply the log from another node's failure to its return.
 const READ_ON: Duration = Duration::from_secs(1);
 
-/// The receiving end of the links. Made before the router, which it is given when there is one.
+/// The receiving end of the links. Created before the router, which is attached later.
 pub struct PeerReceiver {
     router: OnceLock<Weak<Router>>,
     tasks: Arc<Semaphore>,
@@ -37,7 +37,7 @@ impl Default for PeerReceiver {
 }
 
 impl PeerReceiver {
-    /// Messages that came before this were for nobody: there were no sessions.
+    /// Attaches the router. Earlier messages are dropped, since the node had no sessions yet.
     pub fn attach(&self, router: &Arc<Router>) {
         let _ = self.router.set(Arc::downgrade(router));
     }
@@ -46,10 +46,10 @@ impl PeerReceiver {
         self.router.get()?.upgrade()
     }
 
-    /// Does something in a task of its own. False when there are too many.
+    /// Spawns a task. Returns `false`, and drops the work, if the task limit is reached.
     pub fn spawn_bounded(&self, work: impl Future<Output = ()> + Send + 'static) -> bool {
         let Ok(permit) = self.tasks.clone().try_acquire_owned() else {
-            tracing::warn!("too much of what other nodes asked for is under way");
+            tracing::warn!("too many concurrent tasks for other nodes: dropping a request");
             return false;
         };
         tokio::spawn(async move {
@@ -66,7 +66,7 @@ impl MessageReceiver for PeerReceiver {
         let (boot, peer_message) = match PeerMessage::decode(peer_message.0) {
             Ok(opened) => opened,
             Err(malformed) => {
-                tracing::error!(node = from.0, %malformed, "a message of another node cannot be read");
+                tracing::error!(node = from.0, %malformed, "failed to decode a peer message");
                 return;
             }
         };
@@ -95,7 +95,8 @@ impl MessageReceiver for PeerReceiver {
                     is_told = true;
                     show_presence(&router, &stanza, time, &to);
                 });
-                // Nor is it told again to those to whom presence was directed, too.
+                // Recipients that also had directed presence must not receive the unavailable
+                // presence again.
                 if is_told && stanza.type_ == Type::Unavailable {
                     let told = to
                         .iter()
@@ -182,7 +183,7 @@ impl MessageReceiver for PeerReceiver {
         tracing::info!(
             node = to.0,
             peer_messages = peer_messages.len(),
-            "messages for a node that is gone came back"
+            "recovering undelivered peer messages for a failed node"
         );
         let work = async move {
             let mut changes = Vec::new();
@@ -193,12 +194,13 @@ impl MessageReceiver for PeerReceiver {
                         router.recover_message(to, peer_message).await;
                     }
                     Err(malformed) => {
-                        tracing::error!(%malformed, "a message of this node cannot be read")
+                        tracing::error!(%malformed, "failed to decode an undelivered peer message")
                     }
                 }
             }
-            // A node that comes back looks for changes itself. But it may have been back before these were made, and
-            // this one, behind a cut, reads of its end only now.
+            // A returning node resyncs by itself. But it may have returned before these changes
+            // were made, if this node was partitioned and is only now applying its failure from the
+            // log.
             tokio::time::sleep(READ_ON).await;
             if router.cluster.nodes().contains(&to) {
                 changes
@@ -206,7 +208,7 @@ impl MessageReceiver for PeerReceiver {
                     .for_each(|accounts| router.peers.retry_queue.resync_accounts(to, accounts));
             }
         };
-        // Nothing of it may be forgotten: it is one task, whatever else is under way.
+        // None of these messages may be dropped, so this single task bypasses the task limit.
         tokio::spawn(work);
     }
 }
@@ -227,7 +229,8 @@ impl PeerReceiver {
         {
             return;
         }
-        // Presence goes to thousands, and its trace ends on the node where it came in.
+        // Presence fans out to thousands of sessions, so its trace ends on the node where it
+        // entered.
         let span = (stanza.kind != Kind::Presence)
             .then(|| router.tracer.context(&stanza, time).span("receive"));
         let span = span.unwrap_or_default();
@@ -248,14 +251,14 @@ impl PeerReceiver {
             && matches!(delivery.stanza.type_, Type::Get | Type::Set);
         if is_request && !is_given {
             let router = router.clone();
-            // RFC 6121 section 8.5.3.2.3: never silence.
+            // RFC 6121 section 8.5.3.2.3: a request always gets a reply.
             self.spawn_bounded(
                 async move { router.bounce(&delivery.stanza, &unavailable()).await },
             );
         }
     }
 
-    /// A stanza that came for a session on its former node.
+    /// Delivers a stanza that a session's previous node has forwarded.
     fn receive_forwarded(&self, router: &Arc<Router>, number: Number, delivery: Arc<Delivery>) {
         let session = router.session_numbered(number);
         router.record_transferred_presence(number, &delivery.stanza);
@@ -265,7 +268,7 @@ impl PeerReceiver {
         {
             return;
         }
-        // The session has ended since. Its address says whose it was.
+        // The session has ended since. The stanza's `to` identifies its account.
         let Some(account) = delivery.stanza.to.as_ref().map(Jid::bare) else {
             return;
         };
@@ -277,7 +280,7 @@ impl PeerReceiver {
     fn answer(&self, router: &Arc<Router>, from: NodeId, number: u64, ask: PeerRequest) {
         let mut changed = Vec::new();
         match ask {
-            // Nobody says these again.
+            // These requests are never repeated, so they must not be subject to the task limit.
             PeerRequest::RecheckBacklogs => return router.recheck_backlogs_later(),
             PeerRequest::ResyncAccounts { accounts } => {
                 return router.resync_accounts_later(accounts);
@@ -285,7 +288,7 @@ impl PeerReceiver {
             PeerRequest::InvalidateAccounts { ref accounts } => changed.clone_from(accounts),
             _ => {}
         }
-        // At once, so that what comes behind it meets nothing old.
+        // Invalidate immediately, so that later peer messages see no stale data.
         changed
             .iter()
             .for_each(|account| router.accounts.forget(account));
@@ -315,7 +318,8 @@ impl PeerReceiver {
     }
 }
 
-/// A message that comes from its session's former node stays in its trace. It was just decoded: nobody shares it yet.
+/// Continues the trace of a message forwarded by another node. The delivery was just decoded, so it
+/// is not shared yet.
 fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
     if let Some(message) =
         Arc::get_mut(delivery).filter(|d| d.stanza.kind == Kind::Message && !d.copy)
@@ -324,9 +328,10 @@ fn resume_trace(router: &Router, delivery: &mut Arc<Delivery>) {
     }
 }
 
-/// Each is shown it at its own bare address, unless it blocks who shows it.
+/// Delivers presence to each session, addressed to its bare JID, unless the session blocks the
+/// sender.
 fn show_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Number]) {
-    // Sessions of one account stand together, and share it.
+    // Sessions of one account are adjacent, and share one delivery.
     let mut last: Option<Arc<Delivery>> = None;
     for session in to
         .iter()
@@ -374,7 +379,7 @@ fn needs_availability(stanza: &Stanza) -> bool {
 }
 
 impl Router {
-    /// The session of this node with this number.
+    /// Returns the local session with this number.
     pub(crate) fn session_numbered(&self, number: Number) -> Option<Arc<Session>> {
         self.sessions.find(SessionId {
             node: self.node,
@@ -382,8 +387,9 @@ impl Router {
         })
     }
 
-    /// The account's backlog is to be sent to the first of its sessions that is willing, wherever it is. Who is by the
-    /// table of this node may be gone, if that is behind: who becomes willing is given it, too. Says who is told.
+    /// Has the account's backlog delivered to its first session that is available with non-negative
+    /// priority, on any node, and returns that session. A stale session table may name one that has
+    /// ended, so the account is also watched for the next such session.
     pub(crate) fn send_backlog_of(self: &Arc<Self>, account: &BareJid) -> Option<SessionId> {
         self.cluster.watch(account);
         let first = self.first_willing(account)?;
@@ -391,7 +397,7 @@ impl Router {
         Some(first)
     }
 
-    /// The session is to be given what waits, wherever it is.
+    /// Has the backlog delivered to this session, on any node.
     pub fn send_backlog_to(self: &Arc<Self>, session: SessionId) {
         match self.locate(session) {
             SessionLocation::Local(session) => self.give_backlog(&session),

@@ -1,5 +1,5 @@
-//! A session's mailbox: bounded in stanzas and bytes, and nobody waits on it but the session's own
-//! tasks.
+//! A session's mailbox, limited in stanzas and bytes. Only the session's own tasks ever wait for
+//! it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,29 +13,33 @@ use super::{
     BEHIND_BACKLOG, Backlog, Delivery, End, Full, LiveBuffer, REMEMBERED_IDS, Session, State,
 };
 
-/// An empty mailbox keeps memory for so many stanzas; what a burst took is given back.
+/// Capacity, in stanzas, that an empty mailbox may keep. A larger allocation is released.
 const KEPT_CAPACITY: usize = 16;
 
-/// What became of a stanza that was put into a session.
+/// The result of putting a stanza into a mailbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Put {
-    /// It is in the mailbox, or behind the backlog, or was given to the session before.
+    /// The stanza is in the mailbox, is queued after the backlog, or was delivered before.
     Put,
     /// The session has ended.
     Gone,
-    /// The mailbox is full. The session ends for it, as too slow.
+    /// The mailbox is full, so the session is ended as too slow.
     Full,
 }
 
+/// The limits of a mailbox, and its current size in bytes.
 pub struct MailboxBounds {
+    /// Maximum number of stanzas.
     pub stanzas: usize,
+    /// Maximum total size in bytes. A single stanza may exceed it.
     pub bytes: usize,
     queued_bytes: AtomicUsize,
-    /// Told when half of it is free again, and when the session ends.
+    /// Notified when half of the mailbox is free again, and when the session ends.
     room: Notify,
 }
 
 impl MailboxBounds {
+    /// Creates the limits for an empty mailbox.
     pub fn new(stanzas: usize, bytes: usize) -> MailboxBounds {
         MailboxBounds {
             stanzas,
@@ -46,7 +50,7 @@ impl MailboxBounds {
     }
 }
 
-/// The outcome of asking for a place in a mailbox.
+/// The result of reserving a slot in a mailbox.
 enum Reservation {
     Reserved,
     NoRoom,
@@ -55,7 +59,7 @@ enum Reservation {
 }
 
 impl Session {
-    /// Puts a stanza into the mailbox, at once.
+    /// Puts a stanza into the mailbox without waiting.
     pub fn put(&self, delivery: Arc<Delivery>) -> Put {
         let mut state = self.state.lock();
         if state.end.is_some() {
@@ -67,12 +71,12 @@ impl Session {
         }
     }
 
-    /// Of a session that has not ended and is not moving.
+    /// Like `put`, for a session that has not ended, and without the transfer check.
     pub(super) fn put_now(&self, state: &mut State, delivery: Arc<Delivery>) -> Put {
         if delivery.saved.is_some_and(|id| state.was_given(id)) {
             return Put::Put;
         }
-        // No backlog has groupchat or headlines, so that they overtake nothing of their kind.
+        // A backlog never contains groupchat or headlines, so these cannot overtake their own kind.
         if delivery.stanza.kind != Kind::Message
             || matches!(delivery.stanza.type_, Type::Groupchat | Type::Headline)
         {
@@ -87,10 +91,10 @@ impl Session {
             }
             _ => return self.queue(state, delivery),
         };
-        // In the end it goes into the half that the backlog leaves free.
+        // The buffer must later fit into the half of the mailbox that the backlog leaves free.
         match live.push(&delivery, BEHIND_BACKLOG, self.bounds.bytes / 2) {
             Ok(()) => {}
-            // A saved message still waits in the store, which is read once more.
+            // A saved message is still in the store, so read the backlog again.
             Err(_) if delivery.saved.is_some() => *again = true,
             Err(full) => {
                 state.end = Some(End::Slow(full));
@@ -101,12 +105,12 @@ impl Session {
         Put::Put
     }
 
-    /// As `put`, for what the session itself asked for: waits for room.
+    /// Like `put`, but waits for space. For stanzas that the session itself requested.
     pub async fn put_waiting(&self, delivery: Arc<Delivery>) -> Put {
         self.put_when_room(|| Some((delivery, ()))).await
     }
 
-    /// As `put_waiting`, but does not wait: `None` when there is no room now.
+    /// Like `put_waiting`, but returns `None` instead of waiting for space.
     pub fn put_if_room(&self, delivery: &Arc<Delivery>) -> Option<Put> {
         match self.reserve() {
             Reservation::Reserved => Some(self.put_in_place(|| Some((delivery.clone(), ())))),
@@ -115,8 +119,9 @@ impl Session {
         }
     }
 
-    /// Puts the first of these, as many as there is room for, and says how many. They fill less than the half that is for
-    /// what the session asks for, so that neither its end nor a late answer comes of them (delivery: room-followers).
+    /// Puts as many of these stanzas as fit, in order, and returns their number. They fill less
+    /// than the half reserved for requested stanzas, so they neither end the session nor delay a
+    /// reply (delivery: room-followers).
     pub fn offer(&self, deliveries: &[Arc<Delivery>]) -> usize {
         let mut state = self.state.lock();
         if state.end.is_some() || state.transfer.is_some() {
@@ -140,13 +145,13 @@ impl Session {
         count
     }
 
-    /// As `put_waiting`, for what is to be read only when there is room. `read` may give something that
-    /// is kept until what it read is in the mailbox: a lock.
+    /// Like `put_waiting`, but calls `read` for the stanza only once there is space. `read` may
+    /// also return a guard, such as a lock, which is held until the stanza is in the mailbox.
     pub async fn put_when_room<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> Put {
         loop {
             let room = self.bounds.room.notified();
             tokio::pin!(room);
-            // Before the look: room that is made after it is heard of.
+            // Register before checking, so that no wakeup is missed.
             room.as_mut().enable();
             match self.reserve() {
                 Reservation::Reserved => return self.put_in_place(read),
@@ -156,12 +161,12 @@ impl Session {
         }
     }
 
-    /// Waits until what the session asks for has room, without keeping it.
+    /// Waits until there is space for requested stanzas, without reserving it.
     pub async fn until_room(&self) -> Put {
         self.put_when_room::<()>(|| None).await
     }
 
-    /// Into the place that `reserve` keeps.
+    /// Puts a stanza into the slot that `reserve` has reserved.
     fn put_in_place<G>(&self, read: impl FnOnce() -> Option<(Arc<Delivery>, G)>) -> Put {
         let read = read();
         let mut state = self.state.lock();
@@ -169,7 +174,7 @@ impl Session {
         let Some((delivery, _kept)) = read else {
             return Put::Put;
         };
-        // What waits in the store is given where the session goes on.
+        // During a transfer, the session's new node delivers saved messages from the store.
         if state.end.is_some()
             || (state.is_transferring_out() && delivery.saved.is_some() && !delivery.asked_for)
         {
@@ -178,7 +183,8 @@ impl Session {
         if !state.record_delivered(&delivery) {
             return Put::Put;
         }
-        // By the end of a long backlog it may be forgotten that this one was given.
+        // Remove it from the live buffer, because its ID may be evicted by the end of a long
+        // backlog.
         if let (Some(live), Some(id)) = (state.backlog.live_buffer(), delivery.saved) {
             live.remove(id);
         }
@@ -189,8 +195,8 @@ impl Session {
         Put::Put
     }
 
-    /// Keeps a place for a stanza. What a session asks for fills half of its mailbox at most: the other half is for
-    /// the others, who do not wait and at whose first failure the session ends.
+    /// Reserves a slot. Requested stanzas fill at most half of the mailbox. The other half is for
+    /// senders that do not wait, and whose first overflow ends the session.
     fn reserve(&self) -> Reservation {
         let mut state = self.state.lock();
         if state.end.is_some() {
@@ -208,7 +214,7 @@ impl Session {
         let bytes = delivery.bytes as usize;
         let queued = self.bounds.queued_bytes.fetch_add(bytes, Ordering::Relaxed);
         let full = queued + bytes > self.bounds.bytes && queued > 0;
-        // The id is noted only for what is really in the mailbox.
+        // Record the ID only if the stanza really enters the mailbox.
         if full || state.queue.len() + state.kept_places >= self.bounds.stanzas {
             self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
             state.end = Some(End::Slow(if full { Full::Bytes } else { Full::Stanzas }));
@@ -220,8 +226,8 @@ impl Session {
         Put::Put
     }
 
-    /// The task is woken for the first one only: it does not wait again before it found nothing more, or
-    /// until somebody tells it that more can be taken.
+    /// Appends a stanza, and wakes the task only if the mailbox was empty. The task sleeps only
+    /// after draining the mailbox, or while it awaits a signal that it can take more.
     fn push(&self, state: &mut State, delivery: Arc<Delivery>) {
         let wakes = state.queue.is_empty();
         state.queue.push_back(delivery);
@@ -230,8 +236,8 @@ impl Session {
         }
     }
 
-    /// Takes the next one out of the mailbox. Only the session's task does, which says later with
-    /// `unqueued` that it is done with it.
+    /// Takes the next stanza from the mailbox. Only the session's task calls this, followed by
+    /// `unqueued` when it is done with the stanza.
     pub fn take(&self) -> Option<Arc<Delivery>> {
         let mut state = self.state.lock();
         let delivery = state.queue.pop_front()?;
@@ -246,7 +252,7 @@ impl Session {
         Some(delivery)
     }
 
-    /// The session's task has taken this much out of the mailbox for good.
+    /// Releases the bytes of a stanza that the session's task is done with.
     pub fn unqueued(&self, delivery: &Delivery) {
         let (bytes, half) = (delivery.bytes as usize, self.bounds.bytes / 2);
         let before = self.bounds.queued_bytes.fetch_sub(bytes, Ordering::Relaxed);
@@ -255,27 +261,30 @@ impl Session {
         }
     }
 
-    /// This much is in its queues that was not put here.
+    /// Counts bytes that entered the session's queues without being counted by `put`.
     pub(super) fn count_queued(&self, bytes: usize) {
         self.bounds.queued_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
 
+    /// Returns the number of stanzas in the mailbox.
     pub fn queued_stanzas(&self) -> usize {
         self.state.lock().queue.len()
     }
 
-    /// The session has ended: its task and whoever waits for room are told.
+    /// Wakes the session's task and all tasks waiting for space, after the session has ended.
     pub(super) fn wake_for_end(&self) {
         self.wake.notify_one();
         self.bounds.room.notify_waiters();
     }
 
-    /// A saved message was taken by this session: it holds it no more. True when it did.
+    /// Marks a saved message as acknowledged by this session. Returns whether it was
+    /// unacknowledged.
     pub fn release(&self, id: MessageId) -> bool {
         self.state.lock().unacknowledged_ids.remove(id)
     }
 
-    /// Begins to read what waits. False when that is under way: it will look once more.
+    /// Starts reading the backlog. Returns `false` during a transfer, or if a read is in progress,
+    /// which then makes another pass.
     pub fn begin_backlog(&self) -> bool {
         let mut state = self.state.lock();
         if state.transfer.is_some() {
@@ -296,7 +305,8 @@ impl Session {
         true
     }
 
-    /// What comes from now on stands behind what waits, which is read as soon as somebody begins to.
+    /// Holds back new saved messages until the backlog, which is not being read yet, has been
+    /// delivered.
     pub fn expect_backlog(&self) {
         let mut state = self.state.lock();
         if state.transfer.is_none() && matches!(state.backlog, Backlog::Live) {
@@ -307,21 +317,21 @@ impl Session {
         }
     }
 
-    /// Is it to be given this message as part of the backlog?
+    /// Returns whether the session has already received this message.
     pub fn was_delivered(&self, id: MessageId) -> bool {
         self.state.lock().was_given(id)
     }
 
-    /// Is it older than the ids that are remembered, so that nobody here can tell whether it was given? The store knows
-    /// whether it still waits.
+    /// Returns whether the ID is older than all remembered IDs, so that the session cannot tell
+    /// whether it received the message. Only the store can tell whether it is still pending.
     pub fn may_have_forgotten(&self, id: MessageId) -> bool {
         let state = self.state.lock();
         state.delivered_ids.may_have_forgotten(id, REMEMBERED_IDS)
             && !state.unacknowledged_ids.contains(id)
     }
 
-    /// The store could not be read: until `resume_backlog`, saved messages wait there, so that none of them overtakes
-    /// the backlog, and others pass.
+    /// Suspends the backlog after a failed read. Until `resume_backlog`, saved messages stay in the
+    /// store so that none overtakes the backlog, and other stanzas pass.
     pub fn suspend_backlog(&self) {
         let mut state = self.state.lock();
         if !matches!(state.backlog, Backlog::Reading { .. }) {
@@ -338,7 +348,7 @@ impl Session {
         self.put_live(&mut state, passing);
     }
 
-    /// The store is asked once more.
+    /// Resumes a suspended backlog, before the read is retried.
     pub fn resume_backlog(&self) {
         let mut state = self.state.lock();
         if let Backlog::StoreDown { again } = state.backlog {
@@ -349,8 +359,8 @@ impl Session {
         }
     }
 
-    /// The store had nothing more. Gives what came meanwhile, in its order, and is live again; false
-    /// when there may be more in the store: read on.
+    /// Ends the backlog, and delivers the buffered stanzas in order. Returns `false` if the store
+    /// may have more, in which case the caller must read again.
     pub fn end_backlog(&self) -> bool {
         let mut state = self.state.lock();
         let (live, again) = match std::mem::take(&mut state.backlog) {
@@ -366,8 +376,8 @@ impl Session {
         true
     }
 
-    /// Puts what stood behind something else, in its order. Where the session has ended, or ends by this, the rest is
-    /// disposed of with what is in its mailbox.
+    /// Puts buffered stanzas into the mailbox, in order. If the session has ended or overflows, the
+    /// rest are appended anyway, to be processed with the mailbox's contents.
     pub(super) fn put_live(
         &self,
         state: &mut State,
@@ -382,12 +392,13 @@ impl Session {
 }
 
 impl State {
-    /// What it still holds may be older than all that it remembers.
+    /// Returns whether the session has received this message. An unacknowledged ID may be older
+    /// than all of `delivered_ids`.
     pub(super) fn was_given(&self, id: MessageId) -> bool {
         self.delivered_ids.contains(id) || self.unacknowledged_ids.contains(id)
     }
 
-    /// False when it was given before.
+    /// Records a delivery. Returns `false` if it is a duplicate that must be dropped.
     fn record_delivered(&mut self, delivery: &Delivery) -> bool {
         let Some(id) = delivery.saved else {
             return true;

@@ -10,7 +10,7 @@ fn message() -> Arc<Delivery> {
     Arc::new(Delivery::new(Stanza::message(xmpp_core::Type::Chat), 0))
 }
 
-/// Messages of no content weigh little: stanzas are the bound here.
+/// Fills a mailbox with empty messages, so that the stanza limit applies before the byte limit.
 fn filled(stanzas: usize) -> Arc<Session> {
     let session = bare_session("romeo@example.com/orchard");
     (0..stanzas).for_each(|_| assert_eq!(session.put(message()), Put::Put));
@@ -27,7 +27,7 @@ async fn a_full_mailbox_ends_the_session_and_takes_nothing_more() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn who_waits_for_room_goes_on_when_half_is_free_or_the_session_ends() {
+async fn waiting_put_completes_when_half_is_free_or_the_session_ends() {
     for ends in [false, true] {
         let session = filled(2049);
         let waiting = tokio::spawn({
@@ -47,13 +47,13 @@ async fn who_waits_for_room_goes_on_when_half_is_free_or_the_session_ends() {
             }
         };
         let put = tokio::time::timeout(Duration::from_secs(1), waiting).await;
-        assert_eq!(put.expect("it was told").expect("a task"), expected);
+        assert_eq!(put.expect("the waiter was woken").expect("a task"), expected);
         assert_eq!(session.queued_stanzas(), 2049);
     }
 }
 
 #[tokio::test]
-async fn the_task_is_woken_once_for_what_it_finds_at_once_and_again_behind_it() {
+async fn task_is_woken_again_after_draining_the_mailbox() {
     let session = filled(2);
     session.wake.notified().await;
     while session.take().is_some() {}
@@ -61,9 +61,9 @@ async fn the_task_is_woken_once_for_what_it_finds_at_once_and_again_behind_it() 
     session.wake.notified().await;
 }
 
-/// Peer messages of what waits come from behind a partition while it is read from the store.
+/// Peer messages delayed by a partition arrive while the same messages are read from the store.
 #[tokio::test]
-async fn what_came_during_a_long_backlog_and_was_part_of_it_is_given_once() {
+async fn live_message_that_is_also_in_a_long_backlog_is_delivered_once() {
     let session = bare_session("romeo@example.com/orchard");
     let saved = |id| {
         Arc::new(Delivery::saved(
@@ -81,7 +81,7 @@ async fn what_came_during_a_long_backlog_and_was_part_of_it_is_given_once() {
             taken.extend(delivery.saved.filter(|id| session.release(*id)));
         }
     };
-    // The 100th is not in the store: somebody else has taken it.
+    // Message 100 is not in the store, because another session has acknowledged it.
     for id in (1..100).chain(101..=3000) {
         assert_eq!(session.put_waiting(saved(id)).await, Put::Put);
         take_all();
@@ -93,7 +93,7 @@ async fn what_came_during_a_long_backlog_and_was_part_of_it_is_given_once() {
 }
 
 #[tokio::test]
-async fn what_a_burst_took_is_given_back() {
+async fn memory_is_released_after_a_burst() {
     let session = filled(1000);
     while session.take().is_some() {}
     assert!(session.state.lock().queue.capacity() <= KEPT_CAPACITY);

@@ -1,4 +1,4 @@
-//! Nodes on one store and one cache, while the cache fails in every way that there is.
+//! Tests of several nodes that share a store and a cache, under every kind of cache failure.
 
 mod service;
 
@@ -27,14 +27,14 @@ struct Fixture {
     nodes: Vec<(Arc<Accounts>, Arc<Wire>)>,
     juliet: BareJid,
     number: AccountNumber,
-    /// How many entries somebody was told of.
+    /// Number of block list entries that have been announced.
     told: AtomicUsize,
 }
 
 impl Fixture {
     async fn new(nodes: u64) -> Arc<Fixture> {
         let store = Arc::new(Memory::new());
-        let juliet = BareJid::parse("juliet@example.com").expect("an address");
+        let juliet = BareJid::parse("juliet@example.com").expect("valid JID");
         let write = Write::CreateAccount {
             jid: juliet.clone(),
             secrets: Vec::new(),
@@ -42,7 +42,7 @@ impl Fixture {
             roster_epoch: 1,
         };
         let Ok(Written::Account(number)) = store.write(write).await else {
-            panic!("no account")
+            panic!("failed to create the account")
         };
         let service = Arc::new(Mutex::new(Service {
             identity: 1,
@@ -71,17 +71,17 @@ impl Fixture {
             number,
             told: AtomicUsize::new(0),
         };
-        // Until the cache is used.
+        // Wait until the cache is enabled.
         sleep(Duration::from_secs(5)).await;
         Arc::new(fixture)
     }
 
-    /// Blocks one more.
+    /// Adds one JID to the block list through this node.
     async fn block(&self, node: usize) {
         let accounts = &self.nodes[node].0;
         let change = accounts.begin(std::slice::from_ref(&self.juliet)).await;
         let next = self.store.blocked(self.number).await.expect("a list").len() + 1;
-        let jids = vec![Jid::parse(&format!("a{next}@b")).expect("an address")];
+        let jids = vec![Jid::parse(&format!("a{next}@b")).expect("valid JID")];
         let write = Write::Block {
             owner: self.number,
             jids,
@@ -92,7 +92,7 @@ impl Fixture {
         self.told.fetch_max(next, Ordering::SeqCst);
     }
 
-    /// Reads the list, which is never shorter than somebody was told before.
+    /// Reads the block list, and asserts that it has all announced entries.
     async fn read(&self, node: usize, what: &str) {
         let told = self.told.load(Ordering::SeqCst);
         let info = self.nodes[node]
@@ -105,7 +105,7 @@ impl Fixture {
         let read = info.blocked.len();
         assert!(
             read >= told,
-            "{what}: node {node} read {read} entries, and {told} were told before"
+            "{what}: node {node} read {read} entries, but {told} were already announced"
         );
     }
 
@@ -119,14 +119,14 @@ impl Fixture {
         (sum(|wire| &wire.hits), sum(|wire| &wire.looks))
     }
 
-    /// One thing that goes wrong, or right again.
+    /// Injects or heals one random fault.
     fn disturb(&self, random: &mut StdRng, copy: &mut Option<HashMap<String, Entry>>) {
         let node = random.random_range(0..self.nodes.len());
         let mut service = self.service.lock();
         match random.random_range(0..10) {
             0 => service.entries.clear(),
             1 => *copy = Some(service.entries.clone()),
-            // Restarted from an old copy.
+            // A restart from an old snapshot.
             2 => {
                 service.identity += 1;
                 service.entries = copy.clone().unwrap_or_default();
@@ -146,7 +146,7 @@ impl Fixture {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_second_node_reads_what_the_first_one_put_and_learns_of_its_changes() {
+async fn nodes_share_entries_and_see_each_others_changes() {
     let fixture = Fixture::new(2).await;
     for node in [0, 1, 0, 1] {
         fixture.read(node, "").await;
@@ -158,8 +158,8 @@ async fn a_second_node_reads_what_the_first_one_put_and_learns_of_its_changes() 
         fixture.read(node, "").await;
     }
     assert_eq!(fixture.hits(), (5, 7));
-    // That there is nobody is shared too, and that there is somebody now.
-    let romeo = BareJid::parse("romeo@example.com").expect("an address");
+    // An account's absence is shared too, and so is its creation.
+    let romeo = BareJid::parse("romeo@example.com").expect("valid JID");
     for node in [0, 1] {
         assert!(
             fixture.nodes[node]
@@ -191,9 +191,9 @@ async fn a_second_node_reads_what_the_first_one_put_and_learns_of_its_changes() 
     );
 }
 
-/// The node that made the change could not tell the cache, which the other one still reads.
+/// The changing node cannot reach the cache, while the other node still reads from it.
 #[tokio::test(start_paused = true)]
-async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it() {
+async fn change_is_visible_when_the_writer_cannot_reach_the_cache() {
     for weather in [Weather::Away, Weather::Silent] {
         let fixture = Fixture::new(2).await;
         fixture.read(1, "").await;
@@ -203,7 +203,7 @@ async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it(
         let took = began.elapsed();
         assert!(took < Duration::from_millis(1_000), "{took:?}");
         fixture.read(1, "at once").await;
-        // The next one is not held up again.
+        // The next change is not delayed again.
         let began = Instant::now();
         fixture.block(0).await;
         assert!(
@@ -215,7 +215,7 @@ async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it(
         sleep(Duration::from_secs(20)).await;
         fixture.block(0).await;
         fixture.read(1, "much later").await;
-        // It comes back, and is used again: cleared, and in another epoch.
+        // The cache recovers, is cleared, and is enabled in a new epoch.
         *fixture.nodes[0].1.weather.lock() = Weather::Fine;
         sleep(Duration::from_secs(6)).await;
         let (hits, _) = fixture.hits();
@@ -228,15 +228,15 @@ async fn a_change_that_the_cache_was_not_told_is_seen_by_a_node_that_reaches_it(
 
 /// The changing node dies between its commit and the end.
 #[tokio::test(start_paused = true)]
-async fn a_change_that_nobody_ended_is_not_hidden() {
+async fn change_that_was_never_ended_is_visible() {
     let fixture = Fixture::new(2).await;
     fixture.read(1, "").await;
     let change = fixture.nodes[0]
         .0
         .begin(std::slice::from_ref(&fixture.juliet))
         .await;
-    fixture.read(1, "under way").await;
-    let jids = vec![Jid::parse("a1@b").expect("an address")];
+    fixture.read(1, "during the change").await;
+    let jids = vec![Jid::parse("a1@b").expect("valid JID")];
     fixture
         .store
         .write(Write::Block {
@@ -249,14 +249,14 @@ async fn a_change_that_nobody_ended_is_not_hidden() {
     drop(change);
     fixture.told.store(1, Ordering::SeqCst);
     for _ in 0..100 {
-        fixture.read(1, "after its death").await;
+        fixture.read(1, "after the writer died").await;
         sleep(Duration::from_secs(1)).await;
     }
 }
 
-/// The database did not answer, for longer than the begun change lives, and commits it long afterwards.
+/// The database does not reply for longer than the open change lives, and commits much later.
 #[tokio::test(start_paused = true)]
-async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
+async fn unanswered_change_that_commits_late_is_visible() {
     for weather in [Weather::Fine, Weather::Away, Weather::Silent] {
         let fixture = Fixture::new(2).await;
         fixture.read(1, "").await;
@@ -264,9 +264,9 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
             .0
             .begin(std::slice::from_ref(&fixture.juliet))
             .await;
-        // Nobody is kept from remembering any more.
+        // The open change expires, so caching resumes.
         sleep(Duration::from_secs(90)).await;
-        fixture.read(1, "old, and kept").await;
+        fixture.read(1, "old value cached").await;
         *fixture.nodes[0].1.weather.lock() = weather;
         change
             .end(&Err(StoreError::Unavailable("no answer".to_owned())), &[])
@@ -275,9 +275,9 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
         *fixture.nodes[0].1.weather.lock() = Weather::Fine;
         for _ in 0..20 {
             sleep(Duration::from_secs(1)).await;
-            fixture.read(1, "not made yet").await;
+            fixture.read(1, "before the commit").await;
         }
-        let jids = vec![Jid::parse("a1@b").expect("an address")];
+        let jids = vec![Jid::parse("a1@b").expect("valid JID")];
         fixture
             .store
             .write(Write::Block {
@@ -289,7 +289,7 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
             .expect("writes");
         fixture.told.store(1, Ordering::SeqCst);
         for _ in 0..100 {
-            fixture.read(1, "made late").await;
+            fixture.read(1, "after the late commit").await;
             sleep(Duration::from_secs(1)).await;
         }
         let before = fixture.hits().0;
@@ -301,7 +301,7 @@ async fn a_change_without_an_answer_that_is_made_late_is_not_hidden() {
 
 /// Old contents under a new identity are never read.
 #[tokio::test(start_paused = true)]
-async fn a_cache_that_was_restarted_from_an_old_copy_is_not_believed() {
+async fn cache_restarted_from_an_old_snapshot_is_not_trusted() {
     let fixture = Fixture::new(2).await;
     fixture.read(1, "").await;
     let old = fixture.service.lock().entries.clone();
@@ -319,28 +319,28 @@ async fn a_cache_that_was_restarted_from_an_old_copy_is_not_believed() {
     let (hits, looks) = fixture.hits();
     assert!(
         hits + 4 < looks || hits > 10,
-        "it is used again: {hits} of {looks}"
+        "the cache is used again: {hits} hits in {looks} lookups"
     );
 }
 
-/// Readers and writers on three nodes, while everything goes wrong that can.
+/// Readers and writers run on three nodes under random faults.
 #[tokio::test(start_paused = true)]
-async fn nobody_ever_reads_what_was_before_a_change_that_was_told() {
+async fn reads_are_never_stale_after_an_announced_change() {
     let mut hits = 0;
     for seed in 0..6 {
         hits += disturbed(seed, false).await;
     }
-    assert!(hits > 1_000, "the cache was of no use: {hits}");
+    assert!(hits > 1_000, "too few cache hits: {hits}");
 }
 
-/// The test above finds what it is for.
+/// Verifies that the test above can detect stale reads.
 #[tokio::test(start_paused = true)]
-#[should_panic(expected = "nobody read what was before")]
-async fn a_cache_that_forgets_nothing_is_found_out() {
+#[should_panic(expected = "no stale reads")]
+async fn cache_that_ignores_invalidations_is_detected() {
     disturbed(0, true).await;
 }
 
-/// Half a minute of it. Gives how often the cache was of use.
+/// Runs readers, writers and faults for 30 seconds. Returns the number of cache hits.
 async fn disturbed(seed: u64, careless: bool) -> usize {
     let fixture = Fixture::new(3).await;
     fixture.service.lock().careless = careless;
@@ -371,7 +371,7 @@ async fn disturbed(seed: u64, careless: bool) -> usize {
         fixture.disturb(&mut random, &mut copy);
     }
     for task in tasks {
-        task.await.expect("nobody read what was before");
+        task.await.expect("no stale reads");
     }
     fixture.hits().0
 }

@@ -1,4 +1,4 @@
-//! A cache that does what Redis does, and nodes' ways to it, which fail.
+//! An in-memory model of the Redis cache, and unreliable connections from the nodes to it.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -14,11 +14,11 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tokio::time::{Instant, sleep};
 
-/// What Redis does, by the words of `backends/redis/scripts.rs`.
+/// The cache server. Mirrors the scripts in `backends/src/redis/scripts.rs`.
 #[derive(Clone)]
 pub struct Service {
     pub identity: u64,
-    /// It forgets nothing when it is told of a change.
+    /// Whether to ignore invalidations.
     pub careless: bool,
     pub entries: HashMap<String, Entry>,
 }
@@ -31,7 +31,7 @@ pub struct Entry {
     pub until: Option<Instant>,
 }
 
-/// A node's way to it.
+/// One node's connection to the cache server.
 pub struct Wire {
     pub service: Arc<Mutex<Service>>,
     pub weather: Arc<Mutex<Weather>>,
@@ -45,7 +45,7 @@ pub enum Weather {
     Fine,
     /// No connection.
     Away,
-    /// No answers; what was asked is done at some later time, or never.
+    /// No replies. A command is executed later, or never.
     Silent,
 }
 
@@ -132,7 +132,7 @@ impl Wire {
         Duration::from_micros(self.random.lock().random_range(0..most))
     }
 
-    /// What was asked arrives a little later, and its answer a little later still.
+    /// Executes a command, with a short random delay in each direction.
     async fn ask<T: Send + 'static>(
         &self,
         of: Identity,
@@ -142,7 +142,7 @@ impl Wire {
             return Err(CacheError::Away);
         }
         sleep(self.micros(4_000)).await;
-        // The connection is to one process, and ends with it.
+        // A connection belongs to one server process, and breaks when that restarts.
         let (service, late) = (self.service.clone(), self.micros(2_000_000));
         let ask = move || {
             let mut service = service.lock();
